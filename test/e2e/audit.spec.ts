@@ -22,7 +22,7 @@ test('the audit trail lists what was done and finds it by any of its words', asy
   await expectAccessible(page, 'audit trail');
   await page.screenshot({ path: info.outputPath('audit.png') });
   await page.getByRole('searchbox').fill('nothing like this');
-  await expect(trail).toContainText('No entries found.');
+  await expect(trail).toContainText('No results.');
   await page.getByRole('searchbox').fill('MILL');
   await expect(trail.getByRole('row', { name: /add 2 hosts/ })).toBeVisible();
 });

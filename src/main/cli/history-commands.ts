@@ -82,7 +82,7 @@ interface LogsOptions {
   readonly level: LogLevel;
 }
 
-const timeForms = '2026-12-24, 2026-12-24T18:30 (UTC), or 30m, 12h, 7d ago';
+const timeForms = '2026-12-24, 2026-12-24T18:30 (UTC), or an age such as 30m, 12h, 7d';
 const spanUnitsMs = { m: 60_000, h: 3_600_000, d: 86_400_000 } as const;
 
 /** A time as the audit trail has it: ISO 8601, UTC. */

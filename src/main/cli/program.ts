@@ -106,14 +106,14 @@ interface UpOptions {
 function addSiteCommands(program: Command, run: Run, rehearse: Rehearse): void {
   const planCommand = program
     .command('plan <site.yaml>')
-    .description('show the phases and steps, and what stands in the way; changes nothing');
+    .description('show the phases, steps and findings; changes nothing');
   addSiteOptions(planCommand).action((siteFile: string, options: SiteOptions) =>
     run((command) => plan(command, siteArgument(siteFile, options)))(),
   );
   const checkCommand = program
     .command('check <site.yaml>')
     .description('look at the hosts and write a preflight report; changes nothing')
-    .option('--report <path>', 'where the report goes, without its ending');
+    .option('--report <path>', 'path of the report, without the file extension');
   addSiteOptions(checkCommand).action((siteFile: string, options: SiteOptions & { report?: string }) =>
     run((command) =>
       check(command, { ...siteArgument(siteFile, options), report: options.report ?? null }),
@@ -184,7 +184,7 @@ function addRunCommands(program: Command, run: Run): void {
   const resumeCommand = program
     .command('resume [run-or-cluster]')
     .description(
-      'continue the newest run of a cluster; says first which operation it is, where it continues and why it stopped',
+      'resume the newest run of a cluster; says first which operation it is, where it continues and why it stopped',
     )
     .addOption(
       new Option(
@@ -194,7 +194,7 @@ function addRunCommands(program: Command, run: Run): void {
         .argParser(acceptedChange)
         .default([]),
     )
-    .option('--yes <name>', "the cluster's name, to continue an uninstall without the question");
+    .option('--yes <name>', "the cluster's name, to resume an uninstall without the question");
   addNewClusterOption(addWithoutOption(resumeCommand)).action(
     (what: string | undefined, options: ResumeOptions) => {
       const { accept, without, newCluster = null, yes = null } = options;

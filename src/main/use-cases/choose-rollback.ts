@@ -64,7 +64,7 @@ function newestRun(deps: ChooseDeps, clusterName: string | null): Run {
 function readable({ id, run, reason }: RecordedRun): Run {
   if (run !== null) return run;
   throw new MusterError('database-corrupt', `Run ${id} cannot be read: ${reason}.`, {
-    cure: 'Run muster db verify for what is wrong, and restore a backup.',
+    cure: 'Run muster db verify to find the damage, then restore a backup.',
   });
 }
 

@@ -26,7 +26,7 @@ export function chooseRun(deps: ChooseDeps, what: string | null): Run {
   const undone = rolledBackSince(deps.journal, run);
   if (undone !== null) {
     throw new MusterError('run-mismatch', `Run ${undone} was rolled back after run ${run.id} started.`, {
-      cure: `What it had proved may have changed since. Start a new run: muster up site.yaml`,
+      cure: 'Its completed steps may no longer be valid. Start a new run: muster up site.yaml',
     });
   }
   if (canGoOn.includes(run.status)) return run;

@@ -81,7 +81,7 @@ async function requireSilent(
   { id, hostname }: Node,
 ): Promise<void> {
   const target = targets.get(id);
-  if (target === undefined) throw new Error(`no way to ${hostname} is known`);
+  if (target === undefined) throw new Error(`no route to ${hostname} is known`);
   let problem = '';
   try {
     await hosts.reader(ctx, target);

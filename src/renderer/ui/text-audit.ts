@@ -6,7 +6,7 @@ export const auditText = {
   open: 'Open the audit trail',
   search: 'Search the audit trail',
   list: 'Audit trail, newest first',
-  none: 'No entries found.',
+  none: 'No results.',
   newest: (n: number) =>
     `These are the newest ${count(n, 'entry', 'entries')}. To read older ones, search, or run muster audit --until.`,
   columns: {

@@ -248,7 +248,7 @@ export const text = {
     undoing: (title: string) => `Rolling back ${title}:`,
     undoingBetween: 'Rolling back, between two steps.',
     heldCell: 'held',
-    cancelled: 'Stopped as requested. What is proved stays proved.',
+    cancelled: 'Stopped as requested. Completed steps are kept.',
     paused: 'Stands still where it was asked to. What is proved stays proved; resume goes on from here.',
     rolledBack: 'This run is rolled back.',
     interrupted: 'The process that walked this run is gone. It can be carried on.',
@@ -274,7 +274,7 @@ export const text = {
 
   cancel: {
     title: (cluster: string) => `Stop the run on ${cluster}?`,
-    say: 'The steps under way can be finished first, or ended now, here and on the hosts. What is proved stays, and the run can go on from there. Nothing is rolled back.',
+    say: 'The steps under way can be finished first, or ended now, here and on the hosts. Completed steps are kept, and you can resume the run later. Nothing is rolled back.',
     sayBack:
       'The steps under way can be finished first, or ended now. Steps that are already rolled back stay rolled back. You can resume the rollback later.',
     keep: 'Keep it running',

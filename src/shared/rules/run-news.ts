@@ -30,7 +30,7 @@ const words: Readonly<Record<RunStatus, readonly [string, string] | null>> = {
   paused: ['stands still', 'It goes on when you say so.'],
   stopped: ['stopped and needs you', 'A step failed.'],
   interrupted: ['was cut off', 'It can be carried on.'],
-  'needs-attention': ['needs you', 'The rollback stopped.'],
+  'needs-attention': ['needs attention', 'The rollback stopped.'],
 };
 
 /** Systems cut longer texts anyhow, and where they do is theirs to choose. */

@@ -281,7 +281,7 @@ describe('an installed node differs where somebody changed the host', () => {
     [
       'the file is damaged',
       { files: { 'config.yaml': 'a: [secret-value' } },
-      ['unreadable configuration: /etc/rancher/rke2/config.yaml is no valid YAML -> '],
+      ['unreadable configuration: /etc/rancher/rke2/config.yaml is not valid YAML -> '],
     ],
   ])('%s', (_what, given, expected) => {
     expect(differences(given)).toEqual(expected);

@@ -13,7 +13,7 @@
     paths: "{{ cluster_install_paths }}"
   register: distribution_removal_install
 
-- name: Refuse to remove an install of others
+- name: Refuse to remove a distribution that Muster did not install
   ansible.builtin.assert:
     that: >-
       distribution_removal_install.owned
@@ -21,7 +21,7 @@
     fail_msg: >-
       Muster did not install {{ cluster_distribution }} on this host
       ({{ distribution_removal_found.binary | default(distribution_removal_found.units | join(', '), true) }}), so nothing was removed.
-      If nobody needs it, run its own uninstall script.
+      If it is no longer needed, run its own uninstall script.
     quiet: true
 
 - name: Remove the distribution

@@ -65,7 +65,7 @@ function readFiles(text: string, { distribution }: Cluster): Files | string {
   const parsed = new Map<string, Settings>();
   for (const [path, content] of texts) {
     const settings = parseSettings(content);
-    if (settings === null) return `${path} is no valid YAML`;
+    if (settings === null) return `${path} is not valid YAML`;
     parsed.set(path, settings);
   }
   if (!parsed.has(configFile)) return `${configFile} is missing`;

@@ -13,7 +13,7 @@ export interface AuditArguments {
 export async function audit(command: CommandContext, { filter, limit }: AuditArguments): Promise<ExitCode> {
   const entries = command.app.deps.stores.audit.list(limit, filter);
   for (const { what: action, ...entry } of entries) command.json({ type: 'audit', action, ...entry });
-  if (entries.length === 0) command.say('No entries found.');
+  if (entries.length === 0) command.say('No results.');
   const rows = entries.map(({ at, who, what, subject, result, detail }) =>
     [at, who, what, subject, result, detail].map(oneLine),
   );

@@ -32,7 +32,7 @@ export async function down(command: CommandContext, args: DownArguments): Promis
     ...(without.length === 0
       ? []
       : [
-          `Skipped: ${without.join(', ')}. What is on these hosts stays there. If they are still running, their part of the cluster runs on.`,
+          `Skipped: ${without.join(', ')}. Nothing is removed from these hosts. If they are still up, their part of the cluster keeps running.`,
         ]),
     'It cannot be undone.',
   );

@@ -36,7 +36,7 @@ export async function rollback(command: CommandContext, args: RollbackArguments)
   command.json({ type: 'rollback-plan', plan });
   if (!offer.isOpen) {
     command.say(
-      `Nothing to roll back: run ${run.id} ${status === 'unchanged' ? 'changed nothing' : 'left nothing that can be undone'}.`,
+      `Nothing to roll back: run ${run.id} ${status === 'unchanged' ? 'changed nothing' : 'left nothing that can be rolled back'}.`,
       `To roll back an earlier run, name it: muster rollback RUN (muster runs lists them).`,
     );
     return exitCodes.ok;

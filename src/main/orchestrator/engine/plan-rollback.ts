@@ -147,7 +147,7 @@ function checkReadable(past: PastRun): void {
     'database-corrupt',
     `The journal of run ${id} cannot be read whole: ${first}${more}.`,
     {
-      cure: `Run muster db verify for what is wrong, and restore a backup; or remove the cluster: muster down ${plan.clusterName}`,
+      cure: `Run muster db verify to find the damage, then restore a backup; or remove the cluster: muster down ${plan.clusterName}`,
     },
   );
 }

@@ -93,7 +93,7 @@ async function namesAreRestored(
   const runner = await tools.hosts.reader(ctx, targetOf(tools.desired, node));
   const { stdout } = await runner.read(ctx, catCommand('/etc/hosts'));
   if (JSON.stringify(namesIn(stdout)) === JSON.stringify(names))
-    return { state: 'holds', evidence: '/etc/hosts names the nodes of before this run' };
+    return { state: 'holds', evidence: '/etc/hosts lists the same nodes as before this run' };
   return {
     state: 'not-yet',
     waitingFor: `the node names on ${node.hostname} to be restored`,
