@@ -81,7 +81,7 @@ def show_settings(settings, secrets):
     return ''.join(line + '\n' for line in lines).replace(json.dumps(HIDDEN), HIDDEN)
 
 
-def show_present(text, params):
+def show_actual(text, params):
     """What is there now, which somebody else may have written: where it cannot be parsed, nothing of it is shown."""
     if params['content'] is not None:
         return mask_text(text)
@@ -95,23 +95,23 @@ def show_present(text, params):
         return '# (not shown: this is not valid YAML)\n'
 
 
-def wanted_settings(params):
+def desired_settings(params):
     values = dict(params['values'] or {})
     values.update(params['secrets'] or {})
     return without_nulls(values)
 
 
-def show_wanted(params):
+def show_desired(params):
     if params['content'] is not None:
         return mask_text(params['content'])
-    return show_settings(wanted_settings(params), params['secrets'])
+    return show_settings(desired_settings(params), params['secrets'])
 
 
 def render(params):
     """The wanted text."""
     if params['content'] is not None:
         return params['content']
-    return HEADER + ''.join(line + '\n' for line in yaml_lines(wanted_settings(params)))
+    return HEADER + ''.join(line + '\n' for line in yaml_lines(desired_settings(params)))
 
 
 def read_present(path):
@@ -151,7 +151,7 @@ def set_absent(module, path, present):
     ours = present is not None and present['text'].startswith(HEADER)
     if ours and not module.check_mode:
         os.unlink(path)
-    before = show_present(present['text'], module.params) if ours else ''
+    before = show_actual(present['text'], module.params) if ours else ''
     module.exit_json(changed=ours, path=path, diff={'before_header': path, 'after_header': path, 'before': before, 'after': ''})
 
 
@@ -182,8 +182,8 @@ def main():
     changed = present is None or present != {'text': wanted, 'mode': mode, 'owner': (0, 0)}
     if changed and not module.check_mode:
         write(module, path, wanted, mode)
-    before = '' if present is None else show_present(present['text'], module.params)
-    after = show_wanted(module.params)
+    before = '' if present is None else show_actual(present['text'], module.params)
+    after = show_desired(module.params)
     if changed and before == after:
         after += '# (a hidden setting, a comment, the mode or the owner differs)\n'
     diff = {'before_header': path, 'after_header': path, 'before': before, 'after': after}

@@ -110,7 +110,7 @@ function createKeyHolder(options: VaultKeyOptions, { keyFile, keychain }: KeySto
     create: (): Uint8Array => {
       const storage = keychain ?? keyFile;
       const created = randomBytes(KEY_BYTES);
-      store.putWrappedKey(storage.kind, wrapAndProve(storage, created));
+      store.putWrappedKey(storage.kind, wrapAndVerify(storage, created));
       key = created;
       return created;
     },
@@ -118,7 +118,7 @@ function createKeyHolder(options: VaultKeyOptions, { keyFile, keychain }: KeySto
     adopt: (opened: Uint8Array): void => {
       key = opened;
       // From another computer, or the keychain was reset: this one opens the secrets from now on.
-      if (keychain !== null) store.putWrappedKey(keychain.kind, wrapAndProve(keychain, opened));
+      if (keychain !== null) store.putWrappedKey(keychain.kind, wrapAndVerify(keychain, opened));
     },
     /**
      * Replaces the key, so that copies of the old one open nothing that is stored from now on. One transaction encrypts all secrets
@@ -129,7 +129,7 @@ function createKeyHolder(options: VaultKeyOptions, { keyFile, keychain }: KeySto
       const old = store.wrappedKeys().size === 0 ? null : open();
       const next = randomBytes(KEY_BYTES);
       const used = storages.filter((storage) => storage !== null);
-      const wrapped = new Map(used.map((storage) => [storage.kind, wrapAndProve(storage, next)]));
+      const wrapped = new Map(used.map((storage) => [storage.kind, wrapAndVerify(storage, next)]));
       onChangePoint('wrapped');
       store.replaceKey({
         wrapped,
@@ -188,7 +188,7 @@ function unwrapWithPassphrase(wrapped: WrappedKeys, lock: KeyStorage, keyFile: K
 }
 
 /** Encrypts the key and reads it back: nothing else may be removed before this has worked. */
-function wrapAndProve(storage: KeyStorage, key: Uint8Array): string {
+function wrapAndVerify(storage: KeyStorage, key: Uint8Array): string {
   const wrapped = storage.wrap(key);
   const unwrapped = storage.unwrap(wrapped);
   if (unwrapped.length === key.length && timingSafeEqual(unwrapped, key)) return wrapped;

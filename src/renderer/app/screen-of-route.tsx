@@ -114,16 +114,16 @@ export function ScreenOfRoute({
     case 'open':
       return <FleetPage {...{ live, about, view, onAsk }} onFiles={onSiteFiles} onInstall={onPlan} />;
     default:
-      return <Sheet screen={route.screen} about={about} connection={connection} fleet={live.known} />;
+      return <GlobalScreen screen={route.screen} about={about} connection={connection} fleet={live.known} />;
   }
 }
 
-interface SheetProps extends HistoryPageProps, AboutPageProps {
+interface GlobalScreenProps extends HistoryPageProps, AboutPageProps {
   readonly screen: 'history' | 'audit' | 'about' | 'components';
 }
 
 /** A screen that belongs to no cluster. */
-function Sheet({ screen, about, connection, fleet }: SheetProps) {
+function GlobalScreen({ screen, about, connection, fleet }: GlobalScreenProps) {
   switch (screen) {
     case 'history':
       return <HistoryPage connection={connection} fleet={fleet} />;

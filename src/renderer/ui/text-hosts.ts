@@ -44,7 +44,7 @@ export const siteFileText = {
   failed: (name: string) => `${name} was not saved`,
   keep: 'Not now',
   record: 'Save',
-  acceptAndRecord: 'Accept and save',
+  acceptAndSave: 'Accept and save',
   accept:
     'Muster connects to these addresses and sends them these logins. Check each line marked “to accept”.',
   again: 'Choose another file…',

@@ -9,7 +9,7 @@ export type KeyStorageKind = z.infer<typeof keyStorageKindSchema>;
 /** Shorter passphrases can be guessed by somebody who has a copy of the database. */
 export const MIN_PASSPHRASE_LENGTH = 12;
 
-export const vaultStatusSchema = z.object({
+const vaultStatusSchema = z.object({
   /** `empty`: no secret has been stored yet, so there is no key. */
   state: z.enum(['empty', 'unlocked', 'locked']),
   /** Why the secrets are locked, and how to unlock them. */
@@ -34,7 +34,7 @@ export function canMoveToKeychain({ hasKeychain, keyStorage }: VaultStatus): boo
 
 const passphraseSchema = z.string().min(1).max(1000);
 
-export const newPassphraseSchema = z.object({
+const newPassphraseSchema = z.object({
   passphrase: passphraseSchema,
   /** Keep a key file too, for scripts. */
   keepKeyFile: z.boolean(),

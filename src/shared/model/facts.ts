@@ -24,7 +24,7 @@ export type InstalledDistribution = z.infer<typeof installedDistributionSchema>;
  * What a data directory says of the cluster that its host belongs to. Found through the configuration on the host, not through the site
  * file, which may have changed since.
  */
-export const clusterDataSchema = z.object({
+const clusterDataSchema = z.object({
   distribution: z.enum(['rke2', 'k3s']),
   /** Absolute path of the data directory. */
   directory: z.string(),
@@ -46,7 +46,7 @@ export const mountSchema = z.object({
 });
 
 /** The data directory that a cluster is to have, as it is on a host. */
-export const dataDirectorySchema = z.object({
+const dataDirectorySchema = z.object({
   /** Where it really is: links are followed. */
   path: z.string(),
   /** Whether Muster's own record on the host names it. */

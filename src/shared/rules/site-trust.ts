@@ -136,14 +136,14 @@ export interface TrustChange extends TrustEntry {
   readonly was: readonly string[] | null;
 }
 
-/** The entries of `wanted` that are not among the accepted ones. Pure. */
+/** The entries of `desired` that are not among the accepted ones. Pure. */
 export function trustChanges(
   accepted: readonly TrustEntry[],
-  wanted: readonly TrustEntry[],
+  desired: readonly TrustEntry[],
 ): readonly TrustChange[] {
   const known = new Set(accepted.map(entryText));
   const before = Map.groupBy(accepted, ({ kind, name }) => JSON.stringify([kind, name]));
-  return wanted
+  return desired
     .filter((entry) => !known.has(entryText(entry)))
     .map((entry) => {
       const old = before.get(JSON.stringify([entry.kind, entry.name]));

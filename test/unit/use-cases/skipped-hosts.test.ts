@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { Desired, LiveCluster, Step, WriteTools } from '../../../src/main/orchestrator/engine/phase.ts';
 import { serversAreVoting } from '../../../src/main/orchestrator/phases/distribution-node.ts';
-import { holdCluster, holdRemainingCluster } from '../../../src/main/orchestrator/phases/hold-cluster.ts';
+import { holdCluster, lockRemainingCluster } from '../../../src/main/orchestrator/phases/hold-cluster.ts';
 import { rootContext } from '../../../src/main/platform/call-context.ts';
 import type { ClusterNode } from '../../../src/main/ports/cluster-api.ts';
 import type { LockRequest } from '../../../src/main/ports/cluster-lock.ts';
@@ -163,13 +163,13 @@ describe('the lock of a run without a host', () => {
   it('still counts over all servers, and does not ask the dead one', async () => {
     const expected = { asks: ['s2', 's3'], servers: ['s1', 's2', 's3'] };
     expect(await lockedBy(holdCluster, ['s1'])).toEqual(expected);
-    expect(await lockedBy(holdRemainingCluster, ['s1'])).toEqual(expected);
+    expect(await lockedBy(lockRemainingCluster, ['s1'])).toEqual(expected);
   });
 
   it('is on all that is left of a cluster that is removed after it lost its majority', async () => {
-    expect(await lockedBy(holdRemainingCluster, ['s1', 's2'])).toEqual({ asks: ['s3'], servers: ['s3'] });
+    expect(await lockedBy(lockRemainingCluster, ['s1', 's2'])).toEqual({ asks: ['s3'], servers: ['s3'] });
     const onAgent = { asks: ['a1'], servers: ['a1'] };
-    expect(await lockedBy(holdRemainingCluster, ['s1', 's2', 's3'])).toEqual(onAgent);
+    expect(await lockedBy(lockRemainingCluster, ['s1', 's2', 's3'])).toEqual(onAgent);
   });
 });
 

@@ -7,12 +7,12 @@ import { findingLines } from '../output/findings.ts';
 import { createLookWriter, summaryLine } from '../output/look.ts';
 import { clusterFromSiteFile } from '../site-argument.ts';
 import type { DownArguments } from './down.ts';
-import { type UpArguments, wantedOf } from './up.ts';
+import { runOptionsOf, type UpArguments } from './up.ts';
 
 /** `muster up --dry-run`: what an install would do. The site file is read into a copy of the database in memory. */
 export async function upDryRun(command: CommandContext, args: UpArguments): Promise<ExitCode> {
   const { id: clusterId, name } = await clusterFromSiteFile(command, args);
-  return showDryRun(command, { clusterId, operation: 'install', ...wantedOf(args) }, name);
+  return showDryRun(command, { clusterId, operation: 'install', ...runOptionsOf(args) }, name);
 }
 
 /** `muster down --dry-run`: what an uninstall would do. Nothing is asked, because nothing is done. */

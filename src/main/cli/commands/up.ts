@@ -14,7 +14,7 @@ export interface UpArguments extends SiteArgument {
 }
 
 /** What the options ask of the run. */
-export function wantedOf({
+export function runOptionsOf({
   wishes,
   without,
   newCluster,
@@ -27,6 +27,10 @@ export async function up(command: CommandContext, args: UpArguments): Promise<Ex
   const cluster = await clusterFromSiteFile(command, args);
   command.say(`Cluster ${cluster.name}: ${cluster.distribution} ${cluster.version}`);
   command.say(...withoutLines(args.without));
-  const run = await followRun(command, { clusterId: cluster.id, operation: 'install', ...wantedOf(args) });
+  const run = await followRun(command, {
+    clusterId: cluster.id,
+    operation: 'install',
+    ...runOptionsOf(args),
+  });
   return tellEnd(command, await offerNewCluster(command, run), endWords('install', cluster.name));
 }

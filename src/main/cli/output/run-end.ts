@@ -40,11 +40,11 @@ export function withoutLines(names: readonly string[]): readonly string[] {
 }
 
 /** Where hosts do not answer: how the run continues without them. */
-export function sayHowToSkip({ app, say }: CommandContext, runId: RunId, goesOn: string): void {
+export function sayHowToSkip({ app, say }: CommandContext, runId: RunId, resumeCommand: string): void {
   const silent = silentHosts(app.deps, runId);
   if (silent.length === 0) return;
   const flags = silent.map((name) => ` --without ${name}`).join('');
-  say(`To continue without ${silent.join(', ')}, run: ${goesOn}${flags}`);
+  say(`To continue without ${silent.join(', ')}, run: ${resumeCommand}${flags}`);
 }
 
 /** Says how a run ended, shows what the preflight found, where the report is, and how the run can go on. */

@@ -2,7 +2,7 @@ import type { Operation } from '../engine/phase.ts';
 import { connect } from '../phases/connect.ts';
 import { forgetCluster } from '../phases/forget-cluster.ts';
 import { gatherFacts } from '../phases/gather-facts.ts';
-import { holdRemainingCluster } from '../phases/hold-cluster.ts';
+import { lockRemainingCluster } from '../phases/hold-cluster.ts';
 import { report } from '../phases/report.ts';
 import { uninstallAgents, uninstallServers } from '../phases/uninstall-nodes.ts';
 
@@ -14,7 +14,7 @@ export const uninstall: Operation = {
   phases: [
     connect,
     gatherFacts,
-    holdRemainingCluster,
+    lockRemainingCluster,
     uninstallAgents,
     uninstallServers,
     forgetCluster,

@@ -36,7 +36,7 @@ export const holdCluster: ChangingPhase = {
  * The same for a cluster that is being removed. If it has lost its majority for good, no laptop can get one: then all servers that are left are
  * locked.
  */
-export const holdRemainingCluster: ChangingPhase = {
+export const lockRemainingCluster: ChangingPhase = {
   ...holdCluster,
   run: async (ctx, batch, tools) => {
     const targets = reachedTargets(tools);

@@ -44,11 +44,6 @@ const ATTEMPTS = 3;
 /** How long a host may take to answer a renewal or a release, milliseconds. */
 const ANSWER_LIMIT_MS = 10_000;
 
-/** The lock of one run, not acquired yet. */
-export function createLock(parts: LockParts): ClusterLock {
-  return new Lock(parts);
-}
-
 interface LockedServer {
   readonly server: HostTarget;
   /** When the lease was taken, in the server's time. */
@@ -58,7 +53,8 @@ interface LockedServer {
   isSilent: boolean;
 }
 
-class Lock implements ClusterLock {
+/** The lock of one run. Nothing is locked before `acquire`. */
+export class MajorityLock implements ClusterLock {
   readonly #parts: LockParts;
   readonly #id = newId('lease');
   readonly #lost = new AbortController();

@@ -5,7 +5,7 @@ import { MusterError } from '../../../shared/model/error.ts';
 import { ownIdentity } from '../../platform/process-identity.ts';
 import type { ClusterLocks } from '../../ports/cluster-lock.ts';
 import type { HostWriter } from '../../ports/hosts.ts';
-import { type AskLease, createLock, type LeaseTaker, type LeaseTiming } from './cluster-lock.ts';
+import { type AskLease, type LeaseTaker, type LeaseTiming, MajorityLock } from './cluster-lock.ts';
 import { parseLeaseAnswer } from './lease-answer.ts';
 import { LEASE_DIRECTORY, LEASE_SCRIPT, leaseBusyExit } from './lease-script.ts';
 
@@ -44,7 +44,7 @@ export function createClusterLocks(options: ClusterLocksOptions): ClusterLocks {
   const taker = async () => options.taker ?? (await thisTaker());
   const held = new Set<string>();
   return {
-    forRun: (owner) => createLock({ ask, owner, taker, timing, held }),
+    forRun: (owner) => new MajorityLock({ ask, owner, taker, timing, held }),
     look: async (ctx, server) => {
       const answer = await ask(ctx, server, ['look', '']);
       return answer.is === 'held' ? answer.found : null;

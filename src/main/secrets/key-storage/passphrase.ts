@@ -11,7 +11,7 @@ const SALT_BYTES = 16;
  * 128 MiB and about half a second for one guess: the first choice for scrypt in OWASP's Password Storage Cheat Sheet. Stored with the
  * key, so that it can be raised later. Not Argon2: Node has it, but Electron's BoringSSL does not.
  */
-export const SCRYPT_COST = { N: 131_072, r: 8, p: 1 };
+const SCRYPT_COST = { N: 131_072, r: 8, p: 1 };
 export type ScryptCost = typeof SCRYPT_COST;
 
 const wrappedSchema = z.object({

@@ -63,13 +63,13 @@ export function ResumeDialog(props: ResumeDialogProps) {
           onToggle={() => setAccepted(toggled(accepted, change.name))}
         />
       ))}
-      <Grave {...props} />
+      <DataLossWarning {...props} />
     </Dialog>
   );
 }
 
 /** What the cluster's name is typed for. */
-function Grave({ clusterName, preview, createsCluster }: ResumeDialogProps) {
+function DataLossWarning({ clusterName, preview, createsCluster }: ResumeDialogProps) {
   const uninstalls = preview?.uninstalls ?? null;
   if (createsCluster) {
     return (
@@ -134,17 +134,17 @@ function asksName({
 
 function StartButton(props: FootProps & { readonly typed: string }) {
   const { clusterName, preview, accepted, open, starting, typed, onStart } = props;
-  const isGrave = asksName(props);
+  const isDestructive = asksName(props);
   const action = props.createsCluster ? text.createCluster.start : text.resume.uninstall;
-  const isConfirmed = open === 0 && (!isGrave || isNameTyped(typed, clusterName));
+  const isConfirmed = open === 0 && (!isDestructive || isNameTyped(typed, clusterName));
   return (
     <button
       type="button"
-      className={isGrave ? 'btn bad' : 'btn primary'}
+      className={isDestructive ? 'btn bad' : 'btn primary'}
       disabled={preview === null || !isConfirmed || starting}
       onClick={() => preview !== null && onStart({ accept: accepted, seen: preview.seen, typedName: typed })}
     >
-      {isGrave ? action : text.resume.start}
+      {isDestructive ? action : text.resume.start}
     </button>
   );
 }

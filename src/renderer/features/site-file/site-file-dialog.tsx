@@ -114,7 +114,7 @@ function Foot(props: SiteFileDialogProps & { readonly read: Read | null; readonl
           disabled={!ready || recording}
           onClick={() => props.onRecord(beside ? directory : null)}
         >
-          {read.changes.some(({ kind }) => kind === 'trusts') ? words.acceptAndRecord : words.record}
+          {read.changes.some(({ kind }) => kind === 'trusts') ? words.acceptAndSave : words.record}
         </button>
       )}
     </>
