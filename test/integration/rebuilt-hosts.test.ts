@@ -19,7 +19,7 @@ describe.skipIf(!isRoot)('hosts that were rebuilt (skipped without root: hosts n
   const kubectl = (host: string, words: string) =>
     lab.sh(host, `k3s kubectl --cache-dir=/tmp/kubectl-cache ${words}`);
   const clusterOf = (host: string) =>
-    lab.sh(host, `cat ${dataDir}/agent/server-ca.crt | sha256sum | cut -d' ' -f1`);
+    lab.sh(host, `sha256sum ${dataDir}/agent/server-ca.crt | cut -d' ' -f1`);
   const memberHosts = async (host: string) =>
     (await etcdOn(lab, host, dataDir).members()).map(({ name: member }) => member.slice(0, -9)).toSorted();
 
@@ -61,7 +61,7 @@ describe.skipIf(!isRoot)('hosts that were rebuilt (skipped without root: hosts n
     await expectOneCluster();
   });
 
-  test('a second cluster that the initial server created on an empty disk stops the run before any change', async () => {
+  test('a second cluster that the initial server created on an empty disk stops a run and a rollback before any change', async () => {
     // Without its data, the service of an initial server creates a cluster by itself.
     await lab.sh(
       'server-1',
@@ -73,6 +73,12 @@ describe.skipIf(!isRoot)('hosts that were rebuilt (skipped without root: hosts n
     );
     await expect.poll(() => clusterOf('server-1').catch(() => '')).toMatch(/^[0-9a-f]{64}/);
     expect(await clusterOf('server-1')).not.toBe(clusterId);
+    // The last run installed server-3, which the empty cluster does not know.
+    const rollback = await cli.run(['rollback', 'edge', '--yes', 'edge']);
+    expect(rollback.stderr).toContain(
+      'Nothing was rolled back, because the hosts belong to 2 different clusters',
+    );
+    expect(await clusterOf('server-3')).toBe(clusterId);
     const refused = await cli.run(['up', site]);
     expect(refused.code).toBe(3);
     expect(refused.stderr + refused.stdout).toContain('belong to 2 different clusters');

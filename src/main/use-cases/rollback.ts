@@ -7,15 +7,18 @@ import {
   stepsToUndo,
 } from '../../shared/model/rollback.ts';
 import type { Run, StepBefore } from '../../shared/model/run.ts';
+import { severalClusters } from '../../shared/rules/preflight/membership.ts';
+import { isUnreachable } from '../../shared/rules/unreachable.ts';
 import {
   executeRollback,
   type RollbackWork,
   restingStatus,
 } from '../orchestrator/engine/execute-rollback.ts';
 import { type FirstVerdict, firstLook } from '../orchestrator/engine/first-look.ts';
-import type { ChangingPhase, Phase, ReadTools, UndoStep } from '../orchestrator/engine/phase.ts';
+import type { ChangingPhase, Desired, Phase, ReadTools, UndoStep } from '../orchestrator/engine/phase.ts';
 import { isSkipped } from '../orchestrator/engine/skip-hosts.ts';
 import { operations } from '../orchestrator/operations/index.ts';
+import { serversOf, targetOf } from '../orchestrator/phases/steps.ts';
 import type { CallContext } from '../platform/call-context.ts';
 import { isoNow } from '../platform/clock.ts';
 import { mapLimited } from '../platform/limited.ts';
@@ -75,7 +78,7 @@ export interface StartedRollback extends StartedRun {
 /**
  * Keeps the evidence, then walks back as the offer says.
  * @throws MusterError `run-locked` while another run has the cluster, `run-mismatch` where the journal no longer says what the offer showed,
- * `database-corrupt` where it lacks what the run's files know,
+ * `database-corrupt` where it lacks what the run's files know, `preflight-blocked` if the servers belong to different clusters,
  * `ansible-missing`, `ansible-too-old`. Nothing has been taken back then; nor where `finished` rejects.
  */
 export async function startRollback(
@@ -87,6 +90,7 @@ export async function startRollback(
   const { run, plan, touchesHosts } = offer;
   if (touchesHosts) await deps.playbooks.check(ctx);
   const reading = await readWithout(ctx, deps, offer, without);
+  if (touchesHosts) await requireOneCluster(ctx, deps, reading.desired);
   await requireNewest(deps, run.id);
   deps.journal.beginRollback(run.id, deps.owner);
   const at = isoNow(deps.clock);
@@ -124,6 +128,34 @@ export async function startRollback(
   // Who follows the end need not listen to the beginning.
   began.catch(() => undefined);
   return { runId: run.id, plan: run.plan, finished, evidence, began };
+}
+
+/**
+ * An initial server that lost its data starts an empty cluster. That cluster does not know the other servers, so its quorum would allow
+ * uninstalling all of them, with the only copies of the data.
+ */
+async function requireOneCluster(
+  ctx: CallContext,
+  { hosts, stores }: AppDeps,
+  desired: Desired,
+): Promise<void> {
+  const servers = serversOf(desired).filter(
+    ({ id }) => !isSkipped(desired, id) && stores.nodes.byId(id)?.status !== 'removed',
+  );
+  if (servers.length < 2) return;
+  const asked = await mapLimited(servers, PARALLEL_LOOKS, async (server) => {
+    const facts = await hosts.facts(ctx, targetOf(desired, server)).catch((error: unknown) => {
+      // The rollback stops at this host later, and offers to continue without it.
+      if (isUnreachable(error)) return null;
+      throw error;
+    });
+    return { hostname: server.hostname, facts };
+  });
+  const split = severalClusters(desired.cluster.distribution, asked);
+  if (split === null) return;
+  throw new MusterError('preflight-blocked', `Nothing was rolled back, because ${split.seen}.`, {
+    cure: split.cure.join(' '),
+  });
 }
 
 /** What one look says of a step that would be taken back. */

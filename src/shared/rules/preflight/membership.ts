@@ -2,7 +2,7 @@ import type { Distribution } from '../../model/cluster.ts';
 import type { HostFacts } from '../../model/facts.ts';
 import type { Finding } from '../../model/finding.ts';
 import { traitsOf } from '../distributions.ts';
-import { clusterDataOf, existingClusters, type FoundCluster } from '../existing-cluster.ts';
+import { type AskedHost, clusterDataOf, existingClusters, type FoundCluster } from '../existing-cluster.ts';
 import type { PreflightInput, Rule, SeenNode, Verdict } from './rule.ts';
 import { block, clusterSubject, findingOf, seenNodes, warn } from './rule.ts';
 
@@ -25,13 +25,16 @@ function runsServer(distribution: Distribution, facts: HostFacts): boolean {
   );
 }
 
-function severalClusters(clusters: readonly FoundCluster[], { cluster }: PreflightInput): Verdict {
-  const { uninstallScripts } = traitsOf(cluster.distribution);
+/** Blocks if the hosts belong to more than one cluster; null otherwise. */
+export function severalClusters(distribution: Distribution, hosts: readonly AskedHost[]): Verdict | null {
+  const clusters = existingClusters(distribution, hosts).clusters.filter(({ id }) => id !== null);
+  if (clusters.length < 2) return null;
+  const { uninstallScripts } = traitsOf(distribution);
   const scripts = [...new Set(Object.values(uninstallScripts))].join(' or ');
   return block(
     `the hosts belong to ${clusters.length} different clusters: ${clusters.map(membersText).join('; ')}`,
     'Find out which cluster is in use: run "kubectl get nodes" on a server of each.',
-    `On the hosts of the other cluster, run ${scripts}. This deletes its data. Then start again: these hosts join the remaining cluster.`,
+    `On the hosts of the other cluster, run ${scripts}. This deletes its data. Then run muster up: these hosts join the remaining cluster.`,
   );
 }
 
@@ -70,12 +73,10 @@ function giveUpText(cluster: string): string {
 function judgeMembership(input: PreflightInput): Verdict | null {
   const { cluster } = input;
   const seen = seenNodes(input);
-  const { clusters, unknown } = existingClusters(
-    cluster.distribution,
-    input.nodes.map(({ node, facts }) => ({ hostname: node.hostname, facts })),
-  );
-  const known = clusters.filter(({ id }) => id !== null);
-  if (known.length > 1) return severalClusters(known, input);
+  const hosts = input.nodes.map(({ node, facts }) => ({ hostname: node.hostname, facts }));
+  const split = severalClusters(cluster.distribution, hosts);
+  if (split !== null) return split;
+  const { clusters, unknown } = existingClusters(cluster.distribution, hosts);
   const initial = seen.find(({ node }) => node.isInitial);
   if (initial === undefined || clusterDataOf(cluster.distribution, initial.facts)?.hasDatastore) return null;
   const [found] = clusters;
