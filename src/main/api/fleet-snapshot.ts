@@ -42,11 +42,11 @@ export function fleetSnapshot(services: AppServices, clusterId: ClusterId | null
   });
 }
 
-function cleanups({ stores }: AppServices): readonly Cleanup[] {
+function cleanups({ stores, journal }: AppServices): readonly Cleanup[] {
   return stores.cleanups.list().map((saved) => {
     const node = stores.nodes.byId(saved.nodeId);
     const cluster = node === null || node.clusterId === null ? null : stores.clusters.byId(node.clusterId);
-    return withCommand(saved, { node, cluster });
+    return withCommand(saved, { node, cluster, run: journal.run(saved.runId) });
   });
 }
 

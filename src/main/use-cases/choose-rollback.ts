@@ -1,5 +1,5 @@
 import { MusterError } from '../../shared/model/error.ts';
-import { runIdSchema } from '../../shared/model/ids.ts';
+import { type NodeId, runIdSchema } from '../../shared/model/ids.ts';
 import type { RollbackLimit, RollbackPlan } from '../../shared/model/rollback.ts';
 import type { Run } from '../../shared/model/run.ts';
 import { hasChanges, planRollback } from '../orchestrator/engine/plan-rollback.ts';
@@ -28,9 +28,7 @@ export function chooseRollback(
   { what, limit }: { readonly what: string | null; readonly limit: RollbackLimit },
 ): ChosenRollback {
   const run = (what === null ? null : deps.journal.run(runIdSchema.parse(what))) ?? newestRun(deps, what);
-  // Cleaning a host that the rollback skipped takes nothing from newer runs: its node has left the cluster.
-  const hasCleanups = deps.stores.cleanups.list().some(({ runId }) => runId === run.id);
-  if (run.status === 'rolled-back' && hasCleanups) return { run, plan: rollbackPlan(deps, run, limit) };
+  if (hostsToClean(deps, run, limit) !== null) return { run, plan: rollbackPlan(deps, run, limit) };
   if (run.status === 'rolled-back') {
     throw new MusterError('run-mismatch', `Run ${run.id} is already rolled back. Nothing was changed.`, {
       cure: `To roll back an earlier run, name it: muster rollback RUN (muster runs lists them). To remove the cluster: muster down ${run.plan.clusterName}`,
@@ -41,14 +39,29 @@ export function chooseRollback(
 }
 
 /** What rolling a run back comes to, as the journal has it now. */
-export function rollbackPlan({ stores, journal }: ChooseDeps, run: Run, limit: RollbackLimit): RollbackPlan {
+export function rollbackPlan(deps: ChooseDeps, run: Run, limit: RollbackLimit): RollbackPlan {
+  const { stores, journal } = deps;
+  const onlyHosts = hostsToClean(deps, run, limit);
   const nodes = run.plan.phases.flatMap(({ batches }) => batches.flat()).map(({ nodeId }) => nodeId);
   return planRollback({
     past: { run, steps: journal.steps(run.id) },
     operation: operations[run.operation],
     limit,
+    ...(onlyHosts !== null && { onlyHosts }),
     initialServer: nodes.find((id) => id !== null && stores.nodes.byId(id)?.isInitial === true) ?? null,
   });
+}
+
+/**
+ * The hosts that an earlier rollback skipped, if cleaning them is all that this one may do; null otherwise. This takes nothing from newer runs:
+ * a run that installs such a host again deletes its cleanup.
+ */
+function hostsToClean(deps: ChooseDeps, run: Run, limit: RollbackLimit): ReadonlySet<NodeId> | null {
+  const cleanups = deps.stores.cleanups.list().filter(({ runId }) => runId === run.id);
+  if (cleanups.length === 0) return null;
+  const isCleanup =
+    run.status === 'rolled-back' || (limit.kind === 'only-failed' && newerChange(deps, run) !== undefined);
+  return isCleanup ? new Set(cleanups.map(({ nodeId }) => nodeId)) : null;
 }
 
 function newestRun(deps: ChooseDeps, clusterName: string | null): Run {
@@ -68,15 +81,20 @@ function readable({ id, run, reason }: RecordedRun): Run {
   });
 }
 
-function requireNotBuiltOn(deps: ChooseDeps, run: Run): void {
+/** The newest run that changed the cluster after this one. */
+function newerChange(deps: ChooseDeps, run: Run): Run | undefined {
   const runs = deps.journal.history(run.clusterId);
   const newer = runs.slice(
     0,
     runs.findIndex(({ id }) => id === run.id),
   );
-  const upon = newer
+  return newer
     .map(readable)
     .find((one) => one.status !== 'rolled-back' && hasChanges(rollbackPlan(deps, one, { kind: 'all' })));
+}
+
+function requireNotBuiltOn(deps: ChooseDeps, run: Run): void {
+  const upon = newerChange(deps, run);
   if (upon === undefined) return;
   const isFinal = upon.plan.phases.every(({ reversal }) => reversal !== 'way-back');
   throw new MusterError(

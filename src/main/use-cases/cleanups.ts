@@ -12,20 +12,22 @@ import type { AppDeps } from './deps.ts';
 import { targetsOf } from './desired.ts';
 import { clusterById } from './sites.ts';
 
-type StoreDeps = Pick<AppDeps, 'stores'>;
+type StoreDeps = Pick<AppDeps, 'stores' | 'journal'>;
 
 /** What runs have left on hosts of a cluster that did not answer. */
-export function cleanupsOfCluster({ stores }: StoreDeps, clusterId: ClusterId): readonly Cleanup[] {
+export function cleanupsOfCluster({ stores, journal }: StoreDeps, clusterId: ClusterId): readonly Cleanup[] {
   const cluster = stores.clusters.byId(clusterId);
   return stores.cleanups.list().flatMap((saved) => {
     const node = stores.nodes.byId(saved.nodeId);
-    return node?.clusterId === clusterId ? [withCommand(saved, { node, cluster })] : [];
+    return node?.clusterId === clusterId
+      ? [withCommand(saved, { node, cluster, run: journal.run(saved.runId) })]
+      : [];
   });
 }
 
 /** What a rollback has left on hosts that did not answer. */
-export function cleanupsOfRollback({ stores }: StoreDeps, { id, clusterId }: Run): readonly Cleanup[] {
-  return cleanupsOfCluster({ stores }, clusterId).filter(({ runId }) => runId === id);
+export function cleanupsOfRollback(deps: StoreDeps, { id, clusterId }: Run): readonly Cleanup[] {
+  return cleanupsOfCluster(deps, clusterId).filter(({ runId }) => runId === id);
 }
 
 /** Hosts whose nodes an earlier run removed without them: the next `muster down` cleans them as well. */
@@ -38,7 +40,7 @@ export function abandonedHosts(deps: StoreDeps, clusterId: ClusterId): readonly 
 /** Those of them that answer again. */
 export async function nodesToClean(
   ctx: CallContext,
-  deps: Pick<AppDeps, 'stores' | 'hosts'>,
+  deps: Pick<AppDeps, 'stores' | 'journal' | 'hosts'>,
   clusterId: ClusterId,
 ): Promise<readonly NodeId[]> {
   const ids = abandonedHosts(deps, clusterId).map(({ nodeId }) => nodeId);

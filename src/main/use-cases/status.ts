@@ -37,6 +37,6 @@ export function fleetStatus({
         installationError,
       })),
     run: runHistory({ stores, journal, ownerState }, id, 1)[0] ?? null,
-    cleanups: cleanupsOfCluster({ stores }, id),
+    cleanups: cleanupsOfCluster({ stores, journal }, id),
   }));
 }

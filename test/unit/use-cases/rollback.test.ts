@@ -20,7 +20,7 @@ import type { OperationId } from '../../../src/shared/model/plan.ts';
 import { stepsToUndo } from '../../../src/shared/model/rollback.ts';
 import type { RestingRunStatus, StepStatus } from '../../../src/shared/model/run.ts';
 import { type TestDatabase, testDatabase } from '../../support/database.ts';
-import { siteWith } from '../../support/descriptions.ts';
+import { nodeRow, siteWith } from '../../support/descriptions.ts';
 import { thrownBy } from '../../support/thrown.ts';
 
 let database: TestDatabase;
@@ -168,6 +168,30 @@ describe('the run that is rolled back', () => {
     });
     expect(readRollback(depsWith(), { what: null, limit: all })).toMatchObject({ isOpen: false });
   });
+
+  it.each([
+    ['rolled-back', all],
+    ['stopped', { kind: 'only-failed' }],
+  ] as const)(
+    'cleans a skipped host of a %s run, but not one that was installed again',
+    async (status, limit) => {
+      const { journal, stores } = database;
+      stores.descriptions.apply(siteWith({ servers: 1, agents: 2 }));
+      const runId = await past({ 'join-first-agent/a1': 'failed', 'join-agents/a2': 'failed' }, 'stopped');
+      journal.beginRollback(runId, owner);
+      journal.settleRun(runId, status, null);
+      await past({ 'join-first-agent/a1': 'done' });
+      const host = { nodeId: nodeRow('a2', 'agent').id, hostname: 'a2', clusterName: 'edge' };
+      stores.cleanups.save({
+        ...host,
+        runId,
+        operation: 'rollback',
+        remains: 'RKE2',
+        since: owner.startedAt,
+      });
+      expect(undoneBy(readRollback(depsWith(), { what: runId, limit }))).toEqual(['join-agents/a2']);
+    },
+  );
 
   it('is none where there was no run', () => {
     expect(thrownBy(() => readRollback(depsWith(), { what: 'edge', limit: all }))).toMatchObject({

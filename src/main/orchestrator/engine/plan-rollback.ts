@@ -22,6 +22,8 @@ export interface RollbackRequest {
   readonly past: PastRun;
   readonly operation: Operation;
   readonly limit: RollbackLimit;
+  /** Steps on other hosts, and on the cluster as a whole, are not rolled back. */
+  readonly onlyHosts?: ReadonlySet<NodeId>;
   /** The node that the others joined; null where none is known. */
   readonly initialServer: NodeId | null;
 }
@@ -96,8 +98,13 @@ function missingRows({ run, steps }: PastRun): readonly StepId[] {
 }
 
 /** The part of the way back that was asked for; empty groups and phases are left out. */
-function limited(phases: readonly RollbackPhase[], { past, limit }: RollbackRequest): RollbackPhase[] {
-  const isWanted = wantedBy(limit, past);
+function limited(
+  phases: readonly RollbackPhase[],
+  { past, limit, onlyHosts }: RollbackRequest,
+): RollbackPhase[] {
+  const isInLimit = wantedBy(limit, past);
+  const isWanted = (item: RollbackItem) =>
+    isInLimit(item) && (onlyHosts === undefined || (item.nodeId !== null && onlyHosts.has(item.nodeId)));
   return phases.flatMap(({ id, title, batches }) => {
     const left = batches.map((batch) => batch.filter(isWanted)).filter((batch) => batch.length > 0);
     return left.length === 0 ? [] : [{ id, title, batches: left }];
