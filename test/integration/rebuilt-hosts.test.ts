@@ -1,6 +1,6 @@
-import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { createLab, type Lab, removeLab } from '../lab/lab.ts';
-import { cliFor, siteFor } from '../support/cli-lab.ts';
+import { cliFor, signsOf, siteFor } from '../support/cli-lab.ts';
 import { etcdOn } from '../support/etcd-on-host.ts';
 import type { MusterCli } from '../support/muster-cli.ts';
 
@@ -43,8 +43,29 @@ describe.skipIf(!isRoot)('hosts that were rebuilt (skipped without root: hosts n
     await removeLab(name);
   });
 
-  test('a new disk in the initial server: it joins the running cluster and creates no second one', async () => {
+  test('a new disk in the initial server: a laptop that knows nothing of the cluster creates no second one', async () => {
     await lab.reset('server-1');
+    const other = await cliFor(lab);
+    onTestFinished(() => other.dispose());
+    const withoutRoles = await siteFor(lab, other, {
+      distribution: 'k3s',
+      user: 'keyed',
+      edit: (file) => {
+        file.setIn(['clusters', 'edge', 'servers'], { 'server-1': { initial: true } });
+        file.deleteIn(['clusters', 'edge', 'agents']);
+      },
+    });
+    for (const command of ['check', 'up']) {
+      const refused = await other.run([command, withoutRoles]);
+      expect(refused.stdout).toContain('a cluster exists on hosts without a role: server-2, server-3');
+      expect(refused.code).toBe(3);
+    }
+    const whole = await other.run(['up', await siteFor(lab, other, { distribution: 'k3s', user: 'keyed' })]);
+    expect(whole.stdout).toContain('work from the laptop that installed it');
+    expect(await signsOf(lab, 'server-1')).toBe('');
+  });
+
+  test('a new disk in the initial server: it joins the running cluster and creates no second one', async () => {
     const checked = await cli.run(['check', site]);
     expect(checked.stdout + checked.stderr).toContain(
       'server-1 has no cluster data, but the cluster is running on server-2, server-3',

@@ -1,13 +1,14 @@
 import type { Cluster } from '../../shared/model/cluster.ts';
 import { MusterError } from '../../shared/model/error.ts';
 import type { Finding } from '../../shared/model/finding.ts';
+import { endpointOf } from '../../shared/model/host-key.ts';
 import type { ClusterId, NodeId } from '../../shared/model/ids.ts';
 import type { Node } from '../../shared/model/node.ts';
-import type { Desired } from '../orchestrator/engine/phase.ts';
+import type { Desired, SpareHost } from '../orchestrator/engine/phase.ts';
 import type { CallContext } from '../platform/call-context.ts';
 import type { HostTarget } from '../ports/host-target.ts';
 import type { AppDeps } from './deps.ts';
-import { hostTargets } from './host-targets.ts';
+import { hostTarget, hostTargets, type TargetSources } from './host-targets.ts';
 import { pathsOfSite, withResolvedPaths } from './site-paths.ts';
 import { clusterById } from './sites.ts';
 
@@ -17,15 +18,41 @@ export function targetsOf(
   cluster: Cluster,
   returning: readonly NodeId[] = [],
 ): ReadonlyMap<NodeId, HostTarget> {
+  return hostTargets(sourcesOf(deps, cluster, returning));
+}
+
+function sourcesOf(
+  deps: Pick<AppDeps, 'stores'>,
+  cluster: Cluster,
+  returning: readonly NodeId[],
+): TargetSources {
   const { nodes, credentials } = deps.stores;
   const resolve = pathsOfSite(deps, cluster.siteId);
-  return hostTargets({
+  return {
     nodes: nodes.ofSite(cluster.siteId).map((node) => asReturned(node, returning)),
     credentials: credentials
       .ofSite(cluster.siteId)
       .map((credential) => withResolvedPaths(credential, resolve)),
     cluster,
-  });
+  };
+}
+
+/** A spare host is asked with its own login. No host on the route to it receives the cluster's login. */
+function spareHostsOf({ stores }: Pick<AppDeps, 'stores'>, sources: TargetSources): readonly SpareHost[] {
+  const isPinned = (target: HostTarget | null): boolean =>
+    target === null || (stores.hostKeys.byEndpoint(endpointOf(target)).length > 0 && isPinned(target.jump));
+  const targetOf = (node: Node): HostTarget | null => {
+    try {
+      const target = hostTarget(node, { ...sources, cluster: null });
+      return isPinned(target) ? target : null;
+    } catch (error) {
+      if (error instanceof MusterError) return null;
+      throw error;
+    }
+  };
+  return sources.nodes
+    .filter(({ clusterId }) => clusterId === null)
+    .map((node) => ({ node, target: targetOf(node) }));
 }
 
 /** What is wanted, and what reading the artifacts said. */
@@ -57,7 +84,9 @@ export async function readDesired(
     throw new MusterError('not-found', `The site of cluster ${cluster.name} is missing.`);
   const { returning = [] } = options;
   const nodes = nodesOf(deps, clusterId, returning);
-  const targets = targetsOf(deps, cluster, returning);
+  const sources = sourcesOf(deps, cluster, returning);
+  const targets = hostTargets(sources);
+  const spareHosts = options.withoutBundle === true ? [] : spareHostsOf(deps, sources);
   const reading =
     cluster.bundlePath === null || options.withoutBundle === true
       ? { bundle: null, findings: [] }
@@ -66,7 +95,7 @@ export async function readDesired(
           checksums: cluster.bundleChecksums,
         });
   return {
-    desired: { site, cluster, nodes, bundle: reading.bundle, targets },
+    desired: { site, cluster, nodes, bundle: reading.bundle, targets, spareHosts },
     bundleFindings: reading.findings,
   };
 }

@@ -5,6 +5,7 @@ import { judgePreflight } from '../../shared/rules/preflight/judge.ts';
 import type { PreflightNode } from '../../shared/rules/preflight/rule.ts';
 import type { Desired } from '../orchestrator/engine/phase.ts';
 import { judgeInstalledNodes } from '../orchestrator/phases/installed-nodes.ts';
+import { checkSpareHosts } from '../orchestrator/phases/preflight.ts';
 import type { CallContext } from '../platform/call-context.ts';
 import { isoNow } from '../platform/clock.ts';
 import { mapLimited } from '../platform/limited.ts';
@@ -34,6 +35,7 @@ export async function observeAndJudge(
   return [
     ...bundleFindings,
     ...judgePreflight({ cluster, nodes, bundle }),
+    ...(await checkSpareHosts(ctx, { cluster, nodes, bundle }, { desired, hosts: deps.hosts })),
     ...(await judgeInstalledNodes(ctx, reached, previewTools(deps, reading).tools)),
   ];
 }

@@ -16,8 +16,6 @@ const s1 = nodeRow('s1', 'server', { isInitial: true });
 const s2 = nodeRow('s2', 'server');
 const s3 = nodeRow('s3', 'server');
 const nodes = [s1, s2, s3];
-const spare = nodeRow('spare', 'server', { clusterId: null, role: null });
-const all = [...nodes, spare];
 const token = `K10${'a'.repeat(64)}::server:secret`;
 
 /** Facts of a server that has the data of a cluster. */
@@ -59,11 +57,11 @@ function toolsFor(
     desired: {
       cluster,
       nodes,
-      targets: new Map(all.map(({ id, hostname }) => [id, { nodeId: id, name: hostname }])),
+      targets: new Map(nodes.map(({ id, hostname }) => [id, { nodeId: id, name: hostname }])),
       ...changes,
     },
     nodeById: (id: string) => {
-      const node = all.find((each) => each.id === id) ?? s1;
+      const node = nodes.find((each) => each.id === id) ?? s1;
       const facts = now.get(node) ?? sampleFacts();
       return { ...node, facts: facts instanceof MusterError ? node.facts : facts };
     },
@@ -146,28 +144,6 @@ describe('installing the initial server', () => {
     const changes = { skippedHosts: new Set([s3.id]), mayCreateCluster: true };
     const tools = toolsFor(new Map([[s2, member]]), running, changes);
     expect(await useOf(tools)).toMatchObject({ playbook: 'install_joining_servers' });
-  });
-
-  it('creates nothing where a host without a role has the data of a server', async () => {
-    await expect(useOf(toolsFor(new Map([[spare, member]]), silent))).rejects.toMatchObject({
-      message: expect.stringContaining('spare has the data of a cluster, but no role'),
-    });
-  });
-
-  it('creates nothing while such a host is switched off, until the name is typed', async () => {
-    const gone = new MusterError('host-unreachable', 'spare did not answer.', { retryable: true });
-    const tools = (changes: Partial<Desired>): WriteTools => ({
-      ...toolsFor(new Map([[spare, gone]]), silent, changes),
-      nodeById: (id) => (id === spare.id ? { ...spare, facts: member } : { ...s1, facts: sampleFacts() }),
-    });
-    await expect(useOf(tools({}))).rejects.toMatchObject({ message: expect.stringContaining('spare') });
-    expect(await useOf(tools({ mayCreateCluster: true }))).toEqual({ playbook: 'install_initial_server' });
-  });
-
-  it('passes over a host without a role that is switched off', async () => {
-    const gone = new MusterError('host-unreachable', 'spare did not answer.', { retryable: true });
-    const tools = toolsFor(new Map([[spare, gone]]), silent);
-    expect(await useOf(tools)).toEqual({ playbook: 'install_initial_server' });
   });
 });
 

@@ -33,10 +33,18 @@ export interface Desired {
   readonly nodes: readonly Node[];
   readonly bundle: Bundle | null;
   readonly targets: ReadonlyMap<NodeId, HostTarget>;
+  /** Hosts of the site without a role; none when absent. They are only asked whether they run the cluster. */
+  readonly spareHosts?: readonly SpareHost[];
   /** Hosts that do not answer and that the run continues without; none when absent. */
   readonly skippedHosts?: ReadonlySet<NodeId>;
   /** Whether the user has typed the cluster's name to create it although a host that cannot be asked may run it already. */
   readonly mayCreateCluster?: boolean;
+}
+
+export interface SpareHost {
+  readonly node: Node;
+  /** Null if the host has no pinned key or no login. */
+  readonly target: HostTarget | null;
 }
 
 /** A step as a phase meets it while running. */

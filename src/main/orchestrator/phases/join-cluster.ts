@@ -3,7 +3,6 @@ import type { Node } from '../../../shared/model/node.ts';
 import { dataPathsOf, traitsOf } from '../../../shared/rules/distributions.ts';
 import { type AskedHost, clusterDataOf, existingClusters } from '../../../shared/rules/existing-cluster.ts';
 import { mayExist } from '../../../shared/rules/preflight/membership.ts';
-import { isUnreachable } from '../../../shared/rules/unreachable.ts';
 import { type CallContext, withDeadline } from '../../platform/call-context.ts';
 import { mapLimited } from '../../platform/limited.ts';
 import { catCommand } from '../../ports/commands.ts';
@@ -83,7 +82,6 @@ async function mustJoin(ctx: CallContext, tools: ReadTools): Promise<boolean> {
   const [found] = clusters;
   if (found === undefined) {
     if (unknown.length > 0 && desired.mayCreateCluster !== true) throw mayExistError(name, unknown);
-    await refuseSpareServers(ctx, tools);
     return false;
   }
   const live = await tools.liveCluster(ctx, ctx.clock.now());
@@ -115,42 +113,6 @@ function askOthers(
     hostname: node.hostname,
     facts: isSkipped(desired, node.id) ? null : await hosts.facts(ctx, targetOf(desired, node)),
   }));
-}
-
-/**
- * Looks for a server of this cluster among the hosts of the site without a role: a site file that lost its servers must not lead to a second
- * cluster. Spare hosts are often switched off: of one that does not answer, the last known facts count.
- * @throws MusterError `preflight-blocked` naming the hosts.
- */
-async function refuseSpareServers(ctx: CallContext, tools: ReadTools): Promise<void> {
-  const { desired, hosts } = tools;
-  const { distribution, name } = desired.cluster;
-  const spare = [...desired.targets.values()].filter(
-    ({ nodeId }) => tools.nodeById(nodeId).clusterId === null,
-  );
-  const asked = await mapLimited(spare, PARALLEL_HOSTS, async (target) => {
-    const now = await hosts.facts(ctx, target).catch((error: unknown) => {
-      if (isUnreachable(error)) return null;
-      throw error;
-    });
-    ctx.signal.throwIfAborted();
-    const facts = now ?? tools.nodeById(target.nodeId).facts;
-    const isServer = facts !== null && clusterDataOf(distribution, facts)?.hasDatastore === true;
-    return { hostname: target.name, isServer, answers: now !== null };
-  });
-  const namesOf = (answers: boolean) =>
-    asked.flatMap((host) => (host.isServer && host.answers === answers ? [host.hostname] : []));
-  const [silent, servers] = [namesOf(false), namesOf(true)];
-  if (silent.length > 0 && desired.mayCreateCluster !== true) throw mayExistError(name, silent);
-  if (servers.length === 0) return;
-  const names = servers.join(', ');
-  throw new MusterError(
-    'preflight-blocked',
-    `${names} ${servers.length === 1 ? 'has' : 'have'} the data of a cluster, but no role in ${name}. A new cluster could be a second one.`,
-    {
-      cure: `If the data belongs to ${name}, add ${names} to its servers. Otherwise uninstall there first: ${traitsOf(distribution).uninstallScripts.server}`,
-    },
-  );
 }
 
 /** How the initial server is installed: it creates the cluster, or joins the one that exists. @throws what {@link mustJoin} throws. */

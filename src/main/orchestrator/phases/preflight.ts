@@ -1,12 +1,20 @@
 import { MusterError } from '../../../shared/model/error.ts';
 import type { Finding } from '../../../shared/model/finding.ts';
 import type { Node } from '../../../shared/model/node.ts';
+import { clusterDataOf } from '../../../shared/rules/existing-cluster.ts';
 import { judgePreflight } from '../../../shared/rules/preflight/judge.ts';
-import { judgeNewCluster } from '../../../shared/rules/preflight/membership.ts';
-import type { ObservingPhase } from '../engine/phase.ts';
+import { judgeNewCluster, judgeSpareHosts } from '../../../shared/rules/preflight/membership.ts';
+import { type PreflightInput, seenNodes } from '../../../shared/rules/preflight/rule.ts';
+import { type CallContext, withDeadline } from '../../platform/call-context.ts';
+import { mapLimited } from '../../platform/limited.ts';
+import type { ObservingPhase, ReadTools, SpareHost } from '../engine/phase.ts';
 import { isSkipped } from '../engine/skip-hosts.ts';
 import { judgeInstalledNodes } from './installed-nodes.ts';
 import { onCluster } from './steps.ts';
+
+const PARALLEL_HOSTS = 20;
+/** For all spare hosts together: a site can have thousands that are switched off. */
+const SPARE_HOSTS_MS = 30_000;
 
 /** Judges what was seen, before anything is changed. A finding that blocks ends the run here. */
 export const preflight: ObservingPhase = {
@@ -31,6 +39,7 @@ export const preflight: ObservingPhase = {
       ...tools.bundleFindings,
       ...judgePreflight(seenNow),
       ...(isSecond === null ? [] : [isSecond]),
+      ...(await checkSpareHosts(ctx, seenNow, tools)),
       ...(await judgeInstalledNodes(ctx, reached, tools)),
     ].filter(({ subject }) => subject.kind !== 'node' || !skipped.has(subject.name));
     tools.reportFindings(findings);
@@ -43,6 +52,35 @@ export const preflight: ObservingPhase = {
     };
   },
 };
+
+/** If the cluster would be created, asks the hosts without a role whether they run it already. */
+export async function checkSpareHosts(
+  ctx: CallContext,
+  input: PreflightInput,
+  { desired, hosts }: Pick<ReadTools, 'desired' | 'hosts'>,
+): Promise<readonly Finding[]> {
+  const { cluster, spareHosts = [], mayCreateCluster = false } = desired;
+  const exists = seenNodes(input).some(({ facts }) => clusterDataOf(cluster.distribution, facts) !== null);
+  if (exists || mayCreateCluster || spareHosts.length === 0) return [];
+  const what = `Asking hosts without a role whether they run ${cluster.name}`;
+  ctx.progress({ text: what });
+  const ask = async (limited: CallContext, { node, target }: SpareHost) => {
+    const unknown = { hostname: node.hostname, facts: node.facts, answered: false };
+    if (target === null || limited.signal.aborted) return unknown;
+    try {
+      return { ...unknown, facts: await hosts.facts(limited, target), answered: true };
+    } catch (error) {
+      ctx.signal.throwIfAborted();
+      if (!(error instanceof MusterError)) throw error;
+      return unknown;
+    }
+  };
+  const asked = await withDeadline(ctx, { ms: SPARE_HOSTS_MS, what }, (limited) =>
+    mapLimited(spareHosts, PARALLEL_HOSTS, (host) => ask(limited, host)),
+  );
+  const finding = judgeSpareHosts(input, asked);
+  return finding === null ? [] : [finding];
+}
 
 function blockedError(blocking: readonly Finding[]): MusterError {
   const [first] = blocking;

@@ -31,6 +31,17 @@ function judgeLeftovers(seen: SeenNode, input: PreflightInput): Verdict | null {
   if (isOwnInstall(seen, input)) return null;
   const found = seen.facts.installed;
   const grave = found.filter((entry) => !isResidue(entry));
+  if (
+    grave.length > 0 &&
+    seen.facts.dataDirectory?.owned === true &&
+    seen.node.installationStartedAt === null
+  ) {
+    return block(
+      `${grave.map(describe).join(', ')} was installed by Muster, but not from this database`,
+      'If the cluster is in use, work from the laptop that installed it, or restore its backup here (muster db backup).',
+      ...grave.map(cureFor),
+    );
+  }
   if (grave.length > 0) return block(grave.map(describe).join(', '), ...grave.map(cureFor));
   const paths = found.flatMap((entry) => entry.paths);
   return paths.length === 0

@@ -102,6 +102,45 @@ export function judgeNewCluster(input: PreflightInput): Finding | null {
   return findingOf(newCluster, { ...mayExist(name, unknown), subject: clusterSubject(input) });
 }
 
+/** A host without a role. If it could not be asked now, `facts` are the last known ones. */
+export interface AskedSpareHost extends AskedHost {
+  readonly answered: boolean;
+}
+
+/**
+ * A site file that lost its servers must not lead to a second cluster. Spare hosts are often switched off, so one that cannot be asked blocks
+ * only if it was a server when it was last seen.
+ */
+export function judgeSpareHosts(input: PreflightInput, hosts: readonly AskedSpareHost[]): Finding | null {
+  const { distribution, name } = input.cluster;
+  const subject = clusterSubject(input);
+  // The data directory is visible to root only; the service is visible to every user.
+  const servers = hosts.filter(
+    ({ facts }) =>
+      facts !== null && (clusterDataOf(distribution, facts)?.hasDatastore || runsServer(distribution, facts)),
+  );
+  if (servers.length > 0) {
+    const verdict = block(
+      `${name} would be created, but a cluster exists on hosts without a role: ${someNames(servers)}`,
+      `If that cluster is ${name}, add these hosts to its servers.`,
+      `If it is another cluster, run muster up with: --new-cluster ${name}`,
+    );
+    return findingOf(newCluster, { ...verdict, subject });
+  }
+  const unknown = hosts.filter(({ answered }) => !answered);
+  if (unknown.length === 0) return null;
+  const verdict = warn(
+    `${name} will be created; these hosts without a role could not be asked whether they run it: ${someNames(unknown)}`,
+    `If ${name} exists on one of them, add that host to its servers.`,
+  );
+  return findingOf(newCluster, { ...verdict, subject });
+}
+
+function someNames(hosts: readonly AskedHost[]): string {
+  const names = hosts.slice(0, 5).map(({ hostname }) => hostname);
+  return names.join(', ') + (hosts.length > names.length ? ` and ${hosts.length - names.length} more` : '');
+}
+
 /** What speaks against creating a cluster while hosts cannot be asked. */
 export function mayExist(name: string, hosts: readonly string[]): Verdict {
   return block(
