@@ -100,8 +100,6 @@ describe.skipIf(!isRoot)('a cluster with dead hosts (skipped without root: hosts
 
   test('is still looked after when its initial server is dead, and never without a majority', async () => {
     await lab.kill('server-1');
-    const early = await cli.run(['up', site, '--without', 'server-1']);
-    if (early.code !== 0) expect(early.stderr).toContain('reports it as Ready, so it cannot be skipped.');
     await expect.poll(() => nodesOn('server-2')).toContain('server-1 NotReady');
     const up = await cli.run(['up', site, '--without', 'server-1']);
     expect(up.code, up.stdout + up.stderr).toBe(0);

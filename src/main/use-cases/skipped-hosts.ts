@@ -6,6 +6,8 @@ import { quorumOf } from '../../shared/rules/quorum.ts';
 import { isBlockedByHost, isUnreachable } from '../../shared/rules/unreachable.ts';
 import type { Desired, LiveCluster } from '../orchestrator/engine/phase.ts';
 import { hostsSkippedBefore } from '../orchestrator/engine/skip-hosts.ts';
+import { countsForMajority } from '../orchestrator/phases/hold-cluster.ts';
+import { serversOf } from '../orchestrator/phases/steps.ts';
 import { createLiveCluster } from '../orchestrator/waits/live-cluster.ts';
 import { conditionOf, findNode } from '../orchestrator/waits/node-conditions.ts';
 import type { CallContext } from '../platform/call-context.ts';
@@ -36,7 +38,6 @@ export async function withoutHosts(
   const skippedHosts = new Set([...before, ...named.map(({ id }) => id)]);
   if (skippedHosts.size === 0) return desired;
   const reduced: Desired = { ...desired, skippedHosts };
-  if (!removesCluster) requireMajority(reduced);
   if (named.length === 0) return reduced;
   ctx.progress({ text: `Checking that ${names.join(', ')} cannot be reached` });
   await Promise.all(named.map((node) => requireSilent(ctx, deps, desired, node)));
@@ -44,6 +45,7 @@ export async function withoutHosts(
   const live = await createLiveCluster({ desired: reduced, clusterAccess: deps.clusterAccess, nodeById })(
     ctx,
   );
+  if (!removesCluster) requireMajority(reduced, live);
   if (live.answers) requireNotReady(live, cluster, named);
   else if (!removesCluster) requireInitialServer(reduced, live.reason);
   return reduced;
@@ -58,8 +60,9 @@ function nodeNamed({ cluster, nodes }: Desired, name: string): Node {
 }
 
 /** Without a majority of its servers a cluster cannot be changed, and another laptop could change the other part of it. */
-function requireMajority({ cluster, nodes, skippedHosts }: Desired): void {
-  const servers = nodes.filter(({ role }) => role === 'server');
+function requireMajority(desired: Desired, live: LiveCluster): void {
+  const { cluster, skippedHosts } = desired;
+  const servers = serversOf(desired).filter((server) => countsForMajority(server, desired, live));
   const missing = servers.filter(({ id }) => skippedHosts?.has(id) === true);
   const needed = quorumOf(servers.length);
   if (missing.length === 0 || servers.length - missing.length >= needed) return;
@@ -127,7 +130,9 @@ function requireInitialServer({ cluster, nodes, skippedHosts }: Desired, reason:
   throw new MusterError(
     'bad-input',
     `Cluster ${cluster.name} cannot do without its initial server ${initial.hostname}, because no other server answers for it: ${reason}`,
-    { cure: `Start ${initial.hostname} again, or choose another initial server in the site file.` },
+    {
+      cure: `Start ${initial.hostname} again. If it was never installed, you can choose another initial server in the site file.`,
+    },
   );
 }
 

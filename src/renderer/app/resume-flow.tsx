@@ -20,7 +20,7 @@ export interface ResumeFlowProps {
 }
 
 /** Names of the hosts that a run is to continue without. */
-export function hostsWithout(fix: Fix | null): readonly string[] {
+function hostsWithout(fix: Fix | null): readonly string[] {
   return fix?.kind === 'without' ? fix.hosts : [];
 }
 

@@ -8,8 +8,9 @@ import type { Connection } from '../api/connection.ts';
 import { CancelDialog } from '../features/run/cancel-dialog.tsx';
 import { PauseDialog } from '../features/run/pause-dialog.tsx';
 import { ReportDialog } from '../features/run/report-dialog.tsx';
+import { hostsToSkip } from '../features/run/way-back.ts';
 import type { RunView } from '../stores/projections/run-projection.ts';
-import { hostsWithout, ResumeFlow } from './resume-flow.tsx';
+import { ResumeFlow } from './resume-flow.tsx';
 import { RollbackFlow } from './rollback-flow.tsx';
 
 /** Which dialog of a run is open. */
@@ -41,7 +42,8 @@ export function RunDialogs({ run, asking, fix, onCancel, onReport, ...flow }: Ru
   const { clusterName, run: row } = run.snapshot;
   if (asking === 'resume')
     return <ResumeFlow {...flow} clusterName={clusterName} operation={row.operation} fix={fix} />;
-  if (asking === 'roll-back') return <RollbackFlow {...flow} run={run} without={hostsWithout(fix)} />;
+  if (asking === 'roll-back')
+    return <RollbackFlow {...flow} run={run} without={hostsToSkip(run.snapshot, fix)} />;
   if (asking === 'report')
     return <ReportDialog clusterName={clusterName} onReport={onReport} onClose={flow.onClose} />;
   if (isOver) return null;

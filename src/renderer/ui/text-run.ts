@@ -21,7 +21,7 @@ export const fixText = {
 /** Continuing without hosts that do not answer; part of the one catalogue. */
 export const withoutText = {
   title: (hosts: readonly string[]) => `Continue without ${hosts.join(', ')}`,
-  say: 'All remaining steps on this host are skipped. Muster first checks that it really does not answer.',
+  say: 'All remaining steps there are skipped. Muster first checks that each host really does not answer.',
 } as const;
 
 /** Creating a cluster that a host may run already; part of the one catalogue. */

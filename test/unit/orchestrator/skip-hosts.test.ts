@@ -75,6 +75,13 @@ describe('a run without a host', () => {
     expect(hostsSkippedBefore(run.plan, world.journal.steps(run.id))).toEqual(new Set());
   });
 
+  it('keeps the node if it stops before the phase that removes it', async () => {
+    const nodeStatus = { during: 'draining', after: 'removed' } as const;
+    const phases = [connecting(new Set(['s1']), []), toyPhase(toys, { nodeStatus })];
+    expect((await world.run({ phases }, { skippedHosts: only('s3') })).status).toBe('stopped');
+    expect(world.nodeById(idOf('s3')).status).not.toBe('removed');
+  });
+
   it('that removes nodes remembers the host, until a later run has cleaned it', async () => {
     const saved = new Set<NodeId>();
     const cleanups = { save: (id: NodeId) => saved.add(id), remove: (id: NodeId) => saved.delete(id) };

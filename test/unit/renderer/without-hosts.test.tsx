@@ -3,20 +3,29 @@ import { expect, it } from 'vitest';
 import { marginOf } from '../../../src/renderer/features/run/margin.ts';
 import { MarginNotes } from '../../../src/renderer/features/run/margin-notes.tsx';
 import { ResumeDialog } from '../../../src/renderer/features/run/resume-dialog.tsx';
+import { hostsToSkip } from '../../../src/renderer/features/run/way-back.ts';
 import { runViewOf } from '../../../src/renderer/stores/projections/run-projection.ts';
 import type { RunStatus } from '../../../src/shared/model/run.ts';
 import { applyRunEvents, eventsOf, freshRun, stepBody } from './samples.ts';
 
 const noop = () => undefined;
 
-/** The notes beside a run that could not reach a host. */
-function notesOf(status: RunStatus): string {
+/** A run that could not reach some hosts. */
+function runWithout(hosts: readonly string[], status: RunStatus) {
   const fresh = runViewOf(freshRun());
-  const failed = stepBody('connect', 'km7-s1', 'failed');
-  const error = { code: 'host-unreachable', message: 'km7-s1 does not answer.', retryable: true } as const;
-  const bodies = [{ ...failed, error } as typeof failed, { type: 'run', status, error: null } as const];
+  const error = { code: 'host-unreachable', message: 'No answer.', retryable: true } as const;
+  const failed = hosts.map((host) => ({
+    ...stepBody('connect', host, status === 'needs-attention' ? 'undo-failed' : 'failed'),
+    error,
+  }));
+  const bodies = [...failed, { type: 'run', status, error: null } as const];
   const run = applyRunEvents(fresh, eventsOf(fresh.snapshot.run.id, bodies));
   if (run === null) throw new Error('events with a gap');
+  return run;
+}
+
+function notesOf(status: RunStatus): string {
+  const run = runWithout(['km7-s1'], status);
   return renderToStaticMarkup(
     <MarginNotes run={run} margin={marginOf(run)} open={null} onOpen={noop} onFix={noop} />,
   );
@@ -46,4 +55,10 @@ it('creating a cluster that may exist asks for its name', () => {
   expect(draw(true)).toMatch(/disabled=""[^>]*>Create cluster/);
   expect(draw(false)).toContain('Continue without km7-a1');
   expect(draw(false)).not.toContain('typed-name');
+});
+
+it('a rollback continues without all dead hosts, whichever was chosen', () => {
+  const { snapshot } = runWithout(['km7-s1', 'km7-s2'], 'needs-attention');
+  expect(hostsToSkip(snapshot, { kind: 'without', hosts: ['km7-s2'] })).toEqual(['km7-s1', 'km7-s2']);
+  expect(hostsToSkip(snapshot, null)).toEqual([]);
 });

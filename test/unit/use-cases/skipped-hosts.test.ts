@@ -9,6 +9,7 @@ import type { HostTarget } from '../../../src/main/ports/host-target.ts';
 import type { AppDeps } from '../../../src/main/use-cases/deps.ts';
 import { type SkipRequest, withoutHosts } from '../../../src/main/use-cases/skipped-hosts.ts';
 import { MusterError } from '../../../src/shared/model/error.ts';
+import { nodeRow } from '../../support/descriptions.ts';
 import { type EngineWorld, engineWorld } from '../../support/engine-world.ts';
 import { errorOf } from '../../support/remote-world.ts';
 
@@ -94,6 +95,11 @@ describe('a run continues without a host', () => {
     expect(reduced.skippedHosts?.size).toBe(1);
   });
 
+  it('that never joined, even if most servers of the site file are such hosts', async () => {
+    const site = { down: { s2: dead, s3: dead }, reported: [clusterNode('s1', true)] };
+    expect((await without(['s2', 's3'], site)).skippedHosts?.size).toBe(2);
+  });
+
   it('but a cluster that is removed can be without most of its servers', async () => {
     const down = { s1: dead, s2: dead };
     const reduced = await without(['s1', 's2'], { down }, { removesCluster: true });
@@ -154,9 +160,13 @@ function toolsWithout(names: readonly string[], live: LiveCluster, locks: LockRe
 
 describe('the lock of a run without a host', () => {
   const silent: LiveCluster = { answers: false, reason: 'no quorum' };
-  const lockedBy = async (phase: typeof holdCluster, names: readonly string[]) => {
+  const lockedBy = async (
+    phase: typeof holdCluster,
+    names: readonly string[],
+    live: LiveCluster = silent,
+  ) => {
     const locks: LockRequest[] = [];
-    await phase.run(ctx, [], toolsWithout(names, silent, locks));
+    await phase.run(ctx, [], toolsWithout(names, live, locks));
     return locks.map(({ targets, servers }) => ({ asks: targets.map(({ name }) => name), servers }))[0];
   };
 
@@ -164,6 +174,16 @@ describe('the lock of a run without a host', () => {
     const expected = { asks: ['s2', 's3'], servers: ['s1', 's2', 's3'] };
     expect(await lockedBy(holdCluster, ['s1'])).toEqual(expected);
     expect(await lockedBy(lockRemainingCluster, ['s1'])).toEqual(expected);
+  });
+
+  it('does not count dead servers that never joined', async () => {
+    const live = { answers: true, via: nodeRow('s1', 'server'), nodes: [clusterNode('s1', true)] } as const;
+    expect(await lockedBy(holdCluster, ['s2', 's3'], live)).toEqual({ asks: ['s1'], servers: ['s1'] });
+  });
+
+  it('is not needed to remove a cluster whose hosts are all dead', async () => {
+    const tools = toolsWithout(['s1', 's2', 's3', 'a1'], silent);
+    expect(await lockRemainingCluster.verify(ctx, {} as Step, tools)).toMatchObject({ state: 'holds' });
   });
 
   it('is on all that is left of a cluster that is removed after it lost its majority', async () => {

@@ -7,7 +7,7 @@ import { executePhase, type PhaseDeps, skipPhase, walkedAlready } from './execut
 import { isPauseWanted, Pause, pausesBefore } from './pause.ts';
 import type { Operation, Phase } from './phase.ts';
 import type { BatchDeps } from './run-batch.ts';
-import { isSkipped, skipHosts } from './skip-hosts.ts';
+import { abandonSkippedNodes, isSkipped, skipHosts } from './skip-hosts.ts';
 import { batchesLeft, begunSteps, changedSoFar, repeats, standingOf } from './standing.ts';
 
 /** Everything an execution needs that is not in the run itself. */
@@ -66,7 +66,7 @@ async function resultOf(ctx: CallContext, whole: Walk, deps: ExecuteDeps): Promi
 async function walk(ctx: CallContext, { run, operation }: Walk, deps: ExecuteDeps): Promise<number> {
   const phases = run.plan.phases.map((planned) => ({ planned, phase: phaseOf(operation, planned) }));
   const { desired } = deps.tools;
-  skipHosts(run.plan, operation, deps);
+  skipHosts(run.plan, deps);
   const standing = standingOf(deps.journal, run);
   const here = new Set(desired.nodes.flatMap(({ id }) => (isSkipped(desired, id) ? [] : [id])));
   let changed = changedSoFar(run, operation, standing);
@@ -77,6 +77,7 @@ async function walk(ctx: CallContext, { run, operation }: Walk, deps: ExecuteDep
     const left = batchesLeft(both, standing, ({ nodeId }) => nodeId === null || here.has(nodeId));
     const own: PhaseDeps = { ...deps, begun: begunSteps(standing) };
     if (left.length === 0) {
+      abandonSkippedNodes(both, deps);
       walkedAlready(both, standing, own);
       continue;
     }
@@ -87,6 +88,7 @@ async function walk(ctx: CallContext, { run, operation }: Walk, deps: ExecuteDep
     if (pausesBefore(planned, standing) && deps.goesPast !== planned.id) {
       throw new Pause(`before "${planned.title}"`);
     }
+    abandonSkippedNodes(both, deps);
     const hostsAhead = phases.slice(index + 1).some((later) => touchesHosts(later));
     // What is done anew each time would ask for a person's word each time, and the run would never get past it.
     const between = run.plan.pauseBetween && !repeats(phase);

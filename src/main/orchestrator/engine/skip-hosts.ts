@@ -1,7 +1,7 @@
 import type { NodeId } from '../../../shared/model/ids.ts';
-import type { Plan, PlannedStep } from '../../../shared/model/plan.ts';
+import type { Plan, PlannedPhase, PlannedStep } from '../../../shared/model/plan.ts';
 import type { RunStep } from '../../../shared/model/run.ts';
-import type { Desired, Operation } from './phase.ts';
+import type { Desired, Phase } from './phase.ts';
 import type { BatchDeps } from './run-batch.ts';
 import { isSettled, standingOf } from './standing.ts';
 
@@ -26,25 +26,31 @@ export function hostsSkippedBefore(
   );
 }
 
-/**
- * Skips everything that is left to do on hosts that do not answer, before anything else is done. A node that was to be removed counts as
- * removed; what is left on its host is remembered.
- */
+/** Skips everything that is left to do on hosts that do not answer, before anything else is done. */
 export function skipHosts(
   { phases }: Pick<Plan, 'phases'>,
-  operation: Operation,
-  { journal, tools, life }: Pick<BatchDeps, 'journal' | 'tools' | 'life'>,
+  { journal, tools }: Pick<BatchDeps, 'journal' | 'tools'>,
 ): void {
   const standing = standingOf(journal, { id: tools.runId });
   const isOpen = ({ id, nodeId }: PlannedStep) =>
     isSkipped(tools.desired, nodeId) && !isSettled(standing, id);
-  for (const { id: phaseId, batches, skip } of phases) {
-    if (skip !== null) continue;
-    const phase = operation.phases.find(({ id }) => id === phaseId);
-    const removes = phase?.kind === 'change' && phase.nodeStatus?.after === 'removed';
-    for (const { id, nodeId } of batches.flat().filter(isOpen)) {
-      if (removes && nodeId !== null) life.abandon(nodeId);
-      journal.settleStep(tools.runId, id, { status: 'skipped', output: HOST_SILENT });
-    }
+  const steps = phases.flatMap(({ batches, skip }) => (skip === null ? batches.flat() : []));
+  for (const { id } of steps.filter(isOpen)) {
+    journal.settleStep(tools.runId, id, { status: 'skipped', output: HOST_SILENT });
+  }
+}
+
+/**
+ * Gives up the skipped nodes of a phase that removes nodes, and remembers what is left on their hosts. Not before the run reaches that phase: if
+ * it stops earlier, they are still members.
+ */
+export function abandonSkippedNodes(
+  { planned, phase }: { readonly planned: PlannedPhase; readonly phase: Phase },
+  { tools, life }: Pick<BatchDeps, 'tools' | 'life'>,
+): void {
+  if (planned.skip !== null || phase.kind !== 'change' || phase.nodeStatus?.after !== 'removed') return;
+  for (const { nodeId } of planned.batches.flat()) {
+    if (nodeId !== null && isSkipped(tools.desired, nodeId) && tools.nodeById(nodeId).status !== 'removed')
+      life.abandon(nodeId);
   }
 }

@@ -1,9 +1,9 @@
 import type { Node } from '../../../shared/model/node.ts';
 import { type LockScope, lockedNodes, locksCluster } from '../../../shared/rules/lock-majority.ts';
 import type { CallContext } from '../../platform/call-context.ts';
-import type { ChangingPhase, ReadTools } from '../engine/phase.ts';
+import type { ChangingPhase, Desired, LiveCluster, ReadTools } from '../engine/phase.ts';
 import { isSkipped } from '../engine/skip-hosts.ts';
-import { isServer } from '../waits/node-conditions.ts';
+import { findNode, isServer } from '../waits/node-conditions.ts';
 import { allActed, onCluster, targetOf } from './steps.ts';
 
 /**
@@ -38,6 +38,10 @@ export const holdCluster: ChangingPhase = {
  */
 export const lockRemainingCluster: ChangingPhase = {
   ...holdCluster,
+  verify: async (ctx, step, tools) =>
+    reachedTargets(tools).length === 0
+      ? { state: 'holds', evidence: 'no host is left to lock' }
+      : holdCluster.verify(ctx, step, tools),
   run: async (ctx, batch, tools) => {
     const targets = reachedTargets(tools);
     const reached = targets.map(({ name }) => name);
@@ -54,20 +58,28 @@ function reachedTargets({ desired }: ReadTools) {
 }
 
 async function scopeOf(ctx: CallContext, tools: ReadTools): Promise<LockScope> {
-  const nodes = lockedNodes(tools.desired.nodes);
-  return { servers: nodes.map(({ hostname }) => hostname), members: await membersOf(ctx, nodes, tools) };
+  const { desired } = tools;
+  const live = await tools.liveCluster(ctx);
+  const nodes = lockedNodes(desired.nodes).filter((node) => countsForMajority(node, desired, live));
+  return { servers: nodes.map(({ hostname }) => hostname), members: membersOf(live, nodes, tools) };
+}
+
+/**
+ * A dead or failed server that never joined must not block the servers that did: every lock needs a majority of those anyway. One that did join
+ * always counts, because the API that does not list it may be that of a second, empty cluster.
+ */
+export function countsForMajority(server: Node, desired: Desired, live: LiveCluster): boolean {
+  if (server.status === 'active' || server.facts?.clusterData.some(({ hasDatastore }) => hasDatastore))
+    return true;
+  const isOutside = live.answers && findNode(live.nodes, server) === undefined;
+  return !(isOutside && (isSkipped(desired, server.id) || server.status === 'failed'));
 }
 
 /**
  * Names of the servers that are in the cluster now. The cluster itself knows best: another laptop may have added some that this site file does
  * not name. Where it does not answer, every server counts that may belong to it.
  */
-async function membersOf(
-  ctx: CallContext,
-  nodes: readonly Node[],
-  tools: ReadTools,
-): Promise<readonly string[]> {
-  const live = await tools.liveCluster(ctx);
+function membersOf(live: LiveCluster, nodes: readonly Node[], tools: ReadTools): readonly string[] {
   if (live.answers) return live.nodes.filter(isServer).map(({ name }) => name);
   const mayBeIn = ({ id }: Node) => {
     const { status, facts } = tools.nodeById(id);

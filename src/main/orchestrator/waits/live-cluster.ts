@@ -2,12 +2,15 @@ import type { Distribution } from '../../../shared/model/cluster.ts';
 import { MusterError } from '../../../shared/model/error.ts';
 import type { Node } from '../../../shared/model/node.ts';
 import { clusterDataOf } from '../../../shared/rules/existing-cluster.ts';
-import type { CallContext } from '../../platform/call-context.ts';
+import { type CallContext, withDeadline } from '../../platform/call-context.ts';
 import type { ClusterAccess } from '../../ports/cluster-api.ts';
 import type { Desired, LiveCluster, LiveClusterReader } from '../engine/phase.ts';
 
 /** An answer this young is given again, milliseconds: fifty agents that wait ask the API once a second together. */
 const SHARED_FOR_MS = 700;
+
+/** A frozen API server, or one without quorum, accepts a request and never answers. The next server is asked then. */
+const READINESS_MS = 10_000;
 
 export interface LiveClusterOptions {
   readonly desired: Desired;
@@ -48,7 +51,8 @@ async function askServers(ctx: CallContext, options: LiveClusterOptions): Promis
     if (target === undefined) continue;
     try {
       const api = await clusterAccess.through(ctx, target, desired.cluster);
-      const readiness = await api.readiness(ctx);
+      const limit = { ms: READINESS_MS, what: `Asking the API on ${server.hostname}` };
+      const readiness = await withDeadline(ctx, limit, (limited) => api.readiness(limited));
       if (readiness.ready) return { answers: true, via: server, nodes: await api.nodes(ctx) };
       reason = `the API on ${server.hostname} is not ready: ${readiness.reason}`;
     } catch (error) {

@@ -2,6 +2,8 @@ import type { RunSnapshot } from '../../../shared/contract/runs.ts';
 import type { NodeId } from '../../../shared/model/ids.ts';
 import type { RollbackItem, RollbackPhase, RollbackPlan } from '../../../shared/model/rollback.ts';
 import { isBusy, type StepStatus } from '../../../shared/model/run.ts';
+import type { Fix } from '../../../shared/rules/fix.ts';
+import { isBlockedByHost } from '../../../shared/rules/unreachable.ts';
 
 /** Steps of a phase that are taken back, or stay, for the same reason. */
 export interface BackRow {
@@ -54,4 +56,14 @@ const wrong: ReadonlySet<StepStatus> = new Set(['failed', 'interrupted', 'undo-f
 export function failedHosts({ steps, nodes }: Pick<RunSnapshot, 'steps' | 'nodes'>): readonly string[] {
   const ids = new Set(steps.filter(({ status }) => wrong.has(status)).map(({ nodeId }) => nodeId));
   return nodes.filter(({ id }) => ids.has(id)).map(({ hostname }) => hostname);
+}
+
+/** The chosen host, and those that the rollback could not reach before: it remembers no earlier choice, and would stop at each in turn. */
+export function hostsToSkip(
+  { steps, nodes }: Pick<RunSnapshot, 'steps' | 'nodes'>,
+  fix: Fix | null,
+): readonly string[] {
+  if (fix?.kind !== 'without') return [];
+  const unreached = steps.filter((step) => step.status === 'undo-failed' && isBlockedByHost(step));
+  return [...new Set([...failedHosts({ steps: unreached, nodes }), ...fix.hosts])];
 }
