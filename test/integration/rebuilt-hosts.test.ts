@@ -53,6 +53,7 @@ describe.skipIf(!isRoot)('hosts that were rebuilt (skipped without root: hosts n
       edit: (file) => {
         file.setIn(['clusters', 'edge', 'servers'], { 'server-1': { initial: true } });
         file.deleteIn(['clusters', 'edge', 'agents']);
+        for (const host of lab.hosts) file.setIn(['hosts', host.name, 'credential'], 'engineer');
       },
     });
     for (const command of ['check', 'up']) {
@@ -73,6 +74,15 @@ describe.skipIf(!isRoot)('hosts that were rebuilt (skipped without root: hosts n
     const again = await cli.run(['up', site]);
     expect(again.code, again.stdout.slice(-2000) + again.stderr).toBe(0);
     await expectOneCluster();
+  });
+
+  test('an initial server that joined keeps its join address and token when a run starts it again', async () => {
+    const configuration = () => lab.sh('server-1', 'sha256sum /etc/rancher/k3s/config.yaml');
+    const before = await configuration();
+    await lab.sh('server-1', 'systemctl stop k3s');
+    const again = await cli.run(['up', site]);
+    expect(again.code, again.stdout.slice(-2000) + again.stderr).toBe(0);
+    expect(await configuration()).toBe(before);
   });
 
   test('a new disk in a joining server and in an agent: both join again under their names', async () => {

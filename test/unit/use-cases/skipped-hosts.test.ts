@@ -181,6 +181,15 @@ describe('the lock of a run without a host', () => {
     expect(await lockedBy(holdCluster, ['s2', 's3'], live)).toEqual({ asks: ['s1'], servers: ['s1'] });
   });
 
+  it('counts dead servers that did join, also if an empty cluster does not list them', async () => {
+    const live = { answers: true, via: nodeRow('s1', 'server'), nodes: [clusterNode('s1', true)] } as const;
+    const locks: LockRequest[] = [];
+    const tools = toolsWithout(['s2', 's3'], live, locks);
+    const nodes = tools.desired.nodes.map((node) => ({ ...node, status: 'active' as const }));
+    await holdCluster.run(ctx, [], { ...tools, desired: { ...tools.desired, nodes } });
+    expect(locks).toMatchObject([{ servers: ['s1', 's2', 's3'] }]);
+  });
+
   it('is not needed to remove a cluster whose hosts are all dead', async () => {
     const tools = toolsWithout(['s1', 's2', 's3', 'a1'], silent);
     expect(await lockRemainingCluster.verify(ctx, {} as Step, tools)).toMatchObject({ state: 'holds' });
@@ -199,16 +208,16 @@ describe('while a dead server is skipped', () => {
       .filter((node) => node.hostname === hostname)
       .map((node) => ({ id: 'x', nodeId: node.id, title: '', node, actedAt: null }) as unknown as Step);
 
-  it('agents join, and servers do not: one more failure would stop the cluster', async () => {
+  it('agents join, and servers do not: etcd accepts no member while it lists a dead one', async () => {
     const [via] = world.desired.nodes;
     if (via === undefined) throw new Error('no nodes');
-    const nodes = [clusterNode('s1', true), clusterNode('s2', true), clusterNode('s3', false)];
+    const nodes = ['s1', 's3', 's4', 's5', 's6'].map((name) => clusterNode(name, name !== 's3'));
     const tools = toolsWithout(['s3'], { answers: true, via, nodes });
     expect(await serversAreVoting(ctx, joining('a1'), tools)).toMatchObject({ state: 'holds' });
     const verdict = await serversAreVoting(ctx, joining('s2'), tools);
     expect(verdict).toMatchObject({ state: 'broken' });
     expect(verdict.state === 'broken' ? verdict.error.message : '').toBe(
-      's2 cannot be installed now: s3 is down and still counts as a voter, so the cluster would stop if another server failed.',
+      's2 cannot be installed now: s3 is down and still counts as an etcd voter.',
     );
   });
 });

@@ -1,20 +1,14 @@
 import { fromWireError, MusterError, type WireError } from '../../../shared/model/error.ts';
 import type { StepId } from '../../../shared/model/ids.ts';
 import type { Node } from '../../../shared/model/node.ts';
-import { traitsOf } from '../../../shared/rules/distributions.ts';
+import { dataPathsOf, traitsOf } from '../../../shared/rules/distributions.ts';
+import { clusterDataOf } from '../../../shared/rules/existing-cluster.ts';
 import { quorumOf } from '../../../shared/rules/quorum.ts';
 import type { CallContext } from '../../platform/call-context.ts';
 import { withFields } from '../../platform/call-context.ts';
+import { existsCommand } from '../../ports/commands.ts';
 import type { HostsEntry, PlaybookName, PlaybookRequest, TaskEvent } from '../../ports/playbook-runner.ts';
-import type {
-  ActResult,
-  Desired,
-  LiveCluster,
-  ReadTools,
-  Step,
-  Verdict,
-  WriteTools,
-} from '../engine/phase.ts';
+import type { ActResult, LiveCluster, ReadTools, Step, Verdict, WriteTools } from '../engine/phase.ts';
 import { isSkipped } from '../engine/skip-hosts.ts';
 import { firstUnmet } from '../waits/first-unmet.ts';
 import { installedVersion } from '../waits/installed-version.ts';
@@ -47,9 +41,11 @@ export async function serversAreVoting(
   tools: ReadTools,
 ): Promise<Verdict> {
   const live = await tools.liveCluster(ctx);
-  const problem = live.answers ? joinProblem(live, joining, tools.desired) : null;
+  const problem = live.answers ? joinProblem(live, joining, tools) : null;
   if (problem !== null) return { state: 'broken', error: problem };
-  const names = new Set(joining.map((step) => nodeOf(step).id));
+  const names = new Set(
+    [...joining.map(nodeOf), ...(await otherEmptyServers(ctx, joining, tools))].map(({ id }) => id),
+  );
   const present = serversOf(tools.desired).filter(
     ({ id, isInitial }) =>
       !names.has(id) &&
@@ -64,11 +60,40 @@ export async function serversAreVoting(
   );
 }
 
-/** A dead server still counts as a voter: one more that fails while it joins could then stop the cluster. */
+/**
+ * If a server is joining: the other servers that were installed, but have lost their data. They cannot become Ready before they
+ * join too, and etcd accepts no member while it lists a dead one.
+ */
+export async function otherEmptyServers(
+  ctx: CallContext,
+  joining: readonly Step[],
+  tools: ReadTools,
+): Promise<readonly Node[]> {
+  const { desired } = tools;
+  const { distribution, dataDir } = desired.cluster;
+  if (!joining.some(({ node }) => node?.role === 'server')) return [];
+  const empty: Node[] = [];
+  for (const server of serversOf(desired)) {
+    const { id, facts, status } = tools.nodeById(server.id);
+    if (isSkipped(desired, id) || status === 'pending' || joining.some(({ nodeId }) => nodeId === id))
+      continue;
+    if (facts === null || clusterDataOf(distribution, facts) !== null) continue;
+    // The facts are from the start of the run, which may have installed the server since.
+    const runner = await tools.hosts.reader(ctx, targetOf(desired, server));
+    const { exitCode } = await runner.read(ctx, existsCommand(dataPathsOf(distribution, dataDir).etcd));
+    if (exitCode !== 0) empty.push(server);
+  }
+  return empty;
+}
+
+/**
+ * A dead server still counts as a voter. etcd refuses a new member then ("unhealthy cluster", k3s-io/k3s#10462), and a member that is
+ * restarted could cost the quorum.
+ */
 function joinProblem(
   { nodes }: Extract<LiveCluster, { answers: true }>,
   joining: readonly Step[],
-  desired: Desired,
+  { desired, nodeById }: ReadTools,
 ): MusterError | null {
   const server = joining.map(nodeOf).find(({ role }) => role === 'server');
   const dead = nodes.filter(
@@ -77,11 +102,15 @@ function joinProblem(
       desired.nodes.some(({ id, hostname }) => hostname === node.name && isSkipped(desired, id)),
   );
   const { voting, healthy } = votersOf(nodes, []);
-  if (server === undefined || dead.length === 0 || healthy >= quorumOf(voting + 1)) return null;
+  if (server === undefined || dead.length === 0) return null;
+  const { facts } = nodeById(server.id);
+  const isMember =
+    facts !== null && clusterDataOf(desired.cluster.distribution, facts)?.hasDatastore === true;
+  if (isMember && healthy >= quorumOf(voting + 1)) return null;
   const names = dead.map(({ name }) => name).join(', ');
   return new MusterError(
     'cluster-api',
-    `${server.hostname} cannot be installed now: ${names} is down and still counts as a voter, so the cluster would stop if another server failed.`,
+    `${server.hostname} cannot be installed now: ${names} is down and still counts as an etcd voter.`,
     {
       cure: `Start ${names} again. If it is gone for good, remove it from the cluster first: kubectl delete node ${dead[0]?.name}`,
     },
@@ -91,10 +120,10 @@ function joinProblem(
 /** What to do about a server that keeps others from joining. */
 function withCure(verdict: Verdict, { hostname }: Node): Verdict {
   if (verdict.state !== 'not-yet') return verdict;
-  const gone = `Where it is gone for good, take it out of the cluster (kubectl delete node ${hostname}) and out of the site file.`;
+  const gone = `If it is gone for good, remove it from the cluster (kubectl delete node ${hostname}), then add: --without ${hostname}`;
   return {
     ...verdict,
-    cure: `See why ${hostname} is not up, and bring it back: nobody joins while it counts and does not vote. ${gone}`,
+    cure: `Start ${hostname} again: no node can join while it is down. ${gone}`,
   };
 }
 

@@ -41,7 +41,7 @@ export const installInitialServer: ChangingPhase = {
   run: async (ctx, batch, tools) => {
     const use = await initialServerUse(ctx, batch, tools);
     if (use.playbook === 'install_initial_server')
-      return runPlaybook(ctx, batch, tools, { ...use, token: clusterToken(tools) });
+      return runPlaybook(ctx, batch, tools, { ...use, token: use.token ?? clusterToken(tools) });
     await removeReplacedNodes(ctx, batch, tools);
     return runPlaybook(ctx, batch, tools, use);
   },

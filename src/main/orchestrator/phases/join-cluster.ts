@@ -10,7 +10,7 @@ import type { LiveCluster, ReadTools, Step, Verdict, WriteTools } from '../engin
 import { settle } from '../engine/settle.ts';
 import { isSkipped } from '../engine/skip-hosts.ts';
 import { conditionOf, findNode } from '../waits/node-conditions.ts';
-import type { PlaybookUse } from './distribution-node.ts';
+import { otherEmptyServers, type PlaybookUse } from './distribution-node.ts';
 import { freeToLeave, leaveForGood } from './leave-cluster.ts';
 import { initialServerOf, nodeOf, serversOf, targetOf } from './steps.ts';
 
@@ -75,8 +75,6 @@ async function mustJoin(ctx: CallContext, tools: ReadTools): Promise<boolean> {
   const { desired } = tools;
   const { distribution, name } = desired.cluster;
   const initial = initialServerOf(desired);
-  const { facts } = tools.nodeById(initial.id);
-  if (facts !== null && clusterDataOf(distribution, facts)?.hasDatastore === true) return false;
   ctx.progress({ text: `Asking the other hosts whether ${name} exists already` });
   const { clusters, unknown } = existingClusters(distribution, await askOthers(ctx, initial, tools));
   const [found] = clusters;
@@ -120,7 +118,11 @@ export async function initialServerUse(
   ctx: CallContext,
   batch: readonly Step[],
   tools: ReadTools,
-): Promise<PlaybookUse & { readonly playbook: InitialServerPlaybook }> {
+): Promise<InitialServerUse> {
+  const { cluster } = tools.desired;
+  const { facts } = tools.nodeById(initialServerOf(tools.desired).id);
+  if (facts !== null && clusterDataOf(cluster.distribution, facts)?.hasDatastore === true)
+    return currentUse(ctx, tools);
   if (!(await mustJoin(ctx, tools))) return { playbook: 'install_initial_server' };
   const { token } = await joinAccess(ctx, batch, tools);
   // Never through the cluster's own address: a load balancer could lead the server to itself.
@@ -128,7 +130,23 @@ export async function initialServerUse(
   return { playbook: 'install_joining_servers', token, joinAddress };
 }
 
-type InitialServerPlaybook = 'install_initial_server' | 'install_joining_servers';
+type InitialServerUse = PlaybookUse & {
+  readonly playbook: 'install_initial_server' | 'install_joining_servers';
+};
+
+/**
+ * An initial server that has data keeps the token and the join address of its configuration. Its data opens only with that token, and without the
+ * address it would start a second cluster if it lost the data again.
+ */
+async function currentUse(ctx: CallContext, { desired, hosts }: ReadTools): Promise<InitialServerUse> {
+  const runner = await hosts.reader(ctx, targetOf(desired, initialServerOf(desired)));
+  const { stdout } = await runner.read(ctx, catCommand(traitsOf(desired.cluster.distribution).configFile));
+  const token = /^token: *["']?([^\s"']+)/m.exec(stdout)?.[1];
+  const joinAddress = /^server: *["']?https:\/\/\[?([\w.:-]+?)\]?:\d+["']?$/m.exec(stdout)?.[1];
+  if (token === undefined) return { playbook: 'install_initial_server' };
+  if (joinAddress === undefined) return { playbook: 'install_initial_server', token };
+  return { playbook: 'install_joining_servers', token, joinAddress };
+}
 
 /**
  * Removes from the cluster what it still knows of hosts that were rebuilt: their Node, password and etcd member would keep a host of the same
@@ -140,8 +158,8 @@ export async function removeReplacedNodes(
   batch: readonly Step[],
   tools: WriteTools,
 ): Promise<void> {
-  for (const step of batch) {
-    const node = tools.nodeById(nodeOf(step).id);
+  for (const { id } of [...batch.map(nodeOf), ...(await otherEmptyServers(ctx, batch, tools))]) {
+    const node = tools.nodeById(id);
     const { cluster } = tools.desired;
     if (node.facts === null || clusterDataOf(cluster.distribution, node.facts) !== null) continue;
     const live = await tools.liveCluster(ctx);
@@ -169,7 +187,7 @@ async function replaceable(ctx: CallContext, node: Node, tools: ReadTools): Prom
       state: 'not-yet',
       waitingFor: `the old node ${node.hostname} to become NotReady`,
       reason: 'Kubernetes still reports it as Ready',
-      cure: `Another machine uses the name ${node.hostname} in this cluster. Give the new host another name in the site file.`,
+      cure: `Another machine uses the name ${node.hostname} in this cluster. Switch that machine off, or correct the address in the site file.`,
     };
   }
   return node.role === 'server'
