@@ -171,6 +171,12 @@ describe.skipIf(!isRoot)('a site file edited after the install (skipped without 
     expect(again.stdout).toContain('Nothing changed');
     expect(serviceOf(await stateOf(lab))).toBe(serviceOf(before));
   });
+
+  test('refuses a file that no longer lists installed nodes', async () => {
+    const result = await cli.run(['up', await siteWith()]);
+    expect(result.stderr).toContain('Installed nodes are missing from site.yaml: server-2, agent-1.');
+    expect(result.code).toBe(2);
+  });
 });
 
 function stateOf(lab: Lab): Promise<string> {

@@ -6,7 +6,7 @@ import { visible } from '../../shared/rules/plain-text.ts';
 import { trustKinds } from '../../shared/rules/site-trust.ts';
 import { readSiteText } from '../use-cases/site-file-text.ts';
 import { trustLine } from '../use-cases/site-trust.ts';
-import { importSite, problemLine, trustInFile } from '../use-cases/sites.ts';
+import { importSite, problemLine, requireInstalledNodes, trustInFile } from '../use-cases/sites.ts';
 import type { CommandContext } from './command-context.ts';
 
 /** Options of a command that reads a site file, as they are parsed. */
@@ -55,6 +55,7 @@ function acceptedName(value: string, before: readonly string[]): readonly string
  */
 export async function clusterFromSiteFile(command: CommandContext, argument: SiteArgument): Promise<Cluster> {
   const file = await readSiteText(argument.siteFile);
+  requireInstalledNodes(command.app.deps, file);
   const accepted = await confirmTrust(command, file, argument.accept);
   const { description, notes } = importSite(command.app.deps, file, accepted);
   command.say(...notes.map((note) => `note: ${problemLine(note)}`));

@@ -3,6 +3,7 @@ import type { SiteFileText } from '../../shared/contract/sites.ts';
 import type { Cluster } from '../../shared/model/cluster.ts';
 import { MusterError } from '../../shared/model/error.ts';
 import type { ClusterId, SiteId } from '../../shared/model/ids.ts';
+import { isOccupied } from '../../shared/rules/node-status.ts';
 import type { SiteFileProblem } from '../ports/site-file.ts';
 import type { SiteDescription } from '../ports/stores.ts';
 import { recordAct } from './audit.ts';
@@ -42,6 +43,32 @@ export function importSite(
   recordAccepted(deps, trust);
   recordAct(deps, { what: 'import site file', subject: description.site.name });
   return { description, notes: reading.notes };
+}
+
+/**
+ * Deleting a host from a site file does not remove its node, so the cluster could never be as the file says.
+ * @throws MusterError `bad-input` naming the installed nodes that the file's clusters no longer list.
+ */
+export function requireInstalledNodes(deps: Pick<AppDeps, 'siteFile' | 'stores'>, file: SiteFileText): void {
+  const { stores } = deps;
+  const { site, clusters, nodes } = descriptionIn(deps, file).description;
+  const savedSite = stores.sites.byName(site.name);
+  const listed = new Set(nodes.map(({ hostname }) => hostname));
+  const missing = stores.clusters
+    .list()
+    .filter(
+      ({ siteId, name }) => siteId === savedSite?.id && clusters.some((cluster) => cluster.name === name),
+    )
+    .flatMap(({ id }) => stores.nodes.ofCluster(id))
+    .flatMap(({ hostname, status }) => (isOccupied(status) && !listed.has(hostname) ? [hostname] : []));
+  if (missing.length === 0) return;
+  throw new MusterError(
+    'bad-input',
+    `Installed nodes are missing from ${file.fileName}: ${missing.join(', ')}. Muster cannot remove nodes yet. Nothing was changed.`,
+    {
+      cure: 'Put them back in the file. To skip a dead host, add --without HOST. To remove a node that the last run added, run muster rollback.',
+    },
+  );
 }
 
 function descriptionIn({ siteFile }: Pick<AppDeps, 'siteFile'>, file: SiteFileText) {
