@@ -53,6 +53,11 @@ from ansible.module_utils.muster_records import mount_points, read_record, write
 
 # All that RKE2 and K3s make in their data directory. Other names in it belong to others, whenever they appeared.
 ENTRIES = ['agent', 'bin', 'data', 'server', 'storage']
+# What they make in `data`: a directory for each release, and links to them.
+RELEASE = re.compile(r'^(v\d+\.\d+.*|[0-9a-f]{64}.*|current|previous|cni|\.lock)$')
+# Other container engines use these too.
+SHARED = ['/etc/cni/net.d', '/opt/cni/bin', '/var/lib/cni']
+INSTALLED = ['/etc/rancher/%s/config.yaml', '/usr/local/bin/%s', '/usr/bin/%s', '/opt/rke2/bin/%s', '/opt/bin/%s']
 IMAGES = os.path.join('agent', 'images')
 OURS = '# Written by Muster.'
 # The same as in src/shared/rules/data-dir.ts, for the place where a link leads.
@@ -119,7 +124,7 @@ def with_places(record, places, is_data):
     return added
 
 
-def earlier_install(distribution, paths):
+def earlier_install(module, distribution, paths):
     """An install from before there was a record: its configuration is ours, and names the data directory."""
     try:
         with open('/etc/rancher/%s/config.yaml' % distribution) as handle:
@@ -130,12 +135,25 @@ def earlier_install(distribution, paths):
     if not text.startswith(OURS) or directory is None:
         return None
     data = os.path.realpath(json.loads(directory.group(1)))
-    real = [os.path.realpath(path) for path in paths]
+    # Any foreign file shows that the directory is shared: then `server` or `storage` may be foreign too.
+    others = [path for path in below(data) if os.path.basename(path) not in ENTRIES + ['lost+found']]
+    others += [path for path in below(os.path.join(data, 'data')) if not RELEASE.match(os.path.basename(path))]
+    if SYSTEM.search(data) or others and data != '/var/lib/rancher/' + distribution:
+        message = 'This install has no record of its files, and %s may belong to other software. Move it away, or uninstall this node by hand.'
+        module.fail_json(msg=message % (others + [data])[0])
+    real = [os.path.realpath(path) for path in paths if path not in SHARED]
     mounts = [point for point in mount_points() if point in real + [data]]
     return dict(NOTHING, data=[data], paths=real, made=[data, '/var/lib/rancher', '/etc/rancher'], mounts=mounts)
 
 
 NOTHING = {'version': 1, 'data': [], 'paths': [], 'keep': [], 'stay': [], 'made': [], 'mounts': []}
+
+
+def is_stale(record, distribution):
+    """The distribution's own uninstall script leaves the record behind. Files that appeared since are not part of any install."""
+    signs = [path % name for path in INSTALLED for name in (distribution, record.get('distribution', distribution))]
+    signs += [os.path.join(path, entry) for path in record['data'] for entry in ('agent', 'server/tls')]
+    return not any(os.path.lexists(path) for path in signs)
 
 
 def result_of(record):
@@ -167,7 +185,9 @@ def main():
     )
     path, paths, directory = module.params['record'], module.params['paths'], module.params['data_directory']
     recorded = read_record(module, path)
-    record = recorded or earlier_install(module.params['distribution'], paths)
+    record = recorded or earlier_install(module, module.params['distribution'], paths)
+    if recorded and is_stale(recorded, module.params['distribution']):
+        record = dict(NOTHING, made=recorded['made']) if module.params['state'] == 'read' else None
     check_cluster(module, record or {})
     if module.params['state'] == 'read':
         module.exit_json(changed=False, **result_of(record))

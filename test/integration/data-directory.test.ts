@@ -161,6 +161,34 @@ describe.skipIf(!isRoot)('the data directory (skipped without root: lab hosts ne
     expect(await onHost('find /srv /usr/local/bin /var/lib/muster | sort')).toBe(before);
   });
 
+  test('is free for other files and clusters after the node was uninstalled by hand', async () => {
+    expect((await play('install_agents', '/srv/cluster')).error).toBeNull();
+    await onHost(
+      'systemctl disable --now rke2-agent 2>/dev/null; cp /var/lib/muster/install.json /root',
+      'rm -r /srv/cluster /etc/rancher /usr/local/bin/rke2* /usr/local/lib/systemd/system/rke2*; systemctl daemon-reload',
+      'mkdir -p /srv/cluster/data; echo paid > /srv/cluster/data/orders.db',
+    );
+    expect((await play('install_agents', '/srv/cluster')).error).toContain('already holds other files');
+    expect((await play('take_back_nodes', '/srv/cluster')).error).toBeNull();
+    expect(await onHost('cat /srv/cluster/data/orders.db')).toBe('paid\n');
+    await onHost('cp /root/install.json /var/lib/muster');
+    expect((await play('install_agents', '/srv/new', false, 'other')).error).toBeNull();
+  });
+
+  test('keeps files of other software where an older install left no record', async () => {
+    expect((await play('install_agents', '/srv/cluster')).error).toBeNull();
+    await onHost(
+      'rm /var/lib/muster/install.json; mkdir -p /srv/cluster/data /opt/cni/bin',
+      'echo paid > /srv/cluster/data/orders.db; echo bridge > /opt/cni/bin/bridge',
+    );
+    expect((await play('uninstall', '/srv/cluster')).error).toContain(
+      '/srv/cluster/data/orders.db may belong',
+    );
+    await onHost('mv /srv/cluster/data/orders.db /srv');
+    expect((await play('uninstall', '/srv/cluster')).error).toBeNull();
+    expect(await others()).toBe('/opt/cni/bin/bridge:bridge\n/srv/orders.db:paid\n');
+  });
+
   test('refuses to remove a distribution that Muster did not install', async () => {
     await onHost(
       'mkdir -p /var/lib/rancher/rke2/server /etc/rancher/rke2; echo theirs > /var/lib/rancher/rke2/server/token',

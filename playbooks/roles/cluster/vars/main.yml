@@ -17,7 +17,6 @@ cluster_bootstrap_configs:
 cluster_install_record: /var/lib/muster/install.json
 # Where the distributions, their pods' network and their kubelet write to, besides the data directory (RKE2 and K3s: uninstall scripts).
 cluster_install_paths:
-  - "/etc/rancher/{{ cluster_distribution }}"
   # Its password belongs to a node that is no more; a node of the same name would be refused.
   - /etc/rancher/node
   - /etc/cni/net.d
@@ -31,3 +30,5 @@ cluster_install_paths:
   - /var/log/calico
   - /var/log/containers
   - /var/log/pods
+  # Deleted last: while the configuration exists, an interrupted removal can be resumed.
+  - "/etc/rancher/{{ cluster_distribution }}"

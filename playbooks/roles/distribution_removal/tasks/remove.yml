@@ -22,8 +22,8 @@
     # Never exists: makes check mode report the change instead of passing over it.
     creates: "{{ ansible_check_mode | ternary('/nonexistent/muster', omit) }}"
   environment:
-    RKE2_DATA_DIR: "{{ distribution_removal_install.data_directories | first }}"
-    K3S_DATA_DIR: "{{ distribution_removal_install.data_directories | first }}"
+    RKE2_DATA_DIR: "{{ distribution_removal_install.data_directories | first | default(cluster_data_dir) }}"
+    K3S_DATA_DIR: "{{ distribution_removal_install.data_directories | first | default(cluster_data_dir) }}"
   when: distribution_removal_found.killall != ''
   changed_when: true
 

@@ -25,7 +25,10 @@ export async function down(command: CommandContext, args: DownArguments): Promis
   const earlier = abandonedHosts(app.deps, cluster.id);
   command.say(
     `This uninstalls ${cluster.distribution} from ${nodes.length} hosts and deletes the data of cluster ${cluster.name}:`,
-    ...nodes.map((node) => `  ${node.hostname}  ${node.role ?? ''}  ${node.internalIp}`),
+    ...nodes.map(
+      (node) =>
+        `  ${node.hostname}  ${node.role ?? ''}  ${node.internalIp}${node.status === 'pending' ? '  not installed from this laptop: check its address' : ''}`,
+    ),
     ...earlier.map(
       ({ hostname }) => `  ${hostname}  skipped by an earlier "muster down"; cleaned now if it answers`,
     ),
@@ -34,6 +37,7 @@ export async function down(command: CommandContext, args: DownArguments): Promis
       : [
           `Skipped: ${without.join(', ')}. Nothing is removed from these hosts. If they are still up, their part of the cluster keeps running.`,
         ]),
+    `This includes etcd and local volumes in ${cluster.dataDir}. To list every path first, run: muster down ${cluster.name} --dry-run`,
     'It cannot be undone.',
   );
   if (!(await confirmName(command, { clusterName: cluster.name, yes: args.yes }))) return exitCodes.cancelled;

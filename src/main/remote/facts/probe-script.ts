@@ -114,7 +114,7 @@ done
 s data-directory
 if [ -n "$data" ]; then
   echo "$data"
-  grep -qsF "\\"$data\\"" /var/lib/muster/install.json && echo yes || echo no
+  grep -qsF "\\"$data\\"" /var/lib/muster/install.json && [ -e "$data/agent" -o -e "$data/server/tls" ] && echo yes || echo no
   [ -e "$data" ] && timeout 10 find "$data" '(' -name lost+found -o -path "$data/agent/images" ')' -prune -o ! -type d -print -quit
 fi
 s boot-id; cat /proc/sys/kernel/random/boot_id
