@@ -19,7 +19,7 @@ export interface ApiCredentials {
 const MAX_CHARACTERS = 64 * 1024;
 
 const pemBlocks = (label: string) =>
-  new RegExp(`^(?:-----BEGIN ${label}-----\\s+[A-Za-z0-9+/=\\s]+-----END ${label}-----\\s*)+$`);
+  new RegExp(`^(?:-----BEGIN ${label}-----\\s[A-Za-z0-9+/=\\s]+-----END ${label}-----\\s*)+$`);
 
 /** PEM of one kind in base64, and nothing beside it. */
 function pemData(label: string) {

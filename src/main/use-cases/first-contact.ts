@@ -60,7 +60,12 @@ export function createFirstContact(deps: ContactDeps): FirstContact {
     confirm: (read) => met.confirm(read),
     replace: (wanted) => met.replace(wanted),
     confirmList: (nodeIds, text) => {
-      const list = readFingerprints(text, met.calledOf(nodeIds));
+      // The other hosts of the site are named too, so that their lines are not taken for these hosts.
+      const sites = new Set(nodeIds.flatMap((id) => deps.stores.nodes.byId(id)?.siteId ?? []));
+      const hosts = [...sites]
+        .flatMap((id) => deps.stores.nodes.ofSite(id))
+        .map((node) => [node.hostname, sshAddressOf(node)]);
+      const list = readFingerprints(text, [...hosts, ...met.calledOf(nodeIds)]);
       return nodeIds.map((nodeId) => ({ nodeId, outcome: met.compare(nodeId, list) }));
     },
     test: (ctx, nodeIds) =>

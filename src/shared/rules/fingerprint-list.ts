@@ -12,7 +12,8 @@ interface Called {
 /**
  * Reads the fingerprints of the hosts that are asked for (each with its name and its addresses), a line: `node1 SHA256:…`, in any order of words, or what
  * `ssh-keygen -lf` prints, whose comment (`root@node1`) names the host. A line without a fingerprint that names exactly one host is the heading
- * of the lines after it that name none, until an empty one. Pure.
+ * of the lines after it that name none, until an empty one. A host chooses the comment of its key, so a line that names one host
+ * beside or under the name of another counts for neither. Pure.
  */
 export function readFingerprints(text: string, asked: readonly (readonly string[])[]): FingerprintList {
   const wanted = new Map(
@@ -26,14 +27,21 @@ export function readFingerprints(text: string, asked: readonly (readonly string[
     const prints = line.match(fingerprint) ?? [];
     const names = namesIn(line.replace(fingerprint, ' '), wanted);
     // One key is not vouched for twice: a heading that names several hosts does not say whose it is.
-    if (prints.length === 0) heading = new Set(names.map(({ host }) => host)).size === 1 ? names : [];
-    for (const { name } of names.length > 0 ? names : heading) {
+    if (prints.length === 0) heading = ownersOf(names, []);
+    const labels = namesIn(line.split('SHA256:')[0] ?? '', wanted);
+    for (const { name } of ownersOf(names, labels.length > 0 ? [] : heading)) {
       const known = found.get(name) ?? new Set();
       for (const print of prints) known.add(print);
       if (known.size > 0) found.set(name, known);
     }
   }
   return found;
+}
+
+/** Empty unless a line and its heading agree on one host. */
+function ownersOf(names: readonly Called[], heading: readonly Called[]): readonly Called[] {
+  if (new Set([...names, ...heading].map(({ host }) => host)).size > 1) return [];
+  return names.length > 0 ? names : heading;
 }
 
 function namesIn(line: string, wanted: ReadonlyMap<string, Called>): readonly Called[] {

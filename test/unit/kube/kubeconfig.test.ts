@@ -45,6 +45,11 @@ describe('reading', () => {
     }
   });
 
+  it('refuses a certificate that is made to hang the parser', () => {
+    const block = `-----BEGIN CERTIFICATE-----${' '.repeat(11)}-----END CERTIFICATE-----`;
+    expect(() => parseKubeconfig(kubeconfigOf(`${block.repeat(40)}!`, admin), 'it')).toThrow('malformed');
+  });
+
   it('says when the current context names nothing', () => {
     const other = text.replace('current-context: default', 'current-context: other');
     expect(() => parseKubeconfig(other, 'it')).toThrow('its current context names nothing in it');

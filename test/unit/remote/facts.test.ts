@@ -218,6 +218,12 @@ describe('odd answers', () => {
     });
   });
 
+  it('ignores a Python path that Ansible would evaluate as a template', () => {
+    expect(
+      facts(probe({ python: "/usr/bin/python3{{lookup('pipe','id')}} Python 3.11.2" })).python,
+    ).toBeNull();
+  });
+
   it('does not take content for a section', () => {
     const seen = facts(probe({ os: `NAME="x"\n@other hostname\nevil\nID=debian`, hostname: 'good' }));
     expect(seen).toMatchObject({ hostname: 'good', os: { id: 'debian' } });

@@ -172,6 +172,12 @@ describe('first contact', () => {
     ]);
   });
 
+  it("does not confirm a key by the comment in another host's line", async () => {
+    await look('node1');
+    const list = `node2 256 ${keyOf('A').fingerprint} root@node1`;
+    expect(contact.confirmList([idOf('node1')], list)).toMatchObject([{ outcome: 'not-listed' }]);
+  });
+
   it('confirms many from a list, and not one that differs', async () => {
     await look('node1', 'node2', 'node3');
     const ids = ['node1', 'node2', 'node3'].map(idOf);

@@ -5,9 +5,11 @@ import type { RunDirectory } from './run-directory.ts';
 /**
  * Settings that are the same in every run. Paths are given in the environment, where nothing needs quoting.
  * `timeout` is for a connection: with Ansible's 10 s a cable that is out for a moment ends a run.
+ * Facts must not become variables: a host can return any fact, and could redirect its tasks to another host's connection.
  */
 export const ansibleConfiguration = `[defaults]
 interpreter_python = auto_silent
+inject_facts_as_vars = false
 nocows = true
 no_target_syslog = true
 display_args_to_stdout = false
