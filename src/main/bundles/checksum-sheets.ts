@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import type { Finding } from '../../shared/model/finding.ts';
 import type { CallContext } from '../platform/call-context.ts';
 import { parseChecksumFile } from './checksum-file.ts';
@@ -9,6 +10,8 @@ import { contradictingChecksums, malformedChecksumFile } from './findings.ts';
 /** One checksum file, read. */
 export interface ChecksumSheet {
   readonly file: string;
+  /** Of the text that was parsed. A pinned checksum must vouch for this text, not for the file as it was at another time. */
+  readonly sha256: string;
   /** Null for the one that speaks of the install script alone. */
   readonly architecture: string | null;
   readonly sums: ReadonlyMap<string, string>;
@@ -31,8 +34,10 @@ export async function readChecksumSheets(
   const sheets: ChecksumSheet[] = [];
   const findings: Finding[] = [];
   for (const artifact of where.artifacts.filter(({ role }) => role === 'checksums')) {
-    const { sums, problems } = parseChecksumFile(await readText(ctx, where.directory, artifact));
-    sheets.push({ file: artifact.name, architecture: artifact.architecture, sums });
+    const text = await readText(ctx, where.directory, artifact);
+    const { sums, problems } = parseChecksumFile(text);
+    const sha256 = createHash('sha256').update(text).digest('hex');
+    sheets.push({ file: artifact.name, sha256, architecture: artifact.architecture, sums });
     for (const problem of problems.slice(0, MAX_PROBLEMS_PER_FILE)) {
       findings.push(malformedChecksumFile(where.say, artifact.name, problem));
     }

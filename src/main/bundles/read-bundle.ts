@@ -46,13 +46,14 @@ export async function readBundle(ctx: CallContext, request: BundleRequest): Prom
   const artifacts = present.filter(
     (artifact) => matters(artifact, sheets) || Object.hasOwn(request.trusted.pinned, artifact.name),
   );
-  const { sums, allKnown } = await hashArtifacts(ctx, { directory, artifacts, earlier: request.earlier });
+  const hashed = await hashArtifacts(ctx, { directory, artifacts, earlier: request.earlier });
+  const sums = new Map([...hashed.sums, ...sheets.map(({ file, sha256 }) => [file, sha256] as const)]);
   const { registryServesImages } = request;
   const inventory = { say, distribution, artifacts, sheets, sums, registryServesImages };
   const right = artifacts.filter((artifact) => isRight(artifact, inventory));
   const script = await judgeInstallScript(ctx, { directory, distribution, artifacts, say });
   const known =
-    allKnown && request.earlier?.files.length === artifacts.length ? request.earlier.version : null;
+    hashed.allKnown && request.earlier?.files.length === artifacts.length ? request.earlier.version : null;
   const version =
     known === null
       ? await versionOf(ctx, { directory, distribution, right })

@@ -61,8 +61,8 @@ function secretPath(path: string, resolve: ResolvePath): string {
   });
 }
 
-/** Null where there is nothing: reading the secret says so. */
-function realPath(path: string): string | null {
+/** The path with all links followed; null if it does not exist. */
+export function realPath(path: string): string | null {
   try {
     return realpathSync(path);
   } catch {

@@ -78,6 +78,20 @@ describe('checksums pinned in the site file', () => {
     expect(second).toContain(program);
   });
 
+  it('refuse a changed checksum file whose size and time look unchanged', async () => {
+    const bundles = library();
+    const original = changed(program, 'the original');
+    const checksums = { 'sha256sum-amd64.txt': sha256(original['sha256sum-amd64.txt'] ?? '') };
+    const directory = directoryWith(original);
+    // With the laptop's clock ahead, every file looks older than the last check, as on a forged stick.
+    const ahead = { ...ctx, clock: { ...ctx.clock, now: () => Date.now() + 3_600_000 } };
+    await bundles.verify(ahead, directory, { checksums });
+    for (const [name, content] of Object.entries(changed(program, 'evil')))
+      writeFileSync(join(directory, name), content ?? '');
+    const { findings } = await bundles.verify(ahead, directory, { checksums });
+    expect(findings).toContainEqual(expect.objectContaining({ rule: 'F313', severity: 'block' }));
+  });
+
   it('refuse a name that no file has: it would protect nothing', async () => {
     const found = await judge(release, { checksums: { ...pins, 'instal.sh': pins[script] ?? '' } });
     expect(found).toEqual(['block: the site file pins the checksum of instal.sh, which is not here']);

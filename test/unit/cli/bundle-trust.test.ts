@@ -34,7 +34,9 @@ it('verifies a bundle with imported checksums and with those that a site file pi
   const description = sampleDescription();
   const bundleChecksums = { 'install.sh': sha256('another script') };
   const pinned = description.clusters.map((cluster) =>
-    cluster.name === sampleCluster().name ? { ...cluster, bundlePath: bundle, bundleChecksums } : cluster,
+    cluster.name === sampleCluster().name
+      ? { ...cluster, bundlePath: `${bundle}/`, bundleChecksums }
+      : cluster,
   );
   app.deps.stores.descriptions.apply({ ...description, clusters: pinned });
   expect(app.deps.stores.audit.list(5).map(({ what }) => what)).toContain('trust checksums');

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { recordAct } from '../../use-cases/audit.ts';
 import type { AppDeps } from '../../use-cases/deps.ts';
-import { pathsOfSite } from '../../use-cases/site-paths.ts';
+import { pathsOfSite, realPath } from '../../use-cases/site-paths.ts';
 import type { CommandContext } from '../command-context.ts';
 import { type ExitCode, exitCodes } from '../exit-codes.ts';
 import { findingCount, findingLines } from '../output/findings.ts';
@@ -30,7 +30,7 @@ export async function bundleVerify(
 /** What the site files pin for a directory. */
 function pinnedFor(deps: AppDeps, directory: string): Readonly<Record<string, string>> {
   const clusters = deps.stores.clusters.list().filter(({ siteId, bundlePath }) => {
-    return bundlePath !== null && pathsOfSite(deps, siteId)(bundlePath) === directory;
+    return bundlePath !== null && realPath(pathsOfSite(deps, siteId)(bundlePath)) === realPath(directory);
   });
   return Object.assign({}, ...clusters.map(({ bundleChecksums }) => bundleChecksums));
 }
