@@ -157,7 +157,9 @@ describe.skipIf(!isRoot)('faults of hosts and artifacts (skipped without root: h
     for (const words of [['check'], ['plan'], ['up'], ['up', '--dry-run']]) {
       const { code, stderr } = await cli.run([...words, site], withoutAsking);
       expect(stderr).toContain('site.yaml has new or changed hosts that you have not accepted.');
-      expect(stderr).toContain(`host server-1: ${lab.host('agent-1').address}:22, login engineer`);
+      expect(stderr).toContain(
+        `host server-1: ${lab.host('agent-1').address}:22, server of edge, login engineer`,
+      );
       expect(code).toBe(2);
     }
     expect(await connections()).toBe(before);

@@ -76,13 +76,13 @@ async function confirmTrust(
   file: SiteFileText,
   accepted: readonly string[],
 ): Promise<readonly string[]> {
-  const { changes, accept } = trustInFile(app.deps, file);
+  const { siteText, changes, accept } = trustInFile(app.deps, file);
   const open = changes.filter(({ kind }) => !accepted.includes(accept.get(kind) ?? ''));
   // Without a terminal, the import refuses the file and names the options.
   if (open.length === 0 || !terminal.interactive) return accepted;
   const preface = [
     '',
-    `${file.fileName} asks Muster to trust the following. Muster connects to these addresses and sends them these logins:`,
+    `${file.fileName} asks Muster to trust the following for ${siteText}. Muster connects to these addresses and sends them these logins:`,
     ...open.map((change) => `  ${trustLine(change)}`),
     '',
   ];

@@ -1,6 +1,6 @@
 import { realpathSync } from 'node:fs';
 import { homedir } from 'node:os';
-import { basename, dirname, isAbsolute, join } from 'node:path';
+import { isAbsolute, join, relative, sep } from 'node:path';
 import type { AuthMethod, Credential, SecretSource } from '../../shared/model/credential.ts';
 import { MusterError } from '../../shared/model/error.ts';
 import type { SiteId } from '../../shared/model/ids.ts';
@@ -43,22 +43,28 @@ export function pathsBeside(directory: string): ResolvePath {
 
 /**
  * A directory that came with the site file may hold a link to any file of this laptop, and the site file shows only the name of the link.
- * In a directory that others can write to, a file may become such a link after it was accepted. Links in the home directory are the person's own.
+ * In a directory that others can write to, a file may become such a link after it was accepted.
  * @throws MusterError `bad-input` for a secret that is read through such a link.
  */
 function secretPath(path: string, resolve: ResolvePath): string {
   const resolved = resolve(path);
-  if (path.startsWith('~/')) return resolved;
   const file = realPath(resolved);
-  const directory = realPath(isAbsolute(path) ? dirname(path) : resolve('.'));
-  if (file === null || directory === null) return resolved;
-  const isOwn = isAbsolute(path)
-    ? file === join(directory, basename(path)) || path.startsWith(`${homedir()}/`)
-    : file.startsWith(`${directory}/`);
+  // Links in ~/.ssh are the user's own.
+  if (file === null || isBelow(join(homedir(), '.ssh'), resolved)) return resolved;
+  const isBeside = !isAbsolute(path) && !path.startsWith('~/');
+  // The home directory and top-level directories are links on some systems, such as /var on macOS.
+  const base = isBelow(homedir(), resolved) ? homedir() : join(resolved).split(sep).slice(0, 2).join(sep);
+  const isOwn = isBeside
+    ? isBelow(realpathSync(resolve('.')), file)
+    : file === join(realpathSync(base), relative(base, resolved));
   if (isOwn) return resolved;
   throw new MusterError('bad-input', `${resolved} is a link to ${file}.`, {
     cure: `To use that file, write its own path into the site file: ${file}`,
   });
+}
+
+function isBelow(directory: string, path: string): boolean {
+  return join(path).startsWith(join(directory, sep));
 }
 
 /** The path with all links followed; null if it does not exist. */

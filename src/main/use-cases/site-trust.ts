@@ -17,6 +17,8 @@ import { pathsBeside, pathsOfSite } from './site-paths.ts';
 
 /** What a site file asks Muster to trust and was not accepted yet. */
 export interface TrustRequest {
+  /** `the new site Mill` or `the existing site Mill`. */
+  readonly siteText: string;
   readonly changes: readonly TrustChange[];
   /** Accepts all of it, by kind: `hosts=3f9a…`. */
   readonly accept: ReadonlyMap<TrustKind, string>;
@@ -39,7 +41,11 @@ export function trustRequest(
     trustEntries(description, directory === null ? savedPath : pathsBeside(directory)),
   );
   const isChanged = (kind: TrustKind) => changes.some((change) => change.kind === kind);
-  return { changes, accept: new Map([...acceptNames(description)].filter(([kind]) => isChanged(kind))) };
+  return {
+    siteText: `the ${site === null ? 'new' : 'existing'} site ${description.site.name}`,
+    changes,
+    accept: new Map([...acceptNames(description)].filter(([kind]) => isChanged(kind))),
+  };
 }
 
 function savedParts(stores: AppDeps['stores'], site: SiteId | null): TrustedParts {
@@ -57,7 +63,7 @@ function savedParts(stores: AppDeps['stores'], site: SiteId | null): TrustedPart
 /**
  * Names everything of a kind that a file says, by a digest: `--accept` in a script accepts what was checked when the script was
  * written, and not what somebody writes into the file later. 80 bits, because who sends the file may look for another one with
- * the same digest.
+ * the same digest. The site's name is part of it, because it decides whose stored secrets are used.
  */
 export function acceptNames(description: SiteDescription): ReadonlyMap<TrustKind, string> {
   const entries = trustEntries(description, asWritten);
@@ -65,7 +71,9 @@ export function acceptNames(description: SiteDescription): ReadonlyMap<TrustKind
   return new Map(
     kinds.map((kind) => {
       const texts = entries.filter((entry) => entry.kind === kind).map(entryText);
-      const digest = createHash('sha256').update(JSON.stringify(texts.toSorted())).digest('hex');
+      const digest = createHash('sha256')
+        .update(JSON.stringify([description.site.name, ...texts.toSorted()]))
+        .digest('hex');
       return [kind, `${kind}=${digest.slice(0, 20)}`];
     }),
   );
@@ -89,7 +97,7 @@ const nouns: Readonly<Record<TrustKind, string>> = {
 /** @throws MusterError `bad-input` that lists what was not accepted and names the options that accept it. */
 export function requireAccepted(
   fileName: string,
-  { changes, accept }: TrustRequest,
+  { siteText, changes, accept }: TrustRequest,
   accepted: readonly string[],
 ): void {
   const missing = [...accept].filter(([, name]) => !accepted.includes(name));
@@ -99,7 +107,7 @@ export function requireAccepted(
   const listed = new Intl.ListFormat('en', { type: 'conjunction' }).format(kinds);
   throw new MusterError('bad-input', `${fileName} has new or changed ${listed} that you have not accepted.`, {
     detail: open.map(trustLine).join('\n'),
-    cure: `Check the lines above. To accept them, add: ${missing.map(([, name]) => `--accept ${name}`).join(' ')}`,
+    cure: `Check the lines above: they apply to ${siteText}. To accept them, add: ${missing.map(([, name]) => `--accept ${name}`).join(' ')}`,
   });
 }
 

@@ -54,6 +54,8 @@ function hostEntry(node: Node, { nodes, clusters, credentials }: TrustedParts): 
     name: node.hostname,
     says: [
       withPort(address, node.sshPort),
+      // A node receives the join token and the registry passwords.
+      ...(cluster === undefined ? [] : [`${node.role} of ${cluster.name}`]),
       ...(login === undefined ? [] : [`login ${login.name}`]),
       ...(jump === undefined ? [] : [`through ${jump.hostname}`]),
       // Other nodes send the join token there.

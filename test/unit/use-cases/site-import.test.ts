@@ -109,15 +109,20 @@ describe('what a site file comes to', () => {
 
   it('lists what is newly trusted, with what was accepted before, and accepts what was shown', () => {
     expect(trusted(written)).toEqual([
-      ['host', 'm-s1', '10.0.0.11:22, login field'],
-      ['host', 'm-a1', '10.0.0.21:22, login field'],
+      ['host', 'm-s1', '10.0.0.11:22, server of mill, login field'],
+      ['host', 'm-a1', '10.0.0.21:22, agent of mill, login field'],
       ['host-key', '10.0.0.11:22', print('A')],
       ['credential', 'field', 'user muster, keys of the ssh-agent'],
     ]);
     record(written);
     const other = written.replace(print('A'), print('B')).replace('10.0.0.21', '203.0.113.9');
     expect(trusted(other)).toEqual([
-      ['host', 'm-a1', '203.0.113.9:22, login field', 'before: 10.0.0.21:22, login field'],
+      [
+        'host',
+        'm-a1',
+        '203.0.113.9:22, agent of mill, login field',
+        'before: 10.0.0.21:22, agent of mill, login field',
+      ],
       ['host-key', '10.0.0.11:22', print('B'), `before: ${print('A')}`],
     ]);
     record(other);

@@ -1,6 +1,6 @@
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { siteFileCodec } from '../../../src/main/site-file/site-file-codec.ts';
 import { targetsOf } from '../../../src/main/use-cases/desired.ts';
 import { importSite, trustInFile } from '../../../src/main/use-cases/sites.ts';
@@ -69,8 +69,8 @@ describe('a new site file', () => {
         'mill.yaml has new or changed hosts, host keys, logins, and clusters that you have not accepted.',
       detail: [
         'host gate: 10.0.0.2:22, login guest',
-        'host s1: 10.0.0.11:22, login field',
-        'host s2: 10.0.0.12:22, login field',
+        'host s1: 10.0.0.11:22, server of mill, login field',
+        'host s2: 10.0.0.12:22, agent of mill, login field',
         `host key of 10.0.0.11:22: ${print('A')}`,
         'login field: user muster, password stored in Muster',
         'login guest: user guest, keys of the ssh-agent',
@@ -91,7 +91,7 @@ describe('a new site file', () => {
     );
     importSite(deps(), fileOf(harmless), []);
     const acts = database.db.sqlite.prepare('SELECT what FROM audit').pluck().all();
-    expect(acts).toContain('accept by site file: host s1: 10.0.0.11:22, login field');
+    expect(acts).toContain('accept by site file: host s1: 10.0.0.11:22, server of mill, login field');
   });
 
   it('asks nothing again after its hosts were removed', () => {
@@ -120,17 +120,28 @@ describe('a site file that somebody else has changed', () => {
     [
       'sends a stored password to another address',
       edited(['10.0.0.12', '203.0.113.9']),
-      ['host s2: 203.0.113.9:22, login field (before: 10.0.0.12:22, login field)'],
+      [
+        'host s2: 203.0.113.9:22, agent of mill, login field (before: 10.0.0.12:22, agent of mill, login field)',
+      ],
     ],
     [
       'sends it to another port',
       edited(['10.0.0.12', '10.0.0.12\n    port: 2222']),
-      ['host s2: 10.0.0.12:2222, login field (before: 10.0.0.12:22, login field)'],
+      [
+        'host s2: 10.0.0.12:2222, agent of mill, login field (before: 10.0.0.12:22, agent of mill, login field)',
+      ],
     ],
     [
       'goes through another host',
       edited(['10.0.0.12', '10.0.0.12\n    jump: gate']),
-      ['host s2: 10.0.0.12:22, login field, through gate (before: 10.0.0.12:22, login field)'],
+      [
+        'host s2: 10.0.0.12:22, agent of mill, login field, through gate (before: 10.0.0.12:22, agent of mill, login field)',
+      ],
+    ],
+    [
+      'gives a spare host the join token',
+      edited(['      - s2', '      - s2\n      - gate']),
+      ['host gate: 10.0.0.2:22, agent of mill, login guest (before: 10.0.0.2:22, login guest)'],
     ],
     [
       'gives a host the login of others',
@@ -193,7 +204,7 @@ describe('a site file that somebody else has changed', () => {
     [
       'renames a host to take over its address and key',
       site.replaceAll('s1:', 's9:'),
-      ['host s9: 10.0.0.11:22, login field'],
+      ['host s9: 10.0.0.11:22, server of mill, login field'],
     ],
     [
       'vouches for a key in the name of another site',
@@ -231,6 +242,15 @@ it('accepts by name only what the file said when the name was made', () => {
   });
 });
 
+it("does not accept a file that takes another site's name, and with it its stored secrets", () => {
+  importSite(deps(), fileOf(site), acceptedIn(site));
+  const renamed = edited(['10.0.0.12', '203.0.113.9']);
+  const names = acceptedIn(renamed.replace('name: Mill', 'name: Lab'));
+  expect(thrownBy(() => importSite(deps(), fileOf(renamed), names))).toMatchObject({
+    cure: expect.stringContaining('the existing site Mill'),
+  });
+});
+
 it('refuses a secret behind a link that came with the site file', () => {
   const laptop = testDirectory();
   try {
@@ -247,12 +267,16 @@ it('refuses a secret behind a link that came with the site file', () => {
       ]).description;
       return clusters.map((cluster) => targetsOf(deps(), cluster));
     };
-    expect(thrownBy(() => targets('password'))).toMatchObject({
-      code: 'bad-input',
-      message: expect.stringContaining('is a link to'),
-    });
-    expect(targets('own')).toHaveLength(1);
+    symlinkSync('..', join(directory, 'keys'));
+    const refused = { code: 'bad-input', message: expect.stringContaining('is a link to') };
+    expect(thrownBy(() => targets('password'))).toMatchObject(refused);
+    expect(thrownBy(() => targets(join(directory, 'keys/shadow')))).toMatchObject(refused);
+    for (const own of ['own', join(directory, 'own')]) expect(targets(own)).toHaveLength(1);
+    vi.stubEnv('HOME', laptop.path);
+    expect(thrownBy(() => targets('~/from-mail/password'))).toMatchObject(refused);
+    expect(targets('~/from-mail/own')).toHaveLength(1);
   } finally {
+    vi.unstubAllEnvs();
     laptop.dispose();
   }
 });
