@@ -1,11 +1,12 @@
 import { type ChildProcess, spawn } from 'node:child_process';
-import { chmod, mkdir, mkdtemp, readdir, rm, stat } from 'node:fs/promises';
+import { chmod, chown, mkdir, mkdtemp, readdir, rm, stat } from 'node:fs/promises';
 import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { sweepRunDirectories } from '../../../src/main/ansible/run/run-directory.ts';
 import { createApp } from '../../../src/main/app.ts';
 import { rootContext } from '../../../src/main/platform/call-context.ts';
+import { requireOwnDirectory } from '../../../src/main/platform/own-directory.ts';
 import { openDatabase } from '../../../src/main/store/open-database.ts';
 import { writeReportFile } from '../../../src/main/use-cases/reports.ts';
 
@@ -131,4 +132,15 @@ test('a dry run leaves no data directory behind', async () => {
   const home = join(directory, 'home');
   await (await open(home, { copy: true })).close();
   expect(await readdir(directory)).toEqual(['tmp']);
+});
+
+test.skipIf(!isRoot)('refuses a data directory that another user could replace', async () => {
+  const data = join(shared, 'a/data');
+  await mkdir(data, { recursive: true, mode: 0o700 });
+  requireOwnDirectory(data);
+  await chmod(shared, 0o777);
+  expect(() => requireOwnDirectory(data)).toThrow(`Another user can change ${shared},`);
+  await chmod(shared, 0o755);
+  await chown(shared, ATTACKER, ATTACKER);
+  expect(() => requireOwnDirectory(data)).toThrow(`Another user can change ${shared},`);
 });

@@ -1,5 +1,5 @@
 import { execFile, spawn } from 'node:child_process';
-import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
@@ -100,6 +100,12 @@ describe('a lease', () => {
     await lock.release(ctx);
     expect(await left()).toEqual([]);
     expect(await lock.look(ctx)).toBeNull();
+  });
+
+  it('is in a directory that other users cannot open, and therefore cannot lock', async () => {
+    await mkdir(directory, 0o755);
+    await lockOf(laptop('one')).acquire(ctx, on(server));
+    expect((await stat(directory)).mode & 0o066).toBe(0);
   });
 
   it('leaves a directory in which there is more, and the rest of it', async () => {

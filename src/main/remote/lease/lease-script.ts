@@ -10,6 +10,7 @@ export const leaseBusyExit = 97;
  *
  * What excludes others is a lock on the directory itself (flock(2)), which the kernel gives back when its process dies, and which leaves nothing
  * behind. The directory may be removed while somebody waits for it: then the lock is on one that is no more, and it is tried again.
+ * Only root can read the directory: any user who can open it can lock it, and would block every run.
  *
  * First line of the answer: `taken`, `renewed`, `given`, `broken`, `none`, or `held BOOT UPTIME EPOCH CHANGED` with the host's clocks; what is in
  * the file follows.
@@ -50,7 +51,7 @@ act() {
 }
 turn=0
 while [ "$turn" -lt 50 ]; do
-  if [ "$action" = take ]; then mkdir -p -- "$dir" || exit 1; fi
+  if [ "$action" = take ]; then (umask 066 && mkdir -p -- "$dir") || exit 1; chmod 711 -- "$dir" 2>/dev/null; fi
   if [ ! -d "$dir" ]; then
     # Whoever gave a lease back a moment ago may have removed the directory between the lines: there is nothing, but nothing is taken either.
     if [ "$action" != take ]; then echo none; exit 0; fi
