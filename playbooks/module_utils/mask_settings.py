@@ -13,15 +13,16 @@ SECRET_NAME = (
     r'(?<![\w.-])[\w.-]*(?:token|passw|passphrase|pwd|psk|secret|credential|auth|bearer|datastore|(?:access|private|api)[-_]?key'
     r'|(?:pass|seed|key|key[-_]?data)(?![\w.-]))[\w.-]*'
 )
-NAMED = re.compile(SECRET_NAME, re.I)
+NAMED = re.compile('^t$|' + SECRET_NAME, re.I)
 FLAG = re.compile('--?' + SECRET_NAME.replace(r'(?<![\w.-])', '') + '$', re.I)
 ASSIGNED = re.compile('(' + SECRET_NAME + r'''["']?[\s=:]+)(?![\s=:]|(?:true|false)\b).+''', re.I)
 ACCOUNT = re.compile(r'://\S*@')
+BARE_ACCOUNT = re.compile(r'''(?<![^\s="'])[\w.-]+:[^\s/="']+@(?!sha256:)''')
 
 
 def mask_text(text):
     """Hides `name=value`, `--name value` and the account in a URL; what follows a secret in the same line is hidden too."""
-    return ASSIGNED.sub(r'\1' + HIDDEN, ACCOUNT.sub('://%s@' % HIDDEN, text))
+    return ASSIGNED.sub(r'\1' + HIDDEN, BARE_ACCOUNT.sub(HIDDEN + '@', ACCOUNT.sub('://%s@' % HIDDEN, text)))
 
 
 def mask_settings(value):

@@ -7,9 +7,12 @@ export const HIDDEN = '(hidden)';
 const secretName =
   '[\\w.-]*(?:token|passw|passphrase|pwd|psk|secret|credential|auth|bearer|datastore|(?:access|private|api)[-_]?key' +
   '|(?:pass|seed|key|key[-_]?data)(?![\\w.-]))[\\w.-]*';
-const named = new RegExp(`(?<![\\w.-])${secretName}`, 'i');
+/** `t` is the short form of `token` in RKE2 and K3s. */
+const named = new RegExp(`^t$|(?<![\\w.-])${secretName}`, 'i');
 const flag = new RegExp(`^--?${secretName}$`, 'i');
 const assigned = new RegExp(`((?<![\\w.-])${secretName}["']?[\\s=:]+)(?![\\s=:]|(?:true|false)\\b).+`, 'gi');
+/** `user:password@proxy`, but not `image:tag@sha256:…`. */
+const bareAccount = /(?<![^\s="'])[\w.-]+:[^\s/="']+@(?!sha256:)/g;
 
 /** A YAML file without its secrets and comments. Nothing of a file that is not valid YAML is shown. Pure. */
 export function maskSettings(text: string): string {
@@ -22,7 +25,15 @@ export function maskSettings(text: string): string {
 
 /** Hides `name=value`, `--name value` and the account in a URL; what follows a secret in the same line is hidden too. */
 export function maskText(text: string): string {
-  return text.replace(/:\/\/\S*@/g, `://${HIDDEN}@`).replace(assigned, `$1${HIDDEN}`);
+  return text
+    .replace(/:\/\/\S*@/g, `://${HIDDEN}@`)
+    .replace(bareAccount, `${HIDDEN}@`)
+    .replace(assigned, `$1${HIDDEN}`);
+}
+
+/** The value of one setting without its secrets. */
+export function maskSetting(name: string, value: unknown): unknown {
+  return named.test(name) ? hide(value) : maskValue(value);
 }
 
 function maskValue(value: unknown): unknown {
@@ -37,7 +48,7 @@ function maskValue(value: unknown): unknown {
   const entries = Object.entries(value).map(([key, item]) => {
     // A list of variables has entries such as `{name: PASSWORD, value: …}`.
     const name = key === 'value' && 'name' in value ? String(value.name) : key;
-    return [maskText(key), named.test(name) ? hide(item) : maskValue(item)];
+    return [maskText(key), maskSetting(name, item)];
   });
   return Object.fromEntries(entries);
 }

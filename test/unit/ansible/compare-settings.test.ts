@@ -348,3 +348,14 @@ test('labels and taints are not compared where the API does not tell', () => {
   const desired = { cluster: aCluster(), nodes: [node], earlier: () => [] };
   expect(compareSettings({ node, configuration, live: null, registryPasswords: {} }, desired)).toEqual([]);
 });
+
+test.each([
+  { 'kubelet-arg': ['--token', 'S3CRET'] },
+  { 'vpn-psk': 'S3CRET' },
+  { t: 'S3CRET' },
+  { extra: '-----BEGIN X-----\nS3CRET\n-----END X-----' },
+])('hides the secret in %j on a host', (extra) => {
+  const found = differences({ host: (host) => ({ ...host, config: { ...host.config, ...extra } }) });
+  expect(found).toHaveLength(1);
+  expect(found.join()).not.toContain('S3CRET');
+});

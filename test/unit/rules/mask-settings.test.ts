@@ -39,6 +39,8 @@ const files: Readonly<Record<string, string>> = {
   variables:
     'env:\n- name: DB_PASSWORD\n  value: S3CRET\n- value: S3CRET\n  name: TOKEN\n- {name: A, value: shown}',
   'a URL with an account': 'proxy: http://me:S3CRET@shown:3128\nb: ["https://S3CRET@shown/x"]',
+  'an account without a scheme': 'env: [HTTP_PROXY=me:S3CRET@shown:3128]\nimage: pause:shown@sha256:0a',
+  'the short form of token': 't: S3CRET\nnode-name: shown',
   'a URL as a key': 'mirrors:\n  "https://me:S3CRET@shown": {}',
   'a datastore': 'datastore-endpoint: "mysql://me:S3CRET@tcp(db:3306)/k3s"\nnode-name: shown',
   'a registry':

@@ -3,9 +3,9 @@ import type { Cluster } from '../../../shared/model/cluster.ts';
 import type { Node } from '../../../shared/model/node.ts';
 import { traitsOf } from '../../../shared/rules/distributions.ts';
 import { imageKey } from '../../../shared/rules/image-overrides.ts';
-import { HIDDEN, maskText } from '../../../shared/rules/mask-settings.ts';
+import { HIDDEN, maskSetting, maskText } from '../../../shared/rules/mask-settings.ts';
 import { NOT_SET, type SettingDifference } from '../../../shared/rules/preflight/installed.ts';
-import { isSecretName, protectedVariables } from '../../../shared/rules/protected-variables.ts';
+import { protectedVariables } from '../../../shared/rules/protected-variables.ts';
 import type { CompareSettings, DesiredSettings, InstalledNode } from '../../ports/installed-settings.ts';
 import { buildClusterConfig } from './cluster-variables.ts';
 import type { JsonValue, Settings } from './json-value.ts';
@@ -100,7 +100,7 @@ function compareConfig(files: Files, node: Node, desired: DesiredSettings): read
     const override = files.dropIns.findLast((dropIn) => key in dropIn);
     const actual = (override ?? files.main)[key];
     if (sameValue(actual, wanted[key])) return [];
-    const found = isSecretName(key) ? HIDDEN : actual;
+    const found = actual === undefined ? undefined : maskSetting(key, actual);
     const kind = kindOf(key, files, wanted);
     return [differenceOf(settingName(key, desired.cluster), { actual: found, desired: wanted[key], kind })];
   });
@@ -123,7 +123,7 @@ function sameValue(one: JsonValue | undefined, other: JsonValue | undefined): bo
   return JSON.stringify(listOf(one).toSorted()) === JSON.stringify(listOf(other).toSorted());
 }
 
-function listOf(value: JsonValue | undefined): readonly string[] {
+function listOf(value: unknown): readonly string[] {
   if (value === undefined || value === null) return [];
   return (Array.isArray(value) ? value : [value]).map((item) =>
     typeof item === 'object' ? JSON.stringify(item) : String(item),
@@ -140,7 +140,7 @@ function differenceOf(
 }
 
 interface Compared {
-  readonly actual: JsonValue | undefined;
+  readonly actual: unknown;
   readonly desired: JsonValue | undefined;
 }
 
