@@ -28,6 +28,8 @@ describe('settings as lines', () => {
         fc.array(fc.record({ key: word, value: fc.oneof(word, fc.constant('')), effect })),
         fc.dictionary(word, fc.jsonValue({ maxDepth: 2 }), { noNullPrototype: true }),
         (labels, taints, variables) => {
+          // The schema drops this key on purpose.
+          fc.pre(!JSON.stringify(variables).includes('__proto__'));
           expect(readLabels(labelLines(labels))).toEqual({ ok: true, value: labels });
           expect(readTaints(taintLines(taints))).toEqual({ ok: true, value: taints });
           const read = readVariables(variableLines(JSON.parse(JSON.stringify(variables))));
