@@ -92,7 +92,7 @@ function startTime(text: string): string {
     count === undefined
       ? Date.parse(/T.*(Z|[+-]\d\d:?\d\d)$/.test(text) || !text.includes('T') ? text : `${text}Z`)
       : Date.now() - Number(count) * spanUnitsMs[unit as keyof typeof spanUnitsMs];
-  const time = new Date(/^\d/.test(text) ? ms : Number.NaN);
+  const time = new Date(count !== undefined || /^\d{4}-\d\d-\d\d/.test(text) ? ms : Number.NaN);
   if (Number.isNaN(time.getTime())) throw new InvalidArgumentError(`Write it as ${timeForms}.`);
   return time.toISOString();
 }

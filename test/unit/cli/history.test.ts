@@ -89,7 +89,7 @@ describe('muster audit', () => {
     expect(out.split('\n').filter((line) => line !== '')).toHaveLength(count);
   });
 
-  it.each(['yesterday', '2026-13-01', '5w', 'x-1'])(
+  it.each(['yesterday', '2026-13-01', '5w', '7', 'x-1'])(
     'refuses the time "%s" and says how to write one',
     async (time) => {
       const { code, err } = await muster('audit', '--since', time);
