@@ -110,7 +110,10 @@ describe.skipIf(!isRoot)('a bundle on a real host (skipped without root: hosts n
     for (const file of readdirSync(artifacts)) copyFileSync(join(artifacts, file), join(copy, file));
     truncateSync(join(copy, 'rke2-images.linux-amd64.tar.zst'), 80_000_000);
     const reading = await library.verify(world.ctx, copy);
-    expect(reading.findings.map(({ rule, severity }) => `${rule} ${severity}`)).toEqual(['F306 block']);
+    expect(reading.findings.map(({ rule, severity }) => `${rule} ${severity}`)).toEqual([
+      'F306 block',
+      'F314 warn',
+    ]);
     rmSync(join(copy, '..'), { recursive: true });
   });
 });

@@ -68,7 +68,7 @@ describe.skipIf(!isRoot)('a run that goes on (skipped without root: hosts need i
   test('finishes, and nothing that was finished is done twice', async () => {
     const result = await cli.run(['resume', 'edge']);
     expect(result.code, result.stdout.slice(-800)).toBe(0);
-    expect(result.stdout).toContain("is paused: its plan asks for a person's word here.");
+    expect(result.stdout).toContain('is paused: its plan pauses here.');
     expect(result.stdout).toMatch(/It continues in \[\d+\/\d+\] First agent: Join agent agent-1\./);
     expect(result.stdout).toContain('Cluster edge is up.');
     expect(stackOf(result)).toEqual([]);
