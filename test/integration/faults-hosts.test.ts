@@ -239,7 +239,9 @@ describe.skipIf(!isRoot)('faults of hosts and artifacts (skipped without root: h
     const arrived = () => lab.sh('agent-1', 'du -sm /var/lib/muster 2>/dev/null | cut -f1');
     await expect.poll(async () => Number(await arrived())).toBeGreaterThan(2);
     const free = 'df -k --output=avail /var/lib | tail -1';
-    await lab.sh('agent-1', `fallocate -l $(( $(${free}) - 4096 ))K /var/lib/filler`);
+    // The upload continues meanwhile, and may use the last 4 MiB before the filler has its space.
+    const fill = `rm -f /var/lib/filler; fallocate -l $(( $(${free}) - 4096 ))K /var/lib/filler`;
+    await lab.sh('agent-1', `(${fill}) || (${fill}) || (${fill})`);
     const stopped = await first.ended;
     expect(stopped.code).toBe(4);
     expect(linesOf(stopped.stdout).at(-1)).toMatchObject({
