@@ -29,5 +29,12 @@ test.skipIf(process.getuid?.() !== 0)(
       expect(await lab.sh(host, `${kubectl} get configmap orders -o jsonpath={.data.count}`)).toBe('42');
     }
     expect(await etcdOn(lab, 'server-2', dataDir).members()).toHaveLength(5);
+
+    // With the first API frozen, the next server answers for the cluster.
+    await lab.sh('server-1', 'pkill -STOP -x kube-apiserver');
+    expect(await cli.run(['check', site])).toMatchObject({
+      code: 0,
+      stdout: expect.not.stringContaining('are unknown'),
+    });
   },
 );

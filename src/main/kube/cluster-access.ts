@@ -1,7 +1,7 @@
 import type { Cluster } from '../../shared/model/cluster.ts';
 import { MusterError } from '../../shared/model/error.ts';
 import { traitsOf } from '../../shared/rules/distributions.ts';
-import type { CallContext } from '../platform/call-context.ts';
+import { type CallContext, withDeadline } from '../platform/call-context.ts';
 import type { ClusterAccess, ClusterApi } from '../ports/cluster-api.ts';
 import { catCommand } from '../ports/commands.ts';
 import type { HostTarget } from '../ports/host-target.ts';
@@ -12,6 +12,9 @@ import { createClusterApi } from './cluster-api.ts';
 import { createEtcdAccess } from './etcd-access.ts';
 import { parseKubeconfig } from './kubeconfig.ts';
 import { TunnelAgent } from './tunnel-agent.ts';
+
+/** A frozen API server accepts the connection and never answers. */
+const FIRST_ANSWER_MS = 10_000;
 
 export interface ClusterAccessOptions {
   readonly hosts: Pick<HostReader, 'reader' | 'tunnel'>;
@@ -42,7 +45,8 @@ export function createClusterAccess({ hosts }: ClusterAccessOptions): ClusterAcc
     const plain = createApiClient({ agent, place, host: credentials.host, token: credentials.token });
     const client = watched(plain, () => forget(key));
     try {
-      await client.send(ctx, 'GET', '/version');
+      const limit = { ms: FIRST_ANSWER_MS, what: `Connecting to the API on ${server.name}` };
+      await withDeadline(ctx, limit, (limited) => client.send(limited, 'GET', '/version'));
     } catch (error) {
       agent.destroy();
       throw error;

@@ -22,7 +22,7 @@ import { targetOf } from './steps.ts';
 /** Hosts looked at at once. */
 const PARALLEL_HOSTS = 20;
 /** An API without quorum keeps one waiting; what it would say is unknown then. Milliseconds. */
-const API_MS = 15_000;
+const API_MS = 30_000;
 
 /** What comparing takes. */
 export type CompareTools = Pick<ReadTools, 'desired' | 'hosts' | 'liveCluster' | 'vault' | 'compareSettings'>;

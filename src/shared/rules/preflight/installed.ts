@@ -88,7 +88,7 @@ export function judgeSettings(
 /** That labels, taints and running versions could not be read. */
 export function unknownSettings(cluster: Cluster, reason: string): Finding {
   const verdict = warn(
-    `labels, taints and running versions are unknown: ${reason}`,
+    `labels, taints and running versions are unknown: ${reason.replace(/\.$/, '')}`,
     'Check that the Kubernetes API answers, then run the command again.',
   );
   return findingOf(settingsRule, { ...verdict, subject: { kind: 'cluster', name: cluster.name } });
