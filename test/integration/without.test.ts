@@ -83,6 +83,8 @@ describe.skipIf(!isRoot)('a cluster with dead hosts (skipped without root: hosts
   test('is rolled back without an agent that died, and cleans the agent when it is back', async () => {
     await lab.kill('agent-1');
     await expect.poll(() => nodesOn('server-1')).toContain('agent-1 NotReady');
+    const partial = await cli.run(['rollback', 'edge', '--yes', 'edge', '--to', 'prepare-hosts']);
+    expect(partial.stdout).toMatch(/run: muster rollback \S+ --to prepare-hosts --without agent-1/);
     const back = await cli.run(['rollback', 'edge', '--yes', 'edge', '--without', 'agent-1']);
     expect(back.code, back.stdout + back.stderr).toBe(0);
     const left = /agent-1 still has the changes of run \S+ of cluster edge\./;

@@ -32,7 +32,10 @@ function unfinished(status: RunStatus, anewWith: string, takenBack: boolean): re
   if (status === 'running') return ['Wait for the end of the run; this report is then written anew.'];
   if (status === 'rolling-back') return ['Wait for the end of the rollback; this report is then updated.'];
   if (status === 'needs-attention') {
-    return ['Do what stands under What went wrong.', 'Then continue the rollback: muster rollback'];
+    return [
+      'Do what stands under What went wrong.',
+      'Then continue the rollback, with --only-failed or --to if you used it: muster rollback',
+    ];
   }
   if (status === 'rolled-back') return [`To start again: ${anewWith}`];
   if (status === 'paused') return ['Go on with muster resume when you are ready; nothing is repeated.'];

@@ -76,7 +76,8 @@ function onlyOne(deps: ChooseDeps): Run {
 
 function instead({ status, plan }: Run): string {
   if (status === 'running' || status === 'rolling-back') return 'Wait until it has ended, or cancel it.';
-  if (status === 'needs-attention') return `Continue the rollback: muster rollback ${plan.clusterName}`;
+  if (status === 'needs-attention')
+    return `Continue the rollback, with --only-failed or --to if you used it: muster rollback ${plan.clusterName}`;
   if (canGoOn.includes(status)) return `Go on with that one: muster resume ${plan.clusterName}`;
   return 'Start a command anew (muster up site.yaml); what is done is recognised and not repeated.';
 }

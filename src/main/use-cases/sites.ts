@@ -66,7 +66,7 @@ export function requireInstalledNodes(deps: Pick<AppDeps, 'siteFile' | 'stores'>
     'bad-input',
     `Installed nodes are missing from ${file.fileName}: ${missing.join(', ')}. Muster cannot remove nodes yet. Nothing was changed.`,
     {
-      cure: 'Put them back in the file. To skip a dead host, add --without HOST. To remove a node that the last run added, run muster rollback.',
+      cure: 'Put them back in the file. To skip a dead host, add --without HOST. To remove a node whose install failed, run: muster rollback --only-failed',
     },
   );
 }

@@ -24,10 +24,9 @@ export interface RollbackFlowProps {
 export function RollbackFlow({ runId, run, without, connection, onClose, onFailed }: RollbackFlowProps) {
   const { snapshot } = run;
   // What can be chosen stays what it was when the dialog opened: the list is of that moment.
-  const [failed] = useState(() => failedHosts(snapshot));
-  const [scope, setScope] = useState<BackScope>(
-    failed.length === 0 || without.length > 0 ? 'all' : 'only-failed',
-  );
+  // After a complete rollback, only skipped hosts are left, so there is nothing to choose.
+  const [failed] = useState(() => (snapshot.run.status === 'rolled-back' ? [] : failedHosts(snapshot)));
+  const [scope, setScope] = useState<BackScope>(failed.length === 0 ? 'all' : 'only-failed');
   const limit = { kind: scope } as const;
   const { preview, error, starting, start } = useFlow({
     connection,

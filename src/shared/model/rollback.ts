@@ -53,3 +53,9 @@ export function rollbackItems({ phases }: RollbackPlan): readonly RollbackItem[]
 export function stepsToUndo(plan: RollbackPlan): readonly RollbackItem[] {
   return rollbackItems(plan).filter(({ verdict }) => verdict === 'undo');
 }
+
+/** The command that continues a rollback. It keeps the limit: without one, the whole run is rolled back. */
+export function rollbackCommand({ runId, limit }: RollbackPlan): string {
+  if (limit.kind === 'all') return `muster rollback ${runId}`;
+  return `muster rollback ${runId} ${limit.kind === 'to' ? `--to ${limit.phaseId}` : '--only-failed'}`;
+}

@@ -39,21 +39,26 @@ describe('rows of the way back', () => {
 });
 
 describe('a way back', () => {
-  const { run } = freshRun();
+  const { run, steps } = freshRun();
 
   it.each(['stopped', 'interrupted', 'cancelled', 'paused', 'done', 'needs-attention'] as const)(
     'is offered of a run that is %s',
-    (status) => expect(mayGoBack({ run: { ...run, status } })).toBe(true),
+    (status) => expect(mayGoBack({ steps, run: { ...run, status } })).toBe(true),
   );
 
   it.each(['running', 'unchanged', 'rolling-back', 'rolled-back'] as const)(
     'is not offered of one that is %s',
-    (status) => expect(mayGoBack({ run: { ...run, status } })).toBe(false),
+    (status) => expect(mayGoBack({ steps, run: { ...run, status } })).toBe(false),
   );
+
+  it('is offered again for a host that the rollback skipped', () => {
+    const skipped = steps.slice(0, 1).map((step) => ({ ...step, status: 'undo-failed' as const }));
+    expect(mayGoBack({ steps: skipped, run: { ...run, status: 'rolled-back' } })).toBe(true);
+  });
 
   it('is not offered where no phase has one', () => {
     const phases = run.plan.phases.map((phase) => ({ ...phase, reversal: 'no-way-back' as const }));
-    expect(mayGoBack({ run: { ...run, status: 'done', plan: { ...run.plan, phases } } })).toBe(false);
+    expect(mayGoBack({ steps, run: { ...run, status: 'done', plan: { ...run.plan, phases } } })).toBe(false);
   });
 
   it('can be limited to the hosts on which something went wrong', async () => {

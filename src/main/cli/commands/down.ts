@@ -29,9 +29,7 @@ export async function down(command: CommandContext, args: DownArguments): Promis
       (node) =>
         `  ${node.hostname}  ${node.role ?? ''}  ${node.internalIp}${node.status === 'pending' ? '  not installed from this laptop: check its address' : ''}`,
     ),
-    ...earlier.map(
-      ({ hostname }) => `  ${hostname}  skipped by an earlier "muster down"; cleaned now if it answers`,
-    ),
+    ...earlier.map(({ hostname }) => `  ${hostname}  skipped by an earlier run; cleaned now if it answers`),
     ...(without.length === 0
       ? []
       : [

@@ -1,4 +1,9 @@
-import { type RollbackLimit, type RollbackPlan, stepsToUndo } from '../../../shared/model/rollback.ts';
+import {
+  type RollbackLimit,
+  type RollbackPlan,
+  rollbackCommand,
+  stepsToUndo,
+} from '../../../shared/model/rollback.ts';
 import { cleanupText } from '../../../shared/rules/cleanup-text.ts';
 import { cleanupsOfRollback } from '../../use-cases/cleanups.ts';
 import { reportPath } from '../../use-cases/reports.ts';
@@ -97,7 +102,7 @@ async function startAndFollow(
   );
   if (back.error !== null) {
     reportError(back.error, command.terminal, command.options);
-    sayHowToSkip(command, runId, `muster rollback ${runId}`);
+    sayHowToSkip(command, runId, rollbackCommand(offer.plan));
     return back.error.code === 'cancelled' ? exitCodes.cancelled : exitCodes.stopped;
   }
   const cleanups = cleanupsOfRollback(app.deps, offer.run);

@@ -70,14 +70,20 @@ export function tellEnd(command: CommandContext, run: FollowedRun, words: EndWor
     command.say(...cleanupLines(command, plan));
     return run.status === 'cancelled' ? exitCodes.cancelled : code;
   }
-  command.say(run.status === 'unchanged' ? words.unchanged : words.done, ...openLines(command, run));
+  command.say(...resultLines(command, run, words));
   return exitCodes.ok;
 }
 
-/** What is left to do on hosts that a run continued without. */
-function openLines(command: CommandContext, { started }: FollowedRun): readonly string[] {
+/** The result of a run, and what is left to do on hosts that it skipped. */
+function resultLines(
+  command: CommandContext,
+  { started, status }: FollowedRun,
+  words: EndWords,
+): readonly string[] {
   const skipped = skippedHostNames(command.app.deps, started.runId);
+  const unchanged = skipped.length === 0 ? words.unchanged : 'No changes on the hosts that answer.';
   return [
+    status === 'unchanged' ? unchanged : words.done,
     ...(skipped.length === 0 ? [] : [`Skipped because they do not answer: ${skipped.join(', ')}.`]),
     ...cleanupLines(command, started.plan),
   ];

@@ -1,5 +1,10 @@
 import { MusterError, toWireError } from '../../../shared/model/error.ts';
-import { type RollbackPhase, type RollbackPlan, stepsToUndo } from '../../../shared/model/rollback.ts';
+import {
+  type RollbackPhase,
+  type RollbackPlan,
+  rollbackCommand,
+  stepsToUndo,
+} from '../../../shared/model/rollback.ts';
 import type { RestingRunStatus, Run } from '../../../shared/model/run.ts';
 import { laterStage, returnsStage } from '../../../shared/rules/install-stage.ts';
 import { type CallContext, withDeadline } from '../../platform/call-context.ts';
@@ -206,8 +211,7 @@ function forPerson(
   error: MusterError,
   { plan, undone }: { readonly plan: RollbackPlan; readonly undone: number },
 ): MusterError {
-  const command = `muster rollback ${plan.runId}${limitWords(plan)}`;
-  const goOn = `continue the rollback: ${command}`;
+  const goOn = `continue the rollback: ${rollbackCommand(plan)}`;
   const options = { detail: error.detail, cause: error };
   if (error.code === 'cancelled') {
     const message = `Rollback stopped as requested: ${undone} of ${stepsToUndo(plan).length} steps are rolled back.`;
@@ -218,11 +222,6 @@ function forPerson(
   }
   const first = error.cure ?? 'Fix the problem on the host named above.';
   return new MusterError(error.code, error.message, { ...options, cure: `${first} Then ${goOn}` });
-}
-
-function limitWords({ limit }: RollbackPlan): string {
-  if (limit.kind === 'all') return '';
-  return limit.kind === 'to' ? ` --to ${limit.phaseId}` : ' --only-failed';
 }
 
 /** The status a run goes back to when taking it back did not begin. */

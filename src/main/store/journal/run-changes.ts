@@ -87,7 +87,7 @@ export function adoptRun(
     throw new MusterError('run-mismatch', `Run ${runId} is ${run.status}: there is nothing to go on with.`, {
       cure:
         run.status === 'needs-attention'
-          ? `Continue the rollback: muster rollback ${runId}`
+          ? `Continue the rollback, with --only-failed or --to if you used it: muster rollback ${runId}`
           : 'A new run makes a new plan: muster up site.yaml, or muster down.',
     });
   }
@@ -145,7 +145,9 @@ export function reapRun(deps: ChangeDeps, runId: RunId, lastSign: string | null)
   const finishedAt = lastSign ?? at;
   const goingBack = statusOf(deps, runId) === 'rolling-back';
   const error = interruption(
-    goingBack ? `Continue the rollback: muster rollback ${runId}` : `Go on with: muster resume ${runId}`,
+    goingBack
+      ? `Continue the rollback, with --only-failed or --to if you used it: muster rollback ${runId}`
+      : `Go on with: muster resume ${runId}`,
   );
   const steps = stepsUnderWay(db, runId).map((stepId) => {
     const step = stepById(deps, runId, stepId);

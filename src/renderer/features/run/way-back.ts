@@ -44,9 +44,10 @@ function keyOf({ verdict, words }: RollbackItem): string {
   return `${verdict} ${words}`;
 }
 
-/** Whether a rollback is offered: the run is at rest, changed something, is not rolled back yet, and some phase of its plan can be. */
-export function mayGoBack({ run }: Pick<RunSnapshot, 'run'>): boolean {
-  if (isBusy(run) || run.status === 'rolled-back' || run.status === 'unchanged') return false;
+/** Whether a rollback is offered: the run is at rest, changed something, is not rolled back on every host yet, and some phase of its plan can be. */
+export function mayGoBack({ run, steps }: Pick<RunSnapshot, 'run' | 'steps'>): boolean {
+  if (run.status === 'rolled-back') return steps.some(({ status }) => status === 'undo-failed');
+  if (isBusy(run) || run.status === 'unchanged') return false;
   return run.plan.phases.some(({ reversal }) => reversal === 'way-back');
 }
 
