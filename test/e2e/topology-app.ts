@@ -36,6 +36,7 @@ hosts:
     credential: field
   m-h3:
     address: 10.0.0.11
+    port: 2222
     credential: field
 
 clusters:
