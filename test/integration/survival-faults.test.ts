@@ -212,7 +212,7 @@ describe.skipIf(!isRoot)('a run that meets faults (skipped without root: hosts n
 
       const sealed = await cli.run(['resume', '--accept', 'laptop'], { through });
       expect(sealed.code).toBe(2);
-      expect(sealed.stderr).toMatch(/vault\.key, which is not there\.\n.*-> .*bring it from the laptop/);
+      expect(sealed.stderr).toMatch(/vault\.key is missing\.\n.*-> Copy it from the computer/);
       expect(stackOf(sealed)).toEqual([]);
 
       await copyFile(join(first.home, 'vault.key'), join(cli.home, 'vault.key'));
