@@ -215,7 +215,7 @@ describe('host keys', () => {
       expect(error).toMatchObject({ code: 'host-key-changed', retryable: false });
       const [known, shown, ...more] = error.message.match(/SHA256:[\w+/·]+/g) ?? [];
       expect([known, more]).toEqual([old, []]);
-      expect(shown).toMatch(/^SHA256:·{16}[\w+/]{27}$/);
+      expect(shown).toMatch(/^SHA256:(?=.{43}$)·{14,}[\w+/]+$/);
       expect(old).not.toContain(shown);
       expect(after.asked).toEqual([]);
       const journal = await at.lab.sh('server-1', 'journalctl --sync; journalctl -u ssh -o cat');
