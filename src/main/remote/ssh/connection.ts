@@ -53,6 +53,8 @@ export class SshConnection {
       this.#reason ??= error;
       this.#cut();
     });
+    // A jump host that loses the host only closes its own half of the channel, and ssh2 would wait for the other half forever.
+    if (!(socket instanceof Socket)) client.once('end', () => this.#cut());
     this.#closed = new Promise((resolve) => {
       client.once('close', () => {
         this.#lost = true;
