@@ -66,6 +66,16 @@ function initialServerIsNew(initial: SeenNode, found: FoundCluster, input: Prefl
   );
 }
 
+/** A new server writes its certificates first. Its datastore follows after the images are imported, which can take minutes. */
+function isBootstrapping({ node: initial }: SeenNode, { cluster, nodes }: PreflightInput): boolean {
+  const others = nodes.filter(({ node }) => node.id !== initial.id);
+  return (
+    cluster.installStage === 'none' &&
+    (initial.status === 'installing' || initial.status === 'failed') &&
+    others.every(({ facts }) => facts === null || clusterDataOf(cluster.distribution, facts) === null)
+  );
+}
+
 function giveUpText(cluster: string): string {
   return `To give up the old cluster and install a new one, run: muster down ${cluster}. Then start again.`;
 }
@@ -80,7 +90,8 @@ function judgeMembership(input: PreflightInput): Verdict | null {
   const initial = seen.find(({ node }) => node.isInitial);
   if (initial === undefined || clusterDataOf(cluster.distribution, initial.facts)?.hasDatastore) return null;
   const [found] = clusters;
-  if (found !== undefined) return initialServerIsNew(initial, found, input);
+  if (found !== undefined)
+    return isBootstrapping(initial, input) ? null : initialServerIsNew(initial, found, input);
   if (cluster.installStage === 'none' || unknown.length > 0) return null;
   return block(
     `${cluster.name} was installed here, but no server has its data`,

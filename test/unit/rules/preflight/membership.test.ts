@@ -79,6 +79,21 @@ describe('which cluster the hosts belong to', () => {
     ]);
   });
 
+  it.each([
+    ['is starting for the first time', 'installing', 'none', {}, []],
+    ['failed at its first start', 'failed', 'none', {}, []],
+    ['was not installed from here', 'pending', 'none', {}, ['block']],
+    ['ran the cluster before', 'failed', 'agents', {}, ['block']],
+    ['has an agent', 'installing', 'none', agent, ['block']],
+  ] as const)('judges an initial server without a datastore that %s', (...row) => {
+    const [, status, stage, other, expected] = row;
+    const input = hosts([agent, {}, {}, other], stage);
+    const nodes = input.nodes.map((each) =>
+      each.node.isInitial ? { ...each, node: { ...each.node, status } } : each,
+    );
+    expect(findingsOf({ ...input, nodes }, 'F144').map(({ severity }) => severity)).toEqual(expected);
+  });
+
   it('blocks where only agents know the cluster', () => {
     expect(seen([{}, {}, {}, agent])).toEqual([
       'block: agent-4 belongs to a cluster, but no server has its data',
