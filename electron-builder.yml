@@ -17,7 +17,7 @@ files:
 extraResources:
   - from: playbooks
     to: playbooks
-    filter: ["**/*", "!**/__pycache__/**", "!**/*.pyc"]
+    filter: ["**/*", "!**/__pycache__/**", "!**/*.pyc", "!secrets.yml"]
   - from: resources
     to: resources
   - from: LICENSE

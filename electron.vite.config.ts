@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import react from '@vitejs/plugin-react';
 import { defineConfig } from 'electron-vite';
 
@@ -6,6 +7,13 @@ const external = ['electron', 'better-sqlite3', 'cpu-features', /sshcrypto\.node
 
 export default defineConfig({
   main: {
+    plugins: [
+      {
+        name: 'pack-ansible',
+        buildStart: () =>
+          void execFileSync(process.execPath, ['scripts/pack-ansible.ts'], { stdio: 'inherit' }),
+      },
+    ],
     build: {
       externalizeDeps: false,
       outDir: 'out/main',

@@ -17,6 +17,7 @@ const patient = { poll: { timeout: 120_000 } };
 
 export default defineConfig({
   test: {
+    globalSetup: 'scripts/pack-ansible.ts',
     projects: [
       {
         test: { name: 'arch', include: ['test/arch/**/*.test.ts'], testTimeout: 60_000 },

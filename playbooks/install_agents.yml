@@ -11,5 +11,8 @@
     - cluster
     - distribution_files
     - agent
-    - role: cluster_verification
+  tasks:
+    - name: Verify the nodes
+      ansible.builtin.include_role:
+        name: cluster_verification
       when: wait_for_ready | bool

@@ -17,5 +17,8 @@
     - distribution_files
     - role: server
       server_joins: false
-    - role: cluster_verification
+  tasks:
+    - name: Verify the nodes
+      ansible.builtin.include_role:
+        name: cluster_verification
       when: wait_for_ready | bool

@@ -13,5 +13,8 @@
     - distribution_files
     - role: server
       server_joins: true
-    - role: cluster_verification
+  tasks:
+    - name: Verify the nodes
+      ansible.builtin.include_role:
+        name: cluster_verification
       when: wait_for_ready | bool

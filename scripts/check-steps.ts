@@ -1,4 +1,3 @@
-import { spawnSync } from 'node:child_process';
 import type { StepDefinition } from './steps.ts';
 
 /** Everything that is checked without a host: types per process, lint, format, architecture, units, playbooks. */
@@ -17,12 +16,7 @@ export function checkSteps(): readonly StepDefinition[] {
     { name: 'format and lint', argv: ['biome', 'check', '.'] },
     { name: 'typed lint', argv: ['oxlint', '--type-aware', '--deny-warnings'] },
     { name: 'lock file', argv: ['node', 'scripts/check-lock.ts'] },
-    { name: 'playbook syntax', argv: ['node', 'scripts/check-playbooks.ts'], skip: ansibleMissing() },
+    { name: 'playbook syntax', argv: ['node', 'scripts/check-playbooks.ts'] },
     { name: 'architecture', argv: ['vitest', 'run', '--project', 'arch'], report: 'vitest' },
   ];
-}
-
-function ansibleMissing(): string | undefined {
-  const found = spawnSync('ansible-playbook', ['--version']).status === 0;
-  return found ? undefined : 'ansible-playbook is not installed (apt-get install ansible-core)';
 }

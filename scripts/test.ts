@@ -35,6 +35,7 @@ async function whyNoHosts(): Promise<string | undefined> {
 
 const noHosts = await whyNoHosts();
 const noBrowser = await ensureBrowser(ctx);
+await runAll([{ name: 'Ansible packages', argv: ['node', 'scripts/pack-ansible.ts'] }], 1);
 await runAll(checkSteps(), PARALLEL_CHECKS);
 await runAll(
   [

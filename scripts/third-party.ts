@@ -2,6 +2,7 @@ import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { z } from 'zod';
 import { sourceFiles } from '../test/arch/source-files.ts';
+import { ansiblePins } from './ansible-pins.ts';
 
 /** Writes the licences of everything that is shipped with Muster anew: `node scripts/third-party.ts`, after a change of packages. */
 
@@ -102,7 +103,20 @@ export function thirdPartyText(packages: readonly ShippedPackage[]): string {
     ({ text }, index) => `${'-'.repeat(80)}\n${titles[index]}\n\n${text || 'No text of its own.'}\n`,
   );
   const head = 'Muster is passed on under the Apache License 2.0 (see LICENSE) and contains these packages:';
-  return `${head}\n\n${titles.map((title) => `  ${title}`).join('\n')}\n\n${texts.join('\n')}`;
+  return `${head}\n\n${titles.map((title) => `  ${title}`).join('\n')}\n\n${ansibleText()}\n\n${texts.join('\n')}`;
+}
+
+function ansibleText(): string {
+  const titles = ansiblePins.flatMap(({ pins }) =>
+    pins.map(({ name, version, license }) => `  ${name} ${version} (${license})`),
+  );
+  return [
+    'Ansible is a separate program that Muster copies to the hosts. Its source code is in the archives in resources/ansible,',
+    'and the license texts are in resources/ansible/licenses:',
+    '',
+    ...[...new Set(titles)].toSorted(),
+    "  Muster's entry script and callback plugin for Ansible (GPL-3.0-or-later)",
+  ].join('\n');
 }
 
 if (import.meta.main) writeFileSync(thirdPartyPath, thirdPartyText(shippedPackages()));

@@ -1,10 +1,9 @@
-import { existsSync } from 'node:fs';
-import { readFile, rmdir } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
 import { userInfo } from 'node:os';
-import { dirname, join, resolve } from 'node:path';
+import { dirname, join } from 'node:path';
 import { toWireError } from '../shared/model/error.ts';
 import type { Run } from '../shared/model/run.ts';
-import { exportInventory } from './ansible/inventory/export-inventory.ts';
+import { exportInventory } from './ansible/inventory.ts';
 import { createPlaybookRunner } from './ansible/playbook-runner.ts';
 import { compareSettings } from './ansible/variables/compare-settings.ts';
 import type { ContactServices } from './api/contact-services.ts';
@@ -106,27 +105,20 @@ export interface App {
 /** Builds the app. @throws MusterError of the store; nothing is left open then. */
 export async function createApp(options: AppOptions): Promise<App> {
   const home = options.home ?? defaultDataDirectory(process.env);
-  const isNew = !existsSync(home);
   const database = openDatabase({
     directory: home,
     readOnly: options.readOnly,
     copy: options.copy ?? false,
   });
   try {
-    const app = await assemble(options, home, database);
-    const close = async () => {
-      await app.close();
-      // Playbooks in check mode need the directory for a while; a dry run must not leave it behind.
-      if (options.copy === true && isNew) await rmdir(home).catch(() => undefined);
-    };
-    return { ...app, close };
+    return assemble(options, home, database);
   } catch (error) {
     database.close();
     throw error;
   }
 }
 
-async function assemble(options: AppOptions, home: string, database: MusterDatabase): Promise<App> {
+function assemble(options: AppOptions, home: string, database: MusterDatabase): App {
   const store = createSealedSecretStore(database);
   const redactor = createRedactor();
   const key = createVaultKey({
@@ -148,7 +140,7 @@ async function assemble(options: AppOptions, home: string, database: MusterDatab
   const runFiles = owns ? keepRunFiles({ journal, stores, vault, runsDirectory }) : null;
   if (owns) key.deleteOldKeyFile();
   if (owns) journal.reap((other) => isSameProcess(other, owner));
-  const deps = await createDeps({
+  const deps = createDeps({
     options,
     databasePath: database.path,
     runsDirectory,
@@ -199,7 +191,7 @@ interface DepsRequest {
   readonly owner: Run['owner'];
 }
 
-async function createDeps(request: DepsRequest): Promise<AppDeps> {
+function createDeps(request: DepsRequest): AppDeps {
   const { options, databasePath, runsDirectory, stores, vault, journal, owner } = request;
   const hosts = createHosts({
     vault,
@@ -208,12 +200,10 @@ async function createDeps(request: DepsRequest): Promise<AppDeps> {
     clock: systemClock,
   });
   const bundles = createBundleLibrary({ bundles: stores.bundles, settings: stores.settings });
-  const playbooks = await createPlaybookRunner({
-    playbooksDirectory: shippedDirectory('playbooks', 'ansible.cfg'),
-    runsDirectory: resolve(dirname(databasePath)),
-    vault,
-    hostKeys: stores.hostKeys,
-    environment: process.env,
+  const playbooks = createPlaybookRunner({
+    packagesDirectory: join(shippedDirectory('resources', 'THIRD-PARTY.txt'), 'ansible'),
+    hosts,
+    redact: (text) => vault.redact(text),
   });
   return {
     stores,

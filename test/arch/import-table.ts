@@ -43,7 +43,7 @@ export const importTable: readonly ImportRule[] = [
   },
   { folder: 'src/main/remote', imports: adapterBase, packages: ['node:', 'ssh2', 'zod'] },
   { folder: 'src/main/terminals', imports: adapterBase, packages: ['node:'] },
-  { folder: 'src/main/ansible', imports: adapterBase, packages: ['node:', 'yaml', 'zod', 'ssh2'] },
+  { folder: 'src/main/ansible', imports: adapterBase, packages: ['node:', 'yaml', 'zod'] },
   { folder: 'src/main/kube', imports: adapterBase, packages: ['node:', 'yaml', 'zod'] },
   { folder: 'src/main/bundles', imports: adapterBase, packages: ['node:', 'zod'] },
   { folder: 'src/main/secrets', imports: adapterBase, packages: ['node:', 'zod'] },

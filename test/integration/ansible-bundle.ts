@@ -12,10 +12,13 @@ export async function stageHusk(lab: Lab, host: string, version: string): Promis
   await lab.sh(host, script(version));
 }
 
-/** The same, with an install script that never ends. */
-export async function stageEndlessHusk(lab: Lab, host: string, version: string): Promise<void> {
+/** The same, with an install script that counts its starts in /srv/started and waits until /srv/continue exists. */
+export async function stageWaitingHusk(lab: Lab, host: string, version: string): Promise<void> {
   await stageHusk(lab, host, version);
-  await lab.sh(host, `printf 'sleep 7777\\n' > ${bundleDirectory}/install.sh`);
+  await lab.sh(
+    host,
+    `sed -i '2i echo started >>/srv/started; until [ -e /srv/continue ]; do sleep 0.2; done' ${bundleDirectory}/install.sh`,
+  );
 }
 
 const script = (version: string) => `

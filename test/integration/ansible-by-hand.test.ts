@@ -3,53 +3,49 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
-import { stringify } from 'yaml';
+import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
+import { parse, stringify } from 'yaml';
+import { knownHosts } from '../../scripts/bench/bench-lab.ts';
 import { rootContext } from '../../src/main/platform/call-context.ts';
 import { deliver } from '../lab/distribution/deliver.ts';
 import { defaultVersions, packDistribution } from '../lab/distribution/pack.ts';
 import { acquireLab, type HeldLab, type Lab } from '../lab/lab.ts';
+import { installAnsible } from '../lab/machine.ts';
+import { cliFor, siteFor } from '../support/cli-lab.ts';
 import { bundleDirectory } from './ansible-bundle.ts';
 import { playbooksDirectory } from './ansible-lab.ts';
 
 const run = promisify(execFile);
 const isRoot = process.getuid?.() === 0;
-const archives = { rke2: 'rke2-images.linux-amd64.tar.zst', k3s: 'k3s-airgap-images-amd64.tar.zst' };
 let held: HeldLab;
 let lab: Lab;
 let directory: string;
 
-/** What an engineer would write: an inventory without secrets, and the token in a file of its own. */
-async function writeInventory(distribution: 'rke2' | 'k3s'): Promise<void> {
-  const known = lab.hosts.flatMap(({ address, hostKeys }) =>
-    hostKeys.map(({ publicKey }) => `${address} ${publicKey}\n`),
-  );
-  await writeFile(join(directory, 'known_hosts'), known.join(''));
-  const hosts = (names: readonly string[]) => ({
-    hosts: Object.fromEntries(
-      names.map((name) => {
-        const { address } = lab.host(name);
-        return [name, { ansible_host: address, node_config: { 'node-name': name, 'node-ip': address } }];
-      }),
-    ),
-  });
-  const servers = { children: { initial_server: hosts(['server-1']), joining_servers: hosts(['server-2']) } };
-  const vars = {
-    ansible_user: 'keyed',
-    ansible_ssh_private_key_file: lab.keyPath,
-    ansible_ssh_common_args: `-F /dev/null -o UserKnownHostsFile=${join(directory, 'known_hosts')}`,
-    cluster_distribution: distribution,
-    cluster_version: defaultVersions[distribution],
-    cluster_registration_address: lab.host('server-1').address,
-    cluster_hosts: lab.hosts.map(({ name, address }) => ({ name, address })),
-    bundle_images: [archives[distribution]],
-    cluster_verification_delay_seconds: 1,
-  };
-  const inventory = {
-    all: { vars, children: { k8s_cluster: { children: { servers, agents: hosts(['agent-1']) } } } },
-  };
-  await writeFile(join(directory, 'inventory.yml'), stringify(inventory));
-  await writeToken('by-hand-12e5');
+/** The files that the playbooks write or place, with mode, owner and content, and the state of the service. */
+function installedOn(distribution: string): Promise<string[]> {
+  const paths = [
+    '/etc/hosts /etc/sysctl.d /etc/modules-load.d /etc/systemd/system /usr/local /var/lib/muster/*.*',
+    `/etc/rancher/${distribution}/config.yaml`,
+    `/var/lib/rancher/${distribution}/agent/images/*.tar*`,
+  ].join(' ');
+  const files = `find ${paths} -printf '%y %m %u %p %l\\n' | sort; find ${paths} -type f ! -name config.yaml -exec sha256sum {} + | sort -k2`;
+  const rest = `sysctl net.ipv4.ip_forward fs.inotify; systemctl list-unit-files '${distribution}*'`;
+  // Muster joins with the secure form of the token, which names the CA of that one cluster.
+  const config = `sed 's/K10.*::server://' /etc/rancher/${distribution}/config.yaml`;
+  return Promise.all(lab.hosts.map(({ name }) => lab.sh(name, `${files}; ${config}; ${rest}`)));
+}
+
+/** Installs with Muster and exports its inventory. Then resets the hosts. */
+async function installWithMuster(distribution: 'rke2' | 'k3s') {
+  const cli = await cliFor(lab);
+  onTestFinished(() => cli.dispose());
+  const up = await cli.run(['up', await siteFor(lab, cli, { distribution, user: 'keyed' })]);
+  expect(up.code, up.stderr).toBe(0);
+  await writeFile(join(directory, 'inventory.yml'), (await cli.run(['inventory'])).stdout);
+  const token: string = parse(await lab.sh('server-1', `cat /etc/rancher/${distribution}/config.yaml`)).token;
+  const installed = await installedOn(distribution);
+  for (const { name } of lab.hosts) await lab.reset(name);
+  return { token, installed };
 }
 
 function writeToken(cluster_token: string): Promise<void> {
@@ -59,7 +55,13 @@ function writeToken(cluster_token: string): Promise<void> {
 /** Runs a playbook and returns how many tasks changed something, over all hosts. */
 async function byHand(playbook: string, more: object = {}): Promise<number> {
   const files = ['-i', join(directory, 'inventory.yml'), '-e', `@${join(directory, 'secrets.yml')}`];
-  files.push('-e', JSON.stringify(more));
+  files.push(
+    '-e',
+    JSON.stringify({ cluster_verification_delay_seconds: 1, ...more }),
+    '--private-key',
+    lab.keyPath,
+  );
+  files.push(`--ssh-common-args=-F /dev/null -o UserKnownHostsFile=${await knownHosts(lab, directory)}`);
   const options = {
     cwd: playbooksDirectory,
     env: { ...process.env, ANSIBLE_HOME: directory, ANSIBLE_LOCAL_TEMP: directory },
@@ -72,7 +74,8 @@ async function byHand(playbook: string, more: object = {}): Promise<number> {
 
 describe.skipIf(!isRoot)('the playbooks by hand (skipped without root: lab hosts need it)', () => {
   beforeAll(async () => {
-    held = await acquireLab({ name: 'test-ansible', servers: 2, agents: 1 });
+    await installAnsible(rootContext());
+    held = await acquireLab({ name: 'test-by-hand', servers: 2, agents: 1 });
     lab = held.lab;
     directory = await mkdtemp(join(tmpdir(), 'mh-'));
   });
@@ -85,12 +88,13 @@ describe.skipIf(!isRoot)('the playbooks by hand (skipped without root: lab hosts
   });
 
   test.each(['rke2', 'k3s'] as const)(
-    'bring up a %s cluster, change nothing the second time, and take it away',
+    'install the same %s cluster as Muster, change nothing the second time, and uninstall it',
     async (distribution) => {
       const ctx = rootContext();
+      const { token, installed } = await installWithMuster(distribution);
       const from = await packDistribution(ctx, { distribution, version: defaultVersions[distribution] });
       for (const { name: host } of lab.hosts) await deliver(ctx, lab, { host, from, to: bundleDirectory });
-      await writeInventory(distribution);
+      await writeToken(token);
       const installs = [
         'prepare_hosts',
         'install_initial_server',
@@ -104,9 +108,10 @@ describe.skipIf(!isRoot)('the playbooks by hand (skipped without root: lab hosts
       await expect(byHand('install_agents', { cluster_verification_retries: 3 })).rejects.toThrow(
         'agent-1 has not registered yet',
       );
-      await writeToken('by-hand-12e5');
+      await writeToken(token);
       expect(await byHand('install_agents')).toBeGreaterThan(0);
       expect(await byHand('verify_cluster')).toBe(0);
+      expect(await installedOn(distribution)).toEqual(installed);
 
       const kubectl =
         distribution === 'rke2'

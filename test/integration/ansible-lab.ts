@@ -1,16 +1,17 @@
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { packagesDirectory } from '../../scripts/pack-ansible.ts';
 import { createPlaybookRunner } from '../../src/main/ansible/playbook-runner.ts';
+import { systemClock } from '../../src/main/platform/clock.ts';
 import type { HostTarget } from '../../src/main/ports/host-target.ts';
+import type { Hosts } from '../../src/main/ports/hosts.ts';
 import type { PlaybookHost, PlaybookRunner } from '../../src/main/ports/playbook-runner.ts';
-import type { SecretName, SecretVault } from '../../src/main/ports/secrets.ts';
-import { createRedactor } from '../../src/main/secrets/redactor.ts';
+import { createHosts } from '../../src/main/remote/create-hosts.ts';
 import type { Credential } from '../../src/shared/model/credential.ts';
-import { endpointOf, type HostKey } from '../../src/shared/model/host-key.ts';
 import type { Node } from '../../src/shared/model/node.ts';
 import type { Lab, LabHost } from '../lab/lab.ts';
 import { aCredential, aNode } from '../support/ansible-fixtures.ts';
+import { memoryHostKeys, memoryVault } from '../support/remote-world.ts';
 
 /** The repository's playbooks. */
 export const playbooksDirectory = join(import.meta.dirname, '..', '..', 'playbooks');
@@ -18,43 +19,47 @@ export const playbooksDirectory = join(import.meta.dirname, '..', '..', 'playboo
 /** Everything a test needs to run playbooks on a lab's hosts. */
 export interface AnsibleBench {
   readonly runner: PlaybookRunner;
-  readonly runsDirectory: string;
+  readonly hosts: Hosts;
   /** Secrets by `kind/id`; tests add to it. */
   readonly secrets: Map<string, string>;
-  readonly hostKeys: HostKey[];
+  /** Size in bytes of each file that was sent to a host. */
+  readonly uploads: number[];
   readonly host: (name: string, credential?: Credential) => PlaybookHost;
-  /** Makes the runner anew, as a program started again does. */
-  restart(): Promise<void>;
   dispose(): Promise<void>;
 }
 
 /** A runner with secrets and host keys in memory, on the hosts of `lab`. */
-export async function openBench(lab: Lab, program?: string): Promise<AnsibleBench> {
-  const runsDirectory = await mkdtemp(join(tmpdir(), 'mr-'));
+export async function openBench(lab: Lab): Promise<AnsibleBench> {
   const secrets = new Map([['credential-key/cred-1', await readFile(lab.keyPath, 'utf8')]]);
-  const hostKeys = lab.hosts.flatMap((host) => pinnedKeys(lab, host));
-  const create = () =>
-    createPlaybookRunner({
-      playbooksDirectory,
-      runsDirectory,
-      vault: memoryVault(secrets),
-      hostKeys: { byEndpoint: (endpoint) => hostKeys.filter((key) => key.endpoint === endpoint) },
-      environment: process.env,
-      ...(program !== undefined && { program }),
-    });
-  let runner = await create();
+  const vault = memoryVault(secrets);
+  const hosts = createHosts({
+    vault,
+    hostKeys: memoryHostKeys(),
+    decider: { confirm: async () => true },
+    clock: systemClock,
+  });
+  const uploads: number[] = [];
+  const writer: Hosts['writer'] = async (ctx, target) => {
+    const real = await hosts.writer(ctx, target);
+    return {
+      ...real,
+      upload: (sending, request) => {
+        uploads.push(request.sizeBytes);
+        return real.upload(sending, request);
+      },
+    };
+  };
   return {
-    get runner() {
-      return runner;
-    },
-    restart: async () => {
-      runner = await create();
-    },
-    runsDirectory,
+    runner: createPlaybookRunner({
+      packagesDirectory,
+      hosts: { writer },
+      redact: (text) => vault.redact(text),
+    }),
+    hosts,
     secrets,
-    hostKeys,
+    uploads,
     host: (name, credential = aCredential()) => playbookHost(lab, name, credential),
-    dispose: () => rm(runsDirectory, { recursive: true, force: true }),
+    dispose: () => hosts.close(),
   };
 }
 
@@ -74,37 +79,4 @@ function nodeOf(host: LabHost): Node {
 function targetOf(host: LabHost, credential: Credential, jump: HostTarget | null): HostTarget {
   const { id } = nodeOf(host);
   return { nodeId: id, name: host.name, address: host.address, port: host.port, credential, jump };
-}
-
-/** The keys of a host as if they had been confirmed. */
-function pinnedKeys(lab: Lab, host: LabHost): HostKey[] {
-  const jump = lab.hosts.find(({ role }) => role === 'jump');
-  const way = (to: LabHost) => ({ address: to.address, port: to.port, jump: null });
-  const isBehind = jump !== undefined && host.role !== 'jump';
-  const endpoint = endpointOf(isBehind ? { ...way(host), jump: way(jump) } : way(host));
-  return host.hostKeys.map(({ type, fingerprint, publicKey }) => {
-    const [algorithm = type, key = ''] = publicKey.trim().split(' ');
-    return { endpoint, algorithm, key, fingerprint, firstSeenAt: '', confirmedAt: '' };
-  });
-}
-
-/** A vault that holds its secrets in a map; everything else behaves like the real one. */
-export function memoryVault(secrets: ReadonlyMap<string, string>): SecretVault {
-  const open = ({ kind, id }: SecretName) => secrets.get(`${kind}/${id}`) ?? null;
-  return {
-    seal: () => undefined,
-    open,
-    has: (name) => open(name) !== null,
-    forget: () => undefined,
-    answer: () => undefined,
-    isAnswered: () => false,
-    requireKey: async () => undefined,
-    resolve: async (_ctx, _source, name) => {
-      const value = open(name);
-      if (value === null) throw new Error(`no secret ${name.kind}/${name.id}`);
-      return value;
-    },
-    redact: (text) => [...secrets.values()].reduce((kept, secret) => kept.replaceAll(secret, '•••'), text),
-    redactPieces: () => createRedactor().pieces(),
-  };
 }

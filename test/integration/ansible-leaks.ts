@@ -1,5 +1,7 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Lab } from '../lab/lab.ts';
 
 /** A text on this machine that another process or a later reader could see. */
 export interface Readable {
@@ -43,4 +45,38 @@ async function readIfThere(where: string): Promise<Readable | null> {
     // Gone between listing and reading.
     return null;
   }
+}
+
+/**
+ * Samples arguments, environments and temporary files on a host.
+ * @returns a function that stops it, searches the journal too, and lists where a secret was seen.
+ */
+export async function watchHostForSecrets(
+  lab: Lab,
+  host: string,
+  secrets: readonly string[],
+): Promise<() => Promise<string[]>> {
+  // In a file, because an argument of grep would be found.
+  await lab.sh(host, `printf '%s\\n' ${secrets.join(' ')} >/srv/secrets`);
+  const places =
+    '/proc/[0-9]*/cmdline /proc/[0-9]*/environ /run/muster/jobs /tmp /var/tmp /dev/shm /root /home /var/lib/muster';
+  const found: string[] = [];
+  const stop = new AbortController();
+  const watching = (async () => {
+    while (!stop.signal.aborted) {
+      found.push(await lab.sh(host, `grep -rlsF -D skip -f /srv/secrets ${places} || true`));
+      await sleep(50);
+    }
+  })();
+  return async () => {
+    stop.abort();
+    await watching;
+    found.push(
+      await lab.sh(
+        host,
+        'journalctl --no-pager --output verbose | grep -F -f /srv/secrets || true; rm /srv/secrets',
+      ),
+    );
+    return found.filter((where) => where !== '');
+  };
 }

@@ -10,7 +10,7 @@ import type {
 import { acquireLab, type HeldLab, type Lab } from '../lab/lab.ts';
 import { aCluster } from '../support/ansible-fixtures.ts';
 import { bundleDirectory, imageArchive, stageHusk } from './ansible-bundle.ts';
-import { type AnsibleBench, openBench, playbooksDirectory } from './ansible-lab.ts';
+import { type AnsibleBench, openBench } from './ansible-lab.ts';
 
 const isRoot = process.getuid?.() === 0;
 const version = 'v1.30.4+rke2r1';
@@ -98,11 +98,12 @@ describe.skipIf(!isRoot)('the playbooks (skipped without root: lab hosts need it
     const planned = await play('restore_hosts', names, { check: true });
     expect(planned.diffs).toContain('+net.ipv4.ip_forward = 0');
     expect(await lab.sh('server-1', 'sysctl -n net.ipv4.ip_forward; ls /var/lib/muster')).toBe(
-      '1\nbefore.json\ndirectories.json\nhosts.before\n',
+      '1\nansible\nbefore.json\ndirectories.json\nhosts.before\n',
     );
     const back = await play('restore_hosts', names);
     expect(back.results[0]).toMatchObject({ ok: true });
     expect(changes(back.results)[0]).toBeGreaterThanOrEqual(4);
+    await bench.runner.cleanUp(rootContext(), [bench.host('server-1').target], { fromDisk: true });
     const after = await lab.sh('server-1', look);
     expect(after).toBe(before);
     expect(changes((await play('restore_hosts', names)).results)).toEqual([0]);
@@ -297,7 +298,9 @@ describe.skipIf(!isRoot)('the playbooks (skipped without root: lab hosts need it
   });
 
   test('a host the playbook does not act on is a failure, not a silent success', async () => {
-    await expect(play('install_agents', ['server-2'])).rejects.toMatchObject({ code: 'ansible-failed' });
+    expect((await play('install_agents', ['server-2'])).results[0]?.error).toMatchObject({
+      code: 'ansible-failed',
+    });
   });
 
   test('a host that cannot be reached does not spoil the others', async () => {
@@ -313,19 +316,4 @@ describe.skipIf(!isRoot)('the playbooks (skipped without root: lab hosts need it
       await lab.heal('server-2');
     }
   });
-});
-
-test.each([
-  'prepare_hosts',
-  'install_initial_server',
-  'install_joining_servers',
-  'install_agents',
-  'verify_cluster',
-  'uninstall',
-  'take_back_nodes',
-  'restore_hosts',
-])('%s.yml can be run by hand with the sample inventory', (name) => {
-  const argv = ['-i', 'inventory/sample', '--list-hosts', `${name}.yml`];
-  const output = execFileSync('ansible-playbook', argv, { cwd: playbooksDirectory, encoding: 'utf8' });
-  expect(output).toMatch(/hosts \(\d\):\n +(?:server|agent)-\d/);
 });

@@ -1,246 +1,192 @@
-import { execFileSync } from 'node:child_process';
-import { chmod, mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { cancelledError, rootContext } from '../../src/main/platform/call-context.ts';
-import type { PlaybookHost, PlaybookRequest } from '../../src/main/ports/playbook-runner.ts';
-import type { Credential } from '../../src/shared/model/credential.ts';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import { playbookFinished } from '../../src/main/orchestrator/waits/playbook-finished.ts';
+import { type CallContext, cancelledError, rootContext } from '../../src/main/platform/call-context.ts';
+import type {
+  PlaybookHost,
+  PlaybookName,
+  PlaybookRequest,
+  TaskEvent,
+} from '../../src/main/ports/playbook-runner.ts';
+import { MusterError } from '../../src/shared/model/error.ts';
 import { acquireLab, type HeldLab, type Lab } from '../lab/lab.ts';
 import { aCluster, aCredential } from '../support/ansible-fixtures.ts';
-import { bundleDirectory, imageArchive, stageEndlessHusk, stageHusk } from './ansible-bundle.ts';
+import { bundleDirectory, imageArchive, stageHusk, stageWaitingHusk } from './ansible-bundle.ts';
 import { type AnsibleBench, openBench } from './ansible-lab.ts';
-import { everythingReadable } from './ansible-leaks.ts';
+import { watchHostForSecrets } from './ansible-leaks.ts';
 
-const isRoot = process.getuid?.() === 0;
-const version = 'v1.30.4+rke2r1';
-const stored = { from: 'stored' } as const;
+const labName = `test-runner-${process.pid}`;
+const name = 'server-1';
+const cluster = aCluster();
+const token = 'a-token-to-look-for';
+const ok = { ok: true, error: null };
 let held: HeldLab;
 let lab: Lab;
 let bench: AnsibleBench;
+let host: PlaybookHost;
+let events: TaskEvent[];
 
-/** The one server of the lab, which is behind its jump host. */
-function requestFor(host: PlaybookHost, changes: Partial<PlaybookRequest> = {}): PlaybookRequest {
-  const cluster = aCluster({ version });
-  const common = {
+const sh = (line: string) => lab.sh(name, line);
+const traces = () => sh('ls -d /run/muster /var/lib/muster /root/.ansible /tmp/ansible* 2>/dev/null || true');
+const processes = () => sh('pgrep -af "[/]run/muster|[i]nstall.sh" || true');
+const playbookState = async () =>
+  (await playbookFinished(rootContext(), await bench.hosts.reader(rootContext(), host.target))).state;
+
+async function play(
+  playbook: PlaybookName,
+  changes: Partial<PlaybookRequest> = {},
+  ctx: CallContext = rootContext(),
+) {
+  const request = {
+    playbook,
     cluster,
+    token,
     hosts: [host],
     allNodes: [host.node],
     bundleDirectory,
     imageArchives: [imageArchive],
   };
-  return { playbook: 'prepare_hosts', token: 'a-token-to-look-for', ...common, ...changes };
+  const { hosts } = await bench.runner.run(ctx, { ...request, ...changes }, (event) => events.push(event));
+  return hosts.get(host.node.id);
 }
 
-async function prepare(credential: Credential) {
-  const { hosts } = await bench.runner.run(
-    rootContext(),
-    requestFor(bench.host('server-1', credential)),
-    () => undefined,
+/** Returns while the install script waits for /srv/continue. */
+async function startInstall() {
+  await stageWaitingHusk(lab, name, cluster.version);
+  const stop = new AbortController();
+  const progress: string[] = [];
+  const result = play(
+    'install_initial_server',
+    {},
+    rootContext({ signal: stop.signal, progress: ({ text }) => progress.push(text) }),
   );
-  return [...hosts.values()][0];
+  await expect.poll(() => sh('cat /srv/started 2>/dev/null || true')).toBe('started\n');
+  return { result, stop, progress };
 }
 
-const runDirectories = () => readdir(bench.runsDirectory);
-
-/** Processes of ours that Ansible or ssh left: command lines that name the runs directory. */
-async function leftovers(): Promise<string[]> {
-  const seen = await everythingReadable([]);
-  return seen.filter(({ text }) => text.includes(bench.runsDirectory)).map(({ where }) => where);
-}
-
-describe.skipIf(!isRoot)(
-  'running playbooks through a jump host (skipped without root: lab hosts need it)',
+describe.skipIf(process.getuid?.() !== 0)(
+  'Ansible on a host, through a jump host and sudo with a password (skipped without root)',
   () => {
     beforeAll(async () => {
-      held = await acquireLab({ name: 'test-ansible-jump', servers: 1, agents: 0, jump: true });
+      held = await acquireLab({ name: labName, servers: 1, agents: 0, jump: true });
       lab = held.lab;
+    });
+    beforeEach(async () => {
+      await lab.reset(name);
       bench = await openBench(lab);
-      bench.secrets.set('credential-password/worded', lab.passwords.worded);
-      bench.secrets.set('credential-key/sealed', await readFile(lab.sealedKeyPath, 'utf8'));
-      bench.secrets.set('credential-passphrase/sealed', lab.passwords.key);
-      bench.secrets.set('credential-key/asking', await readFile(lab.keyPath, 'utf8'));
-      bench.secrets.set('credential-sudo/asking', lab.passwords.asking);
-      bench.secrets.set('credential-password/wrong', 'not-the-password');
-      bench.secrets.set('credential-key/mute', await readFile(lab.keyPath, 'utf8'));
-      await stageHusk(lab, 'server-1', version);
+      bench.secrets.set('credential-sudo/cred-1', lab.passwords.asking);
+      host = bench.host(name, { ...aCredential(), user: 'asking', sudoPassword: { from: 'stored' } });
+      events = [];
     });
-    afterAll(async () => {
-      await bench.dispose();
-      await held.release();
+    afterEach(() => bench.dispose());
+    afterAll(() => held.release());
+
+    test('is sent once, survives a reboot, and is replaced if it is damaged', async () => {
+      expect(await play('prepare_hosts')).toMatchObject(ok);
+      expect(await sh('stat -c %a%U /run/muster /var/lib/muster/ansible')).toBe('700root\n700root\n');
+      await bench.runner.cleanUp(rootContext(), [host.target], { fromDisk: true });
+      await lab.reboot(name);
+      expect(await play('restore_names')).toMatchObject(ok);
+      expect(bench.uploads).toHaveLength(1);
+      expect(bench.uploads[0]).toBeLessThan(3e6);
+
+      // Still a valid archive, so only the checksum can tell.
+      await sh('rm -r /run/muster; truncate -s +512 /var/lib/muster/ansible/*.gz');
+      expect(await play('restore_hosts')).toMatchObject(ok);
+      expect(bench.uploads).toHaveLength(2);
+      await bench.runner.cleanUp(rootContext(), [host.target], { fromDisk: true });
+      expect(await traces()).toBe('');
     });
 
-    const credential = (id: string, changes: Partial<Credential>): Credential => ({
-      ...aCredential(),
-      ...changes,
-      // The brand is what a schema would give; the text is the same.
-      id: id as Credential['id'],
-    });
-    const withKey = { method: 'key', key: stored } as const;
-    const ways: readonly (readonly [string, Credential])[] = [
-      ['a key', aCredential()],
-      ['a key with a passphrase', credential('sealed', { auth: { ...withKey, passphrase: stored } })],
-      [
-        'a password',
-        credential('worded', { user: 'worded', auth: { method: 'password', password: stored } }),
-      ],
-      [
-        'keyboard-interactive',
-        credential('worded', { user: 'worded', auth: { method: 'keyboard-interactive', password: stored } }),
-      ],
-      [
-        'a key, and a password for sudo',
-        credential('asking', { user: 'asking', auth: withKey, sudoPassword: stored }),
-      ],
-    ];
-    test.each(ways)('logs in with %s, on both hosts', async (_, way) => {
-      expect(await prepare(way)).toMatchObject({ ok: true, error: null });
-      expect(await runDirectories()).toEqual([]);
-      expect(await leftovers()).toEqual([]);
+    test('writes nothing to the disk in check mode, and ignores noexec and the Ansible setup of the host', async () => {
+      await sh('mount -o remount,noexec /run; mount -t tmpfs -o noexec none /tmp');
+      for (const directory of ['/usr/lib/python3/dist-packages/ansible', '/usr/share/ansible/plugins/action'])
+        await sh(
+          `mkdir -p ${directory}; echo 'raise SystemExit(9)' | tee ${directory}/__init__.py ${directory}/normal.py`,
+        );
+      await sh('mkdir /etc/ansible; echo broken >/etc/ansible/ansible.cfg');
+      expect(await play('prepare_hosts', { check: true })).toMatchObject(ok);
+      expect(await traces()).toBe('/run/muster\n');
+      await bench.runner.cleanUp(rootContext(), [host.target], { fromDisk: false });
+      expect(await traces()).toBe('');
     });
 
-    test('says that a password is wrong, and whose', async () => {
-      const wrong = credential('wrong', { user: 'worded', auth: { method: 'password', password: stored } });
-      expect((await prepare(wrong))?.error).toMatchObject({ code: 'jump-host' });
-      const { node, target } = bench.host('server-1');
-      const request = requestFor({ node, target: { ...target, credential: wrong } });
-      const { hosts } = await bench.runner.run(rootContext(), request, () => undefined);
-      expect(hosts.get(node.id)?.error).toMatchObject({ code: 'host-login', retryable: false });
-    });
-
-    test('says that an account cannot become root', async () => {
-      bench.secrets.set('credential-sudo/asking', 'not-the-password');
-      const asking = credential('asking', { user: 'asking', auth: withKey, sudoPassword: stored });
-      expect((await prepare(asking))?.error).toMatchObject({ code: 'sudo' });
-      bench.secrets.set('credential-sudo/asking', lab.passwords.asking);
-      expect((await prepare(credential('mute', { user: 'mute', auth: withKey })))?.error).toMatchObject({
-        code: 'sudo',
-      });
-    });
-
-    test('stops at a host key that is not the confirmed one', async () => {
-      const theirs = bench.hostKeys.splice(0);
-      const [jump, server] = [
-        theirs.filter(({ endpoint }) => !endpoint.includes('via')),
-        theirs.filter(({ endpoint }) => endpoint.includes('via')),
-      ];
-      // The jump host's key in the place of the server's.
-      bench.hostKeys.push(
-        ...jump,
-        ...server.map((pinned, index) => ({ ...pinned, key: jump[index]?.key ?? '' })),
-      );
-      try {
-        expect((await prepare(aCredential()))?.error).toMatchObject({ code: 'host-key-changed' });
-      } finally {
-        bench.hostKeys.splice(0, bench.hostKeys.length, ...theirs);
-      }
-    });
-
-    test('keeps every secret out of files, command lines, environments and events', async () => {
-      await lab.reset('server-1');
-      await stageHusk(lab, 'server-1', version);
-      const asking = credential('asking', { user: 'asking', auth: withKey, sudoPassword: stored });
-      const base = requestFor(bench.host('server-1', asking));
-      const configs = { 'registry.site': { username: 'u' } };
-      const request: PlaybookRequest = {
-        ...base,
-        playbook: 'install_initial_server',
-        cluster: { ...base.cluster, registry: { systemDefault: null, mirrors: {}, configs } },
+    test('keeps secrets out of files, arguments, environments, the journal and events', async () => {
+      await stageHusk(lab, name, cluster.version);
+      const registry = { systemDefault: null, mirrors: {}, configs: { 'registry.site': { username: 'u' } } };
+      const secrets = [token, 'a-registry-password', lab.passwords.asking];
+      const stopWatching = await watchHostForSecrets(lab, name, secrets);
+      await sh('cp /srv/secrets /tmp/planted');
+      const changes = {
+        cluster: { ...cluster, registry },
         registryPasswords: { 'registry.site': 'a-registry-password' },
       };
-      const secrets = ['a-token-to-look-for', 'a-registry-password', lab.passwords.asking, 'PRIVATE KEY'];
-      const found: string[] = [];
-      let looks = 0;
-      let running = true;
-      const looking = (async () => {
-        while (running) {
-          looks += 1;
-          for (const { where, text } of await everythingReadable([bench.runsDirectory])) {
-            found.push(
-              ...secrets.filter((secret) => text.includes(secret)).map((secret) => `${secret} in ${where}`),
-            );
-          }
-          await new Promise((resolve) => setTimeout(resolve, 20));
-        }
-      })();
-      const told: string[] = [];
-      const { hosts } = await bench.runner.run(rootContext(), request, (event) =>
-        told.push(JSON.stringify(event)),
-      );
-      running = false;
-      await looking;
-      expect([...hosts.values()][0]).toMatchObject({ ok: true, error: null });
-      expect(looks).toBeGreaterThan(10);
-      expect(found).toEqual([]);
-      expect(secrets.filter((secret) => told.join('\n').includes(secret))).toEqual([]);
-      expect(await lab.sh('server-1', 'cat /etc/rancher/rke2/*.yaml')).toContain('a-registry-password');
-      const journal = await lab.sh('server-1', 'journalctl --no-pager --output cat || true');
-      expect(secrets.filter((secret) => journal.includes(secret))).toEqual([]);
+      expect(await play('install_initial_server', changes)).toMatchObject(ok);
+      expect(new Set(await stopWatching())).toEqual(new Set(['/tmp/planted\n']));
+      expect(secrets.filter((secret) => JSON.stringify(events).includes(secret))).toEqual([]);
+      expect(await sh('cat /etc/rancher/rke2/*.yaml')).toContain('a-registry-password');
     });
 
-    test('a cancel ends everything, here and on the host', async () => {
-      await lab.reset('server-1');
-      await stageEndlessHusk(lab, 'server-1', version);
-      const asking = credential('asking', { user: 'asking', auth: withKey, sudoPassword: stored });
-      const stop = new AbortController();
-      const ctx = rootContext({ signal: stop.signal });
-      const request = requestFor(bench.host('server-1', asking), { playbook: 'install_initial_server' });
-      const running = bench.runner.run(ctx, request, () => undefined);
-      const sleeping = async () =>
-        (await lab.sh('server-1', 'pgrep -f "[s]leep 7777" || true')).trim() !== '';
-      await expect.poll(sleeping).toBe(true);
-      expect(await leftovers()).not.toEqual([]);
+    test('finishes a playbook without the connection, and reports each task once after reconnecting', async () => {
+      const { result, progress } = await startInstall();
+      await lab.cut(name);
+      // As logind does with KillUserProcesses=yes.
+      await sh('systemctl kill --signal KILL ssh; touch /srv/continue');
+      await expect.poll(() => sh('systemctl is-active rke2-server || true')).toBe('active\n');
+      await expect.poll(() => progress).toContain(`Reconnecting to ${name}`);
+      await lab.heal(name);
+      expect(await result).toMatchObject(ok);
+      expect(await sh('cat /srv/started')).toBe('started\n');
+      const changed = events.filter(({ outcome }) => outcome === 'changed').map(({ task }) => task);
+      expect(changed).toEqual([...new Set(changed)]);
+      expect(changed.at(-1)).toContain('Enable and start the service');
+    });
+
+    test('lets a playbook finish after a deadline, and starts no second one meanwhile', async () => {
+      const { result, stop } = await startInstall();
+      stop.abort(new MusterError('deadline', 'Too late.'));
+      await expect(result).rejects.toMatchObject({ code: 'deadline' });
+      expect(await playbookState()).toBe('not-yet');
+      // Without D-Bus, only root can ask systemd.
+      await sh('rm /run/dbus/system_bus_socket');
+      expect(await playbookState()).toBe('not-yet');
+      expect(await play('uninstall')).toMatchObject({ changed: 0, error: { code: 'run-locked' } });
+      await sh('touch /srv/continue');
+      await expect.poll(playbookState).toBe('holds');
+      await expect.poll(() => sh('systemctl is-active rke2-server || true')).toBe('active\n');
+    });
+
+    test('stops a playbook with all its processes when the user cancels', async () => {
+      const { result, stop } = await startInstall();
+      expect(await processes()).toContain('install.sh');
       stop.abort(cancelledError());
-      await expect(running).rejects.toMatchObject({ code: 'cancelled' });
-      expect(await leftovers()).toEqual([]);
-      expect(await runDirectories()).toEqual([]);
-      await expect.poll(sleeping).toBe(false);
+      await expect(result).rejects.toMatchObject({ code: 'cancelled' });
+      expect(await processes()).toBe('');
+      expect(await play('uninstall')).toMatchObject(ok);
+      expect(await traces()).toBe('');
     });
 
-    test('a crash leaves nothing that the next start does not sweep', async () => {
-      await mkdir(join(bench.runsDirectory, 'playbook-dead', 'cp'), { recursive: true });
-      await writeFile(join(bench.runsDirectory, 'playbook-dead', 'owner'), '{"pid":999999999,"start":"1"}');
-      const next = await openBench(lab);
-      await next.dispose();
-      expect(await runDirectories()).toEqual(['playbook-dead']);
-      await bench.restart();
-      expect(await runDirectories()).toEqual([]);
+    test.each([
+      ['the host loses power', () => lab.kill(name).then(() => lab.boot(name))],
+      ['it is stopped on the host', () => sh('systemctl stop muster-playbook.scope')],
+    ])('reports a playbook as failed and does not restart it when %s', async (_, fault) => {
+      const { result } = await startInstall();
+      await fault();
+      expect((await result)?.error?.message).toContain('it was killed, or the host rebooted');
+      expect(await sh('cat /srv/started; touch /srv/continue')).toBe('started\n');
+      expect(await play('install_initial_server')).toMatchObject(ok);
     });
 
-    describe('without a usable Ansible', () => {
-      test.each([
-        ['echo "ansible-playbook 2.9.6"', 'ansible-too-old', 'Ansible 2.9.6 is too old'],
-        ['exit 1', 'ansible-missing', 'does not run'],
-        ['echo hello', 'ansible-missing', 'does not say which version'],
-      ])('(%s) says so, with the cure', async (line, code, text) => {
-        const program = join(bench.runsDirectory, 'fake');
-        await writeFile(program, `#!/bin/sh\n${line}\n`);
-        await chmod(program, 0o755);
-        const poor = await openBench(lab, program);
-        const cure = expect.stringContaining('ansible-core');
-        await expect(poor.runner.check(rootContext())).rejects.toMatchObject({
-          code,
-          message: expect.stringContaining(text),
-          cure,
-        });
-        await poor.dispose();
-      });
-
-      test('(none) says so', async () => {
-        const poor = await openBench(lab, '/nonexistent/ansible-playbook');
-        const running = poor.runner.run(rootContext(), requestFor(poor.host('server-1')), () => undefined);
-        await expect(running).rejects.toMatchObject({
-          code: 'ansible-missing',
-          message: expect.stringContaining('is not installed'),
-        });
-        await poor.dispose();
-      });
-    });
-
-    test('finds the Ansible of this computer', async () => {
-      const { version: found } = await bench.runner.check(rootContext());
-      expect(execFileSync('ansible-playbook', ['--version'], { encoding: 'utf8' })).toContain(
-        `[core ${found}]`,
-      );
+    test.each([
+      ['has no Python', 'rm /usr/bin/python3', 'Python 3.6 or newer is not installed on server-1.'],
+      [
+        'has a full /run',
+        'mkdir /run/muster; mount -t tmpfs -o size=3m none /run/muster',
+        '/run on server-1 is full.',
+      ],
+      ['has an incomplete Python', 'rm -r /usr/lib/python3.*/json', 'Cannot start Ansible on server-1.'],
+    ])('names the problem of a host that %s', async (_, fault, message) => {
+      await sh(fault);
+      expect((await play('prepare_hosts'))?.error).toMatchObject({ message, cure: expect.any(String) });
     });
   },
 );

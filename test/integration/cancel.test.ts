@@ -1,7 +1,7 @@
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test, vi } from 'vitest';
 import type { RunEvent } from '../../src/shared/model/event.ts';
 import { createLab, type Lab, removeLab } from '../lab/lab.ts';
-import { cliFor, processesOf, siteFor, stackOf } from '../support/cli-lab.ts';
+import { cliFor, processesOf, signsOf, siteFor, stackOf } from '../support/cli-lab.ts';
 import { programsOn } from '../support/host-programs.ts';
 import { journalOf } from '../support/install-trial.ts';
 import { linesOf, type MusterCli, type RunningCli } from '../support/muster-cli.ts';
@@ -36,7 +36,7 @@ describe.skipIf(!isRoot)('a run that is stopped (skipped without root: hosts nee
     await cli.dispose();
     for (const host of hosts) {
       await lab.heal(host);
-      await lab.sh(host, `${freePython}; rm -rf /var/lib/muster`);
+      await lab.sh(host, `${freePython}; rm -rf /var/lib/muster /run/muster`);
     }
   });
   afterAll(() => removeLab(name));
@@ -48,10 +48,10 @@ describe.skipIf(!isRoot)('a run that is stopped (skipped without root: hosts nee
   const sleepers = () => lab.sh('agent-1', 'pgrep -fc "[s]leep 7766" || true');
 
   /** Stands in the middle of sending artifacts, or of a task of a playbook that would not end by itself. */
-  async function startedUntil(where: string): Promise<RunningCli> {
+  async function startedUntil(where: string, options: readonly string[] = []): Promise<RunningCli> {
     // Half a minute for all of them, so that what is done here is done in the middle.
     await lab.slow('agent-1', 20);
-    const running = cli.start(['--json', 'up', site]);
+    const running = cli.start(['--json', 'up', site, ...options]);
     await running.event(inPhase('stage-bundle'));
     if (where === 'sending artifacts') {
       const arrived = () => lab.sh('agent-1', 'du -sm /var/lib/muster 2>/dev/null | cut -f1');
@@ -128,22 +128,44 @@ describe.skipIf(!isRoot)('a run that is stopped (skipped without root: hosts nee
     await expectCarriesOn(['up', site]);
   });
 
-  test.each(places)(
-    'by SIGKILL while at %s leaves nothing that the next start does not end',
-    async (where) => {
-      const running = await startedUntil(where);
-      running.signal('SIGKILL');
-      expect((await running.ended).code).toBe(137);
-      if (where === 'a task of a playbook') {
-        expect(await processesOf(cli)).not.toEqual([]);
-        expect(Number(await sleepers())).toBeGreaterThan(0);
-      }
-      // Any command; this one needs the database for itself, and so finds what was left.
-      expect((await cli.run(['plan', site])).code).toBe(0);
-      expect(await processesOf(cli)).toEqual([]);
-      expect(Number(await sleepers())).toBe(0);
-      expect((await cli.status()).run?.status).toBe('interrupted');
-      await expectCarriesOn(['up', site]);
-    },
-  );
+  test('by SIGKILL while sending artifacts is continued by the next run', async () => {
+    const running = await startedUntil('sending artifacts');
+    running.signal('SIGKILL');
+    expect((await running.ended).code).toBe(137);
+    expect((await cli.status()).run?.status).toBe('interrupted');
+    await expectCarriesOn(['up', site]);
+  });
+
+  test.each([
+    ['resume', ['resume', '--json'], false],
+    ['rollback', ['rollback', '--yes', 'edge', '--json'], true],
+  ])('by SIGKILL in a playbook leaves it running, and %s waits for it', async (_, words, rollsBack) => {
+    const killed = await startedUntil('a task of a playbook', ['--pause-before', 'install-initial-server']);
+    killed.signal('SIGKILL');
+    await killed.ended;
+    expect(await processesOf(cli)).toEqual([]);
+
+    const next = cli.start(words);
+    await next.event((event) => JSON.stringify(event).includes('a playbook on agent-1 to finish'));
+    expect(Number(await sleepers())).toBeGreaterThan(0);
+    await lab.sh('agent-1', `${freePython}; pkill -f "[s]leep 7766"`);
+    const { code, stdout } = await next.ended;
+    expect(code, stdout.slice(-800)).toBe(0);
+    if (!rollsBack) {
+      // One attempt: the playbook finished without Muster.
+      expect(journalOf(cli).get('prepare-hosts/agent-1')).toBe('done 1');
+      // A host that another cluster has prepared is left alone.
+      await lab.sh('agent-1', 'echo other >/var/lib/muster/ansible/cluster');
+      const looks = linesOf((await cli.run(['--json', 'down', '--dry-run'])).stdout).flatMap((line) =>
+        line.type === 'look' ? [JSON.stringify(line.look)] : [],
+      );
+      expect(looks.filter((look) => look.includes('Put the hosts file back'))).toEqual([
+        expect.stringContaining('uninstall-servers'),
+      ]);
+      await lab.sh('agent-1', 'echo edge >/var/lib/muster/ansible/cluster');
+      expect((await cli.run(['down', '--yes', 'edge'])).code).toBe(0);
+    }
+    for (const host of hosts) expect(await signsOf(lab, host)).toBe('');
+    await expectNothingRuns();
+  });
 });

@@ -1,8 +1,8 @@
-import { chmod, mkdir, readFile, writeFile } from 'node:fs/promises';
+import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import Database from 'better-sqlite3';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { processesOf, stackOf } from '../support/cli-lab.ts';
+import { stackOf } from '../support/cli-lab.ts';
 import { type CliResult, linesOf, MusterCli } from '../support/muster-cli.ts';
 
 /** Addresses for documentation (RFC 5737): nothing here gets as far as a host. */
@@ -48,34 +48,6 @@ describe('faults on the laptop', () => {
     await cli.run(['up', join(cli.directory, 'no-such-file')]);
     return join(cli.home, 'muster.db');
   }
-
-  async function pathWith(program: string | null): Promise<string> {
-    const directory = join(cli.directory, 'bin');
-    await mkdir(directory);
-    if (program !== null) {
-      await writeFile(join(directory, 'ansible-playbook'), program);
-      await chmod(join(directory, 'ansible-playbook'), 0o755);
-    }
-    return directory;
-  }
-
-  const ansibles = [
-    ['is missing', null, /^muster: ansible-playbook is not installed on this computer\.$/],
-    ['is too old', 'echo ansible-playbook 2.9.27', /^muster: Ansible 2\.9\.27 is too old; Muster needs /],
-    [
-      'is broken',
-      'echo no module named ansible >&2; exit 1',
-      /^muster: ansible-playbook does not run on this/,
-    ],
-  ] as const;
-  test.each(ansibles)('begins no run when Ansible %s', async (_, script, says) => {
-    const file = await cli.file('site.yaml', site);
-    const PATH = await pathWith(script === null ? null : `#!/bin/sh\n${script}\n`);
-    const cure = /-> Install ansible-core 2\.14 or newer/;
-    expectTold(await cli.run(['up', file], { env: { PATH } }), { code: 2, says, cure });
-    expect((await cli.status()).run).toBeNull();
-    expect(await processesOf(cli)).toEqual([]);
-  });
 
   test('leaves a database alone that another process of Muster has, and says which', async () => {
     await database();

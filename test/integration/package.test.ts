@@ -7,6 +7,7 @@ import { promisify } from 'node:util';
 import { extractFile, listPackage } from '@electron/asar';
 import { FuseV1Options, getCurrentFuseWire } from '@electron/fuses';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { readPackages } from '../../src/main/ansible/launcher.ts';
 import { pretendElectron } from '../support/pretend-electron.ts';
 
 const root = join(import.meta.dirname, '../..');
@@ -71,6 +72,7 @@ describe('what is shipped', () => {
     }
     for (const path of ['playbooks/ansible.cfg', 'resources/THIRD-PARTY.txt', 'LICENSE'])
       expect(beside).toContain(path);
+    expect(await readPackages(join(unpacked, 'resources/resources/ansible'))).toHaveLength(3);
     expect(beside.filter((path) => /^playbooks\/roles\/.*\.ya?ml$/.test(path)).length).toBeGreaterThan(5);
   });
 

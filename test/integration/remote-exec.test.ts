@@ -246,93 +246,13 @@ describe('a connection that breaks', () => {
   });
 });
 
-describe('commands apart from the connection', () => {
-  it('give output, errors and exit code, and leave nothing behind', async () => {
-    for (const sudo of [true, false]) {
-      const { writer, ctx } = await open('asking');
-      const argv = ['sh', '-c', 'cat; echo "$1" >&2; sleep 0.3; exit 3', 'sh', '$HOME %n'];
-      const command = { argv, sudo, stdin: 'input\n', allowExit: [3] };
-      expect(await writer.execDetached(ctx, 'job-1', command)).toEqual({
-        exitCode: 3,
-        stdout: 'input\n',
-        stderr: '$HOME %n\n',
-      });
-      const left = await at.lab.sh('jump', 'ls -A /run/muster /home/asking/.muster-run 2>/dev/null || true');
-      expect(left).not.toContain('job-1');
-    }
-  });
-
-  it('go on while the cable is out, and are followed again', async () => {
-    const { writer, ctx, log } = await open();
-    const isThere = async (path: string) => (await at.lab.exec('jump', ['test', '-e', path])).code === 0;
-    const untilCut = 'echo 1; touch /run/begun; until [ -e /run/cut ]; do sleep 0.1; done; echo 2';
-    const work = writer.execDetached(ctx, 'long', { argv: ['sh', '-c', untilCut], sudo: true });
-    await until(() => isThere('/run/begun'));
-    await at.lab.cut('jump');
-    await at.lab.sh('jump', 'touch /run/cut');
-    await until(() => isThere('/run/muster/long/exit'));
-    await at.dropSessions('jump');
-    await until(() => log.some((line) => line.includes('connecting again')));
-    await at.lab.heal('jump');
-    expect((await work).stdout).toBe('1\n2\n');
-  });
-
-  it('are found again by name, by another process too', async () => {
-    const first = await open();
-    const untilTold = 'while [ ! -e /run/told ]; do sleep 0.1; done; date +%s%N';
-    const command = { argv: ['sh', '-c', untilTold], sudo: true };
-    const following = first.writer.execDetached(first.ctx, 'found', command);
-    await until(() => runs('jump', '/run/muster/found'));
-    const second = await open();
-    const other = { argv: ['sh', '-c', 'something else'], sudo: true };
-    expect(await errorOf(second.writer.execDetached(second.ctx, 'found', other))).toMatchObject({
-      code: 'run-mismatch',
-      message: expect.stringContaining('another command runs under the name found'),
-    });
-    const both = Promise.allSettled([following, second.writer.execDetached(second.ctx, 'found', command)]);
-    await until(() => second.log.some((line) => line.includes('found runs already')));
-    await at.lab.sh('jump', 'touch /run/told');
-    // Whoever reads the result first forgets the command; the other one is told so, if it comes too late.
-    const ends = await both;
-    const outputs = ends.flatMap((end) => (end.status === 'fulfilled' ? [end.value.stdout] : []));
-    expect(outputs.length).toBeGreaterThan(0);
-    expect(new Set(outputs).size).toBe(1);
-    expect(outputs[0]).toMatch(/^\d{19}\n$/);
-    for (const end of ends) {
-      if (end.status === 'rejected') expect(end.reason.message).toContain('somebody else fetched its result');
-    }
-  });
-
-  it('end on the host when they are stopped', async () => {
-    const { writer, ctx } = await open();
-    const stop = new AbortController();
-    const work = writer.execDetached({ ...ctx, signal: stop.signal }, 'stopped', {
-      argv: ['sh', '-c', 'sleep 4242 & sleep 4242'],
-      sudo: true,
-    });
-    await until(() => runs('jump', 'sleep 4242'));
-    const why = new Error('enough');
-    stop.abort(why);
-    await expect(work).rejects.toBe(why);
-    expect(await runs('jump', 'sleep 4242')).toBe(false);
-    expect((await at.lab.exec('jump', ['ls', '/run/muster/stopped'])).code).not.toBe(0);
-  });
-
-  it('that are killed on the host say so, and can be started again', async () => {
-    const { writer, ctx } = await open();
-    const work = errorOf(writer.execDetached(ctx, 'killed', { argv: ['sleep', '4343'], sudo: true }));
-    await until(
-      async () => (await at.lab.exec('jump', ['systemctl', '-q', 'is-active', 'muster-killed'])).code === 0,
-    );
-    await until(() => runs('jump', 'sleep 4343'));
-    await at.lab.sh('jump', 'systemctl kill -s KILL muster-killed.service');
-    expect(await work).toMatchObject({
-      code: 'remote-command',
-      message: expect.stringContaining('was killed on the host'),
-      retryable: true,
-    });
-    expect((await writer.execDetached(ctx, 'killed', { argv: ['echo', 'again'], sudo: true })).stdout).toBe(
-      'again\n',
-    );
+describe('streamed output', () => {
+  it('arrives while the command runs, and ends it if the receiver throws', async () => {
+    const { hosts, ctx } = at.world();
+    const writer = await hosts.writer(ctx, at.server());
+    const onStdout = (chunk: Buffer) => {
+      throw new Error(`received ${chunk.toString()}`);
+    };
+    await expect(writer.exec(ctx, { argv: ['yes'], onStdout })).rejects.toThrow('received y');
   });
 });

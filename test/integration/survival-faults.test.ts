@@ -124,12 +124,7 @@ describe.skipIf(!isRoot)('a run that meets faults (skipped without root: hosts n
       await sleep(60_000);
       expect(await note()).toBe(held);
       running.signal('SIGCONT');
-      let result = await running.ended;
-      if (endOf(result)?.status !== 'paused') {
-        // Ansible's own clock went on meanwhile: a task that was waiting for the laptop has run out of time.
-        await expectStopped(result, /^server-1 did not get as far as sudo in time/);
-        result = await cli.run(['--json', 'resume']);
-      }
+      const result = await running.ended;
       expect(result.code, result.stdout.slice(-1500)).toBe(0);
       expect(endOf(result)).toMatchObject({ status: 'paused' });
       expect(journalOf(cli).get('stage-bundle/server-1')).toBe(staged);

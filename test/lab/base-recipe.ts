@@ -1,7 +1,7 @@
 /** Raise when the way of building changes without any of the lists below changing. */
 export const recipeVersion = 1;
 
-/** Debian 12: its systemd still runs on machines with cgroup v1, its Python suits ansible-core 2.14. */
+/** Debian 12: its systemd still runs on machines with cgroup v1. */
 export const suite = 'bookworm';
 
 /** Where packages come from; `MUSTER_LAB_MIRROR` names a site's own mirror. */

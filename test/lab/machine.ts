@@ -18,10 +18,9 @@ const needs: readonly Need[] = [
   { package: 'iproute2', command: 'ip', why: 'builds their network' },
   { package: 'openssh-client', command: 'ssh-keygen', why: 'makes their keys, logs in' },
   { package: 'openssl', command: 'openssl', why: 'hashes their passwords' },
-  { package: 'ansible-core', command: 'ansible-playbook', why: 'makes changes on hosts' },
+  { package: 'python3-pip', command: 'pip3', why: 'downloads the Ansible that ships with Muster' },
 ];
 const keyring = '/usr/share/keyrings/debian-archive-keyring.gpg';
-const oldestAnsible = [2, 14] as const;
 
 /** What the machine still needs before it can carry a lab. */
 export function missingPackages(): readonly Need[] {
@@ -30,14 +29,13 @@ export function missingPackages(): readonly Need[] {
 
 /**
  * Makes sure that this machine can carry a lab; says what it installs, and why, before it does.
- * @throws Error naming the obstacle: not Linux, not root, not Debian or Ubuntu, Ansible too old.
+ * @throws Error naming the obstacle: not Linux, not root, not Debian or Ubuntu.
  */
 export async function prepareMachine(ctx: CallContext): Promise<void> {
   if (process.platform !== 'linux') throw new Error('The lab needs Linux: its hosts are Linux containers.');
   if (process.getuid?.() !== 0) throw new Error('The lab needs root to run hosts: start it again with sudo.');
   const missing = missingPackages();
   if (missing.length > 0) await install(ctx, missing);
-  await requireAnsible(ctx);
 }
 
 async function install(ctx: CallContext, missing: readonly Need[]): Promise<void> {
@@ -53,7 +51,7 @@ async function install(ctx: CallContext, missing: readonly Need[]): Promise<void
     signal: ctx.signal,
     env: { ...process.env, DEBIAN_FRONTEND: 'noninteractive' },
   };
-  const args = ['install', '--yes', '--no-install-recommends', ...names];
+  const args = ['install', '--yes', '-o', 'DPkg::Lock::Timeout=600', '--no-install-recommends', ...names];
   const first = await tryRun('apt-get', args, options);
   if (first.code === 0) return;
   // Package lists may be absent or older than the archive.
@@ -67,14 +65,10 @@ async function isDebianLike(): Promise<boolean> {
   return /^ID(_LIKE)?=.*\b(debian|ubuntu)\b/m.test(release);
 }
 
-async function requireAnsible(ctx: CallContext): Promise<void> {
-  const said = await run('ansible-playbook', ['--version'], { signal: ctx.signal });
-  const [, major = '0', minor = '0'] = /core (\d+)\.(\d+)/.exec(said) ?? [];
-  const [wantedMajor, wantedMinor] = oldestAnsible;
-  if (Number(major) > wantedMajor || (Number(major) === wantedMajor && Number(minor) >= wantedMinor)) return;
-  throw new Error(
-    `ansible-core is ${major}.${minor} here; ${oldestAnsible.join('.')} or newer is needed (Debian 12, Ubuntu 24.04).`,
-  );
+/** Makes this machine an ordinary Ansible control node. Muster does not need that; running the playbooks by hand does. */
+export async function installAnsible(ctx: CallContext): Promise<void> {
+  const ansible = { package: 'ansible-core', command: 'ansible-playbook', why: 'runs the playbooks by hand' };
+  if (!onPath(ansible.command)) await install(ctx, [ansible]);
 }
 
 function onPath(command: string): boolean {

@@ -40,6 +40,7 @@ export async function signsOf(lab: Lab, host: string): Promise<string> {
     '/etc/rancher',
     '/var/lib/rancher',
     '/var/lib/muster',
+    '/run/muster',
     '/etc/sysctl.d/*muster*',
     '/etc/modules-load.d/*muster*',
     '/usr/local/bin/*',

@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { delimiter, join } from 'node:path';
+import { join } from 'node:path';
 import { z } from 'zod';
 import { wireErrorSchema } from '../../src/shared/model/error.ts';
 import { type RunEvent, runEventSchema } from '../../src/shared/model/event.ts';
@@ -116,7 +116,6 @@ export class MusterCli {
 
   /** @param env secrets that the site file refers to. */
   static async create(env: Readonly<Record<string, string>> = {}): Promise<MusterCli> {
-    // Short, because sockets are made below it.
     const directory = await mkdtemp(join(tmpdir(), 'mc-'));
     const cli = new MusterCli(directory, env);
     await mkdir(cli.temporary);
@@ -191,9 +190,10 @@ export class MusterCli {
     await rm(this.directory, { recursive: true, force: true });
   }
 
-  #environment({ env = {} }: CliOptions): Record<string, string> {
+  #environment({ env = {}, through }: CliOptions): Record<string, string> {
     const own = {
-      PATH: [binaries, process.env.PATH].join(delimiter),
+      // Muster needs no program on the laptop: no Ansible, no Python, no ssh.
+      PATH: through === undefined ? '/nonexistent' : process.env.PATH,
       HOME: this.directory,
       LANG: 'C.UTF-8',
       TMPDIR: this.temporary,

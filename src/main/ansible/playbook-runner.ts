@@ -1,102 +1,190 @@
-import { join } from 'node:path';
-import { MusterError } from '../../shared/model/error.ts';
-import { endpointOf } from '../../shared/model/host-key.ts';
-import type { NodeId } from '../../shared/model/ids.ts';
-import type { Node } from '../../shared/model/node.ts';
-import type { CallContext } from '../platform/call-context.ts';
-import type { PlaybookRequest, PlaybookResult, PlaybookRunner, TaskEvent } from '../ports/playbook-runner.ts';
-import type { SecretVault } from '../ports/secrets.ts';
-import type { HostKeyStore } from '../ports/stores.ts';
-import { openLogins } from './connection/logins.ts';
-import { collectSshHosts } from './connection/ssh-hosts.ts';
-import { parsePlaybookEvent } from './events/playbook-event.ts';
-import { collectResults } from './events/result-collector.ts';
-import { checkHostName } from './inventory/host-name.ts';
-import { type AnsibleExit, runAnsible } from './run/ansible-process.ts';
-import { ansibleVersion } from './run/ansible-version.ts';
-import { inheritedEnvironment } from './run/inherited-environment.ts';
-import { sweepRunDirectories } from './run/run-directory.ts';
-import { withRunFiles } from './run/run-files.ts';
-import { sudoPasswordsFrom } from './run/ways.ts';
+import { randomUUID } from 'node:crypto';
+import { MusterError, toWireError } from '../../shared/model/error.ts';
+import { ansibleDirectories, playbookUnit } from '../../shared/rules/host-playbooks.ts';
+import { isUnreachable } from '../../shared/rules/unreachable.ts';
+import { type CallContext, withDeadline } from '../platform/call-context.ts';
+import { mapLimited } from '../platform/limited.ts';
+import type { HostTarget } from '../ports/host-target.ts';
+import type { HostWriter, WriteRunner } from '../ports/hosts.ts';
+import type { PlaybookHostResult, PlaybookRequest, PlaybookRunner } from '../ports/playbook-runner.ts';
+import { renderJobInventory } from './inventory.ts';
+import { JobEvents } from './job-events.ts';
+import { type AnsiblePackage, callLauncher, readPackages, removePackage } from './launcher.ts';
+
+const PARALLEL_HOSTS = 50;
+/** As long as the lock on the cluster survives without a connection. */
+const RECONNECT_FOR_MS = 90_000;
+/** A playbook must not start long after the engine has checked its gate. */
+const RETRY_START_FOR_MS = 5000;
+const CONNECT_MS = 20_000;
+const RECONNECT_EVERY_MS = 1000;
+/** For stopping and cleaning up, which may happen after the caller's context has ended. */
+const CLEANUP_MS = 20_000;
+
+const removals: ReadonlySet<PlaybookRequest['playbook']> = new Set([
+  'uninstall',
+  'take_back_nodes',
+  'restore_hosts',
+]);
 
 export interface PlaybookRunnerOptions {
-  /** Directory of the playbooks that ship with Muster. */
-  readonly playbooksDirectory: string;
-  /** The data directory, in which the private directories of runs are made. */
-  readonly runsDirectory: string;
-  readonly vault: SecretVault;
-  /** The confirmed host keys; the same as for every other connection. */
-  readonly hostKeys: Pick<HostKeyStore, 'byEndpoint'>;
-  /** Name or path of the program; `ansible-playbook` from the path when absent. */
-  readonly program?: string;
-  /** Environment that PATH and the person's own SSH agent are taken from. */
-  readonly environment: Readonly<Record<string, string | undefined>>;
+  /** Holds the Ansible packages and their `packages.json`. */
+  readonly packagesDirectory: string;
+  readonly hosts: Pick<HostWriter, 'writer'>;
+  readonly redact: (text: string) => string;
 }
 
-/** Runs the shipped playbooks with the ansible-playbook of this computer. Sweeps what a crashed predecessor left behind first. */
-export async function createPlaybookRunner(options: PlaybookRunnerOptions): Promise<PlaybookRunner> {
-  await sweepRunDirectories(options.runsDirectory, sudoPasswordsFrom(options.vault));
-  const program = options.program ?? 'ansible-playbook';
-  // Asked once: it takes half a second. Only an answer is remembered, so an Ansible installed meanwhile is found.
-  let version: string | undefined;
+/** One playbook on one host. */
+interface PlaybookJob {
+  readonly id: string;
+  readonly request: PlaybookRequest;
+  readonly target: HostTarget;
+  readonly inventory: string;
+  readonly packages: readonly AnsiblePackage[];
+  readonly events: JobEvents;
+}
+
+/** Runs each playbook on the host that it changes, over Muster's own SSH connection. */
+export function createPlaybookRunner(options: PlaybookRunnerOptions): PlaybookRunner {
+  const { packagesDirectory, hosts, redact } = options;
   return {
-    check: async (ctx) => {
-      version = await ansibleVersion(ctx, program, inheritedEnvironment(options.environment));
-      return { version };
-    },
+    check: async () => void (await readPackages(packagesDirectory)),
     run: async (ctx, request, onTask) => {
-      version ??= await ansibleVersion(ctx, program, inheritedEnvironment(options.environment));
-      return runPlaybook({ ...options, program }, ctx, request, onTask);
+      const packages = await readPackages(packagesDirectory);
+      const jobs = request.hosts.map(({ node, target }): PlaybookJob => {
+        const events = new JobEvents({
+          host: node.hostname,
+          playbook: request.playbook,
+          redact,
+          onTask: (event) => onTask({ ...event, nodeId: node.id }),
+        });
+        return {
+          id: randomUUID(),
+          request,
+          target,
+          inventory: renderJobInventory(request, node),
+          packages,
+          events,
+        };
+      });
+      const results = await mapLimited(
+        jobs,
+        PARALLEL_HOSTS,
+        async (job) => [job.target.nodeId, await runOnHost(ctx, options, job)] as const,
+      );
+      return { hosts: new Map(results) };
+    },
+    cleanUp: async (ctx, targets, scope) => {
+      await mapLimited(targets, PARALLEL_HOSTS, (target) =>
+        tryToCleanUp(
+          ctx,
+          `Removing Ansible (${Object.values(ansibleDirectories).join(', ')}) from ${target.name}`,
+          async (limited) => removePackage(limited, await hosts.writer(limited, target), scope),
+        ),
+      );
     },
   };
 }
 
-async function runPlaybook(
-  options: PlaybookRunnerOptions & { readonly program: string },
+async function runOnHost(
   ctx: CallContext,
-  request: PlaybookRequest,
-  onTask: (event: TaskEvent) => void,
-): Promise<PlaybookResult> {
-  const { vault, program } = options;
-  const hosts = hostsByName(request);
-  const ownAgentSocket = options.environment.SSH_AUTH_SOCK ?? null;
-  const sshHosts = collectSshHosts(
-    request.hosts.map(({ target }) => target),
-    (target) => options.hostKeys.byEndpoint(endpointOf(target)),
-  );
-  const logins = await openLogins(ctx, vault, sshHosts, ownAgentSocket);
-  const collector = collectResults(hosts, { redact: (text) => vault.redact(text), onTask });
-  const exit = await withRunFiles({ ...options, request, sshHosts, logins, ownAgentSocket }, (files) =>
-    runAnsible(ctx, {
-      program,
-      argv: [...files.argv, join(options.playbooksDirectory, `${request.playbook}.yml`)],
-      cwd: options.playbooksDirectory,
-      env: files.env,
-      onEventLine: (line) => collector.accept(parsePlaybookEvent(line)),
-      onStop: files.endRemoteWork,
-    }),
-  );
-  const results = collector.results();
-  const someFailed = [...results.values()].some(({ ok }) => !ok);
-  if (!collector.heardOfAnyHost() || (exit.code !== 0 && !someFailed)) throw notRun(request, exit, vault);
-  return { hosts: results };
+  { hosts, redact }: PlaybookRunnerOptions,
+  job: PlaybookJob,
+): Promise<PlaybookHostResult> {
+  const { events, request } = job;
+  try {
+    const host = await hosts.writer(ctx, job.target);
+    await followJob(ctx, host, job).finally(() => stopIfCancelled(ctx, host, job));
+    if (events.error) throw events.error;
+    if (request.playbook === 'uninstall' && request.check !== true)
+      await removePackage(ctx, host, { fromDisk: true });
+    return { ok: true, changed: events.changed, error: null };
+  } catch (error) {
+    ctx.signal.throwIfAborted();
+    if (!(error instanceof MusterError)) throw error;
+    const detail = error.detail === undefined ? {} : { detail: redact(error.detail) };
+    return { ok: false, changed: events.changed, error: { ...toWireError(error), ...detail } };
+  }
 }
 
-function hostsByName({ hosts, cluster }: PlaybookRequest): ReadonlyMap<string, NodeId> {
-  if (hosts.length === 0)
-    throw new MusterError('internal', `A playbook for ${cluster.name} was asked for without hosts.`);
-  return new Map(hosts.map(({ node }: { readonly node: Node }) => [checkHostName(node.hostname), node.id]));
+/** Returns when the playbook has ended. Reconnects if the connection drops. */
+async function followJob(ctx: CallContext, host: WriteRunner, job: PlaybookJob): Promise<void> {
+  const { events, request, target } = job;
+  for (;;) {
+    try {
+      return await attach(ctx, host, job);
+    } catch (error) {
+      if (events.error !== undefined) return;
+      if (ctx.signal.aborted || !isUnreachable(error)) throw error;
+      ctx.log.warn(`Lost the connection to ${target.name} during playbook ${request.playbook}.`);
+      await reconnect(ctx, host, events.count === 0 ? RETRY_START_FOR_MS : RECONNECT_FOR_MS);
+    }
+  }
 }
 
-function notRun(request: PlaybookRequest, exit: AnsibleExit, vault: SecretVault): MusterError {
-  const output = vault.redact(exit.output.trim());
-  const error = /^ERROR! (.*)$/m.exec(output)?.[1];
-  const reason =
-    error === undefined
-      ? `it ended with exit code ${exit.code ?? 'unknown'} and no result for any host`
-      : error;
-  return new MusterError('ansible-failed', `Ansible could not run ${request.playbook}: ${reason}.`, {
-    cure: 'Read the output below; a broken Ansible installation is the usual cause.',
-    detail: output.slice(-4000),
+/** @throws the error of the last attempt. */
+async function reconnect(ctx: CallContext, host: WriteRunner, forMs: number): Promise<void> {
+  const until = ctx.clock.now() + forMs;
+  const what = `Reconnecting to ${host.target.name}`;
+  for (;;) {
+    ctx.progress({ text: what });
+    await ctx.clock.sleep(RECONNECT_EVERY_MS, ctx.signal);
+    try {
+      await withDeadline(ctx, { ms: CONNECT_MS, what }, (limited) => host.exec(limited, { argv: ['true'] }));
+      return;
+    } catch (error) {
+      if (!isUnreachable(error) || ctx.clock.now() > until) throw error;
+    }
+  }
+}
+
+/** Until the first event arrives, it is unknown whether the job has started. The launcher starts an id only once. */
+async function attach(ctx: CallContext, host: WriteRunner, job: PlaybookJob): Promise<void> {
+  const { id, events, packages, inventory } = job;
+  const { playbook, check = false } = job.request;
+  // Check mode changes nothing, so it neither waits for other playbooks nor blocks them.
+  const unit = check ? `muster-check-${id}.scope` : playbookUnit;
+  // A removal's diff names what it deletes.
+  const diff = check || removals.has(playbook);
+  const save = !check && !removals.has(playbook);
+  const call =
+    events.count === 0
+      ? { args: ['start', id], stdin: JSON.stringify({ playbook, inventory, check, diff, unit }) }
+      : { args: ['follow', id, String(events.count)] };
+  await callLauncher(ctx, host, {
+    ...call,
+    packages,
+    ...(save && { saveFor: job.request.cluster.name }),
+    onStdout: events.reader(),
   });
+  if (events.error === undefined)
+    throw new MusterError('ansible-failed', `Ansible on ${job.target.name} ended without a result.`, {
+      cure: 'Try again. Completed steps are not repeated.',
+      retryable: true,
+    });
+}
+
+/** Only the user stops a playbook that changes a host. After a deadline or a lost lock it finishes, and the next run waits for it. */
+async function stopIfCancelled(ctx: CallContext, host: WriteRunner, job: PlaybookJob): Promise<void> {
+  const { id, packages, request, target, events } = job;
+  if (!ctx.signal.aborted || events.error !== undefined) return;
+  const reason: unknown = ctx.signal.reason;
+  if (request.check === true || (reason instanceof MusterError && reason.code === 'cancelled')) {
+    await tryToCleanUp(ctx, `Stopping playbook ${request.playbook} on ${target.name}`, (limited) =>
+      callLauncher(limited, host, { packages, args: ['stop', id] }),
+    );
+  } else ctx.log.warn(`Playbook ${request.playbook} may still be running on ${target.name}.`);
+}
+
+async function tryToCleanUp(
+  ctx: CallContext,
+  what: string,
+  work: (ctx: CallContext) => Promise<void>,
+): Promise<void> {
+  try {
+    await withDeadline({ ...ctx, signal: new AbortController().signal }, { ms: CLEANUP_MS, what }, work);
+  } catch (error) {
+    if (!(error instanceof MusterError)) throw error;
+    ctx.log.warn(`${what} failed: ${error.message}`);
+  }
 }

@@ -26,7 +26,6 @@ export type ExitCode = (typeof exitCodes)[keyof typeof exitCodes];
 const byErrorCode: Readonly<Record<ErrorCode, ExitCode>> = {
   'ansible-failed': exitCodes.stopped,
   'ansible-missing': exitCodes.badInput,
-  'ansible-too-old': exitCodes.badInput,
   'bad-input': exitCodes.badInput,
   'bundle-checksum': exitCodes.bundle,
   'bundle-incomplete': exitCodes.bundle,

@@ -7,6 +7,8 @@ export interface Command {
   readonly sudo?: boolean;
   /** Fed on standard input; the place for anything secret. */
   readonly stdin?: string;
+  /** Receives standard output as it arrives; the result then has none. An error that it throws ends the command. */
+  readonly onStdout?: (chunk: Buffer) => void;
   /** Exit codes that are an answer rather than a failure; 0 always is. */
   readonly allowExit?: readonly number[];
 }
@@ -43,6 +45,15 @@ export function unitCommand(unit: string): ReadCommand {
   const properties =
     'LoadState,ActiveState,SubState,UnitFileState,FragmentPath,NRestarts,Result,InvocationID,ExecMainStatus';
   return reading({ argv: ['systemctl', 'show', '--property', properties, '--', unit] });
+}
+
+/** ActiveState and Description of a unit. Prints nothing without systemd; without sudo, it also needs D-Bus. */
+export function unitActivityCommand(unit: string, { sudo }: { readonly sudo: boolean }): ReadCommand {
+  return reading({
+    argv: ['systemctl', 'show', '--property', 'ActiveState,Description', '--', unit],
+    sudo,
+    allowExit: [1, 127],
+  });
 }
 
 /** Id and LoadState of several units, a block of `Name=value` lines each, with an empty line between. */

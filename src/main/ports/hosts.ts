@@ -40,11 +40,6 @@ export interface WriteRequest {
 export interface WriteRunner extends ReadRunner {
   /** @throws MusterError `remote-command` for an exit code the command does not allow. */
   exec(ctx: CallContext, command: Command): Promise<ExecResult>;
-  /**
-   * Runs a long command apart from the connection: it goes on when the connection drops and is found again by `name`.
-   * Output is returned at its end; a second call with the same name follows the first one.
-   */
-  execDetached(ctx: CallContext, name: string, command: Command): Promise<ExecResult>;
   /** Sends a file as root: resumes a half-sent one, checks its sum there, renames at the end. */
   upload(ctx: CallContext, request: UploadRequest): Promise<void>;
   write(ctx: CallContext, request: WriteRequest): Promise<void>;

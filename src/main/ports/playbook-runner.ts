@@ -5,17 +5,18 @@ import type { Node } from '../../shared/model/node.ts';
 import type { CallContext } from '../platform/call-context.ts';
 import type { HostTarget } from './host-target.ts';
 
-/** The playbooks that ship with Muster, by file name without its ending. */
-export type PlaybookName =
-  | 'prepare_hosts'
-  | 'install_initial_server'
-  | 'install_joining_servers'
-  | 'install_agents'
-  | 'verify_cluster'
-  | 'uninstall'
-  | 'take_back_nodes'
-  | 'restore_hosts'
-  | 'restore_names';
+/** The playbooks that Muster runs, by file name without its ending. */
+export const playbookNames = [
+  'prepare_hosts',
+  'install_initial_server',
+  'install_joining_servers',
+  'install_agents',
+  'uninstall',
+  'take_back_nodes',
+  'restore_hosts',
+  'restore_names',
+] as const;
+export type PlaybookName = (typeof playbookNames)[number];
 
 /** A host of a playbook run: what the database knows, and how to get there. */
 export interface PlaybookHost {
@@ -53,7 +54,7 @@ export interface PlaybookRequest {
 export interface TaskEvent {
   readonly nodeId: NodeId;
   readonly task: string;
-  readonly outcome: 'started' | 'ok' | 'changed' | 'skipped' | 'failed' | 'unreachable';
+  readonly outcome: 'started' | 'ok' | 'changed' | 'skipped' | 'failed';
   readonly diff?: string;
   readonly message?: string;
 }
@@ -69,17 +70,26 @@ export interface PlaybookResult {
   readonly hosts: ReadonlyMap<NodeId, PlaybookHostResult>;
 }
 
-/** Runs a playbook. Where Ansible itself runs is nobody else's business. */
 export interface PlaybookRunner {
   /**
-   * @throws MusterError `ansible-missing`, `ansible-too-old`, `cancelled`, or `ansible-failed` where no host has a result at all.
-   * A failure on some hosts is a result, not an exception.
+   * Runs a playbook on each host of the request. A failure on a host is a result, not an exception.
+   * A playbook that has started continues without the connection and without this process. Only cancelling stops it.
+   * @throws MusterError `ansible-missing`, `bad-input`, or the reason why the context ended.
    */
   run(
     ctx: CallContext,
     request: PlaybookRequest,
     onTask: (event: TaskEvent) => void,
   ): Promise<PlaybookResult>;
-  /** Version of the Ansible found. @throws MusterError `ansible-missing` or `ansible-too-old`. */
-  check(ctx: CallContext): Promise<{ readonly version: string }>;
+  /** Verifies the Ansible packages that ship with Muster. @throws MusterError `ansible-missing`. */
+  check(): Promise<void>;
+  /**
+   * Removes Ansible from those hosts that have no other change by Muster. Failures are logged as warnings.
+   * With `fromDisk` false, it removes only the temporary copy that check mode has sent.
+   */
+  cleanUp(
+    ctx: CallContext,
+    targets: readonly HostTarget[],
+    scope: { readonly fromDisk: boolean },
+  ): Promise<void>;
 }

@@ -7,7 +7,6 @@ import type { ExecResult, HostKeyDecider, Hosts, ReadRunner, WriteRunner } from 
 import type { SecretVault } from '../ports/secrets.ts';
 import type { HostKeyStore } from '../ports/stores.ts';
 import { checkExit } from './exec/check-exit.ts';
-import { runDetached } from './exec/detached.ts';
 import { createKillers } from './exec/group-killer.ts';
 import { type Remote, remoteFor } from './exec/remote.ts';
 import { gatherFacts } from './facts/gather-facts.ts';
@@ -77,19 +76,13 @@ function writeRunner(remote: Remote): WriteRunner {
   return {
     ...readRunner(remote),
     exec: (ctx, command) => run(ctx, remote, command),
-    execDetached: async (ctx, name, command) =>
-      judge(remote, command, await runDetached(ctx, remote, { name, command })),
     upload: (ctx, request) => uploadFile(ctx, remote, request),
     write: (ctx, request) => writeFile(ctx, remote, request),
   };
 }
 
 async function run(ctx: CallContext, remote: Remote, command: Command): Promise<ExecResult> {
-  const { argv, sudo = false, stdin } = command;
-  const job = { argv, root: sudo, ...(stdin === undefined ? {} : { input: stdin }) };
-  return judge(remote, command, await remote.run(ctx, job));
-}
-
-function judge(remote: Remote, { argv, allowExit = [] }: Command, result: ExecResult): ExecResult {
+  const { argv, sudo = false, stdin = '', onStdout, allowExit = [] } = command;
+  const result = await remote.run(ctx, { argv, root: sudo, input: stdin, ...(onStdout && { onStdout }) });
   return checkExit(result, { target: remote.target, argv, allowExit, redact: remote.redact });
 }

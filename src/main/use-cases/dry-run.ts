@@ -9,7 +9,7 @@ import { createLiveCluster } from '../orchestrator/waits/live-cluster.ts';
 import type { CallContext } from '../platform/call-context.ts';
 import { isoNow } from '../platform/clock.ts';
 import { newId } from '../platform/ids.ts';
-import { together } from '../platform/together.ts';
+import type { HostTarget } from '../ports/host-target.ts';
 import type { AppDeps } from './deps.ts';
 import type { DesiredReading } from './desired.ts';
 import { nodeKnown, PARALLEL_HOSTS, POLL_MS, settingsComparer } from './run-tools.ts';
@@ -24,8 +24,8 @@ export interface DryRunResult extends LookResult {
 
 /**
  * Plans an operation and says what a run would do, with real connections and playbooks in check mode. Nothing is changed: not on a host,
- * not in a row of a node; there is no run, no journal, no lease and no report.
- * @throws MusterError `ansible-missing`, `ansible-too-old`, and what making the plan throws.
+ * not in a row of a node; there is no run, no journal, no lease and no report. A host without Ansible gets a temporary copy in /run.
+ * @throws MusterError `ansible-missing`, and what making the plan throws.
  */
 export async function dryRun(
   ctx: CallContext,
@@ -33,21 +33,27 @@ export async function dryRun(
   request: StartRequest,
   onLine: (line: LookLine) => void,
 ): Promise<DryRunResult> {
-  const [reading] = await together(
-    ctx,
-    (both) => planRun(both, deps, request),
-    (both) => deps.playbooks.check(both),
-  );
+  await deps.playbooks.check();
+  const reading = await planRun(ctx, deps, request);
   await requireSecrets(ctx, deps, request.operation);
   const { plan, operation } = reading;
   const { tools, findings } = previewTools(deps, reading);
-  const looked = await lookAhead(ctx, plan, operation, {
-    tools,
-    pollMs: POLL_MS,
-    parallel: PARALLEL_HOSTS,
-    onLine,
-  });
-  return { ...looked, plan, findings: findings() };
+  const checked = new Map<NodeId, HostTarget>();
+  const checkPlaybook: PreviewTools['checkPlaybook'] = (checking, playbook, onTask) => {
+    for (const { node, target } of playbook.hosts) checked.set(node.id, target);
+    return tools.checkPlaybook(checking, playbook, onTask);
+  };
+  try {
+    const looked = await lookAhead(ctx, plan, operation, {
+      tools: { ...tools, checkPlaybook },
+      pollMs: POLL_MS,
+      parallel: PARALLEL_HOSTS,
+      onLine,
+    });
+    return { ...looked, plan, findings: findings() };
+  } finally {
+    await deps.playbooks.cleanUp(ctx, [...checked.values()], { fromDisk: false });
+  }
 }
 
 /** Tools of a look ahead, and what it found so far. What it learns stays in memory. */

@@ -174,11 +174,11 @@ function requireSeenOffer(offer: ResumeOffer, seen: string): void {
 
 /**
  * Takes the run over and goes on with it.
- * @throws MusterError `run-locked` while another run has the cluster, `ansible-missing`, `ansible-too-old`, `secret-sealed`. Nothing has been changed then.
+ * @throws MusterError `run-locked` while another run has the cluster, `ansible-missing`, `secret-sealed`. Nothing has been changed then.
  */
 export async function resumeRun(ctx: CallContext, deps: AppDeps, offer: ResumeOffer): Promise<StartedRun> {
   const { run, standing, returning, changes } = offer;
-  await deps.playbooks.check(ctx);
+  await deps.playbooks.check();
   await requireSecrets(ctx, deps, run.operation);
   deps.journal.adopt(run.id, deps.owner, offer.reading.desired.mayCreateCluster);
   try {

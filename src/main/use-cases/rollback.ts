@@ -16,12 +16,15 @@ import {
 } from '../orchestrator/engine/execute-rollback.ts';
 import { type FirstVerdict, firstLook } from '../orchestrator/engine/first-look.ts';
 import type { ChangingPhase, Desired, Phase, ReadTools, UndoStep } from '../orchestrator/engine/phase.ts';
+import { settle } from '../orchestrator/engine/settle.ts';
 import { isSkipped } from '../orchestrator/engine/skip-hosts.ts';
 import { operations } from '../orchestrator/operations/index.ts';
 import { serversOf, targetOf } from '../orchestrator/phases/steps.ts';
-import type { CallContext } from '../platform/call-context.ts';
+import { playbookFinished } from '../orchestrator/waits/playbook-finished.ts';
+import { type CallContext, withDeadline } from '../platform/call-context.ts';
 import { isoNow } from '../platform/clock.ts';
 import { mapLimited } from '../platform/limited.ts';
+import type { HostTarget } from '../ports/host-target.ts';
 import { auditedRun, recordAct } from './audit.ts';
 import { type ChosenRollback, chooseRollback, rollbackPlan } from './choose-rollback.ts';
 import { removeDoneCleanups } from './cleanups.ts';
@@ -35,6 +38,7 @@ import { withoutHosts } from './skipped-hosts.ts';
 
 /** Hosts looked at at once. */
 const PARALLEL_LOOKS = 10;
+const PLAYBOOK_WAIT_MS = 5 * 60_000;
 
 export interface RollbackRequest {
   /** Id of a run or name of a cluster; null for the only cluster. */
@@ -79,7 +83,7 @@ export interface StartedRollback extends StartedRun {
  * Keeps the evidence, then walks back as the offer says.
  * @throws MusterError `run-locked` while another run has the cluster, `run-mismatch` where the journal no longer says what the offer showed,
  * `database-corrupt` where it lacks what the run's files know, `preflight-blocked` if the servers belong to different clusters,
- * `ansible-missing`, `ansible-too-old`. Nothing has been taken back then; nor where `finished` rejects.
+ * `ansible-missing`. Nothing has been taken back then; nor where `finished` rejects.
  */
 export async function startRollback(
   ctx: CallContext,
@@ -88,7 +92,7 @@ export async function startRollback(
   without: readonly string[] = [],
 ): Promise<StartedRollback> {
   const { run, plan, touchesHosts } = offer;
-  if (touchesHosts) await deps.playbooks.check(ctx);
+  if (touchesHosts) await deps.playbooks.check();
   const reading = await readWithout(ctx, deps, offer, without);
   if (touchesHosts) await requireOneCluster(ctx, deps, reading.desired);
   await requireNewest(deps, run.id);
@@ -103,11 +107,17 @@ export async function startRollback(
   }
   const evidence = evidenceDirectory(deps, run.id, at);
   const { promise: readyToGo, resolve: goes } = Promise.withResolvers<void>();
+  const { desired } = reading;
+  const targets = desired.nodes
+    .filter(({ id }) => !isSkipped(desired, id))
+    .map((node) => targetOf(desired, node));
   const work: RollbackWork = {
     run,
     plan,
     operation: operations[run.operation],
+    after: (working) => deps.playbooks.cleanUp(working, targets, { fromDisk: true }),
     before: async (working) => {
+      if (touchesHosts) await waitForPlaybooks(working, deps, targets);
       const nodes = reading.desired.nodes.filter(
         ({ id }) => touchedNodes(plan).has(id) && !isSkipped(reading.desired, id),
       );
@@ -128,6 +138,32 @@ export async function startRollback(
   // Who follows the end need not listen to the beginning.
   began.catch(() => undefined);
   return { runId: run.id, plan: run.plan, finished, evidence, began };
+}
+
+/** Otherwise a step could be found rolled back just before its playbook makes the change. */
+async function waitForPlaybooks(
+  ctx: CallContext,
+  { hosts }: AppDeps,
+  targets: readonly HostTarget[],
+): Promise<void> {
+  const stoppable = { ...ctx, signal: AbortSignal.any([ctx.signal, ctx.stopSoon]) };
+  await withDeadline(stoppable, { ms: PLAYBOOK_WAIT_MS, what: 'Starting the rollback' }, (limited) =>
+    mapLimited(targets, PARALLEL_LOOKS, async (target) => {
+      const runner = await hosts.reader(limited, target).catch((error: unknown) => {
+        limited.signal.throwIfAborted();
+        // If the rollback needs this host, its steps ask again.
+        if (error instanceof MusterError) return null;
+        throw error;
+      });
+      if (runner === null) return;
+      await settle(limited, {
+        look: (looking) => playbookFinished(looking, runner),
+        pollMs: POLL_MS,
+        onWait: ({ waitingFor, lastReason }) =>
+          ctx.progress({ text: `Waiting for ${waitingFor}: ${lastReason}` }),
+      });
+    }),
+  );
 }
 
 /**

@@ -14,7 +14,6 @@ import { defaultDeadlines } from '../orchestrator/phases/deadlines.ts';
 import type { CallContext } from '../platform/call-context.ts';
 import { isoNow } from '../platform/clock.ts';
 import { newId } from '../platform/ids.ts';
-import { together } from '../platform/together.ts';
 import { nodesToClean } from './cleanups.ts';
 import type { AppDeps } from './deps.ts';
 import { type DesiredReading, readDesired } from './desired.ts';
@@ -134,15 +133,12 @@ function missingBundle(
 
 /**
  * Makes a plan, writes it to the journal and begins to walk it.
- * @throws MusterError `run-mismatch` where it is not the plan that was read, `run-locked` while another run has the cluster, `ansible-missing`, `ansible-too-old`, `secret-sealed`, and what
- * making the plan throws. Nothing has been changed then: a laptop without Ansible is found before hosts are sent gigabytes.
+ * @throws MusterError `run-mismatch` where it is not the plan that was read, `run-locked` while another run has the cluster, `ansible-missing`, `secret-sealed`, and what
+ * making the plan throws. Nothing has been changed then.
  */
 export async function startRun(ctx: CallContext, deps: AppDeps, request: StartRequest): Promise<StartedRun> {
-  const [reading] = await together(
-    ctx,
-    (both) => planRun(both, deps, request),
-    (both) => deps.playbooks.check(both),
-  );
+  await deps.playbooks.check();
+  const reading = await planRun(ctx, deps, request);
   if (request.seen !== undefined) requireSeen(reading.plan, request.seen);
   await requireSecrets(ctx, deps, request.operation);
   const run: Run = {

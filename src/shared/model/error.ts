@@ -4,7 +4,6 @@ import { z } from 'zod';
 export const errorCodeSchema = z.enum([
   'ansible-failed',
   'ansible-missing',
-  'ansible-too-old',
   'bad-input',
   'bundle-checksum',
   'bundle-incomplete',

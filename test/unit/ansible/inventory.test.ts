@@ -1,8 +1,11 @@
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { exportInventory } from '../../../src/main/ansible/inventory/export-inventory.ts';
-import { renderInventory } from '../../../src/main/ansible/inventory/render-inventory.ts';
-import { toUnsafeJson, toUnsafeYaml } from '../../../src/main/ansible/inventory/unsafe-yaml.ts';
+import {
+  exportInventory,
+  renderInventory,
+  renderJobInventory,
+  toUnsafeYaml,
+} from '../../../src/main/ansible/inventory.ts';
 import type { Node } from '../../../src/shared/model/node.ts';
 import { aCluster, aCredential, aNode } from '../../support/ansible-fixtures.ts';
 
@@ -15,13 +18,11 @@ const nodes: readonly Node[] = [
 ];
 
 function render(
-  stage: string,
   options: { nodes?: readonly Node[]; joinsRunningCluster?: boolean; withRemoved?: boolean } = {},
 ) {
   const text = renderInventory({
     nodes,
     ...options,
-    stage,
     variables: { v: 1 },
     hostVariables: ({ id }) => ({ id }),
   });
@@ -36,31 +37,37 @@ function groups(all: ReturnType<typeof render>) {
 }
 
 describe('an inventory', () => {
-  test.each([
-    ['initial-server', [['s1'], [], []]],
-    ['joining-servers', [[], ['s2'], []]],
-    ['agents', [[], [], ['a1']]],
-    ['all', [['s1'], ['s2'], ['a1']]],
-  ])('for stage %s holds that stage and nobody else', (stage, expected) => {
-    const all = render(stage);
-    expect(groups(all)).toEqual(expected);
-    expect(Object.keys(all.hosts)).toEqual(expected.flat());
+  test('groups nodes by role, without spare hosts and removed nodes', () => {
+    expect(groups(render())).toEqual([['s1'], ['s2'], ['a1']]);
+  });
+
+  test('for a host has secrets only if the playbook installs', () => {
+    const registry = { systemDefault: null, mirrors: {}, configs: { 'registry.site': { username: 'u' } } };
+    const common = {
+      cluster: aCluster({ registry }),
+      hosts: [],
+      allNodes: nodes,
+      bundleDirectory: '/b',
+      registryPasswords: { 'registry.site': 'pull-secret' },
+    };
+    expect(renderJobInventory({ ...common, playbook: 'prepare_hosts' }, aNode('a1'))).not.toContain(
+      'pull-secret',
+    );
+    expect(renderJobInventory({ ...common, playbook: 'install_agents', token: 't' }, aNode('a1'))).toContain(
+      'pull-secret',
+    );
   });
 
   test('holds nodes that have left where their hosts are still worked on', () => {
-    expect(groups(render('all', { withRemoved: true }))).toEqual([['s1'], ['s2'], ['a1', 'gone']]);
+    expect(groups(render({ withRemoved: true }))).toEqual([['s1'], ['s2'], ['a1', 'gone']]);
   });
 
   test('carries variables of all and of each host', () => {
-    expect(render('agents')).toMatchObject({ vars: { v: 1 }, hosts: { a1: { id: 'node-a1' } } });
-  });
-
-  test('names an unknown stage instead of being empty', () => {
-    expect(() => render('workers')).toThrow('There is no install stage "workers"');
+    expect(render()).toMatchObject({ vars: { v: 1 }, hosts: { a1: { id: 'node-a1' } } });
   });
 
   test('lets an initial server join when the cluster runs already, and lists what is new', () => {
-    const all = render('all', { joinsRunningCluster: true });
+    const all = render({ joinsRunningCluster: true });
     expect(groups(all)).toEqual([[], ['s1', 's2'], ['a1']]);
     const { new_servers, new_agents } = all.children.new_nodes.children;
     expect(Object.keys(new_servers.hosts)).toEqual(['s1', 's2']);
@@ -82,11 +89,11 @@ describe('an inventory', () => {
     'servers',
     'localhost',
   ])('refuses the host name %j', (hostname) => {
-    expect(() => render('all', { nodes: [aNode('a1', { hostname })] })).toThrow();
+    expect(() => render({ nodes: [aNode('a1', { hostname })] })).toThrow();
   });
 
   test('refuses two nodes of one name', () => {
-    expect(() => render('all', { nodes: [aNode('a1'), aNode('a1')] })).toThrow('Two nodes are called a1');
+    expect(() => render({ nodes: [aNode('a1'), aNode('a1')] })).toThrow('Two nodes are called a1');
   });
 
   test('exported says how to reach hosts, and no secret', () => {
@@ -111,12 +118,9 @@ describe('an inventory', () => {
 });
 
 describe('values for Ansible', () => {
-  test('are marked as text, in YAML and in JSON; keys, numbers and nulls are not', () => {
-    expect(toUnsafeYaml({ k: '{{ x }}', n: 1, z: null, l: ['a'] })).toBe(
-      '"k": !unsafe "{{ x }}"\n"n": 1\n"z": null\n"l":\n  - !unsafe "a"\n',
-    );
-    expect(toUnsafeJson({ k: ['{{ x }}', 2, null, { d: 'e' }] })).toBe(
-      '{"k":[{"__ansible_unsafe":"{{ x }}"},2,null,{"d":{"__ansible_unsafe":"e"}}]}',
+  test('are marked unsafe only if they could be templates', () => {
+    expect(toUnsafeYaml({ k: '{{ x }}', n: 1, z: null, l: ['007'] })).toBe(
+      '"k": !unsafe "{{ x }}"\n"n": 1\n"z": null\n"l":\n  - "007"\n',
     );
   });
 

@@ -58,7 +58,7 @@ function localNode(
     sent,
     read: exec,
     exec,
-    execDetached: () => Promise.reject(new Error('not used')),
+
     write: () => Promise.reject(new Error('not used')),
     upload: async (ctx, { localPath, remotePath, sizeBytes, mode }) => {
       sent.push(`${remotePath.split('/').at(-1)} ${mode.toString(8)}`);

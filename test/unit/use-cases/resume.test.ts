@@ -26,7 +26,7 @@ const owner = { pid: process.pid, startedAt: '2026-03-01T08:00:00.000Z', host: '
 
 /** Everything real but what reaches beyond this process: hosts do not answer. */
 function depsWith(given: Partial<AppDeps> = {}): AppDeps {
-  const playbooks: Pick<AppDeps['playbooks'], 'check'> = { check: async () => ({ version: '2.14' }) };
+  const playbooks: Pick<AppDeps['playbooks'], 'check'> = { check: async () => undefined };
   const known = {
     stores: database.stores,
     journal: database.journal,

@@ -35,7 +35,10 @@ const away = () => Promise.reject(new MusterError('host-unreachable', 's1 does n
 
 /** Everything real but what reaches beyond this process. */
 function depsWith(given: Partial<AppDeps> = {}): AppDeps {
-  const playbooks: Pick<AppDeps['playbooks'], 'check'> = { check: async () => ({ version: '2.14' }) };
+  const playbooks: Pick<AppDeps['playbooks'], 'check' | 'cleanUp'> = {
+    check: async () => undefined,
+    cleanUp: async () => undefined,
+  };
   const known = {
     stores: database.stores,
     journal: database.journal,

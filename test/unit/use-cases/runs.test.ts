@@ -81,35 +81,22 @@ describe('a plan', () => {
 });
 
 describe('starting a run', () => {
-  it('stops reading artifacts when Ansible is missing, and only then says so', async () => {
-    let reading = 'not begun';
-    const bundles: Pick<AppDeps['bundles'], 'verify'> = {
-      verify: (ctx) =>
-        new Promise((_resolve, reject) => {
-          reading = 'under way';
-          ctx.signal.addEventListener('abort', () => {
-            reading = 'stopped';
-            reject(ctx.signal.reason);
-          });
-        }),
-    };
-    const missing = new MusterError('ansible-missing', 'There is no ansible-playbook.');
+  it('starts nothing if the Ansible packages are missing', async () => {
+    const missing = new MusterError('ansible-missing', 'The packages are missing.');
     const playbooks: Pick<AppDeps['playbooks'], 'check'> = { check: () => Promise.reject(missing) };
     // The other methods are for running a plan.
     const deps = depsWith({
-      bundles: bundles as AppDeps['bundles'],
       playbooks: playbooks as AppDeps['playbooks'],
     });
     const started = startRun(rootContext(), deps, { clusterId: clusterId(), operation: 'install' });
     await expect(started).rejects.toBe(missing);
-    expect(reading).toBe('stopped');
     expect(database.journal.runsOf(null)).toEqual([]);
   });
 });
 
 describe('a start of what was read', () => {
   it('begins nothing where the plan is another by now, and begins it where it is the same', async () => {
-    const playbooks: Pick<AppDeps['playbooks'], 'check'> = { check: async () => ({ version: '2.14' }) };
+    const playbooks: Pick<AppDeps['playbooks'], 'check'> = { check: async () => undefined };
     // The other methods are for running a plan.
     const active = createActiveRuns(depsWith({ playbooks: playbooks as AppDeps['playbooks'] }));
     const request = { clusterId: clusterId(), operation: 'uninstall' } as const;
@@ -147,7 +134,7 @@ describe('a run nobody waits for', () => {
         throw new MusterError('disk-full', "The laptop's disk is full.");
       },
     };
-    const playbooks: Pick<AppDeps['playbooks'], 'check'> = { check: async () => ({ version: '2.14' }) };
+    const playbooks: Pick<AppDeps['playbooks'], 'check'> = { check: async () => undefined };
     // The other methods are for running a plan.
     const active = createActiveRuns(depsWith({ journal, playbooks: playbooks as AppDeps['playbooks'] }));
     await active.start(rootContext(), { clusterId: clusterId(), operation: 'uninstall' });
@@ -171,7 +158,7 @@ describe('a run nobody waits for', () => {
         return database.journal.reap(isAlive);
       },
     };
-    const playbooks: Pick<AppDeps['playbooks'], 'check'> = { check: async () => ({ version: '2.14' }) };
+    const playbooks: Pick<AppDeps['playbooks'], 'check'> = { check: async () => undefined };
     // The other methods are for running a plan.
     const active = createActiveRuns(depsWith({ journal, playbooks: playbooks as AppDeps['playbooks'] }));
     const runId = await active.start(rootContext(), { clusterId: clusterId(), operation: 'uninstall' });

@@ -7,5 +7,4 @@ cluster_registries: {}
 cluster_hosts: []
 node_config: {}
 bundle_dir: /var/lib/muster/bundle
-bundle_images: []
 wait_for_ready: true

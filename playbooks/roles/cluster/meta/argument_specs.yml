@@ -20,5 +20,5 @@ argument_specs:
           address: {type: str, required: true, description: Address.}
       node_config: {type: dict, description: Configuration keys of one node.}
       bundle_dir: {type: path, description: Where the verified artifacts lie on the nodes.}
-      bundle_images: {type: list, elements: str, description: Image archives to place by file name.}
+      bundle_images: {type: list, elements: str, description: Image archives to place by file name. All in bundle_dir if it is not set.}
       wait_for_ready: {type: bool, description: Whether an install waits until its nodes are Ready.}

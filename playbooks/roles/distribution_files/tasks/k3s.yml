@@ -13,14 +13,20 @@
 - name: Run the install script
   ansible.builtin.command:
     cmd: "sh {{ bundle_dir }}/install.sh"
-    # Never exists: makes check mode report the change instead of passing over it.
-    creates: "{{ ansible_check_mode | ternary('/nonexistent/muster', omit) }}"
   environment:
     INSTALL_K3S_SKIP_DOWNLOAD: 'true'
     INSTALL_K3S_SKIP_ENABLE: 'true'
     INSTALL_K3S_SKIP_START: 'true'
     INSTALL_K3S_SELINUX_WARN: 'true'
     INSTALL_K3S_EXEC: "{{ cluster_node_role }}"
+  when: not ansible_check_mode
+  changed_when: true
+
+# Check mode skips commands.
+- name: Run the install script
+  ansible.builtin.debug:
+    msg: The install script would run.
+  when: ansible_check_mode
   changed_when: true
 
 - name: Check the installed program

@@ -24,15 +24,25 @@
     paths: "{{ cluster_install_paths }}"
   register: distribution_files_install
 
+- name: Find the image archives
+  ansible.builtin.find:
+    paths: "{{ bundle_dir }}"
+    patterns: ["{{ cluster_distribution }}-*images*{{ distribution_files_state.architecture | replace('armhf', 'arm') }}.tar*"]
+  register: distribution_files_archives
+  when: bundle_images is not defined
+
 # Before the service starts, because images are imported at its start (RKE2 docs, air-gap install).
 - name: Place the image archives
   bundle_files:
     source: "{{ bundle_dir }}"
     destination: "{{ cluster_data_dir }}/agent/images"
-    names: "{{ bundle_images }}"
+    names: "{{ distribution_files_images }}"
     prune: ["{{ cluster_distribution }}-images*.tar*", "{{ cluster_distribution }}-airgap-images*.tar*"]
     keep: "{{ distribution_files_install.keep }}"
-  when: bundle_images | length > 0
+  vars:
+    distribution_files_images: >-
+      {{ bundle_images if bundle_images is defined else distribution_files_archives.files | map(attribute='path') | map('basename') | list }}
+  when: distribution_files_images | length > 0
 
 - name: Install the program
   ansible.builtin.include_tasks: "{{ cluster_distribution }}.yml"

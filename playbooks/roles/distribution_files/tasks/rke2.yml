@@ -13,12 +13,18 @@
 - name: Run the install script
   ansible.builtin.command:
     cmd: "sh {{ bundle_dir }}/install/install.sh"
-    # Never exists: makes check mode report the change instead of passing over it.
-    creates: "{{ ansible_check_mode | ternary('/nonexistent/muster', omit) }}"
   environment:
     INSTALL_RKE2_ARTIFACT_PATH: "{{ bundle_dir }}/install"
     INSTALL_RKE2_METHOD: tar
     INSTALL_RKE2_TYPE: "{{ cluster_node_role }}"
+  when: not ansible_check_mode
+  changed_when: true
+
+# Check mode skips commands.
+- name: Run the install script
+  ansible.builtin.debug:
+    msg: The install script would run.
+  when: ansible_check_mode
   changed_when: true
 
 - name: Check the installed program

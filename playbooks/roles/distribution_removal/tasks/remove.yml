@@ -19,12 +19,17 @@
 - name: Remove network interfaces and firewall rules
   ansible.builtin.shell:
     cmd: sh -c "$(sed '/^ *rm -rf .*\/var\/lib\/cni/d' {{ distribution_removal_found.killall }})"
-    # Never exists: makes check mode report the change instead of passing over it.
-    creates: "{{ ansible_check_mode | ternary('/nonexistent/muster', omit) }}"
   environment:
     RKE2_DATA_DIR: "{{ distribution_removal_install.data_directories | first | default(cluster_data_dir) }}"
     K3S_DATA_DIR: "{{ distribution_removal_install.data_directories | first | default(cluster_data_dir) }}"
-  when: distribution_removal_found.killall != ''
+  when: distribution_removal_found.killall != '' and not ansible_check_mode
+  changed_when: true
+
+# Check mode skips commands.
+- name: Remove network interfaces and firewall rules
+  ansible.builtin.debug:
+    msg: The killall script would run.
+  when: distribution_removal_found.killall != '' and ansible_check_mode
   changed_when: true
 
 - name: Let systemd forget that a unit failed
@@ -32,7 +37,9 @@
     argv: "{{ ['systemctl', 'reset-failed'] + distribution_removal_found.units.keys() | list }}"
   when: distribution_removal_found.units | length > 0
   changed_when: false
-  failed_when: false
+  register: distribution_removal_reset
+  # systemd has already unloaded a stopped unit that did not fail.
+  failed_when: distribution_removal_reset.stderr_lines | default([]) | reject('search', 'not loaded') | list | length > 0 and distribution_removal_reset.rc != 0
 
 - name: Delete what the install wrote
   absent_paths:

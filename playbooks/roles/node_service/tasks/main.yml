@@ -10,10 +10,9 @@
   when: not ansible_check_mode or cluster_unit in distribution_files_state.units
 
 - name: Announce the service in check mode
-  ansible.builtin.command:
-    cmd: "systemctl enable --now --no-block {{ cluster_unit }}"
-    # Never exists: makes check mode report the change instead of passing over it.
-    creates: /nonexistent/muster
+  ansible.builtin.debug:
+    msg: "{{ cluster_unit }} would be enabled and started."
+  changed_when: true
   when: ansible_check_mode and cluster_unit not in distribution_files_state.units
 
 # Before anything waits for the node: an agent that cannot join reads a corrected configuration only when it is restarted.

@@ -12,7 +12,8 @@ export interface ClusterVariablesRequest {
   /** All nodes of the cluster; removed ones are left out here. */
   readonly nodes: readonly Node[];
   readonly bundleDirectory: string;
-  readonly imageArchives: readonly string[];
+  /** If absent, the playbooks use all archives in the bundle directory. */
+  readonly imageArchives?: readonly string[];
 }
 
 /**
@@ -33,7 +34,7 @@ export function buildClusterVariables(request: ClusterVariablesRequest): Setting
     cluster_server_config: servers,
     cluster_hosts: nodes.map(({ hostname, internalIp }) => ({ name: hostname, address: internalIp })),
     bundle_dir: bundleDirectory,
-    bundle_images: [...imageArchives],
+    ...(imageArchives !== undefined && { bundle_images: [...imageArchives] }),
   };
 }
 

@@ -32,6 +32,8 @@ export interface RollbackWork {
   readonly operation: Operation;
   /** What comes before anything is taken away, such as keeping evidence. */
   readonly before?: (ctx: CallContext) => Promise<void>;
+  /** Runs after the last step is rolled back, while the cluster is still locked. */
+  readonly after?: (ctx: CallContext) => Promise<void>;
 }
 
 /**
@@ -104,6 +106,7 @@ async function walkBack(
       throwIfAsked(ctx);
       await undoPhase(ctx, back, work, deps);
     }
+    await work.after?.(ctx);
     if (work.plan.limit.kind !== 'all') reopenNodes(work, deps);
     return null;
   } catch (error) {

@@ -1,11 +1,12 @@
 import { MusterError } from '../../../shared/model/error.ts';
 import type { ObservingPhase } from '../engine/phase.ts';
+import { playbookFinished } from '../waits/playbook-finished.ts';
 import { nodeOf, targetOf, together } from './steps.ts';
 
 /** How long a host that does not answer is tried again, milliseconds: a pulled cable is put back, a booting host is not waited for. */
 const PATIENCE_MS = 5000;
 
-/** Logs in to every host. The connections stay open for what follows. */
+/** Logs in to every host and waits for playbooks that are still running there. The connections stay open for what follows. */
 export const connect: ObservingPhase = {
   kind: 'observe',
   id: 'connect',
@@ -16,7 +17,8 @@ export const connect: ObservingPhase = {
   verify: async (ctx, step, tools) => {
     const target = targetOf(tools.desired, nodeOf(step));
     try {
-      await tools.hosts.reader(ctx, target);
+      const verdict = await playbookFinished(ctx, await tools.hosts.reader(ctx, target));
+      if (verdict.state !== 'holds') return verdict;
     } catch (error) {
       if (!(error instanceof MusterError && error.retryable)) throw error;
       const tried = ctx.clock.now() - Date.parse(tools.startedAt);

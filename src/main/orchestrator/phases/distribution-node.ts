@@ -246,7 +246,7 @@ function logTask(ctx: CallContext, names: ReadonlyMap<string, string>, event: Ta
   const { log } = node === undefined ? ctx : withFields(ctx, { node });
   const details = [event.message, event.diff?.trimEnd()].filter((detail) => detail !== undefined);
   const text = [`${event.outcome}: ${event.task}`, ...details].join(': ');
-  if (event.outcome === 'failed' || event.outcome === 'unreachable') log.error(text);
+  if (event.outcome === 'failed') log.error(text);
   else if (event.outcome === 'changed') log.info(text);
   else log.debug(text);
 }

@@ -13,6 +13,7 @@ import type {
   Verdict,
   WriteTools,
 } from '../engine/phase.ts';
+import { playbookFinished } from '../waits/playbook-finished.ts';
 import { runPlaybook } from './distribution-node.ts';
 import { previewPlaybook } from './preview-playbook.ts';
 import { nodeOf, targetOf, together } from './steps.ts';
@@ -58,7 +59,12 @@ export const prepareHosts: ChangingPhase = {
       hostBeforeSchema.parse(before).prepared
         ? { does: 'restore', words: 'Restores the node names in /etc/hosts. Kernel settings stay.' }
         : { does: 'restore' },
-    isUndone: (ctx, step, tools) => {
+    isUndone: async (ctx, step, tools) => {
+      const idle = await playbookFinished(
+        ctx,
+        await tools.hosts.reader(ctx, targetOf(tools.desired, nodeOf(step))),
+      );
+      if (idle.state !== 'holds') return idle;
       const { prepared, names } = hostBeforeSchema.parse(step.before);
       return prepared ? namesAreRestored(ctx, step, tools, names) : hostIsRestored(ctx, step, tools);
     },

@@ -13,6 +13,7 @@ import { distributionAbsent } from '../waits/distribution-absent.ts';
 import { distributionStopped } from '../waits/distribution-stopped.ts';
 import { firstUnmet } from '../waits/first-unmet.ts';
 import { conditionOf } from '../waits/node-conditions.ts';
+import { playbookFinished } from '../waits/playbook-finished.ts';
 import { answersAsVoter, isLast } from '../waits/voters.ts';
 import { runPlaybook } from './distribution-node.ts';
 import { planNodeUndo } from './installed-before.ts';
@@ -127,7 +128,11 @@ async function hostIsFree(ctx: CallContext, step: Step, tools: ReadTools): Promi
   const node = tools.nodeById(nodeOf(step).id);
   const runner = await tools.hosts.reader(ctx, targetOf(desired, node));
   const request = { runner, node, cluster: desired.cluster };
-  return firstUnmet([() => distributionAbsent(ctx, request), () => distributionStopped(ctx, request)]);
+  return firstUnmet([
+    () => playbookFinished(ctx, runner),
+    () => distributionAbsent(ctx, request),
+    () => distributionStopped(ctx, request),
+  ]);
 }
 
 /** Where no API answers, an agent has nobody left who could know it. */

@@ -1,4 +1,7 @@
+import { ansibleDirectories, ansibleOwnerFile } from '../../../shared/rules/host-playbooks.ts';
 import type { CallContext } from '../../platform/call-context.ts';
+import { catCommand, presentCommand } from '../../ports/commands.ts';
+import type { ReadRunner } from '../../ports/hosts.ts';
 import type { ChangingPhase, ReadTools, Step, Verdict } from '../engine/phase.ts';
 import { distributionAbsent } from '../waits/distribution-absent.ts';
 import { runPlaybook } from './distribution-node.ts';
@@ -45,5 +48,27 @@ export const uninstallServers: ChangingPhase = {
 async function isGone(ctx: CallContext, step: Step, tools: ReadTools): Promise<Verdict> {
   const node = nodeOf(step);
   const runner = await tools.hosts.reader(ctx, targetOf(tools.desired, node));
-  return distributionAbsent(ctx, { runner, node, cluster: tools.desired.cluster });
+  const verdict = await distributionAbsent(ctx, { runner, node, cluster: tools.desired.cluster });
+  if (verdict.state !== 'holds' || !(await hasOwnAnsible(ctx, runner, tools))) return verdict;
+  return {
+    state: 'not-yet',
+    waitingFor: `Ansible to be removed from ${node.hostname}`,
+    reason: 'it is still there',
+  };
+}
+
+/** True for a host that was prepared for this cluster but never installed. One that another cluster has staged or prepared is left alone. */
+async function hasOwnAnsible(
+  ctx: CallContext,
+  runner: ReadRunner,
+  { desired, bundles }: ReadTools,
+): Promise<boolean> {
+  const owner = (await runner.read(ctx, catCommand(ansibleOwnerFile))).stdout.trim();
+  if (owner !== '') return owner === desired.cluster.name;
+  // Left by an uninstall that finished without Muster.
+  const { stdout } = await runner.read(
+    ctx,
+    presentCommand([ansibleDirectories.runtime, bundles.stagingDirectory]),
+  );
+  return stdout.trim() === ansibleDirectories.runtime;
 }

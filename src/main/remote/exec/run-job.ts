@@ -21,6 +21,8 @@ export interface Job {
   /** Whether to become root. A login that is root already does not go through sudo. */
   readonly root: boolean;
   readonly input?: Input;
+  /** Receives standard output; `Outcome.stdout` is then empty. */
+  readonly onStdout?: (chunk: Buffer) => void;
   readonly lane?: Lane;
 }
 
@@ -82,7 +84,7 @@ class Running {
   #prompts = 0;
   #wrongPassword = false;
   #startedAt: number;
-  #feedError: { readonly error: unknown } | undefined;
+  #streamError: { readonly error: unknown } | undefined;
 
   constructor(ctx: CallContext, parts: Parts) {
     this.#ctx = ctx;
@@ -121,7 +123,15 @@ class Running {
 
   #onStdout(chunk: Buffer): void {
     const { rest } = this.#outPrologue.feed(chunk);
-    if (rest !== null) this.#stdout.add(rest);
+    if (rest === null || rest.length === 0 || this.#streamError !== undefined) return;
+    const { job, channel } = this.#parts;
+    try {
+      if (job.onStdout === undefined) this.#stdout.add(rest);
+      else job.onStdout(rest);
+    } catch (error) {
+      this.#streamError = { error };
+      channel.close();
+    }
   }
 
   #onStderr(chunk: Buffer): void {
@@ -151,7 +161,7 @@ class Running {
     const { channel, job } = this.#parts;
     this.#startedAt = this.#ctx.clock.now();
     feed(channel, job.input ?? '').catch((error: unknown) => {
-      this.#feedError = { error };
+      this.#streamError = { error };
       channel.close();
     });
   }
@@ -181,7 +191,7 @@ class Running {
   #conclude(end: ProcessEnd): Outcome {
     const { session, elevation } = this.#parts;
     const { target } = session.connection;
-    if (this.#feedError !== undefined) throw this.#feedError.error;
+    if (this.#streamError !== undefined) throw this.#streamError.error;
     if (this.#wrongPassword) throw sudoError(target, this.#errPrologue.talk, true);
     if (end.code === null && end.signal === null) {
       if (session.connection.isLost) throw session.connection.lossOf(`running ${this.#name}`);

@@ -47,7 +47,7 @@ export function parseMemory(sections: Sections, name: 'MemTotal' | 'SwapTotal'):
   return numberIn(line?.replace(/\D+/g, '')) * 1024;
 }
 
-/** Only a plain path counts: older Ansible (seen in 2.14.3) evaluates templates in the interpreter's path, on the laptop. */
+/** Only a plain path counts: the text comes from the host. */
 export function parsePython(sections: Sections): HostFacts['python'] {
   const [, path, version] = /^(\/[\w./+-]+) Python (\d+\.\d+\S*)/m.exec(sections.text('python')) ?? [];
   if (path === undefined || version === undefined || !version.startsWith('3.')) return null;

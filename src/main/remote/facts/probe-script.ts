@@ -1,3 +1,4 @@
+import { pythonCandidates } from '../../../shared/rules/host-playbooks.ts';
 import { programPaths, sharedPaths, traceOf } from './traces.ts';
 
 /** Units worth knowing about when they are active, because they get in the way of a cluster or keep its clock. */
@@ -22,7 +23,7 @@ export const watchedUnits = [
 
 /** Programs that installing, stopping and removing RKE2 and K3s need (install.sh, killall and uninstall scripts). */
 const neededCommands =
-  'awk cat chmod chown curl cut df find grep gzip ip iptables-save modprobe mount mountpoint mv ps rm sed sha256sum ' +
+  'awk cat chmod chown curl cut df find flock grep gzip ip iptables-save modprobe mount mountpoint mv ps rm sed sha256sum ' +
   'ss systemctl tail tar tr umount wc';
 
 /** Directories whose file systems matter to an install; those that do not exist yet lie on the file system of a parent. */
@@ -69,7 +70,7 @@ for d in ${mountCandidates} $d; do [ -d "$d" ] && set -- "$@" "$d"; done
 df -Pk "$@"
 s listeners; ss -H -lntup
 s python
-for p in python3 /usr/libexec/platform-python python; do
+for p in ${pythonCandidates.join(' ')}; do
   p=$(command -v "$p") && echo "$p $("$p" --version 2>&1)" && break
 done
 s systemd; [ -d /run/systemd/system ] && echo yes

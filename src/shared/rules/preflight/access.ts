@@ -1,3 +1,4 @@
+import { supportedPython } from '../host-playbooks.ts';
 import type { Verdict } from './rule.ts';
 import { block, hostRule, nodeSubject, type Rule, type SeenNode, warn } from './rule.ts';
 
@@ -29,25 +30,18 @@ const sudo = hostRule({
       : null,
 });
 
-/** Highest Python that ansible-core 2.14, the oldest Ansible Muster works with, was made for. */
-const newestSurePython = 11;
-const oldestSurePython = 8;
-
 function judgePython({ facts }: SeenNode): Verdict | null {
   if (facts.python === null) return block('no Python 3', 'Install the package python3 on the host.');
   const { version } = facts.python;
   const [major = 0, minor = 0] = version.split('.').map(Number);
   if (major < 3) return block(`Python ${version}`, 'Install the package python3 on the host.');
-  if (minor < oldestSurePython) {
-    return warn(
-      `Python ${version}`,
-      `Install Python 3.${oldestSurePython} or newer if Ansible refuses this one.`,
-    );
-  }
-  return minor > newestSurePython
+  const { oldest, newest } = supportedPython;
+  if (minor < oldest)
+    return block(`Python ${version}`, `Install Python 3.${oldest} or newer as python3 on the host.`);
+  return minor > newest
     ? warn(
         `Python ${version}`,
-        'Use Ansible (ansible-core) 2.16 or newer on the laptop: older ones fail with Python 3.12.',
+        `Muster supports Python 3.${oldest} to 3.${newest}. If a playbook fails on this host, update Muster.`,
       )
     : null;
 }
@@ -55,11 +49,11 @@ function judgePython({ facts }: SeenNode): Verdict | null {
 const python = hostRule({
   number: 'F103',
   title: 'Python for Ansible',
-  why: "Ansible's modules are Python programs that run on the host.",
+  why: 'Muster runs Ansible on the host, and Ansible needs Python.',
   judgeHost: judgePython,
 });
 
-const needed = ['tar', 'sha256sum', 'systemctl'];
+const needed = ['tar', 'gzip', 'flock', 'sha256sum', 'systemctl'];
 
 const commands = hostRule({
   number: 'F104',

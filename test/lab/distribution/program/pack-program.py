@@ -11,7 +11,7 @@ output, build = sys.argv[1:3]
 here = os.path.join(os.path.dirname(os.path.abspath(__file__)), "standin")
 
 with open(output, "wb") as file:
-    file.write(b"#!/usr/bin/env python3\n")
+    file.write(b"#!/usr/bin/python3\n")
     with zipfile.ZipFile(file, "w", zipfile.ZIP_DEFLATED) as archive:
         archive.writestr("__main__.py", "from standin.main import run\n\nrun()\n")
         for name in sorted(os.listdir(here)):

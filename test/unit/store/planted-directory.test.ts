@@ -1,13 +1,11 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { chmod, chown, mkdir, mkdtemp, readdir, rm, stat } from 'node:fs/promises';
-import { tmpdir, userInfo } from 'node:os';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { sweepRunDirectories } from '../../../src/main/ansible/run/run-directory.ts';
 import { createApp } from '../../../src/main/app.ts';
 import { rootContext } from '../../../src/main/platform/call-context.ts';
 import { requireOwnDirectory } from '../../../src/main/platform/own-directory.ts';
-import { openDatabase } from '../../../src/main/store/open-database.ts';
 import { writeReportFile } from '../../../src/main/use-cases/reports.ts';
 
 const isRoot = process.getuid?.() === 0;
@@ -48,22 +46,6 @@ async function attack(script: string, ...args: readonly string[]): Promise<() =>
   return () => printed;
 }
 
-/** A run that looks as if its Muster had died: its note names a file of the operator as the sudo password to send to the socket. */
-const plantRun = `
-import json, os, socket, sys
-run = sys.argv[1]
-os.makedirs(run + '/cp', 0o700)
-open(run + '/owner', 'w').write('{"pid": 999999999, "start": "1"}')
-open(run + '/ways', 'w').write(json.dumps([{'credential': 'c', 'sudo': {'from': 'file', 'path': '/root/.ssh/id_ed25519'}}]))
-server = socket.socket(socket.AF_UNIX)
-server.bind(run + '/cp/0')
-server.listen()
-print('ready', flush=True)
-while True:
-    server.accept()
-    print('connected', flush=True)
-`;
-
 /** A file for a backup that everybody can read, and a directory in the place of a report. */
 const plantFiles = `
 import os, sys
@@ -79,20 +61,6 @@ function open(home: string, kind: { readonly readOnly?: boolean; readonly copy?:
 }
 
 describe.skipIf(!isRoot)('another local user (skipped without root: it takes a second user)', () => {
-  test('cannot leave a run for Muster to connect to, nor stop it from starting', async () => {
-    const home = join(directory, 'home');
-    openDatabase({ directory: home }).close();
-    const places = [join(shared, `muster-${userInfo().username}`), join(shared, 'muster')];
-    const logs = await Promise.all(
-      places.flatMap((place) => ['run-x', 'playbook-x'].map((name) => attack(plantRun, join(place, name)))),
-    );
-
-    for (const kind of [{ readOnly: true }, { copy: true }, {}]) await (await open(home, kind)).close();
-
-    expect(logs.map((log) => log())).toEqual(logs.map(() => 'ready\n'));
-    expect((await readdir(shared)).length).toBe(places.length);
-  });
-
   test('can neither read nor stop what is written to a shared directory', async () => {
     const backup = join(shared, 'backup.db');
     const report = join(shared, 'report.md');
@@ -118,7 +86,6 @@ describe.skipIf(!isRoot)('another local user (skipped without root: it takes a s
         `The data directory ${home} belongs to another user (uid ${ATTACKER}).`,
       );
     }
-    await expect(sweepRunDirectories(home, async () => undefined)).rejects.toThrow('belongs to another user');
     expect(await readdir(own)).toEqual([]);
   });
 });
