@@ -46,7 +46,11 @@ function show(argv: readonly string[]): Promise<number> {
 
 function build(): void {
   say('building Muster (about 10 s)');
-  const { status, stdout, stderr } = spawnSync('electron-vite', ['build'], { cwd: root, encoding: 'utf8' });
+  const { status, stdout, stderr } = spawnSync(
+    process.execPath,
+    ['node_modules/electron-vite/bin/electron-vite.js', 'build'],
+    { cwd: root, encoding: 'utf8' },
+  );
   if (status !== 0) throw new Error(`The build failed:\n${stdout}${stderr}`);
 }
 

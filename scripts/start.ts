@@ -3,7 +3,6 @@ import { join } from 'node:path';
 import { electronBinary } from './electron-binary.ts';
 
 const root = join(import.meta.dirname, '..');
-const bin = join(root, 'node_modules', '.bin');
 const electron = electronBinary(root);
 const options = process.argv.slice(2);
 
@@ -11,17 +10,21 @@ build();
 if (electron === null) {
   console.log("Electron's binary is not installed here; Muster opens in a browser of this machine instead.");
   // The address is printed and not handed to a browser's command line: it holds a key, and others can read command lines.
-  follow(join(bin, 'node'), [join(root, 'out/main/cli.js'), ...options, 'serve']);
+  follow(process.execPath, [join(root, 'out/main/cli.js'), ...options, 'serve']);
 } else {
   follow(electron, [root, ...options]);
 }
 
 /** Builds quietly; what the build says is shown only when it fails. */
 function build(): void {
-  const { status, stdout, stderr } = spawnSync(join(bin, 'electron-vite'), ['build'], {
-    cwd: root,
-    encoding: 'utf8',
-  });
+  const { status, stdout, stderr } = spawnSync(
+    process.execPath,
+    [join(root, 'node_modules/electron-vite/bin/electron-vite.js'), 'build'],
+    {
+      cwd: root,
+      encoding: 'utf8',
+    },
+  );
   if (status === 0) return;
   process.stderr.write(`${stdout}${stderr}\nThe build failed; nothing was started.\n`);
   process.exit(status ?? 1);

@@ -112,7 +112,7 @@ test.describe('what is recorded', () => {
     const dialog = page.getByRole('dialog', { name: 'Settings of mill' });
     await expect(dialog.getByLabel('Version')).toBeFocused();
     await dialog.getByLabel('Directory with its artifacts').fill('stick/rke2');
-    await expect(dialog).toContainText('The directory begins with');
+    await expect(dialog).toContainText('Enter the full path of the directory');
     await dialog.getByLabel('Directory with its artifacts').fill('/media/stick/rke2');
     await page.screenshot({ path: info.outputPath('settings.png') });
     await dialog.getByRole('button', { name: 'Record it' }).click();

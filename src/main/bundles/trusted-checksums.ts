@@ -57,7 +57,9 @@ export async function importChecksums(
       },
     );
   }
-  const { sums, problems } = parseChecksumFile(await readText(ctx, dirname(file), artifact));
+  const { sums, problems } = parseChecksumFile(
+    (await readText(ctx, dirname(file), artifact)).replaceAll('\r\n', '\n'),
+  );
   const [problem] = problems;
   if (problem !== undefined) {
     throw new MusterError('bad-input', `${path}, line ${problem.line}, ${problem.what}.`, {

@@ -44,7 +44,7 @@ function acceptedName(value: string, before: readonly string[]): readonly string
   const [kind, digest = ''] = value.split('=');
   if (trustKinds.some((known) => known === kind) && /^[0-9a-f]{20}$/.test(digest)) return [...before, value];
   throw new InvalidArgumentError(
-    'Expected KIND=DIGEST, such as hosts=3f9ac0…. To get the values, run: muster check site.yaml </dev/null',
+    'Expected KIND=DIGEST, such as hosts=3f9ac0…. To get the values, run: echo no | muster check site.yaml',
   );
 }
 

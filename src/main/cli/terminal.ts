@@ -45,7 +45,8 @@ export interface TerminalStreams {
 export function processTerminal(): Terminal {
   const { stdin, stdout, stderr } = process;
   // While a line is read the terminal is in raw mode: Ctrl-C comes as a key and not as a signal.
-  const interrupt = () => process.kill(process.pid, 'SIGINT');
+  // On Windows, sending the signal would end the process without calling its listeners.
+  const interrupt = () => process.emit('SIGINT', 'SIGINT') || process.kill(process.pid, 'SIGINT');
   return createTerminal({ input: stdin, output: stdout, error: stderr, interrupt });
 }
 

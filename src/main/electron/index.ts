@@ -11,6 +11,8 @@ import { lockDown, lockSession } from './security.ts';
 import { pageSchemePrivileges } from './window-options.ts';
 
 protocol.registerSchemesAsPrivileged([pageSchemePrivileges]);
+// Windows shows notifications only under the appId of the installer.
+if (process.platform === 'win32') app.setAppUserModelId('site.muster.desktop');
 app.enableSandbox();
 lockDown(app);
 

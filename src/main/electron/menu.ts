@@ -18,7 +18,7 @@ export function menuTemplate(
   return [
     ...(isMac ? [{ role: 'appMenu' } as const] : []),
     {
-      label: '&Muster',
+      label: isMac ? 'File' : '&Muster',
       submenu: [
         { label: 'Fleet', click: () => onPlace('#/fleet') },
         { label: 'About and licences', click: () => onPlace('#/about') },

@@ -1,5 +1,7 @@
-import { lstatSync, realpathSync, statSync } from 'node:fs';
-import { dirname, resolve } from 'node:path';
+import { spawnSync } from 'node:child_process';
+import { chmodSync, lstatSync, realpathSync, statSync } from 'node:fs';
+import { homedir } from 'node:os';
+import { dirname, join, resolve, sep } from 'node:path';
 import { MusterError } from '../../shared/model/error.ts';
 
 const WRITABLE_BY_OTHERS = 0o022;
@@ -13,7 +15,7 @@ const STICKY = 0o1000;
  */
 export function requireOwnDirectory(path: string): void {
   const user = process.getuid?.();
-  // Windows has no owners in this sense; a user's profile is private there.
+  // On Windows, restrictToOwner sets the access list instead.
   if (user === undefined) return;
   const directory = statSync(path);
   const owner = [lstatSync(path).uid, directory.uid].find((uid) => uid !== user);
@@ -50,4 +52,41 @@ function isShared(path: string, user: number): boolean {
   const { uid, mode } = statSync(path);
   const isForeign = [uid, lstatSync(path).uid].some((owner) => owner !== user && owner !== 0);
   return isForeign || (mode & (WRITABLE_BY_ALL | STICKY)) === WRITABLE_BY_ALL;
+}
+
+/** SIDs need no domain controller and are the same in every language. */
+const sids = { system: 'S-1-5-18', administrators: 'S-1-5-32-544', owner: 'S-1-3-4' } as const;
+
+function runWindowsTool(name: string, args: readonly string[]) {
+  const program = join(process.env.SystemRoot ?? 'C:\\Windows', 'System32', name);
+  return spawnSync(program, args, {
+    stdio: ['ignore', 'pipe', 'ignore'],
+    encoding: 'utf8',
+    windowsHide: true,
+  });
+}
+
+/**
+ * Keeps other users out of a file or directory. On Windows the user's profile is private already; elsewhere, such as in C:\muster, all users
+ * would inherit read access.
+ * @throws MusterError `bad-input` if Windows refuses; the file system's error on other systems.
+ */
+export function restrictToOwner(path: string): void {
+  const isDirectory = statSync(path).isDirectory();
+  if (process.platform !== 'win32') {
+    chmodSync(path, isDirectory ? 0o700 : 0o600);
+    return;
+  }
+  const real = realpathSync.native(path);
+  if (real.toLowerCase().startsWith(join(homedir(), sep).toLowerCase())) return;
+  // The owner is only a fallback: files from an elevated shell belong to Administrators.
+  const user = /S-1-[\d-]+/.exec(runWindowsTool('whoami.exe', ['/user']).stdout ?? '')?.[0] ?? sids.owner;
+  const grants = [user, sids.system, sids.administrators].map(
+    (sid) => `*${sid}:${isDirectory ? '(OI)(CI)' : ''}F`,
+  );
+  const { status } = runWindowsTool('icacls.exe', [real, '/inheritance:r', '/grant:r', ...grants]);
+  if (status === 0) return;
+  throw new MusterError('bad-input', `Cannot protect ${path} from other users.`, {
+    cure: `Choose a path in ${homedir()}.`,
+  });
 }

@@ -20,8 +20,9 @@ export function shippedDirectory(name: string, witness: string): string {
 export function defaultDataDirectory(env: Readonly<Record<string, string | undefined>>): string {
   if (env.MUSTER_HOME !== undefined && env.MUSTER_HOME !== '') return env.MUSTER_HOME;
   if (process.platform === 'darwin') return join(homedir(), 'Library', 'Application Support', 'Muster');
+  // Not the roaming profile: it may be on a network share, and would copy the secrets to other computers.
   if (process.platform === 'win32')
-    return join(env.APPDATA ?? join(homedir(), 'AppData', 'Roaming'), 'Muster');
+    return join(env.LOCALAPPDATA ?? join(homedir(), 'AppData', 'Local'), 'Muster');
   // A relative path is to be ignored (XDG Base Directory Specification): the working directory may be one that others can write to.
   const data = env.XDG_DATA_HOME ?? '';
   return join(isAbsolute(data) ? data : join(homedir(), '.local', 'share'), 'muster');

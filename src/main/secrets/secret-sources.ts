@@ -3,6 +3,8 @@ import { homedir } from 'node:os';
 import { join } from 'node:path';
 import type { SecretSource } from '../../shared/model/credential.ts';
 import { MusterError } from '../../shared/model/error.ts';
+import { decodeText } from '../../shared/rules/decode-text.ts';
+import { isHomePath } from '../../shared/rules/laptop-paths.ts';
 import type { CallContext } from '../platform/call-context.ts';
 
 /** A secret that is not there, or that cannot be had. */
@@ -21,8 +23,15 @@ export function fromEnvironment(
   throw missing(
     what,
     `the environment variable ${source.name} is ${value === '' ? 'empty' : 'not set'}.`,
-    `Set ${source.name} where Muster is started, or name another source in the site file.`,
+    `Set ${source.name} where Muster is started (${setVariableCommand(source.name)}), or name another source in the site file.`,
   );
+}
+
+/** Prompts for the value, so that it stays out of the shell's history. */
+function setVariableCommand(name: string): string {
+  return process.platform === 'win32'
+    ? `in PowerShell: $env:${name} = (Get-Credential ${name}).GetNetworkCredential().Password`
+    : `read -rs ${name}; export ${name}`;
 }
 
 /** The file's content without the line end that editors add. A leading `~/` is the home of who runs Muster. */
@@ -31,7 +40,7 @@ export async function fromFile(
   source: Extract<SecretSource, { from: 'file' }>,
   what: string,
 ): Promise<string> {
-  const path = source.path.startsWith('~/') ? join(homedir(), source.path.slice(2)) : source.path;
+  const path = isHomePath(source.path) ? join(homedir(), source.path.slice(2)) : source.path;
   const text = await readSecret(ctx, path, what);
   const value = text.includes('-----BEGIN ') ? text : text.replace(/\r?\n$/, '');
   if (value !== '') return value;
@@ -44,7 +53,7 @@ export async function fromFile(
 
 async function readSecret(ctx: CallContext, path: string, what: string): Promise<string> {
   try {
-    return await readFile(path, { encoding: 'utf8', signal: ctx.signal });
+    return decodeText(await readFile(path, { signal: ctx.signal }));
   } catch (cause) {
     ctx.signal.throwIfAborted();
     const code = cause instanceof Error && 'code' in cause ? String(cause.code) : 'unreadable';

@@ -16,8 +16,8 @@ export async function backupDatabase(ctx: CallContext, db: MusterDatabase, targe
   checkTarget(target);
   // In a shared directory another user could create a file with a name that is known beforehand.
   const partial = `${target}.${newId('partial')}`;
-  createPrivateFile(partial);
   try {
+    createPrivateFile(partial);
     await db.sqlite.backup(partial, {
       progress: ({ totalPages, remainingPages }) => {
         throwIfStopped(ctx);

@@ -3,6 +3,7 @@ import { hostname } from 'node:os';
 import Database from 'better-sqlite3';
 import { z } from 'zod';
 import { MusterError } from '../../shared/model/error.ts';
+import { isRunning } from '../platform/process-identity.ts';
 import type { OwnerState } from '../ports/journal.ts';
 import { createPrivateFile, writePrivateFile } from './private-files.ts';
 
@@ -87,18 +88,8 @@ function busyError(path: string, holder: Holder | null, cause: unknown): MusterE
 export function ownerState(path: string, owner: Holder): OwnerState {
   if (owner.host !== hostname()) return 'elsewhere';
   if (!isRunning(owner.pid)) return 'gone';
-  if (!existsSync('/proc/self/fd')) return 'alive';
+  if (process.platform !== 'linux' || !existsSync('/proc/self/fd')) return 'alive';
   return hasOpen(owner.pid, `${path}.lock`) ? 'alive' : 'gone';
-}
-
-function isRunning(pid: number): boolean {
-  try {
-    process.kill(pid, 0);
-    return true;
-  } catch (error) {
-    // Somebody else's process may not be signalled; it is there all the same.
-    return error instanceof Error && 'code' in error && error.code === 'EPERM';
-  }
 }
 
 function hasOpen(pid: number, path: string): boolean {

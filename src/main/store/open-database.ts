@@ -133,6 +133,8 @@ function prepare(sqlite: Database.Database, path: string, onBackup: ((path: stri
   checkVersion(sqlite, path, migrations, 'may-be-older');
   sqlite.pragma('journal_mode = WAL');
   sqlite.pragma('synchronous = FULL');
+  // On macOS, a plain fsync does not flush the disk's cache.
+  sqlite.pragma('fullfsync = ON');
   sqlite.pragma('trusted_schema = OFF');
   // A deleted secret is overwritten, not only forgotten.
   sqlite.pragma('secure_delete = ON');

@@ -1,5 +1,5 @@
-import { chmodSync, closeSync, existsSync, mkdirSync, openSync, renameSync, writeFileSync } from 'node:fs';
-import { requireOwnDirectory } from '../platform/own-directory.ts';
+import { closeSync, existsSync, mkdirSync, openSync, renameSync, writeFileSync } from 'node:fs';
+import { requireOwnDirectory, restrictToOwner } from '../platform/own-directory.ts';
 
 const OWNER_ONLY_FILE = 0o600;
 const OWNER_ONLY_DIRECTORY = 0o700;
@@ -8,7 +8,7 @@ const OWNER_ONLY_DIRECTORY = 0o700;
 export function createPrivateDirectory(path: string): void {
   mkdirSync(path, { recursive: true, mode: OWNER_ONLY_DIRECTORY });
   requireOwnDirectory(path);
-  chmodSync(path, OWNER_ONLY_DIRECTORY);
+  restrictToOwner(path);
 }
 
 /**
@@ -18,7 +18,7 @@ export function createPrivateDirectory(path: string): void {
  */
 export function createPrivateFile(path: string): void {
   if (!existsSync(path)) closeSync(openSync(path, 'a', OWNER_ONLY_FILE));
-  chmodSync(path, OWNER_ONLY_FILE);
+  restrictToOwner(path);
 }
 
 /** Writes a small file in one go: readers see the old content or the new one. */

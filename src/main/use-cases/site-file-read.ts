@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { basename } from 'node:path';
 import type { SiteId } from '../../shared/model/ids.ts';
+import { decodeText } from '../../shared/rules/decode-text.ts';
 import { isoNow } from '../platform/clock.ts';
 import type { AppDeps } from './deps.ts';
 
@@ -53,6 +54,8 @@ export async function editedSiteFile(
   const file = stores.settings.text(path);
   if (file === null) return null;
   // On another laptop, or with the stick pulled, there is nothing to compare with.
-  const text = await readFile(file, 'utf8').catch(() => null);
+  const text = await readFile(file)
+    .then(decodeText)
+    .catch(() => null);
   return text === null || sumOf(text) === stores.settings.text(sum) ? null : file;
 }

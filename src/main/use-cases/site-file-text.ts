@@ -2,6 +2,7 @@ import { constants, open } from 'node:fs/promises';
 import { basename, dirname, resolve } from 'node:path';
 import { SITE_FILE_LIMIT_BYTES, type SiteFileText } from '../../shared/contract/sites.ts';
 import { MusterError } from '../../shared/model/error.ts';
+import { decodeText } from '../../shared/rules/decode-text.ts';
 import { visible } from '../../shared/rules/plain-text.ts';
 
 /**
@@ -18,7 +19,7 @@ export async function readSiteText(path: string): Promise<SiteFileText> {
     const content = await beginningOf(path);
     if (content === null) throw refuse('is no file');
     if (content.length > SITE_FILE_LIMIT_BYTES) throw refuse('is larger than 1 MiB');
-    const text = new TextDecoder('utf-8', { fatal: true }).decode(content);
+    const text = decodeText(content);
     return { text, fileName: basename(path), directory: dirname(resolve(path)) };
   } catch (error) {
     if (error instanceof MusterError) throw error;

@@ -5,6 +5,7 @@ import type { AuthMethod, SecretSource } from '../../shared/model/credential.ts'
 import { MusterError, toWireError, type WireError } from '../../shared/model/error.ts';
 import type { SiteId } from '../../shared/model/ids.ts';
 import { isBusy } from '../../shared/model/run.ts';
+import { isHomePath } from '../../shared/rules/laptop-paths.ts';
 import { siteChanges } from '../../shared/rules/site-changes.ts';
 import type { TrustChange } from '../../shared/rules/site-trust.ts';
 import type { SiteDescription } from '../ports/stores.ts';
@@ -74,7 +75,7 @@ function requireDirectory([first]: readonly string[], { fileName, directory }: S
     'bad-input',
     `${fileName} names ${first}, a path beside it, and where it lies is not known.`,
     {
-      cure: 'Say in which directory the file lies, beginning with "/".',
+      cure: 'Enter the absolute path of the directory that contains the file.',
     },
   );
 }
@@ -160,7 +161,7 @@ function besideFile({ credentials, clusters }: SiteDescription): readonly string
       .flatMap((source) => (source.from === 'file' ? [source.path] : [])),
     ...clusters.flatMap(({ bundlePath }) => bundlePath ?? []),
   ];
-  return [...new Set(paths)].filter((path) => !isAbsolute(path) && path !== '~' && !path.startsWith('~/'));
+  return [...new Set(paths)].filter((path) => !isAbsolute(path) && !isHomePath(path));
 }
 
 function sourcesOf(auth: AuthMethod): readonly SecretSource[] {

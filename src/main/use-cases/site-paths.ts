@@ -1,9 +1,10 @@
 import { realpathSync } from 'node:fs';
 import { homedir } from 'node:os';
-import { isAbsolute, join, relative, sep } from 'node:path';
+import { isAbsolute, join, parse, relative, sep } from 'node:path';
 import type { AuthMethod, Credential, SecretSource } from '../../shared/model/credential.ts';
 import { MusterError } from '../../shared/model/error.ts';
 import type { SiteId } from '../../shared/model/ids.ts';
+import { isHomePath } from '../../shared/rules/laptop-paths.ts';
 import type { AppDeps } from './deps.ts';
 
 /**
@@ -36,7 +37,7 @@ export function pathsOfSite({ stores }: Pick<AppDeps, 'stores'>, siteId: SiteId)
 /** How paths in a file of this directory are meant. */
 export function pathsBeside(directory: string): ResolvePath {
   return (path) => {
-    if (path === '~' || path.startsWith('~/')) return join(homedir(), path.slice(1));
+    if (isHomePath(path)) return join(homedir(), path.slice(1));
     return isAbsolute(path) ? path : join(directory, path);
   };
 }
@@ -51,9 +52,9 @@ function secretPath(path: string, resolve: ResolvePath): string {
   const file = realPath(resolved);
   // Links in ~/.ssh are the user's own.
   if (file === null || isBelow(join(homedir(), '.ssh'), resolved)) return resolved;
-  const isBeside = !isAbsolute(path) && !path.startsWith('~/');
+  const isBeside = !isAbsolute(path) && !isHomePath(path);
   // The home directory and top-level directories are links on some systems, such as /var on macOS.
-  const base = isBelow(homedir(), resolved) ? homedir() : join(resolved).split(sep).slice(0, 2).join(sep);
+  const base = isBelow(homedir(), resolved) ? homedir() : topLevelDirectory(resolved);
   const isOwn = isBeside
     ? isBelow(realpathSync(resolve('.')), file)
     : file === join(realpathSync(base), relative(base, resolved));
@@ -61,6 +62,11 @@ function secretPath(path: string, resolve: ResolvePath): string {
   throw new MusterError('bad-input', `${resolved} is a link to ${file}.`, {
     cure: `To use that file, write its own path into the site file: ${file}`,
   });
+}
+
+function topLevelDirectory(path: string): string {
+  const { root } = parse(path);
+  return join(root, relative(root, path).split(sep)[0] ?? '');
 }
 
 function isBelow(directory: string, path: string): boolean {

@@ -20,6 +20,8 @@ export function bindShortcuts(shortcuts: Shortcuts): () => void {
 export function bindChords(chords: Shortcuts): () => void {
   const onKey = (event: KeyboardEvent) => {
     if (isDialogOpen()) return;
+    // Option+digit on a Mac types characters such as # and @.
+    if (event.altKey && isTyping(event) && navigator.userAgent.includes('Mac')) return;
     const does = chords[chordOf(event)];
     if (does === undefined) return;
     event.preventDefault();

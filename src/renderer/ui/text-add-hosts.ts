@@ -53,7 +53,7 @@ export const addHostsText = {
     site: 'Give the new site a name.',
     loginName: 'Give the new login a name.',
     user: 'Say which user logs in.',
-    path: 'Say which file holds the key, beginning with "/" or "~/".',
+    path: 'Enter the full path of the key file.',
     port: 'The port is a number from 1 to 65535.',
   },
 } as const;
@@ -67,7 +67,7 @@ export const newClusterText = {
   distribution: 'Distribution',
   version: 'Version',
   bundle: 'Directory with its artifacts',
-  bundleSay: 'On this machine, beginning with "/" or "~/". It can be left for later.',
+  bundleSay: 'The full path on this laptop. You can add it later.',
   login: 'Login for hosts without one of their own',
   ownLogin: 'each host has its own',
   safe: 'It is recorded here. No host is touched.',
@@ -79,6 +79,6 @@ export const newClusterText = {
     name: (problem: string) => `Give it a name: ${problem}.`,
     version: (problem: string, example: string) =>
       `The version is no good: ${problem}. Write one such as ${example}.`,
-    bundle: 'The directory begins with "/" or "~/".',
+    bundle: 'Enter the full path of the directory.',
   },
 } as const;

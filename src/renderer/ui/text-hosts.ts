@@ -38,7 +38,7 @@ export const siteFileText = {
   more: (n: number) => `and ${n} more`,
   directory: 'The file lies in',
   directorySay: (paths: readonly string[]) =>
-    `It names ${paths.slice(0, 3).join(', ')}${paths.length > 3 ? ' …' : ''} beside itself. Give the directory, beginning with "/".`,
+    `It names ${paths.slice(0, 3).join(', ')}${paths.length > 3 ? ' …' : ''} beside itself. Enter the full path of its directory.`,
   safe: 'Only the data on this laptop changes. No host is changed.',
   recording: 'Saving…',
   failed: (name: string) => `${name} was not saved`,

@@ -119,7 +119,7 @@ describe('hosts that are added', () => {
         },
         hosts: [host('n', '10.0.0.99')],
       },
-      '"id_rsa" does not say from where it begins.',
+      '"id_rsa" is not an absolute path.',
     ],
   ] as const)('are refused with %s, and nothing is recorded', (_what, changes, message) => {
     const siteId = addHosts(deps(), request);
@@ -179,7 +179,7 @@ describe('a cluster that is added', () => {
   it.each([
     ['a taken name', {}, 'Mill has a cluster mill already.'],
     ['a version of the other distribution', { name: 'b', version: 'v1.36.4+rke2r1' }, 'v1.36.4+rke2r1'],
-    ['a bundle beside nothing', { name: 'b', bundle: 'k3s' }, '"k3s" does not say from where it begins.'],
+    ['a bundle beside nothing', { name: 'b', bundle: 'k3s' }, '"k3s" is not an absolute path.'],
     ['a login that is not there', { name: 'b', credential: 'x' }, 'There is no credential "x" at Mill.'],
     ['a name that is none', { name: '../b' }, '"../b" cannot be a key'],
   ])('is refused with %s', (_what, changes, message) => {

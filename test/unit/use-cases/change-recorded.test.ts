@@ -44,7 +44,7 @@ describe('a cluster that is recorded', () => {
 
   it.each([
     ['over what the window has not seen', { was: { ...was, bundle: null } }, 'recorded otherwise by now'],
-    ['with a path that begins nowhere', { bundle: 'stick/k3s' }, 'does not say from where it begins'],
+    ['with a path that begins nowhere', { bundle: 'stick/k3s' }, 'is not an absolute path'],
     ['with a version that is none', { version: 'newest' }, 'newest'],
   ])('is not changed %s', (_what, changes, message) => {
     const edit = { clusterId: mill().id, was, version: was.version, bundle: was.bundle, ...changes };

@@ -1,6 +1,7 @@
-import { writeFile } from 'node:fs/promises';
+import { open, rm } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { MusterError } from '../../../shared/model/error.ts';
+import { restrictToOwner } from '../../platform/own-directory.ts';
 import { clusterNamed } from '../../use-cases/sites.ts';
 import type { CommandContext } from '../command-context.ts';
 import { type ExitCode, exitCodes } from '../exit-codes.ts';
@@ -26,12 +27,22 @@ export async function kubeconfig(
     return exitCodes.ok;
   }
   const path = resolve(args.out);
-  await writeFile(path, text, { mode: 0o600, flag: 'wx' }).catch((error: unknown) => {
+  const file = await open(path, 'wx', 0o600).catch((error: unknown) => {
     throw new MusterError('bad-input', `The kubeconfig cannot be written to ${path}.`, {
       cure: 'Name a file that does not exist yet, in a directory that does.',
       cause: error,
     });
   });
+  try {
+    // Windows ignores the mode.
+    if (process.platform === 'win32') restrictToOwner(path);
+    await file.writeFile(text);
+  } catch (error) {
+    await rm(path, { force: true });
+    throw error;
+  } finally {
+    await file.close();
+  }
   command.say(`Written to ${path}, readable by you alone.`);
   command.json({ type: 'kubeconfig', path });
   return exitCodes.ok;

@@ -107,7 +107,10 @@ function explain(target: HostTarget, outcome: Outcome): MusterError {
     });
   }
   if (proof.kind === 'agent' && notes.length > 0) {
-    const cure = 'Check the agent with `ssh-add -l`.';
+    const cure =
+      process.platform === 'win32'
+        ? 'Start the service "OpenSSH Authentication Agent". For PuTTY, set SSH_AUTH_SOCK to pageant.'
+        : 'Check the agent with `ssh-add -l`.';
     return loginFailed(target, `the ssh-agent does not answer`, { cure, detail });
   }
   const [why, cure] = rejections(user, target.name)[proof.kind];

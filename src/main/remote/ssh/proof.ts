@@ -92,7 +92,12 @@ function oneLine(text: string): string {
   return text.replace(/\r?\n$/, '');
 }
 
+/** The service "OpenSSH Authentication Agent" of Windows. */
+const WINDOWS_AGENT = String.raw`\\.\pipe\openssh-ssh-agent`;
+
 async function agentSocketOf(target: HostTarget, socket: string | undefined): Promise<string> {
+  // A named pipe, which cannot be checked without connecting to it.
+  if (process.platform === 'win32') return socket || WINDOWS_AGENT;
   const cure = 'Start an ssh-agent, add the key with `ssh-add`, and start Muster in that session.';
   if (socket === undefined || socket === '') {
     throw loginFailed(target, 'it wants an ssh-agent and SSH_AUTH_SOCK is not set', { cure });

@@ -168,7 +168,7 @@ function readKey(path: string): Buffer | null {
   if (stat === undefined) return null;
   if (process.platform !== 'win32' && (stat.mode & OTHERS_MASK) !== 0) {
     throw new MusterError('secret-sealed', `Other users can read the key file ${path}, so it is not used.`, {
-      cure: `Run: chmod 600 ${path}`,
+      cure: `Run: chmod 600 "${path}"`,
     });
   }
   return parseKey(path, readFileSync(path, 'utf8'));

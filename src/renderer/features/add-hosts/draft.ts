@@ -1,5 +1,6 @@
 import type { AddHosts, LoginMethod } from '../../../shared/contract/hosts.ts';
 import type { HostLine } from '../../../shared/rules/host-lines.ts';
+import { isFullPath } from '../../../shared/rules/laptop-paths.ts';
 import type { HostsDraft } from '../../stores/view/hosts-draft.ts';
 
 /** What is still missing before hosts can be added. */
@@ -17,7 +18,7 @@ function loginMissing({ credential, newCredential, user, method, keyPath }: Host
   if (credential !== null) return null;
   if (newCredential.trim() === '') return 'loginName';
   if (user.trim() === '') return 'user';
-  return method === 'key-file' && !/^(\/|~\/)/.test(keyPath.trim()) ? 'path' : null;
+  return method === 'key-file' && !isFullPath(keyPath.trim()) ? 'path' : null;
 }
 
 function portOf(text: string): number | null {

@@ -5,6 +5,7 @@ import type { WireError } from '../../../shared/model/error.ts';
 import type { SiteId } from '../../../shared/model/ids.ts';
 import type { Site } from '../../../shared/model/site.ts';
 import { traitsOf } from '../../../shared/rules/distributions.ts';
+import { isFullPath } from '../../../shared/rules/laptop-paths.ts';
 import { plainNameProblem } from '../../../shared/rules/names.ts';
 import { visible } from '../../../shared/rules/plain-text.ts';
 import { versionProblem } from '../../../shared/rules/versions.ts';
@@ -189,5 +190,5 @@ function problemOf({ site, name, distribution, version, bundle }: NewCluster): s
   if (named !== null) return words.name(named);
   const versioned = versionProblem(distribution, version);
   if (versioned !== null) return words.version(versioned, traitsOf(distribution).exampleVersion);
-  return bundle === null || /^(\/|~\/)/.test(bundle) ? null : words.bundle;
+  return bundle === null || isFullPath(bundle) ? null : words.bundle;
 }

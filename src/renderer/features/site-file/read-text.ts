@@ -1,4 +1,5 @@
 import { SITE_FILE_LIMIT_BYTES } from '../../../shared/contract/sites.ts';
+import { decodeText } from '../../../shared/rules/decode-text.ts';
 import { oneLine } from '../../../shared/rules/plain-text.ts';
 import { text } from '../../ui/text.ts';
 
@@ -25,7 +26,7 @@ export async function readText(files: readonly ReadableFile[]): Promise<ReadText
   if (file.size > SITE_FILE_LIMIT_BYTES)
     return { ok: false, message: words.large(fileName), cure: words.largeCure };
   try {
-    const read = new TextDecoder('utf-8', { fatal: true }).decode(await file.arrayBuffer());
+    const read = decodeText(new Uint8Array(await file.arrayBuffer()));
     return read.includes('\u0000')
       ? { ok: false, message: words.binary(fileName), cure: words.binaryCure }
       : { ok: true, fileName, text: read };

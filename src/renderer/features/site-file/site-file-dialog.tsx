@@ -1,6 +1,7 @@
 import { useState } from 'react';
 import type { SitePreview } from '../../../shared/contract/sites.ts';
 import type { WireError } from '../../../shared/model/error.ts';
+import { looksAbsolute } from '../../../shared/rules/laptop-paths.ts';
 import { Dialog } from '../../ui/dialog.tsx';
 import { ErrorNote } from '../../ui/error-note.tsx';
 import { text } from '../../ui/text.ts';
@@ -95,7 +96,7 @@ function Foot(props: SiteFileDialogProps & { readonly read: Read | null; readonl
   const { read, directory, recording } = props;
   const words = text.siteFile;
   const beside = read !== null && read.besideIt.length > 0;
-  const ready = read !== null && read.refused === null && (!beside || directory.startsWith('/'));
+  const ready = read !== null && read.refused === null && (!beside || looksAbsolute(directory));
   return (
     <>
       <span className="say">{recording ? words.recording : read === null ? '' : words.safe}</span>

@@ -2,6 +2,7 @@ import { useState } from 'react';
 import type { FleetCluster } from '../../../shared/contract/fleet.ts';
 import type { WireError } from '../../../shared/model/error.ts';
 import { traitsOf } from '../../../shared/rules/distributions.ts';
+import { isFullPath } from '../../../shared/rules/laptop-paths.ts';
 import { versionProblem } from '../../../shared/rules/versions.ts';
 import { Dialog } from '../../ui/dialog.tsx';
 import { DialogFoot } from '../../ui/dialog-foot.tsx';
@@ -111,5 +112,5 @@ function problemOf(
   const versioned = versionProblem(distribution, version);
   if (versioned !== null) return words.version(versioned, traitsOf(distribution).exampleVersion);
   // One that came with a site file may be beside that file.
-  return bundle === null || bundle === bundlePath || /^(\/|~\/)/.test(bundle) ? null : words.bundle;
+  return bundle === null || bundle === bundlePath || isFullPath(bundle) ? null : words.bundle;
 }

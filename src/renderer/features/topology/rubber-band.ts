@@ -23,7 +23,7 @@ export function watchBand(root: HTMLElement, listener: BandListener): () => void
   };
   const onDown = (event: PointerEvent) => {
     if (event.button !== 0 || !event.isPrimary || !isGround(event.target)) return;
-    from = { x: event.clientX, y: event.clientY, add: event.shiftKey || event.ctrlKey };
+    from = { x: event.clientX, y: event.clientY, add: event.shiftKey || event.ctrlKey || event.metaKey };
   };
   const onMove = (event: PointerEvent) => {
     if (from === null) return;

@@ -1,0 +1,14 @@
+/**
+ * The text of a file, without a byte order mark. Reads UTF-8, and the UTF-16 that `>` writes in Windows PowerShell.
+ * @throws TypeError for other bytes.
+ */
+export function decodeText(bytes: Uint8Array): string {
+  const encoding = bytes[0] === 0xff && bytes[1] === 0xfe ? 'utf-16le' : 'utf-8';
+  return new TextDecoder(encoding, { fatal: true }).decode(bytes);
+}
+
+// Browsers and Node.js have it, but the types of plain ECMAScript do not.
+declare const TextDecoder: new (
+  encoding: string,
+  options: { fatal: boolean },
+) => { decode(bytes: Uint8Array): string };
