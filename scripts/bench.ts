@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { type CallContext, rootContext } from '../src/main/platform/call-context.ts';
 import { defaultVersions, packDistribution } from '../test/lab/distribution/pack.ts';
-import { prepareMachine } from '../test/lab/machine.ts';
+import { installAnsible, prepareMachine } from '../test/lab/machine.ts';
 import { type Figure, figureTable, isMet } from './bench/figures.ts';
 import { loadText, machineLine } from './bench/machine-line.ts';
 import { buildMuster } from './bench/muster.ts';
@@ -15,13 +15,25 @@ import { fleet } from './bench/sections/fleet.ts';
 import { install } from './bench/sections/install.ts';
 import { journal } from './bench/sections/journal.ts';
 import { logView } from './bench/sections/log-view.ts';
+import { playbooks } from './bench/sections/playbooks.ts';
 import { preflight } from './bench/sections/preflight.ts';
 import { terminals } from './bench/sections/terminals.ts';
 
-const sections: readonly Section[] = [preflight, install, fleet, journal, logView, canvas, face, terminals];
+const sections: readonly Section[] = [
+  preflight,
+  playbooks,
+  install,
+  fleet,
+  journal,
+  logView,
+  canvas,
+  face,
+  terminals,
+];
 const usage = `npm run bench [-- [--repeat N] [--patience S] section …]   (figures on standard output, progress on standard error)
   --repeat N     measure everything N times (default: what takes seconds 5 times, installs 3 times)
   --patience S   wait up to S seconds each time for the machine to become calm (default 180)
+  --baseline DIR compare the install with another built checkout of Muster, instead of the shell script
 ${sections.map(({ name, title }) => `  ${name.padEnd(14)} ${title}`).join('\n')}
 Ends with 0 when every aim is met, 1 when one is not, 2 when something could not be measured.`;
 
@@ -44,6 +56,7 @@ async function main(): Promise<number> {
     options: {
       repeat: { type: 'string' },
       patience: { type: 'string', default: '180' },
+      baseline: { type: 'string' },
       help: { type: 'boolean', default: false },
     },
   });
@@ -58,7 +71,12 @@ async function main(): Promise<number> {
     return values.help ? 0 : 2;
   }
   const ctx = rootContext({ signal: stop.signal, progress: ({ text }) => say(text) });
-  return measureAll(ctx, chosen, { cheap: repeat ?? 5, dear: repeat ?? 3, patienceSeconds });
+  return measureAll(ctx, chosen, {
+    cheap: repeat ?? 5,
+    dear: repeat ?? 3,
+    patienceSeconds,
+    baseline: values.baseline,
+  });
 }
 
 async function measureAll(ctx: CallContext, chosen: readonly Section[], manner: Manner): Promise<number> {
@@ -67,6 +85,7 @@ async function measureAll(ctx: CallContext, chosen: readonly Section[], manner: 
   const figures: Figure[] = [];
   try {
     await prepareMachine(ctx);
+    await installAnsible(ctx);
     ctx.progress({ text: 'building Muster' });
     await buildMuster(ctx);
     const bundle = await packDistribution(ctx, { distribution: 'rke2', version: defaultVersions.rke2 });

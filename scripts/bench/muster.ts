@@ -1,5 +1,5 @@
 import { mkdtemp, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import type { CallContext } from '../../src/main/platform/call-context.ts';
 import { defaultVersions } from '../../test/lab/distribution/pack.ts';
 import type { Lab } from '../../test/lab/lab.ts';
@@ -28,7 +28,7 @@ export interface Muster {
 }
 
 /** A Muster that knows nothing yet. */
-export async function newMuster({ directory, bundle }: Workshop, lab: Lab): Promise<Muster> {
+export async function newMuster({ directory, bundle }: Workshop, lab: Lab, checkout = root): Promise<Muster> {
   const own = await mkdtemp(join(directory, 'm-'));
   const site = join(own, 'site.yaml');
   const text = labSiteFile(lab, {
@@ -38,12 +38,12 @@ export async function newMuster({ directory, bundle }: Workshop, lab: Lab): Prom
     clusterName: 'bench',
   });
   await writeFile(site, text, { mode: 0o600 });
-  return { ...musterAt(join(own, 'home'), own), site, accept: acceptOptions(text), directory: own };
+  return { ...musterAt(join(own, 'home'), own, checkout), site, accept: acceptOptions(text), directory: own };
 }
 
 /** The built command over a data directory that is there already. */
-export function musterAt(home: string, cwd = home): Pick<Muster, 'run'> {
-  const start = [process.execPath, join(root, 'bin', 'muster.js'), '--home', home];
+export function musterAt(home: string, cwd = home, checkout = root): Pick<Muster, 'run'> {
+  const start = [process.execPath, resolve(checkout, 'bin', 'muster.js'), '--home', home];
   return {
     run: (ctx, words, onLine) =>
       timed(ctx, { argv: [...start, ...words], cwd, ...(onLine !== undefined && { onLine }) }),

@@ -14,17 +14,32 @@ const USER = 'keyed';
  * `ansible -m setup` on all hosts: as many at once as there are, pipelining on, no connection left open from before, output thrown away.
  * Without sudo, which Muster's look at the hosts does use: the comparison is in Ansible's favour.
  */
-export async function ansibleSetup(ctx: CallContext, { directory }: Workshop, lab: Lab): Promise<Timing> {
+export function ansibleSetup(ctx: CallContext, workshop: Workshop, lab: Lab): Promise<Timing> {
+  const inventory = {
+    all: {
+      hosts: Object.fromEntries(lab.hosts.map(({ name, address }) => [name, { ansible_host: address }])),
+    },
+  };
+  return runOnControlNode(ctx, workshop, lab, {
+    argv: ['ansible', 'all', '-m', 'setup', '-o'],
+    inventory: JSON.stringify(inventory),
+  });
+}
+
+/** An Ansible command on this machine, with one fork per host, pipelining and shared SSH connections. */
+export async function runOnControlNode(
+  ctx: CallContext,
+  { directory }: Workshop,
+  lab: Lab,
+  command: { readonly argv: readonly string[]; readonly inventory: string },
+): Promise<Timing> {
   const own = await mkdtemp(join(directory, 'a-'));
   const sockets = join(own, 'cp');
   await mkdir(sockets);
   const config = join(own, 'ansible.cfg');
   await writeFile(config, '');
-  const inventory = join(own, 'hosts');
-  await writeFile(
-    inventory,
-    lab.hosts.map(({ name, address }) => `${name} ansible_host=${address}\n`).join(''),
-  );
+  const inventory = join(own, 'hosts.yml');
+  await writeFile(inventory, command.inventory);
   const checks = [
     'StrictHostKeyChecking=yes',
     `UserKnownHostsFile=${await knownHosts(lab, own)}`,
@@ -32,7 +47,7 @@ export async function ansibleSetup(ctx: CallContext, { directory }: Workshop, la
   ];
   try {
     return await timed(ctx, {
-      argv: ['ansible', 'all', '-i', inventory, '-m', 'setup', '-f', String(lab.hosts.length), '-o'],
+      argv: [...command.argv, '-i', inventory, '-f', String(lab.hosts.length)],
       cwd: own,
       env: {
         ANSIBLE_CONFIG: config,

@@ -20,6 +20,8 @@ export interface Manner {
   readonly dear: number;
   /** How long to wait for the machine to become calm, each time. */
   readonly patienceSeconds: number;
+  /** Another built checkout of Muster to compare the install with. */
+  readonly baseline?: string | undefined;
 }
 
 const CALM_LOAD = 3;

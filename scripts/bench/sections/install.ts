@@ -26,6 +26,22 @@ export const install: Section = {
         ctx.progress({ text: `${name}: ${seconds.toFixed(1)} s` });
         return seconds;
       };
+      const { baseline } = manner;
+      const rival =
+        baseline === undefined
+          ? {
+              name: 'plain shell script, same steps',
+              atMost: 1.5,
+              install: () => plainInstall(ctx, workshop, lab),
+            }
+          : {
+              name: 'the baseline',
+              atMost: 1,
+              install: async () => {
+                const muster = await newMuster(workshop, lab, baseline);
+                return run(ctx, muster, ['up', muster.site, ...muster.accept]);
+              },
+            };
       const { first, second } = await alternate(
         manner.dear,
         () =>
@@ -37,12 +53,17 @@ export const install: Section = {
             rollbacks.push((await run(ctx, muster, ['rollback', '--yes', 'bench'])).seconds);
             return seconds;
           }),
-        () => onFreshHosts('plain-install.sh', async () => (await plainInstall(ctx, workshop, lab)).seconds),
+        () => onFreshHosts(rival.name, async () => (await rival.install()).seconds),
       );
       return [
         { name: 'Install 3 + 2', unit: 's', values: first },
-        { name: '  plain shell script, same steps', unit: 's', values: second },
-        { name: '  as a ratio to it', unit: '×', values: ratios(first, second), aim: { atMost: 1.5 } },
+        { name: `  ${rival.name}`, unit: 's', values: second },
+        {
+          name: '  as a ratio to it',
+          unit: '×',
+          values: ratios(first, second),
+          aim: { atMost: rival.atMost },
+        },
         { name: '  its journal, written event by event', unit: '%', values: shares, aim: { atMost: 1 } },
         { name: 'Rollback 3 + 2', unit: 's', values: rollbacks },
         {

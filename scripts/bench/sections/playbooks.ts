@@ -1,0 +1,78 @@
+import { join } from 'node:path';
+import { exportInventory } from '../../../src/main/ansible/inventory.ts';
+import type { CallContext } from '../../../src/main/platform/call-context.ts';
+import { bundleDirectory } from '../../../test/integration/ansible-bundle.ts';
+import { openBench, playbooksDirectory } from '../../../test/integration/ansible-lab.ts';
+import type { Lab } from '../../../test/lab/lab.ts';
+import { aCluster } from '../../../test/support/ansible-fixtures.ts';
+import { withHosts } from '../bench-lab.ts';
+import { type Figure, ratios } from '../figures.ts';
+import type { Workshop } from '../muster.ts';
+import { runOnControlNode } from '../rivals.ts';
+import { alternate, type Manner, type Section, waitForCalm } from '../section.ts';
+
+/** `prepare_hosts` on prepared hosts. All hosts share this machine's processors; real ones would each have their own. */
+export const playbooks: Section = {
+  name: 'playbooks',
+  title: 'one playbook on 1 and on 20 hosts, beside ansible-playbook on a control node',
+  measure: async (ctx, workshop, manner) => [
+    ...(await withHosts(ctx, { servers: 1, agents: 0 }, (lab) =>
+      compare(ctx, lab, { workshop, manner, atMost: 1.1 }),
+    )),
+    ...(await withHosts(ctx, { servers: 3, agents: 17 }, (lab) =>
+      compare(ctx, lab, { workshop, manner, atMost: 0.7 }),
+    )),
+  ],
+};
+
+async function compare(
+  ctx: CallContext,
+  lab: Lab,
+  {
+    workshop,
+    manner,
+    atMost,
+  }: { readonly workshop: Workshop; readonly manner: Manner; readonly atMost: number },
+): Promise<readonly Figure[]> {
+  const bench = await openBench(lab);
+  const hosts = lab.hosts.map(({ name }) => bench.host(name));
+  const nodes = hosts.map(({ node }) => node);
+  const common = { cluster: aCluster(), bundleDirectory };
+  const inventory = exportInventory({
+    ...common,
+    nodes,
+    targetOf: ({ hostname }) => bench.host(hostname).target,
+  });
+  const argv = ['ansible-playbook', join(playbooksDirectory, 'prepare_hosts.yml')];
+  const onHosts = async () => {
+    const start = performance.now();
+    const result = await bench.runner.run(
+      { ...ctx, progress: () => undefined },
+      { ...common, playbook: 'prepare_hosts', hosts, allNodes: nodes },
+      () => undefined,
+    );
+    for (const { error } of result.hosts.values()) if (error !== null) throw new Error(error.message);
+    return (performance.now() - start) / 1000;
+  };
+  const sentPerHost = () => bench.uploads.splice(0).reduce((sum, bytes) => sum + bytes, 0) / hosts.length;
+  try {
+    await waitForCalm(ctx, manner);
+    const cold = await onHosts();
+    const sent = sentPerHost();
+    const { first, second } = await alternate(
+      manner.cheap,
+      onHosts,
+      async () => (await runOnControlNode(ctx, workshop, lab, { argv, inventory })).seconds,
+    );
+    return [
+      { name: `One playbook, hosts: ${hosts.length}`, unit: 's', values: first },
+      { name: '  from a control node', unit: 's', values: second },
+      { name: '  as a ratio to it', unit: '×', values: ratios(first, second), aim: { atMost } },
+      { name: '  first time, with login and delivery', unit: 's', values: [cold] },
+      { name: '  sent per host, first time', unit: 'kB', values: [sent / 1000], aim: { atMost: 3000 } },
+      { name: '  sent per host, later', unit: 'B', values: [sentPerHost()], aim: { atMost: 0 } },
+    ];
+  } finally {
+    await bench.dispose();
+  }
+}
