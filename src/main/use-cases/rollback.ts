@@ -159,8 +159,7 @@ async function waitForPlaybooks(
       await settle(limited, {
         look: (looking) => playbookFinished(looking, runner),
         pollMs: POLL_MS,
-        onWait: ({ waitingFor, lastReason }) =>
-          ctx.progress({ text: `Waiting for ${waitingFor}: ${lastReason}` }),
+        onWait: ({ waitingFor, lastReason }) => ctx.log.warn(`Waiting for ${waitingFor}: ${lastReason}`),
       });
     }),
   );
