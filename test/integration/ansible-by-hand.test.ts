@@ -93,7 +93,11 @@ describe.skipIf(!isRoot)('the playbooks by hand (skipped without root: lab hosts
       const ctx = rootContext();
       const { token, installed } = await installWithMuster(distribution);
       const from = await packDistribution(ctx, { distribution, version: defaultVersions[distribution] });
-      for (const { name: host } of lab.hosts) await deliver(ctx, lab, { host, from, to: bundleDirectory });
+      for (const { name: host } of lab.hosts) {
+        await deliver(ctx, lab, { host, from, to: bundleDirectory });
+        // The playbooks place every archive they find. Muster sends only those that the cluster needs.
+        await lab.sh(host, `rm -f ${bundleDirectory}/rke2-images-*`);
+      }
       await writeToken(token);
       const installs = [
         'prepare_hosts',

@@ -160,7 +160,8 @@ class Etcd:
                 self.write_config(listed, "existing")
                 return
             except EtcdError as problem:
-                if _LEARNER_BUSY not in str(problem) and _UNHEALTHY not in str(problem):
+                # On a busy machine, etcd can stall while it promotes the other learner.
+                if not any(text in str(problem) for text in (_LEARNER_BUSY, _UNHEALTHY, "read operation timed out", "request timed out")):
                     raise journal.Fatal(f"etcd cluster join failed: {problem}") from problem
                 journal.info(f"Waiting for other members to finish joining etcd cluster: {problem}")
                 time.sleep(2)
