@@ -3,7 +3,7 @@ import { MusterError } from '../../shared/model/error.ts';
 import type { NodeId, RunId } from '../../shared/model/ids.ts';
 import type { Node } from '../../shared/model/node.ts';
 import { quorumOf } from '../../shared/rules/quorum.ts';
-import { isBlockedByHost, isUnreachable } from '../../shared/rules/unreachable.ts';
+import { isUnreachable, unreachableHosts } from '../../shared/rules/unreachable.ts';
 import type { Desired, LiveCluster } from '../orchestrator/engine/phase.ts';
 import { hostsSkippedBefore } from '../orchestrator/engine/skip-hosts.ts';
 import { countsForMajority } from '../orchestrator/phases/hold-cluster.ts';
@@ -147,15 +147,13 @@ type JournalDeps = Pick<AppDeps, 'journal' | 'stores'>;
 /** Names of the hosts that a run continued without. */
 export function skippedHostNames(deps: JournalDeps, runId: RunId): readonly string[] {
   const plan = deps.journal.run(runId)?.plan;
-  return plan === undefined ? [] : namesOf(deps, hostsSkippedBefore(plan, deps.journal.steps(runId)));
+  if (plan === undefined) return [];
+  return [...hostsSkippedBefore(plan, deps.journal.steps(runId))].flatMap(
+    (id) => deps.stores.nodes.byId(id)?.hostname ?? [],
+  );
 }
 
 /** Names of the hosts that a run stopped at because they do not answer. */
 export function silentHosts(deps: JournalDeps, runId: RunId): readonly string[] {
-  const steps = deps.journal.steps(runId);
-  return namesOf(deps, new Set(steps.flatMap((step) => (isBlockedByHost(step) ? [step.nodeId] : []))));
-}
-
-function namesOf({ stores }: JournalDeps, ids: ReadonlySet<NodeId | null>): readonly string[] {
-  return [...ids].flatMap((id) => (id === null ? [] : (stores.nodes.byId(id)?.hostname ?? [])));
+  return unreachableHosts(deps.journal.steps(runId), (id) => deps.stores.nodes.byId(id)?.hostname);
 }

@@ -46,6 +46,8 @@ export const wireErrorSchema = z.object({
   cure: z.string().optional(),
   /** Evidence for the curious: stderr, journal lines, an exit code. Never a secret. */
   detail: z.string().optional(),
+  /** The host that a connection or login failed for. A step on one host can fail because of another. */
+  host: z.string().optional(),
   /** Whether trying the same thing again may help without anybody changing anything. */
   retryable: z.boolean(),
 });
@@ -55,6 +57,7 @@ export type WireError = z.infer<typeof wireErrorSchema>;
 export interface MusterErrorOptions {
   readonly cure?: string | undefined;
   readonly detail?: string | undefined;
+  readonly host?: string | undefined;
   readonly retryable?: boolean | undefined;
   readonly cause?: unknown;
 }
@@ -65,6 +68,7 @@ export class MusterError extends Error {
   readonly code: ErrorCode;
   readonly cure: string | undefined;
   readonly detail: string | undefined;
+  readonly host: string | undefined;
   readonly retryable: boolean;
 
   constructor(code: ErrorCode, message: string, options: MusterErrorOptions = {}) {
@@ -72,6 +76,7 @@ export class MusterError extends Error {
     this.code = code;
     this.cure = options.cure;
     this.detail = options.detail;
+    this.host = options.host;
     this.retryable = options.retryable ?? false;
   }
 }
@@ -79,8 +84,15 @@ export class MusterError extends Error {
 /** Turns anything thrown into the form that is stored and sent. A foreign error becomes `internal` with its message kept. */
 export function toWireError(error: unknown): WireError {
   if (error instanceof MusterError) {
-    const { code, message, cure, detail, retryable } = error;
-    return { code, message, retryable, ...(cure && { cure }), ...(detail && { detail }) };
+    const { code, message, cure, detail, host, retryable } = error;
+    return {
+      code,
+      message,
+      retryable,
+      ...(cure && { cure }),
+      ...(detail && { detail }),
+      ...(host && { host }),
+    };
   }
   const message = error instanceof Error ? error.message : String(error);
   const detail = error instanceof Error ? error.stack : undefined;

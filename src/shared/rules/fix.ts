@@ -1,4 +1,4 @@
-import type { ErrorCode } from '../model/error.ts';
+import type { ErrorCode, WireError } from '../model/error.ts';
 import type { Finding } from '../model/finding.ts';
 
 /** What the window can do itself about something that speaks against a run: each opens a form, and nothing is changed before it is confirmed there. */
@@ -42,8 +42,9 @@ export function fixOfFinding({ rule, subject }: Finding, hosts: readonly string[
 
 const contact: ReadonlySet<ErrorCode> = new Set(['host-key-unknown', 'host-key-changed', 'host-login']);
 
-/** The form that cures what kept a host's step from going; null where none does. @param host null for a step of the cluster. Pure. */
-export function fixOfError({ code }: { readonly code: ErrorCode }, host: string | null): Fix | null {
+/** The form that fixes the error of a step; null if there is none. @param stepHost null for a step of the cluster. Pure. */
+export function fixOfError(error: Pick<WireError, 'code' | 'host'>, stepHost: string | null): Fix | null {
+  const { code, host = stepHost } = error;
   if (host !== null && contact.has(code)) return { kind: 'contact', hosts: [host] };
   if (host !== null && code === 'host-unreachable') return { kind: 'without', hosts: [host] };
   return code === 'sudo' ? { kind: 'secrets' } : null;

@@ -1,4 +1,5 @@
 import { MusterError } from '../model/error.ts';
+import type { NodeId } from '../model/ids.ts';
 import type { RunStep } from '../model/run.ts';
 
 /**
@@ -12,12 +13,14 @@ export function isUnreachable(error: unknown): error is MusterError {
   return error.code === 'host-unreachable' && error.retryable;
 }
 
-/** Whether a step failed because its host does not answer, so that the run can continue without the host. */
-export function isBlockedByHost({
-  status,
-  nodeId,
-  error,
-}: Pick<RunStep, 'status' | 'nodeId' | 'error'>): boolean {
-  const isFailed = status === 'failed' || status === 'undo-failed';
-  return isFailed && nodeId !== null && error?.code === 'host-unreachable';
+/** Names of the hosts that made steps fail by not answering. The run can continue without them. */
+export function unreachableHosts(
+  steps: readonly Pick<RunStep, 'status' | 'nodeId' | 'error'>[],
+  nameOf: (id: NodeId) => string | undefined,
+): readonly string[] {
+  const names = steps.flatMap(({ status, nodeId, error }) => {
+    if ((status !== 'failed' && status !== 'undo-failed') || error?.code !== 'host-unreachable') return [];
+    return error.host ?? (nodeId === null ? undefined : nameOf(nodeId)) ?? [];
+  });
+  return [...new Set(names)];
 }

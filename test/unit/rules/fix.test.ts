@@ -1,7 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { errorCodeSchema } from '../../../src/shared/model/error.ts';
+import type { HostTarget } from '../../../src/main/ports/host-target.ts';
+import { connectionLost } from '../../../src/main/remote/ssh/errors.ts';
+import { errorCodeSchema, toWireError } from '../../../src/shared/model/error.ts';
 import type { Finding } from '../../../src/shared/model/finding.ts';
 import { fixOfError, fixOfFinding } from '../../../src/shared/rules/fix.ts';
+import { unreachableHosts } from '../../../src/shared/rules/unreachable.ts';
+import { nodeRow } from '../../support/descriptions.ts';
 
 const finding = (rule: string, kind: Finding['subject']['kind'] = 'node'): Finding => ({
   rule,
@@ -49,4 +53,12 @@ describe('what the window mends', () => {
     ]);
     expect(fixOfError({ code: 'host-login' }, null)).toBeNull();
   });
+});
+
+it('offers to skip the host that does not answer, not the host whose step asked it', () => {
+  const agent = { name: 'a1', address: '10.0.0.51', port: 22, jump: null } as HostTarget;
+  const error = toWireError(connectionLost(agent, 'running a script'));
+  expect(fixOfError(error, 's1')).toEqual({ kind: 'without', hosts: ['a1'] });
+  const step = { status: 'failed', nodeId: nodeRow('s1', 'server').id, error } as const;
+  expect(unreachableHosts([step], () => 's1')).toEqual(['a1']);
 });

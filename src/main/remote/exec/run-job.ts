@@ -118,7 +118,9 @@ class Running {
   }
 
   get #name(): string {
-    return `\`${commandName(this.#parts.job.argv)}\``;
+    const { argv } = this.#parts.job;
+    // The first characters of a shell script tell the user nothing.
+    return argv[0] === 'sh' ? 'a script' : `\`${commandName(argv)}\``;
   }
 
   #onStdout(chunk: Buffer): void {
@@ -224,6 +226,7 @@ function noShell({ target }: SshConnection, talk: string): MusterError {
     'host-login',
     `${user} can log in to ${spot(target)} but cannot run commands there.`,
     {
+      host: target.name,
       cure: `Give ${user} a login shell (\`usermod -s /bin/sh ${user}\`) and no ForceCommand, or use another login.`,
       detail: talk,
     },

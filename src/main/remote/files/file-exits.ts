@@ -35,6 +35,7 @@ export function checkTransfer(remote: Remote, outcome: Outcome, transfer: Transf
   switch (outcome.exitCode) {
     case fileExit.short:
       throw new MusterError('host-unreachable', `Not all of ${remotePath} arrived on ${spot(target)}.`, {
+        host: target.name,
         cure: 'Start again: what has arrived is not sent twice.',
         retryable: true,
       });

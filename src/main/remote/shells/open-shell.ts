@@ -31,6 +31,7 @@ export async function openShell(
     if (error instanceof LostBeforeStart) return attempt();
     if (!isWithheld(error)) throw error;
     throw new MusterError('host-unreachable', `sshd on ${spot(target)} gives no terminal.`, {
+      host: target.name,
       cure: `Check PermitTTY and ForceCommand in sshd_config of the host, and the login shell of ${target.credential.user}.`,
       detail: error.message,
       cause: error,

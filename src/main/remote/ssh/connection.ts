@@ -230,6 +230,7 @@ function noChannel(target: HostTarget, error: unknown): MusterError {
     'host-unreachable',
     `sshd on ${spot(target)} opens no session on an open connection.`,
     {
+      host: target.name,
       cure: 'Set MaxSessions in sshd_config of the host to 10 or more, and check that the login may run commands.',
       detail: messageOf(error),
       retryable: true,

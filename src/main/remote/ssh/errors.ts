@@ -56,6 +56,7 @@ export function unreachable(target: HostTarget, error: unknown): MusterError {
   const code = systemCode(error) ?? '';
   const reason = dialReasons[code] ?? { text: `cannot be reached: ${messageOf(error)}`, cure: isItUp };
   return new MusterError('host-unreachable', `${spot(target)} ${reason.text}.`, {
+    host: target.name,
     cure: reason.cure,
     retryable: code !== 'ENOTFOUND',
     cause: error,
@@ -70,6 +71,7 @@ export function stopped(signal: AbortSignal, target: HostTarget, doing: string):
   const reason: unknown = signal.reason;
   if (!(reason instanceof MusterError) || reason.code !== 'deadline') return reason;
   return new MusterError('host-unreachable', `${spot(target)} did not answer in time while ${doing}.`, {
+    host: target.name,
     cure: isItUp,
     detail: reason.message,
     retryable: true,
@@ -80,6 +82,7 @@ export function stopped(signal: AbortSignal, target: HostTarget, doing: string):
 /** The connection went away while `doing`. */
 export function connectionLost(target: HostTarget, doing: string, cause?: unknown): MusterError {
   return new MusterError('host-unreachable', `The connection to ${spot(target)} was lost while ${doing}.`, {
+    host: target.name,
     cure: 'Check the network and start again; what was finished is not repeated.',
     retryable: true,
     ...(cause === undefined ? {} : { cause, detail: messageOf(cause) }),
@@ -89,6 +92,7 @@ export function connectionLost(target: HostTarget, doing: string, cause?: unknow
 /** The other side hung up early. @param when ends the sentence: how far it had not come. */
 export function closedEarly(target: HostTarget, when: string, cause: unknown): MusterError {
   return new MusterError('host-unreachable', `${spot(target)} closed the connection ${when}.`, {
+    host: target.name,
     cure: 'Check that the port belongs to sshd, and that sshd is not refusing new logins (MaxStartups, a firewall, fail2ban).',
     detail: messageOf(cause),
     retryable: true,
@@ -136,7 +140,12 @@ export function forwardRefused(target: HostTarget, jump: HostTarget, error: unkn
     );
   }
   const message = `${spot(target)} cannot be reached from its jump host ${jump.name}: ${text.toLowerCase()}.`;
-  return new MusterError('host-unreachable', message, { cure: isItUp, retryable: true, cause: error });
+  return new MusterError('host-unreachable', message, {
+    host: target.name,
+    cure: isItUp,
+    retryable: true,
+    cause: error,
+  });
 }
 
 /** Login failed. `why` ends the sentence that begins with who tried where. */
@@ -147,5 +156,5 @@ export function loginFailed(
 ): MusterError {
   const { user, name } = target.credential;
   const message = `Login to ${spot(target)} as ${user} (credential ${name}) failed: ${why}.`;
-  return new MusterError('host-login', message, options);
+  return new MusterError('host-login', message, { ...options, host: target.name });
 }

@@ -142,6 +142,7 @@ function brokenStart(target: HostTarget, error: unknown): MusterError {
   if (/no matching/i.test(messageOf(error))) {
     const message = `${spot(target)} and Muster have no SSH algorithm in common.`;
     return new MusterError('host-unreachable', message, {
+      host: target.name,
       cure: 'Update OpenSSH on the host, or allow curve25519-sha256, aes128-gcm and an ed25519 host key there.',
       detail: messageOf(error),
       cause: error,

@@ -54,6 +54,7 @@ export function keyChanged(target: HostTarget, pinned: readonly HostKey[], offer
   const known = pinned.map(({ fingerprint }) => fingerprint).join(' or ');
   const message = `The host key of ${spot(target)} has changed: known is ${known}, shown is ${inError(offered)}.`;
   return new MusterError('host-key-changed', message, {
+    host: target.name,
     cure:
       'Find out why at the host itself (reinstalled? somebody in between?); compare `ssh-keygen -lf` of its ' +
       'public host key, and replace the pinned key only then.',
@@ -106,6 +107,7 @@ export class HostKeys {
     if (!(await this.#decider.confirm(ctx, { target, key }))) {
       const message = `Nobody has confirmed the host key of ${spot(target)}: ${inError(offered)}.`;
       throw new MusterError('host-key-unknown', message, {
+        host: target.name,
         cure: 'Compare the fingerprint at the host itself and confirm it, or give it in the site file.',
         detail: `endpoint ${key.endpoint}, algorithm ${offered.algorithm}`,
       });

@@ -3,7 +3,7 @@ import type { NodeId } from '../../../shared/model/ids.ts';
 import type { RollbackItem, RollbackPhase, RollbackPlan } from '../../../shared/model/rollback.ts';
 import { isBusy, type StepStatus } from '../../../shared/model/run.ts';
 import type { Fix } from '../../../shared/rules/fix.ts';
-import { isBlockedByHost } from '../../../shared/rules/unreachable.ts';
+import { unreachableHosts } from '../../../shared/rules/unreachable.ts';
 
 /** Steps of a phase that are taken back, or stay, for the same reason. */
 export interface BackRow {
@@ -65,6 +65,9 @@ export function hostsToSkip(
   fix: Fix | null,
 ): readonly string[] {
   if (fix?.kind !== 'without') return [];
-  const unreached = steps.filter((step) => step.status === 'undo-failed' && isBlockedByHost(step));
-  return [...new Set([...failedHosts({ steps: unreached, nodes }), ...fix.hosts])];
+  const unreached = unreachableHosts(
+    steps.filter(({ status }) => status === 'undo-failed'),
+    (id) => nodes.find((node) => node.id === id)?.hostname,
+  );
+  return [...new Set([...unreached, ...fix.hosts])];
 }
