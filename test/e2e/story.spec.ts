@@ -47,6 +47,22 @@ test.describe('the whole story on real hosts', () => {
       await drawRoles(page, { server, agent });
       await shot('drawn');
 
+      await page.getByRole('link', { name: 'Plan', exact: true }).click();
+      await page.getByLabel('Change only selected hosts').check();
+      await page.getByRole('button', { name: 'Select agents' }).click();
+      await expect(page.getByText(`The initial server ${server} is not installed`)).toBeVisible();
+      await shot('limit-refused');
+      await page.getByRole('checkbox', { name: server }).check();
+      await expect(page.locator('[data-phase="join-first-agent"]')).toBeVisible();
+      await page.getByRole('checkbox', { name: agent }).uncheck();
+      await expect(page.locator('[data-phase="join-first-agent"]')).toHaveCount(0);
+      await shot('limited');
+      await page.getByRole('link', { name: 'Fleet' }).click();
+      await page.getByRole('heading', { name: 'Fleet' }).waitFor();
+      await page.getByRole('link', { name: 'Plan', exact: true }).click();
+      await expect(page.getByRole('checkbox', { name: agent })).not.toBeChecked();
+      await page.getByLabel('Change only selected hosts').uncheck();
+
       await page.getByRole('link', { name: 'Fleet' }).click();
       const screen = new MusterPage(page);
       await screen.startInstall();

@@ -1,11 +1,11 @@
 import type { Batches, Desired } from '../../src/main/orchestrator/engine/phase.ts';
 import {
-  agentsOf,
   inBatches,
   initialServerOf,
   joiningServersOf,
   onCluster,
   oneByOne,
+  selectedAgentsOf,
   together,
 } from '../../src/main/orchestrator/phases/steps.ts';
 import type { Node } from '../../src/shared/model/node.ts';
@@ -45,7 +45,7 @@ export function stepsOf({ id, kind, group }: PhaseSpec, desired: Desired): Batch
 function nodesOf(kind: PhaseSpec['kind'], desired: Desired): readonly Node[] {
   if (kind === 'start') return [initialServerOf(desired)];
   if (kind === 'join') return joiningServersOf(desired);
-  return kind === 'agents' ? agentsOf(desired) : desired.nodes;
+  return kind === 'agents' ? selectedAgentsOf(desired) : desired.nodes;
 }
 
 export function layoutOf({ phases }: Story, desired: Desired): Layout {

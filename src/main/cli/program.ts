@@ -99,6 +99,7 @@ function commonOptions(program: Command): CommonOptions {
 }
 
 interface UpOptions {
+  readonly limit?: readonly string[];
   readonly dryRun: boolean;
   readonly newCluster?: string;
 }
@@ -122,11 +123,26 @@ function addSiteCommands(program: Command, run: Run, rehearse: Rehearse): void {
   const upCommand = program
     .command('up <site.yaml>')
     .description('install the cluster, or carry on; on a finished one it looks and changes nothing')
+    .option(
+      '--limit <hosts>',
+      'change only these hosts: names, "servers" or "agents", separated by commas; all hosts are still checked',
+      // PowerShell passes a,b to a script as "a b".
+      (value: string, before: readonly string[] | undefined) => [
+        ...(before ?? []),
+        ...value.split(/[\s,]+/).filter((name) => name !== ''),
+      ],
+    )
     .option(...dryRunOption);
   addNewClusterOption(addWishOptions(addSiteOptions(upCommand))).action(
     (siteFile: string, options: WishOptions & SiteOptions & UpOptions) => {
-      const { without, newCluster = null } = options;
-      const args = { ...siteArgument(siteFile, options), wishes: wishesOf(options), without, newCluster };
+      const { limit, without, newCluster = null } = options;
+      const args = {
+        ...siteArgument(siteFile, options),
+        limit,
+        wishes: wishesOf(options),
+        without,
+        newCluster,
+      };
       return options.dryRun
         ? rehearse((command) => upDryRun(command, args))()
         : run((command) => up(command, args))();

@@ -1,4 +1,5 @@
 import type { RunStatus } from '../../shared/model/run.ts';
+import { AFTER_LIMIT, upCommand } from '../../shared/rules/limit-text.ts';
 import type { RunReportInput } from '../ports/reports.ts';
 import { count } from './format.ts';
 
@@ -15,6 +16,7 @@ export function nextSteps(input: RunReportInput): readonly string[] {
   }
   return [
     ...look,
+    ...(run.plan.limit === undefined ? [] : [AFTER_LIMIT]),
     'Take the admin kubeconfig with muster kubeconfig, and keep it as the secret it is.',
     'Ask the cluster at any time with muster status.',
     'Back up what Muster knows with muster db backup, and keep the copy away from this laptop.',
@@ -23,6 +25,7 @@ export function nextSteps(input: RunReportInput): readonly string[] {
 }
 
 function anew({ run }: RunReportInput): string {
+  if (run.plan.limit !== undefined) return upCommand(run.plan);
   return run.operation === 'install' ? 'muster up' : 'muster down';
 }
 

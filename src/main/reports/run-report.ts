@@ -2,6 +2,7 @@ import type { WireError } from '../../shared/model/error.ts';
 import type { OperationId } from '../../shared/model/plan.ts';
 import type { RunStatus } from '../../shared/model/run.ts';
 import { traitsOf } from '../../shared/rules/distributions.ts';
+import { limitText, NO_CHANGES_IN_LIMIT } from '../../shared/rules/limit-text.ts';
 import type { RunReportInput } from '../ports/reports.ts';
 import { findingsSection } from './findings-section.ts';
 import { between, count, moment, sentence } from './format.ts';
@@ -49,7 +50,10 @@ export function runPage(input: RunReportInput): Page {
   };
 }
 
-function leadOf({ cluster, nodes }: RunReportInput): string {
+function leadOf({ cluster, nodes: all, run }: RunReportInput): string {
+  const nodes = all.filter(
+    ({ hostname, status }) => status === 'active' || (run.plan.limit?.includes(hostname) ?? true),
+  );
   const servers = nodes.filter(({ role }) => role === 'server').length;
   const agents = nodes.filter(({ role }) => role === 'agent').length;
   const parts = [count(servers, 'server'), ...(agents > 0 ? [count(agents, 'agent')] : [])];
@@ -68,7 +72,14 @@ function outcomeNote({ run, steps }: RunReportInput): Block {
     run.finishedAt === null
       ? ''
       : `, ended ${moment(run.finishedAt)}, took ${between(run.startedAt, run.finishedAt)}`;
-  return { kind: 'note', tone, title, text: `${began}${ended}.`, steps: [] };
+  const limit = run.plan.limit === undefined ? '' : ` ${limitText(run.plan.limit)}`;
+  return {
+    kind: 'note',
+    tone,
+    title: limit !== '' && run.status === 'unchanged' ? NO_CHANGES_IN_LIMIT : title,
+    text: `${began}${ended}.${limit}`,
+    steps: [],
+  };
 }
 
 /** The error that ended the run, and those of single nodes that say something else. */

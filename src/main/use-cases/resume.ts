@@ -102,10 +102,11 @@ export async function lookAtResume(
   const standing = standingOf(deps.journal, run);
   const { siteId } = clusterById(deps, run.clusterId);
   const returning = returningNodes(deps, run, siteFileReadAt(deps, siteId));
-  const reading = await readDesired(ctx, deps, run.clusterId, {
+  const read = await readDesired(ctx, deps, run.clusterId, {
     withoutBundle: run.operation === 'uninstall',
     returning,
   });
+  const reading = { ...read, desired: { ...read.desired, limit: run.plan.limit } };
   const changes = resumeChanges({
     run,
     operation: operations[run.operation],

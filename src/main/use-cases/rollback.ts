@@ -15,6 +15,7 @@ import {
   restingStatus,
 } from '../orchestrator/engine/execute-rollback.ts';
 import { type FirstVerdict, firstLook } from '../orchestrator/engine/first-look.ts';
+import { isSelected } from '../orchestrator/engine/limit.ts';
 import type { ChangingPhase, Desired, Phase, ReadTools, UndoStep } from '../orchestrator/engine/phase.ts';
 import { settle } from '../orchestrator/engine/settle.ts';
 import { isSkipped } from '../orchestrator/engine/skip-hosts.ts';
@@ -108,14 +109,16 @@ export async function startRollback(
   const evidence = evidenceDirectory(deps, run.id, at);
   const { promise: readyToGo, resolve: goes } = Promise.withResolvers<void>();
   const { desired } = reading;
-  const targets = desired.nodes
-    .filter(({ id }) => !isSkipped(desired, id))
+  const reached = desired.nodes.filter(({ id }) => !isSkipped(desired, id));
+  const targets = reached.map((node) => targetOf(desired, node));
+  const selected = reached
+    .filter((node) => isSelected(run.plan, node))
     .map((node) => targetOf(desired, node));
   const work: RollbackWork = {
     run,
     plan,
     operation: operations[run.operation],
-    after: (working) => deps.playbooks.cleanUp(working, targets, { fromDisk: true }),
+    after: (working) => deps.playbooks.cleanUp(working, selected, { fromDisk: true }),
     before: async (working) => {
       if (touchesHosts) await waitForPlaybooks(working, deps, targets);
       const nodes = reading.desired.nodes.filter(

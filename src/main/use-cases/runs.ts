@@ -5,7 +5,9 @@ import { type ClusterId, type NodeId, type RunId, runIdSchema } from '../../shar
 import type { OperationId, Plan } from '../../shared/model/plan.ts';
 import type { Run } from '../../shared/model/run.ts';
 import { judgePreflight } from '../../shared/rules/preflight/judge.ts';
+import { judgeLimit } from '../../shared/rules/preflight/limit.ts';
 import { executeRun, type RunResult } from '../orchestrator/engine/execute-run.ts';
+import { resolveLimit } from '../orchestrator/engine/limit.ts';
 import { makePlan } from '../orchestrator/engine/make-plan.ts';
 import type { Operation } from '../orchestrator/engine/phase.ts';
 import { noWishes, type RunWishes } from '../orchestrator/engine/wishes.ts';
@@ -35,6 +37,8 @@ export interface StartRequest {
   readonly operation: OperationId;
   /** Phases to leave out and places to stand still at; none when absent. */
   readonly wishes?: RunWishes;
+  /** The only hosts to change: host names, `servers` or `agents`. All hosts when absent. */
+  readonly limit?: readonly string[] | undefined;
   /** Names of hosts that do not answer and are skipped. */
   readonly without?: readonly string[];
   /** Name of the cluster, typed to create it although hosts that may run it are skipped; nothing was typed when absent. */
@@ -45,9 +49,9 @@ export interface StartRequest {
 
 /** What a face asks for, in the engine's words. */
 export function startRequest({ clusterId, operation, wishes }: PlanRequest): StartRequest {
-  const { pauseBefore, pauseBetween, skip } = wishes;
+  const { pauseBefore, pauseBetween, skip, limit } = wishes;
   const reasons = new Map(skip.map(({ phaseId, reason }) => [phaseId, reason]));
-  return { clusterId, operation, wishes: { pauseBefore, pauseBetween, skip: reasons } };
+  return { clusterId, operation, limit, wishes: { pauseBefore, pauseBetween, skip: reasons } };
 }
 
 /**
@@ -100,19 +104,25 @@ export async function planRun(
   const withoutBundle = request.operation === 'uninstall';
   const returning = withoutBundle ? await nodesToClean(ctx, deps, request.clusterId) : [];
   const read = await readDesired(ctx, deps, request.clusterId, { withoutBundle, returning });
+  const operation = operations[request.operation];
+  const limit = request.limit && resolveLimit(operation, read.desired, request.limit);
   const desired = await withoutHosts(ctx, deps, read.desired, {
     names: request.without ?? [],
     before: new Set(),
-    removesCluster: operations[request.operation].deletesCluster === true,
+    removesCluster: operation.deletesCluster === true,
   });
   const { newCluster } = request;
   if (newCluster !== undefined) checkTypedName(desired.cluster.name, newCluster);
-  const reading = { ...read, desired: { ...desired, mayCreateCluster: newCluster !== undefined } };
-  const operation = operations[request.operation];
+  const reading = { ...read, desired: { ...desired, limit, mayCreateCluster: newCluster !== undefined } };
+  const unchecked = desired.nodes.map((node) => ({ node, facts: null, error: null }));
   const plan = makePlan({
     operation,
     desired: reading.desired,
-    findings: [...reading.bundleFindings, ...missingBundle(reading, withoutBundle)],
+    findings: [
+      ...reading.bundleFindings,
+      ...missingBundle(reading, withoutBundle),
+      ...judgeLimit({ ...desired, nodes: unchecked }, limit),
+    ],
     deadlines: defaultDeadlines,
     madeAt: isoNow(deps.clock),
     wishes: request.wishes ?? noWishes,

@@ -29,6 +29,9 @@ export interface PlanPageProps {
   readonly onOperation: (operation: OperationId) => void;
   readonly fleet: FleetSnapshot | null;
   readonly connection: Connection;
+  /** Hosts that are selected for the next install; undefined for all. */
+  readonly limit: RunWishesInput['limit'];
+  readonly onLimit: (limit: RunWishesInput['limit']) => void;
   readonly onStarted: (runId: RunId) => void;
   readonly onLeave: () => void;
   readonly onFix: (fix: Fix) => void;
@@ -45,6 +48,8 @@ export function PlanPage({
   onOperation,
   fleet,
   connection,
+  limit,
+  onLimit,
   onStarted,
   onLeave,
   onRefused,
@@ -52,7 +57,12 @@ export function PlanPage({
 }: PlanPageProps) {
   const state = useConnection(connection);
   const client = state.status === 'open' ? state.client : null;
-  const [wishes, setWishes] = useState<RunWishesInput>(noWishes);
+  const canLimit = operation === 'install';
+  const [wishes, setWishes] = useState<RunWishesInput>(canLimit ? { ...noWishes, limit } : noWishes);
+  const onWishes = (changed: RunWishesInput) => {
+    setWishes(changed);
+    if (canLimit) onLimit(changed.limit);
+  };
   const [starting, setStarting] = useState(false);
   const [refusal, setRefusal] = useState<WireError | null>(null);
   const nowMs = useNow();
@@ -80,12 +90,13 @@ export function PlanPage({
     if (plan === null || making) return;
     setStarting(true);
     setRefusal(null);
-    client
-      .call('runs.start', { ...request, typedName, seen: plan.seen })
-      // Who has gone to another screen meanwhile stays there.
-      .then(({ runId }) => shown.current && onStarted(runId), tellFailure);
+    client.call('runs.start', { ...request, typedName, seen: plan.seen }).then(({ runId }) => {
+      onLimit(undefined);
+      // A user who has opened another screen stays there.
+      if (shown.current) onStarted(runId);
+    }, tellFailure);
   };
-  const { name, hostOf, votes, isBusy, isGone } = clusterOn(fleet, clusterId, plan);
+  const { name, hosts, hostOf, votes, isBusy, isGone } = clusterOn(fleet, clusterId, plan);
   const onSave = (said: string) =>
     saveText(said, { fileName: fileNameOf(name, operation), type: 'text/plain' });
   useActions(() =>
@@ -116,7 +127,8 @@ export function PlanPage({
       votes={votes}
       questions={questions}
       wishes={wishes}
-      onWishes={setWishes}
+      onWishes={onWishes}
+      hosts={canLimit ? hosts : []}
       hostOf={hostOf}
       look={look}
       onLook={begin}
@@ -139,6 +151,7 @@ function isHeld(fleet: FleetSnapshot | null, clusterId: ClusterId): boolean {
 
 interface ClusterOnPlan {
   readonly name: string;
+  readonly hosts: FleetSnapshot['nodes'];
   readonly hostOf: (id: NodeId) => string;
   readonly votes: readonly VotesRow[];
   /** Whether a run has it now. */
@@ -155,6 +168,7 @@ function clusterOn(fleet: FleetSnapshot | null, clusterId: ClusterId, plan: Plan
   const voting = nodes.filter(({ role, status }) => role === 'server' && status === 'active');
   return {
     name: cluster?.name ?? plan?.clusterName ?? '',
+    hosts: nodes.filter(({ status }) => status !== 'removed'),
     hostOf,
     votes: plan === null ? [] : votesOnTheWay(plan, new Set(voting.map(({ id }) => id)), hostOf),
     isBusy: isHeld(fleet, clusterId),

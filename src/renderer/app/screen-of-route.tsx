@@ -1,4 +1,4 @@
-import { lazy, Suspense } from 'react';
+import { lazy, Suspense, useState } from 'react';
 import { useStore } from 'zustand';
 import type { WireError } from '../../shared/model/error.ts';
 import type { ClusterId } from '../../shared/model/ids.ts';
@@ -63,6 +63,8 @@ export function ScreenOfRoute({
 }: ScreenOfRouteProps) {
   const about = useAbout(connection);
   const live = useStore(fleet);
+  // Kept while the user fixes a finding on another screen. Otherwise Start would then change all hosts.
+  const [limits, setLimits] = useState<Readonly<Record<string, string[] | undefined>>>({});
   const toFleet = () => go({ screen: 'fleet' });
   switch (route.screen) {
     case 'terminals':
@@ -91,6 +93,8 @@ export function ScreenOfRoute({
           onOperation={(operation) => go(planRoute(route.clusterId, operation))}
           fleet={live.known}
           connection={connection}
+          limit={limits[route.clusterId]}
+          onLimit={(limit) => setLimits((before) => ({ ...before, [route.clusterId]: limit }))}
           onStarted={(runId) => go({ screen: 'run', runId })}
           onLeave={toFleet}
           onFix={(fix) => onFix(route.clusterId, fix)}

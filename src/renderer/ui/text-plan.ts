@@ -28,6 +28,13 @@ export const planText = {
   leaveOut: 'Leave this phase out',
   reason: 'Why; it is kept in the journal and the report',
   pauseBetween: 'Stand still after each group of hosts that was changed',
+  limit: {
+    enable: 'Change only selected hosts',
+    hosts: 'Hosts to change',
+    select: { server: 'Select servers', agent: 'Select agents' },
+    clear: 'Clear',
+    others: 'The other hosts are checked, but not changed.',
+  },
 
   legend: '↩ can be undone · double red line: no way back',
   findings: 'Findings',

@@ -132,6 +132,7 @@ export const text = {
     needsNobodySay: 'What stops, blocks or waits for you is written here, next to what it concerns.',
     install: 'Install…',
     carryOn: 'Carry on…',
+    installPending: 'Install pending hosts…',
     checkAgain: 'Check again…',
     openRun: 'Open run',
     serversZone: 'Servers',

@@ -107,6 +107,8 @@ export const runWishesSchema = z.object({
   pauseBefore: z.array(z.string()).max(100).default([]),
   /** Whether it stands still after each group of hosts that was changed. */
   pauseBetween: z.boolean().default(false),
+  /** The only hosts to change: host names, `servers` or `agents`. All hosts when absent. */
+  limit: z.array(z.string().max(253)).optional(),
   /** Phases to leave out, each with its reason. */
   skip: z
     .array(z.object({ phaseId: z.string(), reason: z.string().max(500) }))

@@ -56,6 +56,8 @@ export const planSchema = z.object({
   pauseBetween: z.boolean().default(false),
   /** Whether the user has typed the cluster's name to create it although a host that cannot be asked may run it already. */
   mayCreateCluster: z.boolean().default(false),
+  /** Names of the only hosts that the run may change; all hosts when absent. */
+  limit: z.array(z.string()).readonly().optional(),
   phases: z.array(plannedPhaseSchema),
   findings: z.array(findingSchema),
 });

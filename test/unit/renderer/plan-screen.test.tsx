@@ -28,6 +28,7 @@ function draw(props: Partial<ComponentProps<typeof PlanScreen>>): string {
       questions={new Map()}
       wishes={noWishes}
       onWishes={noop}
+      hosts={nodes}
       hostOf={hostOf}
       look={null}
       onLook={noop}

@@ -1,3 +1,4 @@
+import { limitText } from '../../../shared/rules/limit-text.ts';
 import { dryRun } from '../../use-cases/dry-run.ts';
 import type { StartRequest } from '../../use-cases/runs.ts';
 import { clusterNamed } from '../../use-cases/sites.ts';
@@ -45,6 +46,7 @@ async function showDryRun(
     command.say('', 'Findings:', ...findingLines(findings));
   }
   command.say('', summaryLine(summary));
+  if (result.plan.limit !== undefined) command.say(limitText(result.plan.limit));
   if (hostKeys.all().length > known) {
     command.say('Host keys that were confirmed here are not kept: the next command asks again.');
   }

@@ -8,6 +8,7 @@ import { clusterFromSiteFile, type SiteArgument } from '../site-argument.ts';
 
 export interface UpArguments extends SiteArgument {
   readonly wishes: NonNullable<StartRequest['wishes']>;
+  readonly limit: StartRequest['limit'];
   readonly without: readonly string[];
   /** Name of the cluster, typed to create it although hosts that may run it are skipped. */
   readonly newCluster: string | null;
@@ -16,10 +17,11 @@ export interface UpArguments extends SiteArgument {
 /** What the options ask of the run. */
 export function runOptionsOf({
   wishes,
+  limit,
   without,
   newCluster,
-}: UpArguments): Pick<StartRequest, 'wishes' | 'without' | 'newCluster'> {
-  return { wishes, without, ...(newCluster !== null && { newCluster }) };
+}: UpArguments): Pick<StartRequest, 'wishes' | 'limit' | 'without' | 'newCluster'> {
+  return { wishes, limit, without, ...(newCluster !== null && { newCluster }) };
 }
 
 /** `muster up`: installs what a site file describes; on a finished cluster it looks, changes nothing and says so. */

@@ -1,6 +1,7 @@
 import type { RunId } from '../../../shared/model/ids.ts';
 import type { OperationId } from '../../../shared/model/plan.ts';
 import { cleanupText } from '../../../shared/rules/cleanup-text.ts';
+import { AFTER_LIMIT, limitText, NO_CHANGES_IN_LIMIT } from '../../../shared/rules/limit-text.ts';
 import { cleanupsOfCluster } from '../../use-cases/cleanups.ts';
 import { reportPath } from '../../use-cases/reports.ts';
 import { silentHosts, skippedHostNames } from '../../use-cases/skipped-hosts.ts';
@@ -81,9 +82,12 @@ function resultLines(
   words: EndWords,
 ): readonly string[] {
   const skipped = skippedHostNames(command.app.deps, started.runId);
-  const unchanged = skipped.length === 0 ? words.unchanged : 'No changes on the hosts that answer.';
+  const { limit } = started.plan;
+  const noChanges = limit === undefined ? words.unchanged : NO_CHANGES_IN_LIMIT;
+  const unchanged = skipped.length === 0 ? noChanges : 'No changes on the hosts that answer.';
   return [
     status === 'unchanged' ? unchanged : words.done,
+    ...(limit === undefined ? [] : [limitText(limit), AFTER_LIMIT]),
     ...(skipped.length === 0 ? [] : [`Skipped because they do not answer: ${skipped.join(', ')}.`]),
     ...cleanupLines(command, started.plan),
   ];

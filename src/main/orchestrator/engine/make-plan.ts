@@ -2,6 +2,7 @@ import { MusterError } from '../../../shared/model/error.ts';
 import type { Finding } from '../../../shared/model/finding.ts';
 import { PLAN_VERSION, type Plan, type PlannedPhase } from '../../../shared/model/plan.ts';
 import { appVersion } from '../../platform/version.ts';
+import { limitedBatches } from './limit.ts';
 import type { Desired, Operation, Phase } from './phase.ts';
 import { wantedOf } from './wanted.ts';
 import { noWishes, type RunWishes } from './wishes.ts';
@@ -27,7 +28,7 @@ export function makePlan(request: PlanRequest): Plan {
   const { operation, desired, findings, deadlines, madeAt, wishes = noWishes } = request;
   checkWishes(operation, wishes);
   const phases = operation.phases.flatMap((phase): PlannedPhase[] => {
-    const batches = phase.plan(desired).map((batch) => batch.map((step) => ({ ...step })));
+    const batches = limitedBatches(phase, desired).map((batch) => batch.map((step) => ({ ...step })));
     const steps = batches.reduce((count, batch) => count + batch.length, 0);
     if (steps === 0) return [];
     const { id, title, purpose, undo } = phase;
@@ -56,6 +57,7 @@ export function makePlan(request: PlanRequest): Plan {
     stageBefore: desired.cluster.installStage,
     pauseBetween: wishes.pauseBetween,
     mayCreateCluster: desired.mayCreateCluster === true,
+    ...(desired.limit !== undefined && { limit: desired.limit }),
     phases,
     findings: [...findings],
   };

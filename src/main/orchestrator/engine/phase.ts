@@ -37,6 +37,8 @@ export interface Desired {
   readonly spareHosts?: readonly SpareHost[];
   /** Hosts that do not answer and that the run continues without; none when absent. */
   readonly skippedHosts?: ReadonlySet<NodeId>;
+  /** Names of the only hosts that the run may change; all hosts when absent. The others are still checked. */
+  readonly limit?: readonly string[] | undefined;
   /** Whether the user has typed the cluster's name to create it although a host that cannot be asked may run it already. */
   readonly mayCreateCluster?: boolean;
 }

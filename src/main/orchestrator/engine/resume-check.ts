@@ -2,6 +2,7 @@ import { MusterError } from '../../../shared/model/error.ts';
 import type { Node } from '../../../shared/model/node.ts';
 import { PLAN_VERSION, type Plan, type PlannedPhase, type PlannedStep } from '../../../shared/model/plan.ts';
 import type { ResumeChangeName, Run } from '../../../shared/model/run.ts';
+import { upCommand } from '../../../shared/rules/limit-text.ts';
 import type { Desired, Operation } from './phase.ts';
 import { isSettled, repeats, type Standing, standsAt } from './standing.ts';
 import { type WantedChange, wantedChanges, wantedOf } from './wanted.ts';
@@ -71,7 +72,7 @@ export function resumeChanges(question: ResumeQuestion): readonly ResumeChange[]
 
 /** @throws MusterError `run-mismatch` naming what was not accepted, and the choices. */
 export function checkAccepted(
-  plan: Pick<Plan, 'clusterName' | 'operation'>,
+  plan: Pick<Plan, 'clusterName' | 'operation' | 'limit'>,
   changes: readonly ResumeChange[],
   accepted: readonly ResumeChangeName[],
 ): void {
@@ -91,8 +92,8 @@ export function checkAccepted(
   );
 }
 
-function newPlan({ operation, clusterName }: Pick<Plan, 'clusterName' | 'operation'>): string {
-  return operation === 'install' ? 'muster up site.yaml' : `muster down ${clusterName}`;
+function newPlan(plan: Pick<Plan, 'clusterName' | 'operation' | 'limit'>): string {
+  return plan.operation === 'install' ? upCommand(plan) : `muster down ${plan.clusterName}`;
 }
 
 function mismatch(plan: Plan, message: string, wayOut?: string): MusterError {

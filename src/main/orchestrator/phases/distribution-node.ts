@@ -8,11 +8,20 @@ import type { CallContext } from '../../platform/call-context.ts';
 import { withFields } from '../../platform/call-context.ts';
 import { existsCommand } from '../../ports/commands.ts';
 import type { HostsEntry, PlaybookName, PlaybookRequest, TaskEvent } from '../../ports/playbook-runner.ts';
-import type { ActResult, LiveCluster, ReadTools, Step, Verdict, WriteTools } from '../engine/phase.ts';
+import { isSelected } from '../engine/limit.ts';
+import type {
+  ActResult,
+  Desired,
+  LiveCluster,
+  ReadTools,
+  Step,
+  Verdict,
+  WriteTools,
+} from '../engine/phase.ts';
 import { isSkipped } from '../engine/skip-hosts.ts';
 import { firstUnmet } from '../waits/first-unmet.ts';
 import { installedVersion } from '../waits/installed-version.ts';
-import { etcdVoter, nodeReady } from '../waits/node-conditions.ts';
+import { etcdVoter, findNode, nodeReady } from '../waits/node-conditions.ts';
 import { unitActive } from '../waits/unit-active.ts';
 import { votersOf, votes } from '../waits/voters.ts';
 import { bundleOf, nodeOf, serversOf, targetOf } from './steps.ts';
@@ -46,16 +55,19 @@ export async function serversAreVoting(
   const names = new Set(
     [...joining.map(nodeOf), ...(await otherEmptyServers(ctx, joining, tools))].map(({ id }) => id),
   );
-  const present = serversOf(tools.desired).filter(
-    ({ id, isInitial }) =>
-      !names.has(id) &&
-      !isSkipped(tools.desired, id) &&
-      (isInitial || tools.nodeById(id).status === 'active'),
+  const { desired } = tools;
+  const isMember = (server: Node) =>
+    server.isInitial ||
+    tools.nodeById(server.id).status === 'active' ||
+    // A server whose join failed may count for the quorum, and this run will not repair it.
+    (!isSelected(desired, server) && live.answers && findNode(live.nodes, server) !== undefined);
+  const present = serversOf(desired).filter(
+    (server) => !names.has(server.id) && !isSkipped(desired, server.id) && isMember(server),
   );
   return firstUnmet(
     present.flatMap((server) => [
-      () => withCure(nodeReady(live, server, tools.desired.cluster), server),
-      () => withCure(etcdVoter(live, server), server),
+      () => withCure(nodeReady(live, server, desired.cluster), server, desired),
+      () => withCure(etcdVoter(live, server), server, desired),
     ]),
   );
 }
@@ -73,7 +85,7 @@ export async function otherEmptyServers(
   const { distribution, dataDir } = desired.cluster;
   if (!joining.some(({ node }) => node?.role === 'server')) return [];
   const empty: Node[] = [];
-  for (const server of serversOf(desired)) {
+  for (const server of serversOf(desired).filter((each) => isSelected(desired, each))) {
     const { id, facts, status } = tools.nodeById(server.id);
     if (isSkipped(desired, id) || status === 'pending' || joining.some(({ nodeId }) => nodeId === id))
       continue;
@@ -118,8 +130,14 @@ function joinProblem(
 }
 
 /** What to do about a server that keeps others from joining. */
-function withCure(verdict: Verdict, { hostname }: Node): Verdict {
+function withCure(verdict: Verdict, server: Node, desired: Desired): Verdict {
   if (verdict.state !== 'not-yet') return verdict;
+  const { hostname } = server;
+  if (!isSelected(desired, server))
+    return {
+      ...verdict,
+      cure: `No node can join while ${hostname} is down. Start it, or start a new run that includes it.`,
+    };
   const gone = `If it is gone for good, remove it from the cluster (kubectl delete node ${hostname}), then add: --without ${hostname}`;
   return {
     ...verdict,

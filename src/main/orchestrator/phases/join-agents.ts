@@ -4,7 +4,7 @@ import { installedBefore } from './installed-before.ts';
 import { joinAccess, removeReplacedNodes } from './join-cluster.ts';
 import { previewPlaybook } from './preview-playbook.ts';
 import { stageBundle } from './stage-bundle.ts';
-import { agentsOf, inBatches } from './steps.ts';
+import { inBatches, selectedAgentsOf } from './steps.ts';
 import { agentsTakeBack } from './take-back-nodes.ts';
 
 /** The other agents, in batches: the supervisor serves ten joins at a time and lets the rest try again. */
@@ -17,7 +17,7 @@ export const joinAgents: ChangingPhase = {
   undo: 'Takes the agents out of the cluster and uninstalls them.',
   nodeStatus: { during: 'installing', after: 'active' },
   plan: (desired) =>
-    inBatches('join-agents', agentsOf(desired).slice(1), {
+    inBatches('join-agents', selectedAgentsOf(desired).slice(1), {
       size: desired.cluster.agentBatchSize,
       title: (node) => `Join agent ${node.hostname}`,
     }),

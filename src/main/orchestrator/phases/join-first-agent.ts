@@ -4,7 +4,7 @@ import { installedBefore } from './installed-before.ts';
 import { joinAccess, removeReplacedNodes } from './join-cluster.ts';
 import { previewPlaybook } from './preview-playbook.ts';
 import { stageBundle } from './stage-bundle.ts';
-import { agentsOf, oneByOne } from './steps.ts';
+import { oneByOne, selectedAgentsOf } from './steps.ts';
 import { agentsTakeBack } from './take-back-nodes.ts';
 
 /** One agent goes first and proves the path for the others. */
@@ -17,7 +17,11 @@ export const joinFirstAgent: ChangingPhase = {
   undo: 'Takes the agent out of the cluster and uninstalls it.',
   nodeStatus: { during: 'installing', after: 'active' },
   plan: (desired) =>
-    oneByOne('join-first-agent', agentsOf(desired).slice(0, 1), (node) => `Join agent ${node.hostname}`),
+    oneByOne(
+      'join-first-agent',
+      selectedAgentsOf(desired).slice(0, 1),
+      (node) => `Join agent ${node.hostname}`,
+    ),
   gate: serversAreVoting,
   verify: nodeIsIn,
   preview: async (ctx, batch, tools) =>

@@ -3,6 +3,7 @@ import type { Finding } from '../../../shared/model/finding.ts';
 import type { Node } from '../../../shared/model/node.ts';
 import { clusterDataOf } from '../../../shared/rules/existing-cluster.ts';
 import { judgePreflight } from '../../../shared/rules/preflight/judge.ts';
+import { judgeLimit } from '../../../shared/rules/preflight/limit.ts';
 import { judgeNewCluster, judgeSpareHosts } from '../../../shared/rules/preflight/membership.ts';
 import { type PreflightInput, seenNodes } from '../../../shared/rules/preflight/rule.ts';
 import { type CallContext, withDeadline } from '../../platform/call-context.ts';
@@ -38,6 +39,7 @@ export const preflight: ObservingPhase = {
     const findings = [
       ...tools.bundleFindings,
       ...judgePreflight(seenNow),
+      ...judgeLimit(seenNow, tools.desired.limit),
       ...(isSecond === null ? [] : [isSecond]),
       ...(await checkSpareHosts(ctx, seenNow, tools)),
       ...(await judgeInstalledNodes(ctx, reached, tools)),

@@ -4,6 +4,7 @@ import { type StepId, stepIdSchema } from '../../../shared/model/ids.ts';
 import type { Node } from '../../../shared/model/node.ts';
 import type { PlannedStep } from '../../../shared/model/plan.ts';
 import { mapLimited } from '../../platform/limited.ts';
+import { isSelected } from '../engine/limit.ts';
 import type { ActResult, Batches, Desired, Step } from '../engine/phase.ts';
 
 /** Id of a node's step: stable over plans of the same cluster. */
@@ -62,8 +63,9 @@ export function serversOf(desired: Desired): readonly Node[] {
   return desired.nodes.filter((node) => node.role === 'server');
 }
 
-export function agentsOf(desired: Desired): readonly Node[] {
-  return desired.nodes.filter((node) => node.role === 'agent');
+/** The agents that the run may change. The first one is the canary. */
+export function selectedAgentsOf(desired: Desired): readonly Node[] {
+  return desired.nodes.filter((node) => node.role === 'agent' && isSelected(desired, node));
 }
 
 /** The node of a step that is known to concern one. */

@@ -6,7 +6,7 @@ import type { ChangingPhase, ReadTools, Step, Verdict } from '../engine/phase.ts
 import { distributionAbsent } from '../waits/distribution-absent.ts';
 import { runPlaybook } from './distribution-node.ts';
 import { previewPlaybook } from './preview-playbook.ts';
-import { agentsOf, inBatches, nodeOf, oneByOne, serversOf, targetOf } from './steps.ts';
+import { inBatches, nodeOf, oneByOne, selectedAgentsOf, serversOf, targetOf } from './steps.ts';
 
 const common = {
   kind: 'change',
@@ -25,7 +25,7 @@ export const uninstallAgents: ChangingPhase = {
   title: 'Uninstall agents',
   purpose: 'Stop the agents and take everything of the cluster off them.',
   plan: (desired) =>
-    inBatches('uninstall-agents', agentsOf(desired), {
+    inBatches('uninstall-agents', selectedAgentsOf(desired), {
       size: desired.cluster.agentBatchSize,
       title: (node) => `Uninstall agent ${node.hostname}`,
     }),

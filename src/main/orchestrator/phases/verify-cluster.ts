@@ -1,8 +1,9 @@
 import type { Node } from '../../../shared/model/node.ts';
+import { isSelected } from '../engine/limit.ts';
 import type { LiveCluster, ObservingPhase } from '../engine/phase.ts';
 import { isSkipped } from '../engine/skip-hosts.ts';
 import { firstUnmet } from '../waits/first-unmet.ts';
-import { etcdVoter, nodeReady } from '../waits/node-conditions.ts';
+import { etcdVoter, findNode, nodeReady } from '../waits/node-conditions.ts';
 import { onCluster } from './steps.ts';
 
 /** Proves the whole: every node Ready in its version, every server a voter; names who is in it besides, which is no fault of the install. */
@@ -17,9 +18,14 @@ export const verifyCluster: ObservingPhase = {
   plan: (desired) => onCluster('verify-cluster', `Verify ${desired.cluster.name}`),
   verify: async (ctx, _step, tools) => {
     const { nodes, cluster } = tools.desired;
-    const reached = nodes.filter(({ id }) => !isSkipped(tools.desired, id));
-    const servers = reached.filter(({ role }) => role === 'server');
     const live = await tools.liveCluster(ctx);
+    // An agent outside the limit may be down, but the cluster needs every server that has joined.
+    const hasJoined = (node: Node) =>
+      node.status === 'active' || (live.answers && findNode(live.nodes, node) !== undefined);
+    const reached = nodes
+      .filter(({ id }) => !isSkipped(tools.desired, id))
+      .filter((node) => isSelected(tools.desired, node) || (node.role === 'server' && hasJoined(node)));
+    const servers = reached.filter(({ role }) => role === 'server');
     const verdict = await firstUnmet([
       ...reached.map((node) => () => nodeReady(live, node, cluster)),
       ...servers.map((server) => () => etcdVoter(live, server)),

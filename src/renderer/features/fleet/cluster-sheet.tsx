@@ -178,7 +178,7 @@ function Actions({ row, onOpenRun, onInstall, onTopology, onContact }: ClusterSh
       {onlyRun || cluster.origin === 'registered' || row.servers.length === 0 ? null : (
         <button
           type="button"
-          className={`btn ${cluster.installStage === 'completed' ? '' : 'primary'}`}
+          className={`btn ${cluster.installStage === 'completed' && !hasPendingHosts(row) ? '' : 'primary'}`}
           onClick={() => onInstall(cluster.id)}
         >
           {installLabel(row)}
@@ -194,7 +194,13 @@ function isLeaving({ operation, status }: NonNullable<ClusterRow['run']>['run'])
   return operation === 'uninstall' && status !== 'done' && status !== 'unchanged';
 }
 
-function installLabel({ cluster, run }: ClusterRow): string {
-  if (cluster.installStage === 'completed') return text.fleet.checkAgain;
+function hasPendingHosts({ servers, agents }: ClusterRow): boolean {
+  return [...servers, ...agents].some(({ status }) => status === 'pending');
+}
+
+function installLabel(row: ClusterRow): string {
+  const { cluster, run } = row;
+  if (cluster.installStage === 'completed')
+    return hasPendingHosts(row) ? text.fleet.installPending : text.fleet.checkAgain;
   return run === null || run.run.status === 'rolled-back' ? text.fleet.install : text.fleet.carryOn;
 }

@@ -1,6 +1,7 @@
 import type { RunSpans, RunWishesInput } from '../../../shared/contract/runs.ts';
 import type { NodeId } from '../../../shared/model/ids.ts';
 import type { Plan, PlannedPhase } from '../../../shared/model/plan.ts';
+import { limitText } from '../../../shared/rules/limit-text.ts';
 import { visible } from '../../../shared/rules/plain-text.ts';
 import { text } from '../../ui/text.ts';
 import { clockSpan } from '../../ui/time.ts';
@@ -72,6 +73,7 @@ export interface TextOfPlan {
 /** A plan as text, for a file: with what a person wishes otherwise of it. */
 export function planAsText(plan: Plan, { rows, wishes, hostOf }: TextOfPlan): string {
   const head = `${text.plan.heading(text.operation[plan.operation], plan.clusterName)}\n${plan.madeAt}\n`;
+  const limit = plan.limit === undefined ? [] : [limitText(plan.limit), ''];
   const phases = rows.map(({ phase, number, where, time, isNoReturn }) =>
     [
       ...(isNoReturn ? [`--- ${text.plan.noReturn(phase.title)}`] : []),
@@ -87,7 +89,7 @@ export function planAsText(plan: Plan, { rows, wishes, hostOf }: TextOfPlan): st
       [`${rule} ${subject.name}: ${seen} ${why}`, ...cure].join('\n   '),
     );
   // What hosts wrote may stand in findings and reasons: in the file nothing of it can hide or turn the text.
-  return visible(`${[head, ...phases, '', ...findings].join('\n')}\n`);
+  return visible(`${[head, ...limit, ...phases, '', ...findings].join('\n')}\n`);
 }
 
 /** What a person wishes otherwise of a phase. */

@@ -7,6 +7,7 @@ import type { VotesRow } from '../../../shared/rules/votes.ts';
 import { Stamp } from '../../ui/parts.tsx';
 import { text } from '../../ui/text.ts';
 import { timeOfDay } from '../../ui/time.ts';
+import type { HostSelectionProps } from './host-selection.tsx';
 import type { Look } from './look-verdict.ts';
 import { PlanLook } from './plan-look.tsx';
 import { PlanPhases } from './plan-phases.tsx';
@@ -26,6 +27,8 @@ export interface PlanScreenProps {
   readonly spans: RunSpans | null;
   readonly votes: readonly VotesRow[];
   readonly questions: ReadonlyMap<string, string>;
+  /** Hosts that the run can be limited to. */
+  readonly hosts: HostSelectionProps['hosts'];
   readonly wishes: RunWishesInput;
   readonly onWishes: (wishes: RunWishesInput) => void;
   readonly hostOf: (id: NodeId) => string;
@@ -86,6 +89,7 @@ export function PlanScreen(props: PlanScreenProps) {
             error={error}
             look={props.look}
             busy={props.busy}
+            hosts={props.hosts}
             wishes={wishes}
             onWishes={onWishes}
             making={props.making}

@@ -12,6 +12,7 @@ import { sameFindings } from '../../ui/same-findings.ts';
 import { text } from '../../ui/text.ts';
 import { wordSpan } from '../../ui/time.ts';
 import { isNameTyped, TypedName } from '../../ui/typed-name.tsx';
+import { HostSelection, type HostSelectionProps } from './host-selection.tsx';
 import type { Look } from './look-verdict.ts';
 import { lookVerdict, spokenFindings } from './look-verdict.ts';
 
@@ -115,6 +116,8 @@ export interface PlanStartProps {
   readonly error: WireError | null;
   /** Whether a run has the cluster now. */
   readonly busy: boolean;
+  /** Hosts that the run can be limited to. */
+  readonly hosts: HostSelectionProps['hosts'];
   readonly wishes: RunWishesInput;
   readonly onWishes: (wishes: RunWishesInput) => void;
   readonly making: boolean;
@@ -140,6 +143,11 @@ export function PlanStart(props: PlanStartProps) {
         if (!disabled) onStart(typed.trim());
       }}
     >
+      <HostSelection
+        hosts={props.hosts}
+        limit={wishes.limit}
+        onLimit={(limit) => onWishes({ ...wishes, limit })}
+      />
       <label className="accept">
         <input
           type="checkbox"

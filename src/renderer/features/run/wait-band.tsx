@@ -4,6 +4,7 @@ import type { WireError } from '../../../shared/model/error.ts';
 import type { NodeId } from '../../../shared/model/ids.ts';
 import type { RunStep } from '../../../shared/model/run.ts';
 import { cureInWindow } from '../../../shared/rules/cure-in-window.ts';
+import { limitText, NO_CHANGES_IN_LIMIT } from '../../../shared/rules/limit-text.ts';
 import { visible } from '../../../shared/rules/plain-text.ts';
 import type { RunView } from '../../stores/projections/run-projection.ts';
 import { Mark, type MarkName, type Tone } from '../../ui/mark.tsx';
@@ -146,11 +147,19 @@ function UndoingBand({
   return <Band tone="blue" mark="undoing" sentence={sentence} foot={foot} />;
 }
 
+function SuccessBand({ run, appNow }: { run: RunView; appNow: number }) {
+  const { status, plan } = run.snapshot.run;
+  const limit = plan.limit && limitText(plan.limit);
+  const span = wordSpan(runSpanMs(run, appNow));
+  if (status === 'done')
+    return <Band tone="green" mark="verified" sentence={text.run.doneIn(span)} foot={limit} />;
+  const sentence = limit === undefined ? text.run.unchangedIn(span) : NO_CHANGES_IN_LIMIT;
+  return <Band tone="green" mark="held" sentence={sentence} foot={limit} />;
+}
+
 function EndedBand({ run, appNow }: { run: RunView; appNow: number }) {
   const { status, error } = run.snapshot.run;
-  const span = wordSpan(runSpanMs(run, appNow));
-  if (status === 'done') return <Band tone="green" mark="verified" sentence={text.run.doneIn(span)} />;
-  if (status === 'unchanged') return <Band tone="green" mark="held" sentence={text.run.unchangedIn(span)} />;
+  if (status === 'done' || status === 'unchanged') return <SuccessBand run={run} appNow={appNow} />;
   if (status === 'cancelled') return <Band tone="ink" mark="removed" sentence={text.run.cancelled} />;
   if (status === 'paused') return <Band tone="ochre" mark="waiting" sentence={text.run.paused} />;
   if (status === 'rolled-back') return <Band tone="ink" mark="undone" sentence={text.run.rolledBack} />;

@@ -1,0 +1,35 @@
+import type { Finding } from '../../model/finding.ts';
+import { clusterDataOf } from '../existing-cluster.ts';
+import { serverCountAdvice } from '../quorum.ts';
+import { isInstalled } from './installed.ts';
+import { block, clusterSubject, findingOf, type PreflightInput, warn } from './rule.ts';
+
+const rule = {
+  number: 'F211',
+  why: 'The quorum also depends on the servers that are not selected.',
+} as const;
+
+/** Checks the servers that a limited run does not change. @param limit names of the selected hosts; undefined for all. */
+export function judgeLimit(input: PreflightInput, limit: readonly string[] | undefined): readonly Finding[] {
+  if (limit === undefined) return [];
+  const { cluster } = input;
+  const servers = input.nodes.filter(({ node }) => node.role === 'server');
+  const others = servers
+    .filter(({ node }) => !limit.includes(node.hostname))
+    .map(({ node, facts }) => {
+      const wasInstalled = isInstalled(node, cluster);
+      const hasData =
+        facts === null ? wasInstalled : clusterDataOf(cluster.distribution, facts)?.hasDatastore === true;
+      return { name: node.hostname, wasInstalled, hasData };
+    });
+  const empty = others.filter(({ hasData }) => !hasData);
+  const verdicts = empty
+    .filter(({ wasInstalled }) => wasInstalled)
+    .map(({ name }) =>
+      block(`${name} has lost its cluster data and is not selected`, `Add ${name} to the selected hosts.`),
+    );
+  const advice = empty.length === 0 ? null : serverCountAdvice(servers.length - empty.length);
+  if (advice !== null)
+    verdicts.push(warn(advice, 'Select the other servers too, or install them in the next run.'));
+  return verdicts.map((verdict) => findingOf(rule, { ...verdict, subject: clusterSubject(input) }));
+}
