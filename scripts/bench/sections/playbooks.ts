@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { exportInventory } from '../../../src/main/ansible/inventory.ts';
 import type { CallContext } from '../../../src/main/platform/call-context.ts';
@@ -59,15 +60,21 @@ async function compare(
     await waitForCalm(ctx, manner);
     const cold = await onHosts();
     const sent = sentPerHost();
+    const cpu: Record<'muster' | 'controlNode', number[]> = { muster: [], controlNode: [] };
     const { first, second } = await alternate(
       manner.cheap,
-      onHosts,
-      async () => (await runOnControlNode(ctx, workshop, lab, { argv, inventory })).seconds,
+      recordCpu(cpu.muster, onHosts),
+      recordCpu(
+        cpu.controlNode,
+        async () => (await runOnControlNode(ctx, workshop, lab, { argv, inventory })).seconds,
+      ),
     );
     return [
       { name: `One playbook, hosts: ${hosts.length}`, unit: 's', values: first },
       { name: '  from a control node', unit: 's', values: second },
       { name: '  as a ratio to it', unit: '×', values: ratios(first, second), aim: { atMost } },
+      { name: '  CPU time on the laptop', unit: 's', values: cpu.muster },
+      { name: '  CPU time on the control node', unit: 's', values: cpu.controlNode },
       { name: '  first time, with login and delivery', unit: 's', values: [cold] },
       { name: '  sent per host, first time', unit: 'kB', values: [sent / 1000], aim: { atMost: 3000 } },
       { name: '  sent per host, later', unit: 'B', values: [sentPerHost()], aim: { atMost: 0 } },
@@ -75,4 +82,22 @@ async function compare(
   } finally {
     await bench.dispose();
   }
+}
+
+/** Appends the CPU seconds that this process and its finished children use during each call. Lab hosts are not counted. */
+function recordCpu(samples: number[], work: () => Promise<number>): () => Promise<number> {
+  const used = () => {
+    // Fields 14 to 17 of proc_pid_stat(5), in hundredths of a second.
+    const ticks = readFileSync('/proc/self/stat', 'utf8')
+      .replace(/^.*\) /, '')
+      .split(' ')
+      .slice(11, 15);
+    return ticks.reduce((sum, each) => sum + Number(each), 0) / 100;
+  };
+  return async () => {
+    const before = used();
+    const result = await work();
+    samples.push(used() - before);
+    return result;
+  };
 }
