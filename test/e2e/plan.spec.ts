@@ -5,6 +5,16 @@ import { expect, test } from './served-app.ts';
 test.describe('a plan', () => {
   test.use({ options: { script: 'good', pace: 5, empty: false, holdBefore: 'start' } });
 
+  test('does not start when Enter is pressed on a checkbox', async ({ page, served }) => {
+    await page.goto(served.face.url);
+    await page.getByRole('link', { name: 'Plan', exact: true }).click();
+    await page.getByLabel('Change only selected hosts').check();
+    const start = page.getByRole('button', { name: 'Start', exact: true });
+    await expect(start).toBeEnabled();
+    await page.getByRole('checkbox', { name: 'km7-s2' }).press('Enter');
+    expect(await start.isEnabled()).toBe(true);
+  });
+
   test('is read with its dry run, and a start that is refused is told also to who went away', async ({
     page,
     served,

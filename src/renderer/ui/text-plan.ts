@@ -33,7 +33,7 @@ export const planText = {
     hosts: 'Hosts to change',
     select: { server: 'Select servers', agent: 'Select agents' },
     clear: 'Clear',
-    others: 'The other hosts are checked, but not changed.',
+    others: 'Preflight still runs on all hosts.',
   },
 
   legend: '↩ can be undone · double red line: no way back',

@@ -138,6 +138,12 @@ export function PlanStart(props: PlanStartProps) {
   return (
     <form
       className="plan-start"
+      onKeyDown={(event) => {
+        // Browsers submit a form on Enter in a checkbox. That would change the host that the user meant to deselect.
+        const { key, target } = event;
+        if (key === 'Enter' && target instanceof HTMLInputElement && target.type === 'checkbox')
+          event.preventDefault();
+      }}
       onSubmit={(event) => {
         event.preventDefault();
         if (!disabled) onStart(typed.trim());
