@@ -32,7 +32,7 @@ describe.skipIf(!isRoot)('a cluster for one laptop at a time (skipped without ro
   afterEach(async () => {
     await one.dispose();
     await two.dispose();
-    await lab.sh('server-1', 'rm -rf /var/lib/muster');
+    await lab.reset('server-1');
   });
   afterAll(() => removeLab(name));
 
@@ -43,17 +43,31 @@ describe.skipIf(!isRoot)('a cluster for one laptop at a time (skipped without ro
   test('is held while a run works, refused to others, and free and without a trace afterwards', async () => {
     const running = one.start(['--json', 'up', await site(one)]);
     await running.event(({ body }) => body.type === 'phase' && body.phaseId === 'stage-bundle');
+    // Suspended, so that it keeps the lock however long the other laptop takes.
+    running.signal('SIGSTOP');
     const held = await note();
     expect(held).toContain('"operation":"install"');
 
     const refused = await two.run(['up', await site(two)]);
-    expect(refused.code).toBe(4);
+    expect(refused.code, refused.stdout + refused.stderr).toBe(4);
     expect(refused.stderr).toMatch(
       /^muster: Cluster edge is locked by \S+ at \S+ \(install, run-\S+\), since \S+, last renewed \d+ s ago\.$/m,
     );
     expect(refused.stderr).toMatch(/-> Wait until that run has ended\..*muster unlock edge/);
     expect(await note()).toContain(/"id": "(.*)"/.exec(held)?.[1] ?? 'no id');
     expect((await two.status()).run?.status).toBe('stopped');
+    running.signal('SIGCONT');
+
+    // The host is half installed now. The other laptop must not be told to uninstall it.
+    await running.event(({ body }) => body.type === 'phase' && body.phaseId === 'fetch-kubeconfig');
+    running.signal('SIGSTOP');
+    for (const [command = '', ...options] of [['up'], ['up', '--dry-run'], ['check']]) {
+      const { code, stdout, stderr } = await two.run([command, await site(two), ...options]);
+      expect(stdout + stderr).not.toContain('k3s-uninstall.sh');
+      expect(stderr).toContain('Cluster edge is locked by');
+      expect(code).toBe(4);
+    }
+    running.signal('SIGCONT');
 
     expect((await running.ended).code).toBe(0);
     expect(await note()).toBe('');
@@ -75,7 +89,7 @@ describe.skipIf(!isRoot)('a cluster for one laptop at a time (skipped without ro
       await lab.sh('server-1', noteOf(age));
       const file = await site(one);
       const refused = await one.run(['up', file]);
-      expect(refused.code).toBe(4);
+      expect(refused.code, refused.stdout + refused.stderr).toBe(4);
       expect(refused.stderr).toContain('Cluster edge is locked by anna at laptop-7 (install, run-7)');
       expect(refused.stderr).toMatch(cure);
 
@@ -124,7 +138,6 @@ describe.skipIf(!isRoot)('a cluster for one laptop at a time (skipped without ro
     await lab.sh('server-1', noteOf(0));
     running.signal('SIGCONT');
     const ended = await running.ended;
-    await lab.heal('server-1');
     expect(ended.code).toBe(4);
     expect(ended.stdout).toContain('"code":"lease-lost"');
     expect(ended.stdout).toContain('It is now locked by anna at laptop-7');

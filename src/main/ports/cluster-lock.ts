@@ -1,3 +1,4 @@
+import type { MusterError } from '../../shared/model/error.ts';
 import type { FoundLease } from '../../shared/model/lease.ts';
 import type { LockScope } from '../../shared/rules/lock-majority.ts';
 import type { CallContext } from '../platform/call-context.ts';
@@ -40,6 +41,12 @@ export interface ClusterLocks {
   forRun(owner: LockOwner): ClusterLock;
   /** The lease on one server; null where there is none. */
   look(ctx: CallContext, server: HostTarget): Promise<FoundLease | null>;
+  /** The error `cluster-leased` if an active run has locked one of these servers. Stale locks and servers that cannot be asked do not count. */
+  findConflict(
+    ctx: CallContext,
+    clusterName: string,
+    servers: readonly HostTarget[],
+  ): Promise<MusterError | null>;
   /** Removes the lease that was found. @returns false where it is another one by now, or none. */
   break(ctx: CallContext, server: HostTarget, found: FoundLease): Promise<boolean>;
 }

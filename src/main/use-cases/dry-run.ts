@@ -98,6 +98,7 @@ export function previewTools(
     reportExists: () => false,
     // A dry run changes nothing, so it needs no lock.
     lock: { look: () => Promise.resolve(null) },
+    locks: { findConflict: (ctx, cluster, servers) => deps.locks.findConflict(ctx, cluster, servers) },
     compareSettings: settingsComparer(deps, desired),
     portableKubeconfig: deps.portableKubeconfig,
     checkPlaybook: (ctx, request, onTask) => playbooks.run(ctx, { ...request, check: true }, onTask),

@@ -5,7 +5,7 @@ import { judgePreflight } from '../../shared/rules/preflight/judge.ts';
 import type { PreflightNode } from '../../shared/rules/preflight/rule.ts';
 import type { Desired } from '../orchestrator/engine/phase.ts';
 import { judgeInstalledNodes } from '../orchestrator/phases/installed-nodes.ts';
-import { checkSpareHosts } from '../orchestrator/phases/preflight.ts';
+import { checkSpareHosts, findOtherRun } from '../orchestrator/phases/preflight.ts';
 import type { CallContext } from '../platform/call-context.ts';
 import { isoNow } from '../platform/clock.ts';
 import { mapLimited } from '../platform/limited.ts';
@@ -20,6 +20,7 @@ const PARALLEL_HOSTS = 20;
 /**
  * Looks at every host once and judges what was seen. A host that cannot be reached is a finding, not an end: the others are
  * judged all the same. A changed host key does end it.
+ * @throws MusterError `cluster-leased` instead of blockers while another run is changing the cluster.
  */
 export async function observeAndJudge(
   ctx: CallContext,
@@ -32,12 +33,18 @@ export async function observeAndJudge(
   deps.stores.nodes.setFactsOfAll(new Map(seen));
   const { cluster, bundle } = desired;
   const reached = nodes.flatMap(({ node, facts }) => (facts === null ? [] : [{ ...node, facts }]));
-  return [
+  const input = { cluster, nodes, bundle };
+  const { tools } = previewTools(deps, reading);
+  const findings = [
     ...bundleFindings,
-    ...judgePreflight({ cluster, nodes, bundle }),
-    ...(await checkSpareHosts(ctx, { cluster, nodes, bundle }, { desired, hosts: deps.hosts })),
-    ...(await judgeInstalledNodes(ctx, reached, previewTools(deps, reading).tools)),
+    ...judgePreflight(input),
+    ...(await checkSpareHosts(ctx, input, tools)),
+    ...(await judgeInstalledNodes(ctx, reached, tools)),
   ];
+  const isBlocked = findings.some(({ severity }) => severity === 'block');
+  const locked = isBlocked ? await findOtherRun(ctx, input, tools) : null;
+  if (locked !== null) throw locked;
+  return findings;
 }
 
 async function lookAt(

@@ -132,6 +132,7 @@ export function toolsFor(
     reportExists: () => reportWritten(deps, run.id),
     writeReport: () => writeRunReport(deps, run.id),
     lock,
+    locks: deps.locks,
     compareSettings: settingsComparer(deps, reading.desired),
     portableKubeconfig: deps.portableKubeconfig,
   };

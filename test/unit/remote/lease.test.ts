@@ -213,6 +213,13 @@ describe('a lease', () => {
     expect(error.cure).toMatch(/muster unlock edge$/);
   });
 
+  it('is no conflict if its server cannot be asked, and looking for one leaves nothing behind', async () => {
+    expect(await laptop('two').findConflict(ctx, 'edge', [server])).toBeNull();
+    expect(await left()).toEqual([]);
+    await lockOf(laptop('one')).acquire(ctx, on(server));
+    expect(await laptop('two', { down: () => true }).findConflict(ctx, 'edge', [server])).toBeNull();
+  });
+
   it('is renewed while it is held', async () => {
     const lock = lockOf(laptop('one'));
     await lock.acquire(ctx, on(server));
@@ -272,6 +279,8 @@ describe('a lease', () => {
     )?.[1];
     const earlier = createLockThatStays({ ...own, pid, start: start ?? '' });
     await earlier.acquire(ctx, on(server));
+    const conflict = await laptop('one', { process: own }).findConflict(ctx, 'edge', [server]);
+    expect(conflict?.code).toBe(taken ? undefined : 'cluster-leased');
     const lines: string[] = [];
     const log = { ...ctx.log, warn: (text: string) => void lines.push(text) };
     const taking = lockOf(laptop('one', { process: own })).acquire({ ...ctx, log }, on(server));

@@ -12,7 +12,7 @@ import type { SettingDifference } from '../../../shared/rules/preflight/installe
 import type { CallContext } from '../../platform/call-context.ts';
 import type { BundleLibrary } from '../../ports/bundles.ts';
 import type { ClusterAccess, ClusterNode } from '../../ports/cluster-api.ts';
-import type { ClusterLock } from '../../ports/cluster-lock.ts';
+import type { ClusterLock, ClusterLocks } from '../../ports/cluster-lock.ts';
 import type { HostTarget } from '../../ports/host-target.ts';
 import type { HostReader, HostWriter } from '../../ports/hosts.ts';
 import type { InstalledNode } from '../../ports/installed-settings.ts';
@@ -99,6 +99,7 @@ export interface ReadTools {
   readonly reportExists: () => boolean;
   /** The lock of this run on its cluster. */
   readonly lock: Pick<ClusterLock, 'look'>;
+  readonly locks: Pick<ClusterLocks, 'findConflict'>;
   /** Settings that an installed node has otherwise than the site file says. */
   readonly compareSettings: (installed: InstalledNode) => readonly SettingDifference[];
   /** An admin kubeconfig made usable from elsewhere: registration address and the cluster's own name in it. */

@@ -2,6 +2,7 @@ import { MusterError } from '../../../shared/model/error.ts';
 import type { Finding } from '../../../shared/model/finding.ts';
 import type { Node } from '../../../shared/model/node.ts';
 import { clusterDataOf } from '../../../shared/rules/existing-cluster.ts';
+import { lockedNodes } from '../../../shared/rules/lock-majority.ts';
 import { judgePreflight } from '../../../shared/rules/preflight/judge.ts';
 import { judgeLimit } from '../../../shared/rules/preflight/limit.ts';
 import { judgeNewCluster, judgeSpareHosts } from '../../../shared/rules/preflight/membership.ts';
@@ -11,7 +12,7 @@ import { mapLimited } from '../../platform/limited.ts';
 import type { ObservingPhase, ReadTools, SpareHost } from '../engine/phase.ts';
 import { isSkipped } from '../engine/skip-hosts.ts';
 import { judgeInstalledNodes } from './installed-nodes.ts';
-import { onCluster } from './steps.ts';
+import { onCluster, targetOf } from './steps.ts';
 
 const PARALLEL_HOSTS = 20;
 /** For all spare hosts together: a site can have thousands that are switched off. */
@@ -44,8 +45,10 @@ export const preflight: ObservingPhase = {
       ...(await checkSpareHosts(ctx, seenNow, tools)),
       ...(await judgeInstalledNodes(ctx, reached, tools)),
     ].filter(({ subject }) => subject.kind !== 'node' || !skipped.has(subject.name));
-    tools.reportFindings(findings);
     const blocking = findings.filter(({ severity }) => severity === 'block');
+    const locked = blocking.length === 0 ? null : await findOtherRun(ctx, seenNow, tools);
+    if (locked !== null) return { state: 'broken', error: locked };
+    tools.reportFindings(findings);
     if (blocking.length > 0) return { state: 'broken', error: blockedError(blocking) };
     const warnings = findings.filter(({ severity }) => severity === 'warn').length;
     return {
@@ -54,6 +57,21 @@ export const preflight: ObservingPhase = {
     };
   },
 };
+
+/**
+ * Hosts that another run is changing look half installed, and the fix for that finding is to uninstall them. Report its lock instead.
+ * @returns the error `cluster-leased`, or null if no other run is active.
+ */
+export function findOtherRun(
+  ctx: CallContext,
+  input: PreflightInput,
+  { desired, locks }: Pick<ReadTools, 'desired' | 'locks'>,
+): Promise<MusterError | null> {
+  // Each rejected sudo password may count towards a lockout.
+  const readable = seenNodes(input).flatMap(({ node, facts }) => (facts.sudo === 'denied' ? [] : [node]));
+  const servers = lockedNodes(readable).map((node) => targetOf(desired, node));
+  return locks.findConflict(ctx, desired.cluster.name, servers);
+}
 
 /** If the cluster would be created, asks the hosts without a role whether they run it already. */
 export async function checkSpareHosts(

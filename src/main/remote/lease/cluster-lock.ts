@@ -115,7 +115,7 @@ export class MajorityLock implements ClusterLock {
     for (const server of request.targets.toSorted((a, b) => (a.name < b.name ? -1 : 1))) {
       try {
         const found = await this.#lockServer(ctx, server, { owner, instead: '' });
-        if (found?.stale === false) throw locked(this.#parts.owner, found);
+        if (found?.stale === false) throw lockedError(this.#parts.owner.clusterName, found);
         if (found !== null) stale.set(server, found);
       } catch (error) {
         ctx.signal.throwIfAborted();
@@ -143,7 +143,7 @@ export class MajorityLock implements ClusterLock {
     this.#asked.add(server);
     const renewedAtMs = ctx.clock.now();
     let answer = await ask(instead);
-    if (answer.is === 'held' && (await this.#isLeftover(answer.found))) {
+    if (answer.is === 'held' && (await isLeftover(this.#parts, answer.found))) {
       ctx.log.warn(
         `${server.name} was locked by a process of this laptop that has ended: ${leaseHolder(answer.found)}. Taking over.`,
       );
@@ -202,14 +202,6 @@ export class MajorityLock implements ClusterLock {
   async #owner(): Promise<string> {
     const { runId, operation } = this.#parts.owner;
     return JSON.stringify({ ...(await this.#parts.taker()), runId, operation });
-  }
-
-  async #isLeftover(found: FoundLease): Promise<boolean> {
-    const { lease } = found;
-    if (lease === null) return false;
-    const { laptop, process } = await this.#parts.taker();
-    const startOfHolder = (await startOfProcess(lease.owner.process.pid)) ?? '';
-    return isOwnLeftover(found, { laptop, process, startOfHolder, heldHere: this.#parts.held.has(lease.id) });
   }
 
   #isEnough(request: LockRequest): boolean {
@@ -291,6 +283,18 @@ export class MajorityLock implements ClusterLock {
   }
 }
 
+/** Whether a process of this laptop left the lease behind when it died. */
+export async function isLeftover(
+  { taker, held }: Pick<LockParts, 'taker' | 'held'>,
+  found: FoundLease,
+): Promise<boolean> {
+  const { lease } = found;
+  if (lease === null) return false;
+  const { laptop, process } = await taker();
+  const startOfHolder = (await startOfProcess(lease.owner.process.pid)) ?? '';
+  return isOwnLeftover(found, { laptop, process, startOfHolder, heldHere: held.has(lease.id) });
+}
+
 /** A lock outlives the phase that acquired it, and is released after a cancel too. */
 function unstopped(ctx: CallContext): CallContext {
   return { ...ctx, signal: new AbortController().signal };
@@ -306,7 +310,7 @@ function notTaken(server: HostTarget, answer: string): MusterError {
   return new MusterError('remote-command', message, { cure: 'Start again.', retryable: true });
 }
 
-function locked({ clusterName }: LockOwner, found: FoundLease): MusterError {
+export function lockedError(clusterName: string, found: FoundLease): MusterError {
   const message = `Cluster ${clusterName} is locked by ${leaseHolder(found)}.`;
   const cure = found.stale
     ? `Its owner has not renewed it for ${ageWords(found.ageSeconds)}. Make sure that no run is active there, then run: muster unlock ${clusterName}`
@@ -322,7 +326,7 @@ interface Obstacles {
 /** Too few servers could be locked: stale locks, no answer, or servers that only the cluster knows. */
 function tooFew(owner: LockOwner, request: LockRequest, { stale, silent }: Obstacles): MusterError {
   const [staleLock] = stale;
-  if (staleLock !== undefined) return locked(owner, staleLock);
+  if (staleLock !== undefined) return lockedError(owner.clusterName, staleLock);
   const problem = `Cluster ${owner.clusterName} cannot be locked, because that takes a majority of its servers.`;
   const unnamed = request.members.filter((name) => !request.servers.includes(name));
   if (unnamed.length > 0) {

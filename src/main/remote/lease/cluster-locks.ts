@@ -5,7 +5,14 @@ import { MusterError } from '../../../shared/model/error.ts';
 import { ownIdentity } from '../../platform/process-identity.ts';
 import type { ClusterLocks } from '../../ports/cluster-lock.ts';
 import type { HostWriter } from '../../ports/hosts.ts';
-import { type AskLease, type LeaseTaker, type LeaseTiming, MajorityLock } from './cluster-lock.ts';
+import {
+  type AskLease,
+  isLeftover,
+  type LeaseTaker,
+  type LeaseTiming,
+  lockedError,
+  MajorityLock,
+} from './cluster-lock.ts';
 import { parseLeaseAnswer } from './lease-answer.ts';
 import { LEASE_DIRECTORY, LEASE_SCRIPT, leaseBusyExit } from './lease-script.ts';
 
@@ -43,11 +50,22 @@ export function createClusterLocks(options: ClusterLocksOptions): ClusterLocks {
   };
   const taker = async () => options.taker ?? (await thisTaker());
   const held = new Set<string>();
+  const look: ClusterLocks['look'] = async (ctx, server) => {
+    const answer = await ask(ctx, server, ['look', '']);
+    return answer.is === 'held' ? answer.found : null;
+  };
   return {
     forRun: (owner) => new MajorityLock({ ask, owner, taker, timing, held }),
-    look: async (ctx, server) => {
-      const answer = await ask(ctx, server, ['look', '']);
-      return answer.is === 'held' ? answer.found : null;
+    look,
+    findConflict: async (ctx, clusterName, servers) => {
+      const looks = await Promise.allSettled(servers.map((server) => look(ctx, server)));
+      ctx.signal.throwIfAborted();
+      for (const each of looks) {
+        const found = each.status === 'fulfilled' ? each.value : null;
+        if (found?.stale === false && !(await isLeftover({ taker, held }, found)))
+          return lockedError(clusterName, found);
+      }
+      return null;
     },
     break: async (ctx, server, { id }) => (await ask(ctx, server, ['break', id])).is === 'broken',
   };
