@@ -2,7 +2,7 @@ import type { Cluster } from '../../shared/model/cluster.ts';
 import { MusterError } from '../../shared/model/error.ts';
 import type { Finding } from '../../shared/model/finding.ts';
 import { endpointOf } from '../../shared/model/host-key.ts';
-import type { ClusterId, NodeId } from '../../shared/model/ids.ts';
+import type { ClusterId, NodeId, SiteId } from '../../shared/model/ids.ts';
 import type { Node } from '../../shared/model/node.ts';
 import type { Desired, SpareHost } from '../orchestrator/engine/phase.ts';
 import type { CallContext } from '../platform/call-context.ts';
@@ -18,32 +18,30 @@ export function targetsOf(
   cluster: Cluster,
   returning: readonly NodeId[] = [],
 ): ReadonlyMap<NodeId, HostTarget> {
-  return hostTargets(sourcesOf(deps, cluster, returning));
+  return hostTargets(cluster.id, sourcesOf(deps, cluster.siteId, returning));
 }
 
-function sourcesOf(
+/** The saved hosts and logins of a site. @param returning removed nodes that are wanted again. */
+export function sourcesOf(
   deps: Pick<AppDeps, 'stores'>,
-  cluster: Cluster,
-  returning: readonly NodeId[],
+  siteId: SiteId,
+  returning: readonly NodeId[] = [],
 ): TargetSources {
-  const { nodes, credentials } = deps.stores;
-  const resolve = pathsOfSite(deps, cluster.siteId);
+  const { nodes, credentials, clusters } = deps.stores;
+  const resolve = pathsOfSite(deps, siteId);
   return {
-    nodes: nodes.ofSite(cluster.siteId).map((node) => asReturned(node, returning)),
-    credentials: credentials
-      .ofSite(cluster.siteId)
-      .map((credential) => withResolvedPaths(credential, resolve)),
-    cluster,
+    nodes: nodes.ofSite(siteId).map((node) => asReturned(node, returning)),
+    credentials: credentials.ofSite(siteId).map((credential) => withResolvedPaths(credential, resolve)),
+    clusters: clusters.list(),
   };
 }
 
-/** A spare host is asked with its own login. No host on the route to it receives the cluster's login. */
 function spareHostsOf({ stores }: Pick<AppDeps, 'stores'>, sources: TargetSources): readonly SpareHost[] {
   const isPinned = (target: HostTarget | null): boolean =>
     target === null || (stores.hostKeys.byEndpoint(endpointOf(target)).length > 0 && isPinned(target.jump));
   const targetOf = (node: Node): HostTarget | null => {
     try {
-      const target = hostTarget(node, { ...sources, cluster: null });
+      const target = hostTarget(node, sources);
       return isPinned(target) ? target : null;
     } catch (error) {
       if (error instanceof MusterError) return null;
@@ -84,8 +82,8 @@ export async function readDesired(
     throw new MusterError('not-found', `The site of cluster ${cluster.name} is missing.`);
   const { returning = [] } = options;
   const nodes = nodesOf(deps, clusterId, returning);
-  const sources = sourcesOf(deps, cluster, returning);
-  const targets = hostTargets(sources);
+  const sources = sourcesOf(deps, cluster.siteId, returning);
+  const targets = hostTargets(clusterId, sources);
   const spareHosts = options.withoutBundle === true ? [] : spareHostsOf(deps, sources);
   const reading =
     cluster.bundlePath === null || options.withoutBundle === true

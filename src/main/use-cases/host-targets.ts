@@ -1,7 +1,7 @@
 import type { Cluster } from '../../shared/model/cluster.ts';
 import type { Credential } from '../../shared/model/credential.ts';
 import { MusterError } from '../../shared/model/error.ts';
-import type { NodeId } from '../../shared/model/ids.ts';
+import type { ClusterId, NodeId } from '../../shared/model/ids.ts';
 import { type Node, sshAddressOf } from '../../shared/model/node.ts';
 import type { HostTarget } from '../ports/host-target.ts';
 
@@ -10,31 +10,29 @@ export interface TargetSources {
   /** All of the site: the cluster's own, and those on the way to them. */
   readonly nodes: readonly Node[];
   readonly credentials: readonly Credential[];
-  readonly cluster: Cluster;
+  /** A jump host may belong to another cluster than the host behind it. */
+  readonly clusters: readonly Pick<Cluster, 'id' | 'credentialId'>[];
 }
-
-/** The same for a host that may stand alone. */
-type Sources = Omit<TargetSources, 'cluster'> & { readonly cluster: Pick<Cluster, 'credentialId'> | null };
 
 /**
  * How to reach each node of a cluster, jump hosts first. Hosts of other clusters are left out, and
  * those that were removed: what is wrong with them is not in the way.
  * @throws MusterError `bad-input` for a node without a credential (there is no silent root) or a circle of jump hosts.
  */
-export function hostTargets(sources: TargetSources): ReadonlyMap<NodeId, HostTarget> {
+export function hostTargets(cluster: ClusterId, sources: TargetSources): ReadonlyMap<NodeId, HostTarget> {
   const made = new Map<NodeId, HostTarget>();
   const target = waysOf(sources, made);
-  const wanted = ({ clusterId, status }: Node) => clusterId === sources.cluster.id && status !== 'removed';
+  const wanted = ({ clusterId, status }: Node) => clusterId === cluster && status !== 'removed';
   for (const node of sources.nodes.filter(wanted)) target(node);
   return made;
 }
 
 /** How to reach one host, whatever it is and however it stands. @throws MusterError as {@link hostTargets} does. */
-export function hostTarget(node: Node, sources: Sources): HostTarget {
+export function hostTarget(node: Node, sources: TargetSources): HostTarget {
   return waysOf(sources, new Map())(node);
 }
 
-function waysOf(sources: Sources, made: Map<NodeId, HostTarget>): (node: Node) => HostTarget {
+function waysOf(sources: TargetSources, made: Map<NodeId, HostTarget>): (node: Node) => HostTarget {
   const target = (node: Node, passed: readonly NodeId[]): HostTarget => {
     const known = made.get(node.id);
     if (known !== undefined) return known;
@@ -63,8 +61,8 @@ function jumpHostOf(node: Node, nodes: readonly Node[]): Node | null {
   });
 }
 
-function credentialOf(node: Node, { credentials, cluster }: Sources): Credential {
-  const wanted = node.credentialId ?? cluster?.credentialId;
+function credentialOf(node: Node, { credentials, clusters }: TargetSources): Credential {
+  const wanted = node.credentialId ?? clusters.find(({ id }) => id === node.clusterId)?.credentialId;
   const credential = credentials.find(({ id }) => id === wanted);
   if (credential !== undefined) return credential;
   throw new MusterError('bad-input', `Nothing says how to log in to ${node.hostname}.`, {

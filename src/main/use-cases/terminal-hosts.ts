@@ -4,28 +4,22 @@ import type { NodeId } from '../../shared/model/ids.ts';
 import { isBusy } from '../../shared/model/run.ts';
 import type { HostTarget } from '../ports/host-target.ts';
 import type { AppDeps } from './deps.ts';
+import { sourcesOf } from './desired.ts';
 import { hostTarget } from './host-targets.ts';
 import { runDirectory } from './run-files/run-directory.ts';
-import { pathsOfSite, withResolvedPaths } from './site-paths.ts';
 
 /**
  * The way to a host on which somebody wants to work by hand: a node in whatever state, a jump host, a spare.
  * @throws MusterError `not-found`, or `bad-input` where nothing says how to log in.
  */
 export function targetOfNode(deps: Pick<AppDeps, 'stores'>, nodeId: NodeId): HostTarget {
-  const { nodes, credentials, clusters } = deps.stores;
-  const node = nodes.byId(nodeId);
+  const node = deps.stores.nodes.byId(nodeId);
   if (node === null) {
     throw new MusterError('not-found', 'This host is not recorded any more.', {
       cure: 'Choose another one in the fleet.',
     });
   }
-  const resolve = pathsOfSite(deps, node.siteId);
-  return hostTarget(node, {
-    nodes: nodes.ofSite(node.siteId),
-    credentials: credentials.ofSite(node.siteId).map((credential) => withResolvedPaths(credential, resolve)),
-    cluster: node.clusterId === null ? null : clusters.byId(node.clusterId),
-  });
+  return hostTarget(node, sourcesOf(deps, node.siteId));
 }
 
 /** Where a recording of a host goes: beside the log of the run that its cluster is in, or where those without a run are. */

@@ -177,10 +177,10 @@ describe('ways to hosts', () => {
     const own = nodeRow('s1', 'server', { credentialId: credential.id, jumpHostId: jump.id });
     const other = nodeRow('b1', 'server', { clusterId: clusterIdSchema.parse('cluster-other') });
     const gone = nodeRow('old', 'agent', { status: 'removed' });
-    const targets = hostTargets({
+    const targets = hostTargets(clusterRow().id, {
       nodes: [jump, own, other, gone],
       credentials,
-      cluster: clusterRow({ credentialId: null }),
+      clusters: [clusterRow({ credentialId: null })],
     });
     expect([...targets.keys()].sort()).toEqual(['node-gate', 'node-s1']);
     expect(targets.get(nodeIdSchema.parse('node-s1'))?.jump?.name).toBe('gate');

@@ -4,6 +4,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { siteFileCodec } from '../../../src/main/site-file/site-file-codec.ts';
 import { targetsOf } from '../../../src/main/use-cases/desired.ts';
 import { importSite, trustInFile } from '../../../src/main/use-cases/sites.ts';
+import { targetOfNode } from '../../../src/main/use-cases/terminal-hosts.ts';
 import { testDatabase, testDirectory } from '../../support/database.ts';
 import { thrownBy } from '../../support/thrown.ts';
 
@@ -106,6 +107,27 @@ describe('a new site file', () => {
     }
     expect(trustInFile(deps(), fileOf(site)).changes).toEqual([]);
   });
+});
+
+it('logs in to a jump host of another cluster with the login of that cluster', () => {
+  const text = `${edited(
+    ['    credential: guest\n', ''],
+    ['    address: 10.0.0.12\n', '    address: 10.0.0.12\n    jump: gate\n'],
+  )}  dmz:
+    distribution: k3s
+    version: v1.36.4+k3s1
+    credential: guest
+    servers:
+      gate:
+        initial: true
+`;
+  const { nodes, clusters } = importSite(deps(), fileOf(text), acceptedIn(text)).description;
+  const mill = clusters.find(({ name }) => name === 'mill');
+  const s2 = nodes.find(({ hostname }) => hostname === 's2');
+  if (mill === undefined || s2 === undefined) throw new Error('the site is incomplete');
+  const route = { credential: { name: 'field' }, jump: { credential: { name: 'guest' } } };
+  expect(targetsOf(deps(), mill).get(s2.id)).toMatchObject(route);
+  expect(targetOfNode(deps(), s2.id)).toMatchObject(route);
 });
 
 describe('a site file that somebody else has changed', () => {
