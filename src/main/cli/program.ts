@@ -284,7 +284,7 @@ function addToolCommands(program: Command, run: Run): void {
 function addSecretCommands(program: Command, run: Run): void {
   const secret = program.command('secret').description('secrets kept sealed in the database');
   const kind = new Argument('<kind>', 'what it is').choices(storedSecretKinds);
-  const of = new Argument('<name>', 'the credential it belongs to; for a registry <cluster>/<registry>');
+  const of = new Argument('<name>', '[<site>/]<credential>; for a registry, [<site>/]<cluster>/<registry>');
   secret
     .command('set')
     .description(

@@ -114,22 +114,39 @@ function siteFileError(fileName: string, problems: readonly SiteFileProblem[]): 
 }
 
 /**
- * The cluster a command means: by name, or the only one.
+ * The cluster a command means: by `NAME` or `SITE/NAME`, or the only one.
  * @throws MusterError `not-found` naming the clusters there are.
  */
 export function clusterNamed(deps: Pick<AppDeps, 'stores'>, name: string | null): Cluster {
   const clusters = deps.stores.clusters.list();
-  const matching = name === null ? clusters : clusters.filter((cluster) => cluster.name === name);
+  if (clusters.length > 0) return findNamed(deps, clusters, { kind: 'cluster', name });
+  throw new MusterError('not-found', 'There is no cluster in the database yet.', {
+    cure: 'Describe one in a site file and run: muster up site.yaml',
+  });
+}
+
+/**
+ * Finds an item by `NAME` or `SITE/NAME`. Names are unique only within a site. A null name matches every item.
+ * @throws MusterError `not-found` unless exactly one matches.
+ */
+export function findNamed<T extends { readonly siteId: SiteId; readonly name: string }>(
+  { stores }: Pick<AppDeps, 'stores'>,
+  items: readonly T[],
+  { kind, name }: { readonly kind: string; readonly name: string | null },
+): T {
+  const sites = new Map(stores.sites.list().map((site) => [site.id, site.name]));
+  const fullName = (item: T) => `${sites.get(item.siteId)}/${item.name}`;
+  const matching = items.filter((item) => name === null || name === item.name || name === fullName(item));
   const [only, second] = matching;
   if (only !== undefined && second === undefined) return only;
-  const names = clusters.map((cluster) => cluster.name).join(', ');
-  if (clusters.length === 0) {
-    throw new MusterError('not-found', 'There is no cluster in the database yet.', {
-      cure: 'Describe one in a site file and run: muster up site.yaml',
-    });
-  }
-  const message = name === null ? 'There is more than one cluster.' : `There is no cluster "${name}".`;
-  throw new MusterError('not-found', message, { cure: `Name one of: ${names}.` });
+  const choices = (only === undefined ? items : matching).map((item) =>
+    items.some((other) => other !== item && other.name === item.name) ? `"${fullName(item)}"` : item.name,
+  );
+  const ambiguous =
+    name === null ? `There is more than one ${kind}.` : `More than one site has a ${kind} "${name}".`;
+  throw new MusterError('not-found', only === undefined ? `There is no ${kind} "${name}".` : ambiguous, {
+    cure: `Name one of: ${choices.join(', ')}.`,
+  });
 }
 
 /** @throws MusterError `not-found`. */

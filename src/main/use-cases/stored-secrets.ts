@@ -2,7 +2,7 @@ import { MusterError } from '../../shared/model/error.ts';
 import type { SecretName } from '../ports/secrets.ts';
 import { recordAct } from './audit.ts';
 import type { AppDeps } from './deps.ts';
-import { clusterNamed } from './sites.ts';
+import { clusterNamed, findNamed } from './sites.ts';
 
 /** What of a credential, or of a cluster, a person can have kept sealed. */
 export const storedSecretKinds = ['key', 'passphrase', 'password', 'sudo', 'registry'] as const;
@@ -18,7 +18,7 @@ const credentialKinds = {
 /** Which secret is meant. */
 export interface StoredSecret {
   readonly kind: StoredSecretKind;
-  /** Name of a credential; for a registry `<cluster>/<registry>`, or the registry alone where there is one cluster. */
+  /** `[<site>/]<credential>`; for a registry `[<site>/]<cluster>/<registry>`, or the registry alone where there is one cluster. */
   readonly of: string;
 }
 
@@ -55,17 +55,16 @@ function credentialSecret(
   name: string,
 ): SecretName {
   const all = stores.sites.list().flatMap(({ id }) => stores.credentials.ofSite(id));
-  const credential = all.find((candidate) => candidate.name === name);
-  if (credential !== undefined) return { kind: credentialKinds[kind], id: credential.id };
-  throw new MusterError('not-found', `There is no credential "${name}".`, {
-    cure: all.length === 0 ? readSiteFirst : `Name one of: ${all.map((one) => one.name).join(', ')}.`,
-  });
+  if (all.length === 0) {
+    throw new MusterError('not-found', `There is no credential "${name}".`, {
+      cure: 'Read a site file first: muster plan site.yaml',
+    });
+  }
+  return { kind: credentialKinds[kind], id: findNamed({ stores }, all, { kind: 'credential', name }).id };
 }
 
-const readSiteFirst = 'Read a site file first: muster plan site.yaml';
-
 function registryPassword(deps: SecretDeps, of: string): SecretName {
-  const slash = of.indexOf('/');
+  const slash = of.lastIndexOf('/');
   const cluster = clusterNamed(deps, slash < 0 ? null : of.slice(0, slash));
   const registry = of.slice(slash + 1);
   const known = Object.keys(cluster.registry.configs);

@@ -1,9 +1,12 @@
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import type { SecretVault } from '../../../src/main/ports/secrets.ts';
+import type { SiteDescription } from '../../../src/main/ports/stores.ts';
 import { siteFileCodec } from '../../../src/main/site-file/site-file-codec.ts';
 import { targetsOf } from '../../../src/main/use-cases/desired.ts';
-import { importSite, trustInFile } from '../../../src/main/use-cases/sites.ts';
+import { clusterNamed, importSite, trustInFile } from '../../../src/main/use-cases/sites.ts';
+import { storeSecret } from '../../../src/main/use-cases/stored-secrets.ts';
 import { targetOfNode } from '../../../src/main/use-cases/terminal-hosts.ts';
 import { testDatabase, testDirectory } from '../../support/database.ts';
 import { thrownBy } from '../../support/thrown.ts';
@@ -128,6 +131,40 @@ it('logs in to a jump host of another cluster with the login of that cluster', (
   const route = { credential: { name: 'field' }, jump: { credential: { name: 'guest' } } };
   expect(targetsOf(deps(), mill).get(s2.id)).toMatchObject(route);
   expect(targetOfNode(deps(), s2.id)).toMatchObject(route);
+});
+
+describe('two sites that use the same names', () => {
+  const seal = vi.fn<SecretVault['seal']>();
+  // Only the name that a secret is sealed under matters here.
+  const withVault = () => ({ ...deps(), vault: { seal } as unknown as SecretVault });
+  let dock: SiteDescription;
+  beforeEach(() => {
+    seal.mockClear();
+    const copy = edited(['name: Mill', 'name: Dock 2/3']);
+    importSite(deps(), fileOf(site), acceptedIn(site));
+    dock = importSite(deps(), fileOf(copy), acceptedIn(copy)).description;
+  });
+
+  it('need the site to name a cluster', () => {
+    const error = thrownBy(() => clusterNamed(deps(), 'mill'));
+    expect(error).toMatchObject({
+      message: 'More than one site has a cluster "mill".',
+      cure: expect.stringContaining('"Dock 2/3/mill"'),
+    });
+    expect(clusterNamed(deps(), 'Dock 2/3/mill').siteId).toBe(dock.site.id);
+  });
+
+  it('never get each other’s secrets', () => {
+    expect(() => storeSecret(withVault(), { kind: 'password', of: 'field' }, 'hunter2')).toThrow(
+      'More than one site has a credential "field".',
+    );
+    storeSecret(withVault(), { kind: 'password', of: 'Dock 2/3/field' }, 'hunter2');
+    storeSecret(withVault(), { kind: 'registry', of: 'Dock 2/3/mill/registry.mill' }, 'hunter2');
+    expect(seal.mock.calls.map(([{ id }]) => id)).toEqual([
+      dock.credentials.find(({ name }) => name === 'field')?.id,
+      `${dock.clusters[0]?.id}/registry.mill`,
+    ]);
+  });
 });
 
 describe('a site file that somebody else has changed', () => {
