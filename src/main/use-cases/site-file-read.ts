@@ -11,6 +11,7 @@ const keys = (siteId: SiteId) => ({
   path: `site-file/${siteId}/path`,
   sum: `site-file/${siteId}/sha256`,
   readAt: `site-file/${siteId}/read-at`,
+  dropped: `site-file/${siteId}/dropped-nodes`,
 });
 
 const sumOf = (text: string) => createHash('sha256').update(text).digest('hex');
@@ -21,10 +22,10 @@ export function rememberSiteFile(
   siteId: SiteId,
   file: { readonly path: string; readonly text: string },
 ): void {
-  const { path, sum, readAt } = keys(siteId);
+  const { path, sum } = keys(siteId);
   stores.settings.setText(path, file.path);
   stores.settings.setText(sum, sumOf(file.text));
-  stores.settings.setText(readAt, isoNow(clock));
+  rememberDescribed({ stores, clock }, siteId);
 }
 
 /** Remembers that what is wanted was said anew without the file: what was taken away before is not brought back unasked. */
@@ -32,7 +33,16 @@ export function rememberDescribed(
   { stores, clock }: Pick<AppDeps, 'stores' | 'clock'>,
   siteId: SiteId,
 ): void {
-  stores.settings.setText(keys(siteId).readAt, isoNow(clock));
+  const { readAt, dropped } = keys(siteId);
+  stores.settings.setText(readAt, isoNow(clock));
+  // Saving a site makes every removed node that it still lists pending again.
+  const unlisted = stores.nodes.ofSite(siteId).filter(({ status }) => status === 'removed');
+  stores.settings.setText(dropped, unlisted.map(({ id }) => id).join(' '));
+}
+
+/** Ids of the removed nodes that the site did not list when it was last saved. */
+export function droppedNodes({ stores }: Pick<AppDeps, 'stores'>, siteId: SiteId): ReadonlySet<string> {
+  return new Set(stores.settings.text(keys(siteId).dropped)?.split(' '));
 }
 
 /** The name of the file a site was read from; one that fits any where there was none. */

@@ -13,6 +13,7 @@ import {
 import type { SiteDescription } from '../ports/stores.ts';
 import { recordAct } from './audit.ts';
 import type { AppDeps } from './deps.ts';
+import { droppedNodes } from './site-file-read.ts';
 import { pathsBeside, pathsOfSite } from './site-paths.ts';
 
 /** What a site file asks Muster to trust and was not accepted yet. */
@@ -25,8 +26,8 @@ export interface TrustRequest {
 }
 
 /**
- * Compares a site file with what is saved, because nothing is saved before it is accepted. Removed hosts count as known, so that a
- * cluster can be taken down and installed again without a question.
+ * Compares a site file with what is saved, because nothing is saved before it is accepted. Removed hosts count as known until they
+ * are deleted from the site, so that a cluster can be uninstalled and installed again without a question.
  * @param directory where the file lies; null where that is not known.
  */
 export function trustRequest(
@@ -52,8 +53,9 @@ function savedParts(stores: AppDeps['stores'], site: SiteId | null): TrustedPart
   // One address has one key, whichever site it belongs to.
   const hostKeys = stores.hostKeys.all();
   if (site === null) return { nodes: [], credentials: [], clusters: [], hostKeys };
+  const dropped = droppedNodes({ stores }, site);
   return {
-    nodes: stores.nodes.ofSite(site),
+    nodes: stores.nodes.ofSite(site).filter(({ id }) => !dropped.has(id)),
     credentials: stores.credentials.ofSite(site),
     clusters: stores.clusters.list().filter(({ siteId }) => siteId === site),
     hostKeys,

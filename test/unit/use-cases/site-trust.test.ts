@@ -98,7 +98,7 @@ describe('a new site file', () => {
     expect(acts).toContain('accept by site file: host s1: 10.0.0.11:22, server of mill, login field');
   });
 
-  it('asks nothing again after its hosts were removed', () => {
+  it('asks nothing after its hosts were removed, until one is deleted from the file and put back', () => {
     importSite(deps(), fileOf(site), acceptedIn(site));
     for (const { id } of database.stores.clusters
       .list()
@@ -108,6 +108,12 @@ describe('a new site file', () => {
       database.stores.nodes.moveStatus(id, { status: 'draining' });
       database.stores.nodes.moveStatus(id, { status: 'removed' });
     }
+    expect(trustInFile(deps(), fileOf(site)).changes).toEqual([]);
+
+    const withoutAgent = edited(['  s2:\n    address: 10.0.0.12\n', ''], ['    agents:\n      - s2\n', '']);
+    importSite(deps(), fileOf(withoutAgent), []);
+    expect(trustInFile(deps(), fileOf(site)).changes).toMatchObject([{ kind: 'hosts', name: 's2' }]);
+    importSite(deps(), fileOf(site), acceptedIn(site));
     expect(trustInFile(deps(), fileOf(site)).changes).toEqual([]);
   });
 });
