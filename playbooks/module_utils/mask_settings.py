@@ -10,8 +10,8 @@ HIDDEN = '(hidden)'
 
 # The same as in src/shared/rules/mask-settings.ts; one test covers both.
 SECRET_NAME = (
-    r'(?<![\w.-])[\w.-]*(?:token|passw|passphrase|pwd|psk|secret|credential|auth|bearer|datastore|(?:access|private|api)[-_]?key'
-    r'|(?:pass|seed|key|key[-_]?data)(?![\w.-]))[\w.-]*'
+    r'(?<![\w.-])(?=[\w.-]*(?:token|passw|passphrase|pwd|psk|secret|credential|auth|bearer|datastore|(?:access|private|api)[-_]?key'
+    r'|(?:pass|seed|key|key[-_]?data)(?![\w.-])))[\w.-]+'
 )
 NAMED = re.compile('^t$|' + SECRET_NAME, re.I)
 FLAG = re.compile('--?' + SECRET_NAME.replace(r'(?<![\w.-])', '') + '$', re.I)

@@ -3,10 +3,13 @@ import { parse, stringify } from 'yaml';
 /** Stands for a secret. */
 export const HIDDEN = '(hidden)';
 
-/** The same as in playbooks/module_utils/mask_settings.py; one test covers both. */
+/**
+ * The same as in playbooks/module_utils/mask_settings.py; one test covers both. A host chooses the text, so matching must take linear time:
+ * the lookahead is not retried for every position of a keyword.
+ */
 const secretName =
-  '[\\w.-]*(?:token|passw|passphrase|pwd|psk|secret|credential|auth|bearer|datastore|(?:access|private|api)[-_]?key' +
-  '|(?:pass|seed|key|key[-_]?data)(?![\\w.-]))[\\w.-]*';
+  '(?=[\\w.-]*(?:token|passw|passphrase|pwd|psk|secret|credential|auth|bearer|datastore|(?:access|private|api)[-_]?key' +
+  '|(?:pass|seed|key|key[-_]?data)(?![\\w.-])))[\\w.-]+';
 /** `t` is the short form of `token` in RKE2 and K3s. */
 const named = new RegExp(`^t$|(?<![\\w.-])${secretName}`, 'i');
 const flag = new RegExp(`^--?${secretName}$`, 'i');
@@ -17,7 +20,7 @@ const bareAccount = /(?<![^\s="'])[\w.-]+:[^\s/="']+@(?!sha256:)/g;
 /** A YAML file without its secrets and comments. Nothing of a file that is not valid YAML is shown. Pure. */
 export function maskSettings(text: string): string {
   try {
-    return stringify(maskValue(parse(text, { logLevel: 'error' })), { lineWidth: 0 });
+    return stringify(maskValue(parse(text, { logLevel: 'error', uniqueKeys: false })), { lineWidth: 0 });
   } catch {
     return '# Not shown: this file is not valid YAML.\n';
   }
@@ -26,7 +29,9 @@ export function maskSettings(text: string): string {
 /** Hides `name=value`, `--name value` and the account in a URL; what follows a secret in the same line is hidden too. */
 export function maskText(text: string): string {
   return text
-    .replace(/:\/\/\S*@/g, `://${HIDDEN}@`)
+    .replace(/:\/\/\S*/g, (url) =>
+      url.includes('@') ? `://${HIDDEN}${url.slice(url.lastIndexOf('@'))}` : url,
+    )
     .replace(bareAccount, `${HIDDEN}@`)
     .replace(assigned, `$1${HIDDEN}`);
 }

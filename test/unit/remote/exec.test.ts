@@ -102,6 +102,13 @@ describe('the prologue', () => {
       expect(prologue.talk).toBe('Welcome!\nlecture');
     }
   });
+
+  it('keeps a bounded amount of output from a host that never starts the command', () => {
+    const prologue = new Prologue('m');
+    for (let chunk = 0; chunk < 100; chunk += 1) prologue.feed(Buffer.alloc(32 * 1024, 'x'));
+    expect(prologue.isFull).toBe(true);
+    expect(prologue.talk.length).toBeLessThan(300 * 1024);
+  });
 });
 
 describe('bounded output', () => {

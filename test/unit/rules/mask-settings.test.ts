@@ -80,6 +80,11 @@ test.each(['token: "S3CRET', 'a: b: S3CRET', 'a: *S3CRET', '- a\nS3CRET: b', 'a:
   },
 );
 
+test.each(['psk', '://', 'a:'])('does not hang on a value of many %s', (part) => {
+  const value = part.repeat(2_000_000);
+  expect(maskText(value)).toHaveLength(value.length);
+});
+
 test.each([
   ['password=abc', 'password=(hidden)'],
   ['max-pods=110', 'max-pods=110'],

@@ -59,7 +59,7 @@ function readFiles(text: string, { distribution }: Cluster): Files | string {
   const { configFile, registriesFile } = traitsOf(distribution);
   const texts = new Map<string, string>();
   for (const line of text.split('\n')) {
-    const [, path, content] = /^(\/.*?\.ya?ml):(.*)$/.exec(line) ?? [];
+    const [, path, content] = /^(\/.*?\.ya?ml):(.*)$/s.exec(line) ?? [];
     if (path !== undefined) texts.set(path, `${texts.get(path) ?? ''}${content}\n`);
   }
   const parsed = new Map<string, Settings>();
@@ -80,7 +80,8 @@ function readFiles(text: string, { distribution }: Cluster): Files | string {
 
 function parseSettings(text: string): Settings | null {
   try {
-    const value: unknown = parse(text, { logLevel: 'error' });
+    // Checking for duplicate keys takes quadratic time, and the host chooses the text.
+    const value: unknown = parse(text, { logLevel: 'error', uniqueKeys: false });
     return value === null || value === undefined ? {} : asSettings(value);
   } catch {
     return null;

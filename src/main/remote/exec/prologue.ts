@@ -1,3 +1,6 @@
+/** A host could print without end. A login banner is far shorter. */
+const MAX_BYTES = 256 * 1024;
+
 /** What was found in a stream up to now. */
 export interface PrologueStep {
   /** Prompts of sudo that came with this chunk. */
@@ -29,8 +32,14 @@ export class Prologue {
     return this.#pending.toString('utf8').replaceAll(this.#prompt, '').trim();
   }
 
+  /** Whether too much came before the command. Further output is ignored. */
+  get isFull(): boolean {
+    return !this.#began && this.#pending.length > MAX_BYTES;
+  }
+
   feed(chunk: Buffer): PrologueStep {
     if (this.#began) return { prompts: 0, began: null, rest: chunk };
+    if (this.isFull) return { prompts: 0, began: null, rest: null };
     this.#pending = Buffer.concat([this.#pending, chunk]);
     const asked = count(this.#pending, this.#prompt);
     const prompts = asked - this.#asked;

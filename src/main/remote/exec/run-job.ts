@@ -11,7 +11,7 @@ import { BoundedOutput } from './bounded-output.ts';
 import { commandLine, type Elevation } from './command-line.ts';
 import type { GroupKiller } from './group-killer.ts';
 import { endOf, feed, type Input, type ProcessEnd } from './process.ts';
-import { Prologue } from './prologue.ts';
+import { Prologue, type PrologueStep } from './prologue.ts';
 import { commandName } from './quote.ts';
 import { sudoError } from './sudo-errors.ts';
 
@@ -123,8 +123,18 @@ class Running {
     return argv[0] === 'sh' ? 'a script' : `\`${commandName(argv)}\``;
   }
 
+  #read(prologue: Prologue, chunk: Buffer): PrologueStep {
+    const step = prologue.feed(chunk);
+    if (prologue.isFull && this.#streamError === undefined) {
+      const { session, channel } = this.#parts;
+      this.#streamError = { error: endlessLogin(session.connection) };
+      channel.close();
+    }
+    return step;
+  }
+
   #onStdout(chunk: Buffer): void {
-    const { rest } = this.#outPrologue.feed(chunk);
+    const { rest } = this.#read(this.#outPrologue, chunk);
     if (rest === null || rest.length === 0 || this.#streamError !== undefined) return;
     const { job, channel } = this.#parts;
     try {
@@ -137,7 +147,7 @@ class Running {
   }
 
   #onStderr(chunk: Buffer): void {
-    const { prompts, began, rest } = this.#errPrologue.feed(chunk);
+    const { prompts, began, rest } = this.#read(this.#errPrologue, chunk);
     for (let prompt = 0; prompt < prompts; prompt += 1) this.#onPrompt();
     if (began !== null) {
       this.#group = began;
@@ -218,6 +228,17 @@ class Running {
 function signalNumber(name: string | null): number {
   const full = name?.startsWith('SIG') ? name : `SIG${name}`;
   return Object.entries(constants.signals).find(([key]) => key === full)?.[1] ?? 0;
+}
+
+function endlessLogin({ target }: SshConnection): MusterError {
+  return new MusterError(
+    'host-login',
+    `The login shell on ${spot(target)} prints too much before it runs a command.`,
+    {
+      host: target.name,
+      cure: `Check the shell startup files of ${target.credential.user} on that host.`,
+    },
+  );
 }
 
 function noShell({ target }: SshConnection, talk: string): MusterError {
