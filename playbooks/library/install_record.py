@@ -10,7 +10,7 @@ module: install_record
 short_description: Tell the files of an install from those of others
 description:
   - A path says nothing about who owns it. Before anything is installed, O(state=written) records what is there, and refuses a data directory
-    that holds files of others. C(lost+found), directories without files, and images that wait for the install are no obstacle.
+    that holds files of others or that other users can change. C(lost+found), directories without files, and images that wait for the install are no obstacle.
   - O(state=read) tells what belongs to the install. Without a record nothing does.
   - Links are followed first, so the record holds the real places.
 options:
@@ -81,6 +81,21 @@ def file_of_others(directory):
     return None
 
 
+def open_to_others(path):
+    """A path at, above or below the data directory that another user than root can change. The same as in probe-script.ts."""
+    real = os.path.realpath(path)
+    inside = [os.path.join(parent, name) for parent, directories, files in os.walk(real) for name in directories + files]
+    for each in filter(os.path.exists, with_parents(path) + with_parents(real) + inside):
+        found = os.stat(each)
+        if found.st_uid != 0 or found.st_mode & 0o002 or found.st_mode & 0o020 and found.st_gid != 0:
+            return each
+    return None
+
+
+def with_parents(path):
+    return [] if path == os.path.dirname(path) else [path] + with_parents(os.path.dirname(path))
+
+
 def below(directory):
     return [os.path.join(directory, name) for name in sorted(os.listdir(directory))] if os.path.isdir(directory) else []
 
@@ -100,6 +115,10 @@ def check_data_directory(module, path):
     other = file_of_others(real)
     if other is not None:
         module.fail_json(msg='%s already holds other files, such as %s. Choose another data directory, or move them away.' % (shown, other))
+    # Whoever can write there can add manifests and replace programs that run as root.
+    writable = open_to_others(os.path.abspath(path))
+    if writable is not None:
+        module.fail_json(msg='%s cannot be the data directory: other users can change %s. Give write access to root only.' % (shown, writable))
 
 
 def check_cluster(module, record):

@@ -79,6 +79,24 @@ describe.skipIf(!isRoot)('the data directory (skipped without root: lab hosts ne
     expect(await onHost(look)).toBe(before);
   });
 
+  test('is refused if another user can change it, or a directory above or below it', async () => {
+    await onHost(
+      'mkdir -p /srv/app /srv/open /srv/good/new /srv/planted/server/manifests',
+      'chown mute /srv/app /srv/planted/server/manifests; chmod 1777 /srv/open; ln -s /srv/good /srv/app/link',
+    );
+    const writable = async (dataDir: string) =>
+      (await bench.hosts.facts(rootContext(), bench.host(host).target, dataDir)).dataDirectory?.writablePath;
+    for (const [dataDir, path] of [
+      ['/srv/app/link/new', '/srv/app'],
+      ['/srv/open/rke2', '/srv/open'],
+      ['/srv/planted', '/srv/planted/server/manifests'],
+    ] as const) {
+      expect(await writable(dataDir)).toBe(path);
+      expect((await play('install_agents', dataDir)).error).toContain(`other users can change ${path}.`);
+    }
+    expect(await writable('/srv/good/new')).toBeNull();
+  });
+
   test('removes only what the install created', async () => {
     await onHost(
       'mkdir -p /srv/site/rke2/agent/images /srv/site/rke2/lost+found /etc/cni/net.d /opt/cni/bin',
@@ -123,8 +141,8 @@ describe.skipIf(!isRoot)('the data directory (skipped without root: lab hosts ne
 
   test('stays mounted where it is a disk of its own', async () => {
     await onHost(
-      'mkdir -p /srv/disk; mount -t tmpfs data /srv/disk; mkdir -p /srv/disk/lost+found /srv/disk/server/db',
-      'mount -t tmpfs etcd /srv/disk/server/db; mkdir /srv/disk/server/db/lost+found',
+      'mkdir -p /srv/disk; mount -t tmpfs -o mode=755 data /srv/disk; mkdir -p /srv/disk/lost+found /srv/disk/server/db',
+      'mount -t tmpfs -o mode=755 etcd /srv/disk/server/db; mkdir /srv/disk/server/db/lost+found',
     );
     const mounts = await onHost('grep /srv /proc/mounts');
     expect((await play('install_agents', '/srv/disk')).error).toBeNull();

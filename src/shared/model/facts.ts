@@ -53,6 +53,8 @@ const dataDirectorySchema = z.object({
   owned: z.boolean(),
   /** A file in it that no install needs or left; null where there is none. */
   otherFile: z.string().nullable(),
+  /** A path in or above it that another user than root can change; null where there is none. */
+  writablePath: z.string().nullable().default(null),
 });
 
 /** Everything one look at a host tells. Gathered in one round trip; stored with the node; input of the preflight rules. */

@@ -297,7 +297,7 @@ describe('the probe', () => {
       const argv = ['-s', '--', marker, `${root}/./link/`];
       return facts(execFileSync('sh', argv, { input: PROBE_SCRIPT, encoding: 'utf8' })).dataDirectory;
     };
-    expect(look()).toEqual({ path: join(root, 'data'), owned: false, otherFile: null });
+    expect(look()).toMatchObject({ path: join(root, 'data'), owned: false, otherFile: null });
     writeFileSync(join(root, 'data/agent/orders.db'), '');
     expect(look()?.otherFile).toBe(join(root, 'data/agent/orders.db'));
   });

@@ -84,7 +84,10 @@ export function parseFacts(stdout: string, circumstances: ProbeCircumstances): H
 /** Path, `yes` where it is ours, and a file of others. A name with a line break in it is cut there. */
 function parseDataDirectory(sections: Sections): Pick<HostFacts, 'dataDirectory'> {
   const [path, owned, otherFile = null] = sections.lines('data-directory');
-  return path === undefined ? {} : { dataDirectory: { path, owned: owned === 'yes', otherFile } };
+  const [writablePath = null] = sections.lines('data-writable');
+  return path === undefined
+    ? {}
+    : { dataDirectory: { path, owned: owned === 'yes', otherFile, writablePath } };
 }
 
 /** As NTP reckons: the mean of both differences, so that the way there and back cancel out. 0 where the host tells no time. */

@@ -46,6 +46,7 @@ export const PROBE_SCRIPT = `
 exec 2>/dev/null
 m=$1
 data=
+named=$2
 [ -n "$2" ] && data=$(realpath -m -- "$2")
 s() { printf '\\n%s %s\\n' "$m" "$1"; }
 s begin; date +%s%N
@@ -117,6 +118,16 @@ if [ -n "$data" ]; then
   echo "$data"
   grep -qsF "\\"$data\\"" /var/lib/muster/install.json && [ -e "$data/agent" -o -e "$data/server/tls" ] && echo yes || echo no
   [ -e "$data" ] && timeout 10 find "$data" '(' -name lost+found -o -path "$data/agent/images" ')' -prune -o ! -type d -print -quit
+fi
+s data-writable
+if [ -n "$data" ]; then
+  set --
+  for d in "$named" "$data"; do
+    while [ -n "$d" ]; do [ -e "$d" ] && set -- "$@" "$d"; d=\${d%/*}; done
+  done
+  writable() { timeout 10 find -H "$@" ! -type l '(' ! -uid 0 -o -perm -002 -o -perm -020 ! -gid 0 ')' -print -quit; }
+  [ $# = 0 ] || writable "$@" -maxdepth 0
+  [ -e "$data" ] && writable "$data" -maxdepth 3
 fi
 s boot-id; cat /proc/sys/kernel/random/boot_id
 s uptime; cat /proc/uptime

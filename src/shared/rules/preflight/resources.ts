@@ -134,5 +134,28 @@ const ownDirectory = hostRule({
   },
 });
 
+const rootOnly = hostRule({
+  number: 'F126',
+  title: 'Only root can change the data directory',
+  why: 'A user who can write there can add manifests and replace programs that run as root.',
+  judgeHost: (seen, input) => {
+    const found = seen.facts.dataDirectory;
+    if (found === undefined || found.writablePath === null || found.owned || isOwnInstall(seen, input))
+      return null;
+    return block(
+      `other users can change ${found.writablePath}`,
+      'Make root its owner and remove write access for other users (chown root, chmod go-w), or set dataDir to another directory.',
+    );
+  },
+});
+
 /** What a host has to offer. */
-export const resourceRules: readonly Rule[] = [processors, memory, disk, executable, localDisk, ownDirectory];
+export const resourceRules: readonly Rule[] = [
+  processors,
+  memory,
+  disk,
+  executable,
+  localDisk,
+  ownDirectory,
+  rootOnly,
+];

@@ -115,9 +115,11 @@ describe('disks', () => {
     ['files of others', { otherFile: '/data/rke2/orders.db' }, ['F125 block server-1']],
     ['a link to a directory of the system', { path: '/etc/ssh' }, ['F125 block server-1']],
     ['files of an earlier attempt', { otherFile: '/data/rke2/agent/x', owned: true }, []],
+    ['a parent that other users can change', { writablePath: '/data' }, ['F126 block server-1']],
+    ['volumes of running pods', { writablePath: '/data/rke2/storage/a', owned: true }, []],
     ['a link to a directory of its own', { path: '/mnt/ssd/rke2' }, []],
   ])('a data directory with %s', (_what, found, expected) => {
-    const dataDirectory = { path: '/data/rke2', owned: false, otherFile: null, ...found };
+    const dataDirectory = { path: '/data/rke2', owned: false, otherFile: null, writablePath: null, ...found };
     const cluster = goodCluster({ dataDir: '/data/rke2' });
     expect(complaints(withFirst({ facts: { dataDirectory } }, { cluster }))).toEqual(expected);
   });

@@ -50,6 +50,7 @@ describe('the registry of rules', () => {
         "F123": "Programs can run from the data directory",
         "F124": "The data directory is a local disk",
         "F125": "The data directory has no other files",
+        "F126": "Only root can change the data directory",
         "F130": "Needed ports are free",
         "F131": "Default route",
         "F132": "The address is on the host",
