@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Desired, LiveCluster, Step, WriteTools } from '../../../src/main/orchestrator/engine/phase.ts';
+import { installInitialServer } from '../../../src/main/orchestrator/phases/install-initial-server.ts';
 import { initialServerUse, joinAccess } from '../../../src/main/orchestrator/phases/join-cluster.ts';
 import { rootContext } from '../../../src/main/platform/call-context.ts';
 import type { ClusterNode } from '../../../src/main/ports/cluster-api.ts';
@@ -96,6 +97,17 @@ const useOf = (tools: WriteTools) => initialServerUse(ctx, [stepOf(s1)], tools);
 describe('installing the initial server', () => {
   it('creates the cluster where no host belongs to one', async () => {
     expect(await useOf(toolsFor(new Map(), silent))).toEqual({ playbook: 'install_initial_server' });
+  });
+
+  const installed = clusterRow({ installStage: 'completed' });
+  it.each<[string, LiveCluster, Partial<Desired>, boolean]>([
+    ['a first install', silent, {}, false],
+    ['a cluster that answers', running, {}, true],
+    ['an installed cluster that does not answer', silent, { cluster: installed }, true],
+    ['a cluster that is confirmed as new', silent, { cluster: installed, mayCreateCluster: true }, false],
+  ])('saves for the rollback whether the cluster existed: %s', async (_, live, changes, clusterExisted) => {
+    const before = await installInitialServer.before?.(ctx, stepOf(s1), toolsFor(new Map(), live, changes));
+    expect(before).toMatchObject({ clusterExisted });
   });
 
   it('goes on with its own cluster where it has the data already', async () => {

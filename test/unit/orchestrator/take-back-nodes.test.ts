@@ -356,6 +356,18 @@ describe('taking nodes back', () => {
     expect(done).toEqual(['delete s1', stopped('s1'), 'take_back_nodes s1']);
     expect([...kept]).toEqual(['cluster-token']);
   });
+  it.each([
+    ['answers', live({ s1: 'up' })],
+    ['does not answer', silent],
+  ])('keeps the last server of a cluster that is older than the run and %s', async (_, state) => {
+    const { tools } = world(state, ['cluster-token']);
+    const rejoined = stepsOf(s1).map((step) => ({
+      ...step,
+      before: { installed: false, clusterExisted: true },
+    }));
+    expect(await initialServerTakeBack.gate?.(ctx, stepsOf(s1), tools)).toMatchObject({ state: 'holds' });
+    expect(await initialServerTakeBack.gate?.(ctx, rejoined, tools)).toMatchObject({ state: 'not-yet' });
+  });
   it('never takes the initial server off while other servers run the cluster and its API does not answer', async () => {
     const { tools } = world(silent, ['cluster-token']);
     const nodeById = (id: string) => ({

@@ -1,4 +1,4 @@
-import type { ChangingPhase } from '../engine/phase.ts';
+import type { ChangingPhase, Desired } from '../engine/phase.ts';
 import { clusterToken, nodeIsIn, runPlaybook, serversAreVoting } from './distribution-node.ts';
 import { installedBefore } from './installed-before.ts';
 import { initialServerUse, removeReplacedNodes } from './join-cluster.ts';
@@ -45,6 +45,14 @@ export const installInitialServer: ChangingPhase = {
     await removeReplacedNodes(ctx, batch, tools);
     return runPlaybook(ctx, batch, tools, use);
   },
-  before: installedBefore,
+  before: async (ctx, step, tools) => ({
+    ...(await installedBefore(ctx, step, tools)),
+    clusterExisted: (await tools.liveCluster(ctx)).answers || wasInstalled(tools.desired),
+  }),
   takeBack: { ...initialServerTakeBack, returnsTo: 'none' },
 };
+
+/** With its name typed, the user has declared the earlier cluster gone. */
+function wasInstalled({ cluster, mayCreateCluster }: Desired): boolean {
+  return cluster.installStage !== 'none' && mayCreateCluster !== true;
+}

@@ -6,6 +6,7 @@ import type {
   ReadTools,
   Step,
   TakeBack,
+  UndoStep,
   Verdict,
   WriteTools,
 } from '../engine/phase.ts';
@@ -75,8 +76,8 @@ export const joiningServersTakeBack = {
 } satisfies TakeBack;
 
 /**
- * Rollback of the initial server. While other servers run the cluster, it leaves like any other server; otherwise the cluster ends with it, and its
- * token is of no use.
+ * Rollback of the initial server. If the run created the cluster and no other server is left, the cluster ends with it, and its token is of
+ * no use. Otherwise it leaves like any other server, which is refused for the last one.
  */
 export const initialServerTakeBack: TakeBack = {
   nodeStatus,
@@ -84,15 +85,15 @@ export const initialServerTakeBack: TakeBack = {
   leave: leaveCluster,
   gate: async (ctx, batch, tools) => {
     const live = await tools.liveCluster(ctx);
-    if (otherServers(live, batch, tools)) return joiningServersTakeBack.gate(ctx, batch, tools);
+    if (clusterStays(live, batch, tools)) return joiningServersTakeBack.gate(ctx, batch, tools);
     return firstUnmet(batch.map((step) => () => isLast(live, nodeOf(step))));
   },
   isUndone: async (ctx, step, tools) =>
-    otherServers(await tools.liveCluster(ctx), [step], tools)
+    clusterStays(await tools.liveCluster(ctx), [step], tools)
       ? joiningServersTakeBack.isUndone(ctx, step, tools)
       : firstUnmet([() => hostIsFree(ctx, step, tools), () => tokenIsForgotten(tools)]),
   undo: async (ctx, batch, tools) => {
-    if (otherServers(await tools.liveCluster(ctx), batch, tools))
+    if (clusterStays(await tools.liveCluster(ctx), batch, tools))
       return joiningServersTakeBack.undo(ctx, batch, tools);
     const results = await uninstall(ctx, batch, tools);
     return furtherOnEach(batch, results, 1, async () => tools.vault.forget(tokenOf(tools)));
@@ -100,10 +101,11 @@ export const initialServerTakeBack: TakeBack = {
 };
 
 /**
- * Whether the cluster runs on servers besides these. Where its API does not answer, the records decide: they may only be out of reach for a
+ * Whether the cluster is older than the run, or runs on other servers. Where its API does not answer, the records decide: they may only be out of reach for a
  * moment, and without the token nobody joins them again.
  */
-function otherServers(live: LiveCluster, leaving: readonly Step[], tools: ReadTools): boolean {
+function clusterStays(live: LiveCluster, leaving: readonly UndoStep[], tools: ReadTools): boolean {
+  if (leaving.some(({ before }) => before.clusterExisted === true)) return true;
   const names = new Set(leaving.map((step) => nodeOf(step).hostname));
   if (live.answers)
     return live.nodes.some((node) => !names.has(node.name) && conditionOf(node, 'EtcdIsVoter') !== undefined);
