@@ -18,6 +18,7 @@ options:
   record: {type: path, required: true, description: JSON file on the host; removed with the install.}
   distribution: {type: str, choices: [rke2, k3s], required: true, description: The distribution.}
   cluster: {type: str, default: '', description: Name of the cluster. A host that was installed for another one is refused.}
+  site: {type: str, default: '', description: Identifies the site. Two sites may have a cluster of the same name.}
   data_directory: {type: path, required: true, description: Data directory of the distribution.}
   paths: {type: list, elements: path, default: [], description: Other places that it writes to. What was there before stays.}
 """
@@ -127,6 +128,8 @@ def check_cluster(module, record):
     if any(one and other and one != other for one, other in zip(wanted, found)):
         message = 'This host belongs to cluster %s (%s), not to %s (%s). Nothing was changed. Check its address in the site file.'
         module.fail_json(msg=message % (found + wanted))
+    if module.params['site'] and record.get('site') not in (None, '', module.params['site']):
+        module.fail_json(msg='This host belongs to a cluster of another site. Nothing was changed. Check its address and site.name in the site file.')
 
 
 def with_places(record, places, is_data):
@@ -197,6 +200,7 @@ def main():
             'record': {'type': 'path', 'required': True},
             'distribution': {'type': 'str', 'choices': ['rke2', 'k3s'], 'required': True},
             'cluster': {'type': 'str', 'default': ''},
+            'site': {'type': 'str', 'default': ''},
             'data_directory': {'type': 'path', 'required': True},
             'paths': {'type': 'list', 'elements': 'path', 'default': []},
         },
@@ -211,7 +215,8 @@ def main():
     if module.params['state'] == 'read':
         module.exit_json(changed=False, **result_of(record))
     record = dict(record or with_places(NOTHING, paths, False), distribution=module.params['distribution'])
-    record['cluster'] = module.params['cluster'] or record.get('cluster', '')
+    for name in ('cluster', 'site'):
+        record[name] = module.params[name] or record.get(name, '')
     if os.path.realpath(directory) not in record['data']:
         check_data_directory(module, directory)
         record = with_places(record, [directory], True)

@@ -1,6 +1,8 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { rootContext } from '../../src/main/platform/call-context.ts';
 import type { PlaybookName, TaskEvent } from '../../src/main/ports/playbook-runner.ts';
+import type { Cluster } from '../../src/shared/model/cluster.ts';
+import { siteIdSchema } from '../../src/shared/model/ids.ts';
 import { acquireLab, type HeldLab, type Lab } from '../lab/lab.ts';
 import { aCluster } from '../support/ansible-fixtures.ts';
 import { bundleDirectory, imageArchive, stageHusk } from './ansible-bundle.ts';
@@ -13,13 +15,13 @@ let held: HeldLab;
 let lab: Lab;
 let bench: AnsibleBench;
 
-async function play(playbook: PlaybookName, dataDir: string, check = false, name = 'edge') {
+async function play(playbook: PlaybookName, dataDir: string, check = false, other: Partial<Cluster> = {}) {
   const events: TaskEvent[] = [];
   const { hosts } = await bench.runner.run(
     rootContext(),
     {
       playbook,
-      cluster: aCluster({ version, dataDir, name }),
+      cluster: aCluster({ version, dataDir, name: 'edge', ...other }),
       hosts: [bench.host(host)],
       allNodes: lab.hosts.map(({ name }) => bench.host(name).node),
       bundleDirectory,
@@ -171,11 +173,15 @@ describe.skipIf(!isRoot)('the data directory (skipped without root: lab hosts ne
     expect((await play('install_agents', '/srv/cluster')).error).toBeNull();
     const before = await onHost('find /srv /usr/local/bin /var/lib/muster | sort');
     for (const playbook of ['install_agents', 'take_back_nodes', 'uninstall'] as const) {
-      const { error } = await play(playbook, '/srv/cluster', false, 'copy');
+      const { error } = await play(playbook, '/srv/cluster', false, { name: 'copy' });
       expect(error).toContain(
         'This host belongs to cluster edge (rke2), not to copy (rke2). Nothing was changed.',
       );
     }
+    const sameName = await play('uninstall', '/srv/cluster', false, {
+      siteId: siteIdSchema.parse('site-copy'),
+    });
+    expect(sameName.error).toContain('This host belongs to a cluster of another site.');
     expect(await onHost('find /srv /usr/local/bin /var/lib/muster | sort')).toBe(before);
   });
 
@@ -190,7 +196,7 @@ describe.skipIf(!isRoot)('the data directory (skipped without root: lab hosts ne
     expect((await play('take_back_nodes', '/srv/cluster')).error).toBeNull();
     expect(await onHost('cat /srv/cluster/data/orders.db')).toBe('paid\n');
     await onHost('cp /root/install.json /var/lib/muster');
-    expect((await play('install_agents', '/srv/new', false, 'other')).error).toBeNull();
+    expect((await play('install_agents', '/srv/new', false, { name: 'other' })).error).toBeNull();
   });
 
   test('keeps files of other software where an older install left no record', async () => {

@@ -3,10 +3,10 @@ import type { NodeStatus } from '../model/node.ts';
 /**
  * The life of a node: from each status, where it may go. Nothing else is a move, and staying is not one.
  * Some doors are there for work that broke off: an install that died leaves `installing`, an uninstall that was given up
- * leaves `draining`, and an uninstall may also visit (and fail on) a host where nothing was ever installed.
+ * leaves `draining`, and an uninstall may also visit a host where nothing was ever installed.
  */
 export const nodeStatusMoves: Readonly<Record<NodeStatus, readonly NodeStatus[]>> = {
-  pending: ['installing', 'failed', 'removed'],
+  pending: ['installing', 'removed'],
   installing: ['active', 'failed', 'removed'],
   active: ['installing', 'draining', 'failed'],
   failed: ['installing', 'removed'],

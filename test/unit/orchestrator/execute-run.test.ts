@@ -204,6 +204,13 @@ describe('a node', () => {
     );
   });
 
+  it('stays pending when an uninstall fails on a host that was never installed', async () => {
+    const nodeStatus = { during: 'draining', after: 'removed' } as const;
+    await world.run({ phases: [toyPhase(toys, { nodeStatus, fails: new Set(['a1']) })] });
+    const left = world.stores.nodes.ofCluster(world.desired.cluster.id);
+    expect(left).toMatchObject([{ hostname: 'a1', status: 'pending' }]);
+  });
+
   it('is failed with the reason when its step failed, and active again after a good run', async () => {
     await world.run({ phases: [toyPhase(toys, { nodeStatus: installing, fails: new Set(['a1']) })] });
     const failed = world.stores.nodes

@@ -6,7 +6,7 @@ const all = nodeStatusSchema.options;
 
 /** Every move there is; what is not here is not one. */
 const legal: readonly (readonly [from: NodeStatus, to: readonly NodeStatus[]])[] = [
-  ['pending', ['installing', 'failed', 'removed']],
+  ['pending', ['installing', 'removed']],
   ['installing', ['active', 'failed', 'removed']],
   ['active', ['installing', 'draining', 'failed']],
   ['failed', ['installing', 'removed']],

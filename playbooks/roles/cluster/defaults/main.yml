@@ -1,5 +1,6 @@
 ---
 cluster_name: ""
+cluster_site: ""
 cluster_data_dir: "/var/lib/rancher/{{ cluster_distribution }}"
 cluster_config: {}
 cluster_server_config: {}

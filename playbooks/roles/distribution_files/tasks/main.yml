@@ -20,6 +20,7 @@
     record: "{{ cluster_install_record }}"
     distribution: "{{ cluster_distribution }}"
     cluster: "{{ cluster_name }}"
+    site: "{{ cluster_site }}"
     data_directory: "{{ cluster_data_dir }}"
     paths: "{{ cluster_install_paths }}"
   register: distribution_files_install

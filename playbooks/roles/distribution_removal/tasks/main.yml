@@ -9,6 +9,7 @@
     record: "{{ cluster_install_record }}"
     distribution: "{{ cluster_distribution }}"
     cluster: "{{ cluster_name }}"
+    site: "{{ cluster_site }}"
     data_directory: "{{ cluster_data_dir }}"
     paths: "{{ cluster_install_paths }}"
   register: distribution_removal_install
@@ -21,7 +22,7 @@
     fail_msg: >-
       Muster did not install {{ cluster_distribution }} on this host
       ({{ distribution_removal_found.binary | default(distribution_removal_found.units | join(', '), true) }}), so nothing was removed.
-      If it is no longer needed, run its own uninstall script.
+      If its address is wrong, correct it or delete the host from the site file, then run muster check and muster down again.
     quiet: true
 
 - name: Remove the distribution

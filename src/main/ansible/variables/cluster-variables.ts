@@ -21,19 +21,15 @@ export interface ClusterVariablesRequest {
  * @throws MusterError `bad-input` for variables that override what Muster decides, or where no address to join through is known.
  */
 export function buildClusterVariables(request: ClusterVariablesRequest): Settings {
-  const { cluster, bundleDirectory, imageArchives } = request;
+  const { cluster, imageArchives } = request;
   const nodes = request.nodes.filter((node) => node.status !== 'removed');
   const { common, servers } = buildClusterConfig(cluster, nodes);
   return {
-    cluster_name: cluster.name,
-    cluster_distribution: cluster.distribution,
-    cluster_version: cluster.version,
-    cluster_data_dir: cluster.dataDir,
+    ...buildRemovalVariables(request),
     cluster_registration_address: registrationAddress(cluster, nodes),
     cluster_config: common,
     cluster_server_config: servers,
     cluster_hosts: nodes.map(({ hostname, internalIp }) => ({ name: hostname, address: internalIp })),
-    bundle_dir: bundleDirectory,
     ...(imageArchives !== undefined && { bundle_images: [...imageArchives] }),
   };
 }
@@ -69,6 +65,8 @@ export function buildRemovalVariables({
 }: Pick<ClusterVariablesRequest, 'cluster' | 'bundleDirectory'>): Settings {
   return {
     cluster_name: cluster.name,
+    // Derived from the site's name, so it is the same on every laptop.
+    cluster_site: cluster.siteId,
     cluster_distribution: cluster.distribution,
     cluster_version: cluster.version,
     cluster_data_dir: cluster.dataDir,

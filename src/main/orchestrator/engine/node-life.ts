@@ -11,6 +11,7 @@ export interface NodeLife {
   enter(nodeId: NodeId, status: 'installing' | 'draining'): void;
   /** A node has what the phase promised; passes through the states in between where it was found so. */
   reach(nodeId: NodeId, status: 'active' | 'removed'): void;
+  /** A node that was never installed stays pending: `failed` would make whatever runs on its host count as this cluster's. */
   fail(nodeId: NodeId, reason: string): void;
   /** The cluster gives up a node whose host does not answer. What is left on the host is saved as a cleanup. */
   abandon(nodeId: NodeId): void;
@@ -67,7 +68,9 @@ export function createNodeLife(options: NodeLifeOptions): NodeLife {
       cleanups.save(nodeId);
       reach(nodeId, 'removed');
     },
-    fail: (nodeId, reason) => move(nodeId, 'failed', reason),
+    fail: (nodeId, reason) => {
+      if (nodes.byId(nodeId)?.status !== 'pending') move(nodeId, 'failed', reason);
+    },
     reopen: (nodeId) => {
       if (nodes.byId(nodeId)?.status === 'removed') move(nodeId, 'pending', null);
     },
