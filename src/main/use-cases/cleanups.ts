@@ -3,7 +3,7 @@ import type { ClusterId, NodeId, RunId } from '../../shared/model/ids.ts';
 import type { Run } from '../../shared/model/run.ts';
 import { withCommand } from '../../shared/rules/cleanup-text.ts';
 import { traitsOf } from '../../shared/rules/distributions.ts';
-import { isUnreachable } from '../../shared/rules/unreachable.ts';
+import { hasOtherKey, isUnreachable } from '../../shared/rules/unreachable.ts';
 import type { Cleanups } from '../orchestrator/engine/node-life.ts';
 import type { Desired } from '../orchestrator/engine/phase.ts';
 import type { CallContext } from '../platform/call-context.ts';
@@ -54,7 +54,7 @@ export async function nodesToClean(
         await deps.hosts.reader(ctx, target);
       } catch (error) {
         ctx.signal.throwIfAborted();
-        if (isUnreachable(error)) return [];
+        if (isUnreachable(error) || hasOtherKey(error, target.name)) return [];
         throw error;
       }
       return [id];

@@ -3,7 +3,7 @@ import { MusterError } from '../../shared/model/error.ts';
 import type { NodeId, RunId } from '../../shared/model/ids.ts';
 import type { Node } from '../../shared/model/node.ts';
 import { quorumOf } from '../../shared/rules/quorum.ts';
-import { isUnreachable, unreachableHosts } from '../../shared/rules/unreachable.ts';
+import { hasOtherKey, isUnreachable, unreachableHosts } from '../../shared/rules/unreachable.ts';
 import type { Desired, LiveCluster } from '../orchestrator/engine/phase.ts';
 import { hostsSkippedBefore } from '../orchestrator/engine/skip-hosts.ts';
 import { countsForMajority } from '../orchestrator/phases/hold-cluster.ts';
@@ -40,11 +40,14 @@ export async function withoutHosts(
   const reduced: Desired = { ...desired, skippedHosts };
   if (named.length === 0) return reduced;
   ctx.progress({ text: `Checking that ${names.join(', ')} cannot be reached` });
-  await Promise.all(named.map((node) => requireSilent(ctx, deps, desired, node)));
+  const doubts = await Promise.all(named.map((node) => requireSilent(ctx, deps, desired, node)));
   const nodeById = (id: NodeId) => deps.stores.nodes.byId(id) ?? nodeWith(desired, id);
   const live = await createLiveCluster({ desired: reduced, clusterAccess: deps.clusterAccess, nodeById })(
     ctx,
   );
+  // Only the cluster can tell that a host with another key is gone.
+  const doubt = doubts.find((error) => error !== null);
+  if (doubt !== undefined && !live.answers && !removesCluster) throw doubt;
   if (!removesCluster) requireMajority(reduced, live);
   if (live.answers) requireNotReady(live, cluster, named);
   else if (!removesCluster) requireInitialServer(reduced, live.reason);
@@ -76,29 +79,36 @@ function requireMajority(desired: Desired, live: LiveCluster): void {
   );
 }
 
-/** @throws MusterError `bad-input` where the host answers, also where it answers with a refusal. */
+/**
+ * @returns null if nothing answers; the refusal if another key answers, which the cluster may overrule.
+ * @throws MusterError `bad-input` where the host answers, also where it answers with a refusal.
+ */
 async function requireSilent(
   ctx: CallContext,
   { hosts }: Pick<AppDeps, 'hosts'>,
   { targets }: Desired,
   { id, hostname }: Node,
-): Promise<void> {
+): Promise<MusterError | null> {
   const target = targets.get(id);
   if (target === undefined) throw new Error(`no route to ${hostname} is known`);
-  let problem = '';
   try {
     await hosts.reader(ctx, target);
   } catch (error) {
     ctx.signal.throwIfAborted();
-    if (isUnreachable(error)) return;
+    if (isUnreachable(error)) return null;
     if (!(error instanceof MusterError)) throw error;
-    problem = ` ${error.message}`;
+    const refusal = new MusterError(
+      'bad-input',
+      `${hostname} answers, so it cannot be skipped. ${error.message}`,
+      {
+        cure: `Fix this first, then start again without "--without ${hostname}".`,
+      },
+    );
+    if (hasOtherKey(error, hostname)) return refusal;
+    throw refusal;
   }
-  throw new MusterError('bad-input', `${hostname} answers, so it cannot be skipped.${problem}`, {
-    cure:
-      problem === ''
-        ? `Start again without "--without ${hostname}".`
-        : `Fix this first, then start again without "--without ${hostname}".`,
+  throw new MusterError('bad-input', `${hostname} answers, so it cannot be skipped.`, {
+    cure: `Start again without "--without ${hostname}".`,
   });
 }
 

@@ -2,7 +2,7 @@ import type { Cluster } from '../../shared/model/cluster.ts';
 import type { FoundLease } from '../../shared/model/lease.ts';
 import { leaseHolder } from '../../shared/rules/lease.ts';
 import { lockedNodes } from '../../shared/rules/lock-majority.ts';
-import { isUnreachable } from '../../shared/rules/unreachable.ts';
+import { hasOtherKey, isUnreachable } from '../../shared/rules/unreachable.ts';
 import type { CallContext } from '../platform/call-context.ts';
 import type { HostTarget } from '../ports/host-target.ts';
 import { recordAct } from './audit.ts';
@@ -33,7 +33,8 @@ export async function readClusterLock(
       try {
         return { server, found: await deps.locks.look(ctx, server), isSilent: false };
       } catch (error) {
-        if (isUnreachable(error)) return { server, found: null, isSilent: true };
+        if (isUnreachable(error) || hasOtherKey(error, server.name))
+          return { server, found: null, isSilent: true };
         throw error;
       }
     }),

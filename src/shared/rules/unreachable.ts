@@ -13,6 +13,11 @@ export function isUnreachable(error: unknown): error is MusterError {
   return error.code === 'host-unreachable' && error.retryable;
 }
 
+/** Whether another key answers at the address of this host. Another machine may have got the address of a dead one. Pure. */
+export function hasOtherKey(error: unknown, hostname: string): boolean {
+  return error instanceof MusterError && error.code === 'host-key-changed' && error.host === hostname;
+}
+
 /** Names of the hosts that made steps fail by not answering. The run can continue without them. */
 export function unreachableHosts(
   steps: readonly Pick<RunStep, 'status' | 'nodeId' | 'error'>[],

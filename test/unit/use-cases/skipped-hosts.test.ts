@@ -9,7 +9,7 @@ import type { HostTarget } from '../../../src/main/ports/host-target.ts';
 import type { AppDeps } from '../../../src/main/use-cases/deps.ts';
 import { type SkipRequest, withoutHosts } from '../../../src/main/use-cases/skipped-hosts.ts';
 import { MusterError } from '../../../src/shared/model/error.ts';
-import { nodeRow } from '../../support/descriptions.ts';
+import { clusterRow, nodeRow } from '../../support/descriptions.ts';
 import { type EngineWorld, engineWorld } from '../../support/engine-world.ts';
 import { errorOf } from '../../support/remote-world.ts';
 
@@ -21,6 +21,7 @@ beforeEach(() => {
 afterEach(() => world.close());
 
 const dead = new MusterError('host-unreachable', 'No answer.', { retryable: true });
+const key = new MusterError('host-key-changed', 's3 shows another host key.', { host: 's3' });
 
 /** Nodes as the cluster reports them: those that are Ready, and those that are not. */
 function clusterNode(name: string, ready: boolean): ClusterNode {
@@ -38,7 +39,7 @@ function clusterNode(name: string, ready: boolean): ClusterNode {
     taints: [],
     unschedulable: false,
     deleting: false,
-    kubeletVersion: world.desired.cluster.version,
+    kubeletVersion: clusterRow().version,
     bootId: '',
     internalIp: null,
   };
@@ -89,6 +90,11 @@ describe('a run continues without a host', () => {
     expect([...(reduced.skippedHosts ?? [])]).toEqual([world.desired.nodes[2]?.id]);
   });
 
+  it('whose address another machine has now, if the cluster does not hear from it', async () => {
+    const reported = [clusterNode('s1', true), clusterNode('s2', true), clusterNode('s3', false)];
+    expect((await without(['s3'], { down: { s3: key }, reported })).skippedHosts?.size).toBe(1);
+  });
+
   it('that is the initial server, where another one answers for the cluster', async () => {
     const reported = [clusterNode('s1', false), clusterNode('s2', true), clusterNode('s3', true)];
     const reduced = await without(['s1'], { down: { s1: dead }, reported });
@@ -108,11 +114,22 @@ describe('a run continues without a host', () => {
 });
 
 describe('a run is refused without a host', () => {
-  const key = new MusterError('host-key-changed', 's3 shows another host key.');
   const refused = new MusterError('host-unreachable', 's3 closed the connection.', { retryable: false });
   it.each<[string, readonly string[], Site, RegExp]>([
     ['that answers', ['s3'], { down: {} }, /^s3 answers, so it cannot be skipped\.$/],
-    ['that shows another key', ['s3'], { down: { s3: key } }, /^s3 answers, .* s3 shows another host key\.$/],
+    [
+      'that shows another key while the cluster does not answer',
+      ['s3'],
+      { down: { s3: key } },
+      /^s3 answers, .* s3 shows another host key\.$/,
+    ],
+    [
+      'that shows another key and is Ready',
+      ['s3'],
+      { down: { s3: key }, reported: ['s1', 's2', 's3'].map((name) => clusterNode(name, true)) },
+      /reports it as Ready/,
+    ],
+    ['whose jump host shows another key', ['a1'], { down: { a1: key }, reported: [] }, /^a1 answers/],
     ['that closes the connection', ['s3'], { down: { s3: refused } }, /^s3 answers, so it cannot be skipped/],
     ['that is unknown', ['s9'], { down: {} }, /^Cluster edge has no host "s9"\.$/],
     [
