@@ -154,6 +154,27 @@ describe.skipIf(!isRoot)('a site file edited after the install (skipped without 
     );
   });
 
+  test('refuses an empty cluster that the only server created without its data', async () => {
+    const data = '/var/lib/rancher/k3s';
+    const restart = (change: string) =>
+      lab.sh(
+        'server-1',
+        `systemctl stop k3s; k3s-killall.sh >/dev/null 2>&1; ${change}; systemctl start k3s`,
+      );
+    const nodes = () => lab.sh('server-1', 'k3s kubectl get nodes --no-headers 2>&1 || true');
+    await restart(`mkdir /root/disk; mv ${data}/server ${data}/agent /root/disk`);
+    await expect.poll(nodes).toContain(' Ready ');
+    for (const command of ['up', 'check']) {
+      const result = await cli.run([command, await siteWith()]);
+      expect(textOf(result)).toContain(
+        'F148 edge: server-1 runs another cluster than the edge that was installed',
+      );
+      expect(result.code).toBe(3);
+    }
+    await restart(`rm -r ${data}/server ${data}/agent; mv /root/disk/* ${data}`);
+    await expect.poll(nodes).toContain(' Ready ');
+  });
+
   test('adds a server and an agent, and then finds nothing to change', async () => {
     const before = await stateOf(lab);
     const site = await siteFor(lab, cli, {

@@ -41,7 +41,7 @@ export function addWithoutOption(command: Command): Command {
 export function addNewClusterOption(command: Command): Command {
   return command.option(
     '--new-cluster <name>',
-    "the cluster's name, to create it although a host that does not answer may run it already",
+    "the cluster's name, to confirm that no earlier cluster of this name is left",
   );
 }
 

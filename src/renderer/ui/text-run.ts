@@ -6,7 +6,7 @@ export const fixText = {
     host: 'Fix it: open its settings',
     topology: 'Fix it: change the roles',
     without: 'Continue without this host…',
-    'new-cluster': 'Create a new cluster…',
+    'new-cluster': 'Confirm a new cluster…',
   },
   touches: {
     contact: 'Nothing is pinned before you have read the key at the host.',
@@ -14,7 +14,7 @@ export const fixText = {
     host: 'It becomes a draft of the topology; no host is touched.',
     topology: 'It becomes a draft of the topology; no host is touched.',
     without: 'Only a host that does not answer can be skipped.',
-    'new-cluster': 'Only if no host runs this cluster already.',
+    'new-cluster': 'Only if no earlier cluster of this name is left.',
   },
 } as const;
 
@@ -26,9 +26,9 @@ export const withoutText = {
 
 /** Creating a cluster that a host may run already; part of the one catalogue. */
 export const createClusterText = {
-  title: (cluster: string) => `Create ${cluster} as a new cluster`,
-  say: 'A host that does not answer may run this cluster already. A second cluster at the same address takes its nodes, and their data is lost.',
-  start: 'Create cluster',
+  title: (cluster: string) => `Continue with ${cluster} as a new cluster`,
+  say: 'An earlier cluster of this name may still exist. A second cluster at the same address takes its nodes, and their data is lost.',
+  start: 'Confirm and resume',
 } as const;
 
 /** Words of a run that stands still or takes its time; part of the one catalogue. */

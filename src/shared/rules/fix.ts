@@ -13,7 +13,7 @@ export type Fix =
   | { readonly kind: 'topology' }
   /** Continue the run without hosts that do not answer. */
   | { readonly kind: 'without'; readonly hosts: readonly string[] }
-  /** Create the cluster although a host that cannot be asked may run it already. */
+  /** Confirm that no earlier cluster of this name is left. */
   | { readonly kind: 'new-cluster' };
 
 /** Rules whose cure is a setting that Muster keeps. What lies on the host, or in the bundle, is not Muster's to mend. */
@@ -30,6 +30,8 @@ const kinds: Readonly<Record<string, Exclude<Fix['kind'], 'without'>>> = {
   F210: 'host',
   /** No host may run the cluster already. */
   F147: 'new-cluster',
+  /** The cluster is the one that was installed. */
+  F148: 'new-cluster',
 };
 
 /** The form that cures a finding; null where none does. @param hosts those it was found on. Pure. */

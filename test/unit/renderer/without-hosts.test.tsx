@@ -51,8 +51,8 @@ it('creating a cluster that may exist asks for its name', () => {
         onClose={noop}
       />,
     );
-  expect(draw(true)).toContain('Create km7 as a new cluster');
-  expect(draw(true)).toMatch(/disabled=""[^>]*>Create cluster/);
+  expect(draw(true)).toContain('Continue with km7 as a new cluster');
+  expect(draw(true)).toMatch(/disabled=""[^>]*>Confirm and resume/);
   expect(draw(false)).toContain('Continue without km7-a1');
   expect(draw(false)).not.toContain('typed-name');
 });

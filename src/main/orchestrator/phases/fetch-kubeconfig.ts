@@ -1,3 +1,5 @@
+import { MusterError } from '../../../shared/model/error.ts';
+import type { Node } from '../../../shared/model/node.ts';
 import type { CallContext } from '../../platform/call-context.ts';
 import type { ChangingPhase, ReadTools, Step, Verdict } from '../engine/phase.ts';
 import { allActed, initialServerOf, onCluster, targetOf } from './steps.ts';
@@ -15,10 +17,7 @@ export const fetchKubeconfig: ChangingPhase = {
   verify: isSealed,
   run: async (ctx, batch, tools) => {
     const id = tools.desired.cluster.id;
-    tools.vault.seal(
-      { kind: 'cluster-kubeconfig', id },
-      await portable(ctx, tools, tools.portableKubeconfig),
-    );
+    tools.vault.seal({ kind: 'cluster-kubeconfig', id }, await portable(ctx, tools));
     return allActed(batch);
   },
   before: async (_ctx, _step, tools) => ({
@@ -41,23 +40,40 @@ export const fetchKubeconfig: ChangingPhase = {
   },
 };
 
-async function portable(
-  ctx: CallContext,
-  tools: ReadTools,
-  rewrite: ReadTools['portableKubeconfig'],
-): Promise<string> {
-  const { desired } = tools;
+type KubeconfigTools = Pick<ReadTools, 'desired' | 'vault' | 'clusterAccess' | 'portableKubeconfig'>;
+
+async function portable(ctx: CallContext, tools: ReadTools): Promise<string> {
   const live = await tools.liveCluster(ctx);
-  const server = live.answers ? live.via : initialServerOf(desired);
+  return kubeconfigOf(ctx, live.answers ? live.via : initialServerOf(tools.desired), tools);
+}
+
+async function kubeconfigOf(ctx: CallContext, server: Node, tools: KubeconfigTools): Promise<string> {
+  const { desired } = tools;
   const text = await tools.clusterAccess.adminKubeconfig(ctx, targetOf(desired, server), desired.cluster);
-  return rewrite(text, desired.cluster, desired.cluster.apiAddress ?? server.internalIp);
+  return tools.portableKubeconfig(text, desired.cluster, desired.cluster.apiAddress ?? server.internalIp);
+}
+
+/** Whether a server has another certificate authority than the saved kubeconfig. False if none is saved, or the vault is locked. */
+export async function hasOtherAuthority(
+  ctx: CallContext,
+  server: Node,
+  tools: KubeconfigTools,
+): Promise<boolean> {
+  const authorityIn = (text: string) => /certificate-authority-data: *"?([\w+/=]+)/.exec(text)?.[1];
+  try {
+    const saved = tools.vault.open({ kind: 'cluster-kubeconfig', id: tools.desired.cluster.id });
+    return saved !== null && authorityIn(saved) !== authorityIn(await kubeconfigOf(ctx, server, tools));
+  } catch (error) {
+    if (error instanceof MusterError && error.code === 'secret-sealed') return false;
+    throw error;
+  }
 }
 
 async function isSealed(ctx: CallContext, _step: Step, tools: ReadTools): Promise<Verdict> {
   const sealed = tools.vault.open({ kind: 'cluster-kubeconfig', id: tools.desired.cluster.id });
   const waitingFor = 'the sealed kubeconfig';
   if (sealed === null) return { state: 'not-yet', waitingFor, reason: 'not fetched yet' };
-  if (sealed !== (await portable(ctx, tools, tools.portableKubeconfig))) {
+  if (sealed !== (await portable(ctx, tools))) {
     return { state: 'not-yet', waitingFor, reason: 'the server has another one by now' };
   }
   return { state: 'holds', evidence: 'sealed, and the same as on the server' };

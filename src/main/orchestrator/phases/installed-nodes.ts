@@ -10,6 +10,7 @@ import {
   unknownSettings,
   unreadableSettings,
 } from '../../../shared/rules/preflight/installed.ts';
+import { replacedCluster } from '../../../shared/rules/preflight/membership.ts';
 import { type CallContext, withDeadline } from '../../platform/call-context.ts';
 import { mapLimited } from '../../platform/limited.ts';
 import type { ClusterNode } from '../../ports/cluster-api.ts';
@@ -17,6 +18,7 @@ import { configurationCommand } from '../../ports/commands.ts';
 import type { LiveCluster, ReadTools } from '../engine/phase.ts';
 import { conditionOf, findNode } from '../waits/node-conditions.ts';
 import { registryPasswords } from './distribution-node.ts';
+import { hasOtherAuthority } from './fetch-kubeconfig.ts';
 import { targetOf } from './steps.ts';
 
 /** Hosts looked at at once. */
@@ -25,10 +27,13 @@ const PARALLEL_HOSTS = 20;
 const API_MS = 30_000;
 
 /** What comparing takes. */
-export type CompareTools = Pick<ReadTools, 'desired' | 'hosts' | 'liveCluster' | 'vault' | 'compareSettings'>;
+export type CompareTools = Pick<
+  ReadTools,
+  'desired' | 'hosts' | 'liveCluster' | 'vault' | 'compareSettings' | 'clusterAccess' | 'portableKubeconfig'
+>;
 
 /**
- * Compares nodes that are installed with the site file: version, configuration files, labels and taints. Muster cannot change any of them yet,
+ * Compares nodes that are installed with the site file: certificate authority, version, configuration files, labels and taints. Muster cannot change any of them yet,
  * so each difference blocks before anything is touched. A node whose install was never finished may still get other settings.
  * @param nodes those whose host was reached, with the facts of now.
  */
@@ -41,6 +46,12 @@ export async function judgeInstalledNodes(
   const begun = nodes.filter((node) => hasDistribution(node, cluster));
   if (begun.length === 0) return [];
   const live = await askApi(ctx, tools);
+  if (
+    live.answers &&
+    tools.desired.mayCreateCluster !== true &&
+    (await hasOtherAuthority(ctx, live.via, tools))
+  )
+    return [replacedCluster(cluster, live.via.hostname)];
   const known = new Map(
     begun.map((node) => [node.id, live.answers ? findNode(live.nodes, node) : undefined]),
   );

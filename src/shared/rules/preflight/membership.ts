@@ -1,4 +1,4 @@
-import type { Distribution } from '../../model/cluster.ts';
+import type { Cluster, Distribution } from '../../model/cluster.ts';
 import type { HostFacts } from '../../model/facts.ts';
 import type { Finding } from '../../model/finding.ts';
 import { traitsOf } from '../distributions.ts';
@@ -159,6 +159,20 @@ export function mayExist(name: string, hosts: readonly string[]): Verdict {
     `If ${name} exists, start one of its servers, then start again.`,
     `If it does not exist, create it: muster resume ${name} --new-cluster ${name}`,
   );
+}
+
+/** The servers have another certificate authority than the cluster that was installed. */
+export function replacedCluster({ name, dataDir }: Cluster, server: string): Finding {
+  const rule = {
+    number: 'F148',
+    why: 'A server that starts without its data creates a new, empty cluster.',
+  } as const;
+  const verdict = block(
+    `${server} runs another cluster than the ${name} that was installed: its certificate authority has changed`,
+    `Check that the disk with ${dataDir} is mounted on ${server}. If it is not, stop the service, mount the disk and start the service again.`,
+    `If you replaced the cluster or its certificate authority on purpose, run muster up with: --new-cluster ${name}`,
+  );
+  return findingOf(rule, { ...verdict, subject: { kind: 'cluster', name } });
 }
 
 const newCluster = {
