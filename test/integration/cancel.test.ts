@@ -121,13 +121,6 @@ describe.skipIf(!isRoot)('a run that is stopped (skipped without root: hosts nee
     await expectCarriesOn(['resume']);
   });
 
-  test('by SIGTERM while at a task of a playbook leaves nothing running, and carries on', async () => {
-    const running = await startedUntil('a task of a playbook');
-    running.signal('SIGTERM');
-    await expectCancelled(running);
-    await expectCarriesOn(['up', site]);
-  });
-
   test('by SIGKILL while sending artifacts is continued by the next run', async () => {
     const running = await startedUntil('sending artifacts');
     running.signal('SIGKILL');
@@ -137,35 +130,38 @@ describe.skipIf(!isRoot)('a run that is stopped (skipped without root: hosts nee
   });
 
   test.each([
-    ['resume', ['resume', '--json'], false],
-    ['rollback', ['rollback', '--yes', 'edge', '--json'], true],
-  ])('by SIGKILL in a playbook leaves it running, and %s waits for it', async (_, words, rollsBack) => {
-    const killed = await startedUntil('a task of a playbook', ['--pause-before', 'install-initial-server']);
-    killed.signal('SIGKILL');
-    await killed.ended;
-    expect(await processesOf(cli)).toEqual([]);
+    ['SIGKILL', 'resume', []],
+    ['SIGHUP', 'rollback', ['--yes', 'edge']],
+  ] as const)(
+    'by %s in a playbook leaves it running, and %s waits for it',
+    async (signal, command, options) => {
+      const killed = await startedUntil('a task of a playbook', ['--pause-before', 'install-initial-server']);
+      killed.signal(signal);
+      expect((await killed.ended).code).toBe(signal === 'SIGKILL' ? 137 : 130);
+      expect(await processesOf(cli)).toEqual([]);
 
-    const next = cli.start(words);
-    await next.event((event) => JSON.stringify(event).includes('a playbook on agent-1 to finish'));
-    expect(Number(await sleepers())).toBeGreaterThan(0);
-    await lab.sh('agent-1', `${freePython}; pkill -f "[s]leep 7766"`);
-    const { code, stdout } = await next.ended;
-    expect(code, stdout.slice(-800)).toBe(0);
-    if (!rollsBack) {
-      // One attempt: the playbook finished without Muster.
-      expect(journalOf(cli).get('prepare-hosts/agent-1')).toBe('done 1');
-      // A host that another cluster has prepared is left alone.
-      await lab.sh('agent-1', 'echo other >/var/lib/muster/ansible/cluster');
-      const looks = linesOf((await cli.run(['--json', 'down', '--dry-run'])).stdout).flatMap((line) =>
-        line.type === 'look' ? [JSON.stringify(line.look)] : [],
-      );
-      expect(looks.filter((look) => look.includes('Put the hosts file back'))).toEqual([
-        expect.stringContaining('uninstall-servers'),
-      ]);
-      await lab.sh('agent-1', 'echo edge >/var/lib/muster/ansible/cluster');
-      expect((await cli.run(['down', '--yes', 'edge'])).code).toBe(0);
-    }
-    for (const host of hosts) expect(await signsOf(lab, host)).toBe('');
-    await expectNothingRuns();
-  });
+      const next = cli.start([command, ...options, '--json']);
+      await next.event((event) => JSON.stringify(event).includes('a playbook on agent-1 to finish'));
+      expect(Number(await sleepers())).toBeGreaterThan(0);
+      await lab.sh('agent-1', `${freePython}; pkill -f "[s]leep 7766"`);
+      const { code, stdout } = await next.ended;
+      expect(code, stdout.slice(-800)).toBe(0);
+      if (command === 'resume') {
+        // One attempt: the playbook finished without Muster.
+        expect(journalOf(cli).get('prepare-hosts/agent-1')).toBe('done 1');
+        // A host that another cluster has prepared is left alone.
+        await lab.sh('agent-1', 'echo other >/var/lib/muster/ansible/cluster');
+        const looks = linesOf((await cli.run(['--json', 'down', '--dry-run'])).stdout).flatMap((line) =>
+          line.type === 'look' ? [JSON.stringify(line.look)] : [],
+        );
+        expect(looks.filter((look) => look.includes('Put the hosts file back'))).toEqual([
+          expect.stringContaining('uninstall-servers'),
+        ]);
+        await lab.sh('agent-1', 'echo edge >/var/lib/muster/ansible/cluster');
+        expect((await cli.run(['down', '--yes', 'edge'])).code).toBe(0);
+      }
+      for (const host of hosts) expect(await signsOf(lab, host)).toBe('');
+      await expectNothingRuns();
+    },
+  );
 });

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { MusterError, toWireError } from '../../shared/model/error.ts';
 import { ansibleDirectories, playbookUnit } from '../../shared/rules/host-playbooks.ts';
 import { isUnreachable } from '../../shared/rules/unreachable.ts';
-import { type CallContext, withDeadline } from '../platform/call-context.ts';
+import { type CallContext, ShutdownError, withDeadline } from '../platform/call-context.ts';
 import { mapLimited } from '../platform/limited.ts';
 import type { HostTarget } from '../ports/host-target.ts';
 import type { HostWriter, WriteRunner } from '../ports/hosts.ts';
@@ -164,12 +164,14 @@ async function attach(ctx: CallContext, host: WriteRunner, job: PlaybookJob): Pr
     });
 }
 
-/** Only the user stops a playbook that changes a host. After a deadline or a lost lock it finishes, and the next run waits for it. */
+/** Only the user stops a playbook that changes a host. After a deadline, a lost lock or a shutdown it finishes, and the next run waits for it. */
 async function stopIfCancelled(ctx: CallContext, host: WriteRunner, job: PlaybookJob): Promise<void> {
   const { id, packages, request, target, events } = job;
   if (!ctx.signal.aborted || events.error !== undefined) return;
   const reason: unknown = ctx.signal.reason;
-  if (request.check === true || (reason instanceof MusterError && reason.code === 'cancelled')) {
+  const isCancelled =
+    reason instanceof MusterError && reason.code === 'cancelled' && !(reason instanceof ShutdownError);
+  if (request.check === true || isCancelled) {
     await tryToCleanUp(ctx, `Stopping playbook ${request.playbook} on ${target.name}`, (limited) =>
       callLauncher(limited, host, { packages, args: ['stop', id] }),
     );

@@ -1,4 +1,4 @@
-import { cancelledError } from '../platform/call-context.ts';
+import { cancelledError, ShutdownError } from '../platform/call-context.ts';
 import { exitCodes } from './exit-codes.ts';
 
 /** SIGHUP: the terminal was closed. */
@@ -34,25 +34,25 @@ const words = {
   ending: 'Asked to end: stopping now.',
 } as const;
 
-/** Ctrl-C once asks (or stops, where nothing is half done), twice stops what is under way, three times leaves. SIGTERM is like twice, and so is a terminal that closes: it must not leave hosts behind. */
+/** Ctrl-C once asks (or stops, where nothing is half done), twice stops what is under way, three times leaves. SIGTERM and a terminal that closes are like twice, but playbooks finish on their hosts. */
 export function createInterrupts(source: SignalSource, say: (text: string) => void): Interrupts {
   const soon = new AbortController();
   const now = new AbortController();
   let gentle = 0;
-  const stopNow = (text: string) => {
+  const stopNow = (text: string, reason: Error) => {
     say(`\n${text}\n`);
-    soon.abort(cancelledError());
-    now.abort(cancelledError());
+    soon.abort(reason);
+    now.abort(reason);
   };
   const onInterrupt = () => {
     if (now.signal.aborted) source.exit(exitCodes.cancelled);
     else if (gentle > 0 && !soon.signal.aborted) {
       say(`\n${words.soon}\n`);
       soon.abort(cancelledError());
-    } else stopNow(words.now);
+    } else stopNow(words.now, cancelledError());
   };
   const onTerminate = () => {
-    if (!now.signal.aborted) stopNow(words.ending);
+    if (!now.signal.aborted) stopNow(words.ending, new ShutdownError());
   };
   const onOutputError: OutputListener = (error) => {
     // Whoever reads may leave early (`muster logs | head`). A run does not end by that: it is told in its log and its report.

@@ -77,3 +77,10 @@ export function throwIfStopped(ctx: CallContext): void {
 export function cancelledError(): MusterError {
   return new MusterError('cancelled', 'Stopped as requested.');
 }
+
+/** The process has to end, as on a shutdown or when its terminal closes. Unlike a cancel by the user, this lets playbooks finish. */
+export class ShutdownError extends MusterError {
+  constructor() {
+    super('cancelled', 'Stopped because Muster was shut down.');
+  }
+}

@@ -2,7 +2,7 @@ import { MusterError } from '../../shared/model/error.ts';
 import type { RunId, StepId } from '../../shared/model/ids.ts';
 import type { CancelMode } from '../../shared/model/run.ts';
 import { PauseWanted } from '../orchestrator/engine/pause.ts';
-import { type CallContext, cancelledError, rootContext } from '../platform/call-context.ts';
+import { type CallContext, cancelledError, rootContext, ShutdownError } from '../platform/call-context.ts';
 import type { AppDeps } from './deps.ts';
 import { type ResumeRequest, readResume, resumeRun } from './resume.ts';
 import { checkShown, type RollbackRequest, readRollback, startRollback } from './rollback.ts';
@@ -142,8 +142,8 @@ function createKeeping(deps: Pick<AppDeps, 'journal' | 'clock'>) {
     return started;
   };
   const close = async (): Promise<void> => {
-    closing.abort(cancelledError());
-    for (const { now } of active.values()) now.abort(cancelledError());
+    closing.abort(new ShutdownError());
+    for (const { now } of active.values()) now.abort(new ShutdownError());
     await Promise.allSettled([...active.values()].map(({ ended }) => ended));
   };
   return { active, keep, close };

@@ -1,6 +1,7 @@
 import { EventEmitter } from 'node:events';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { createInterrupts, type Interrupts } from '../../../src/main/cli/interrupts.ts';
+import { ShutdownError } from '../../../src/main/platform/call-context.ts';
 
 let source: EventEmitter & { exit(code: number): void; stdout: EventEmitter };
 let said: string[];
@@ -62,6 +63,7 @@ describe('the end of a session', () => {
       await interrupts.gently(async () => {
         source.emit(signal);
         source.emit(signal);
+        expect(interrupts.signal.reason).toBeInstanceOf(ShutdownError);
         expect(state()).toEqual({ soon: true, now: true, exits: [] });
       });
     },
