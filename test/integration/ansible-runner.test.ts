@@ -93,7 +93,10 @@ describe.skipIf(process.getuid?.() !== 0)(
       await sh('rm -r /run/muster; truncate -s +512 /var/lib/muster/ansible/*.gz');
       expect(await play('restore_hosts')).toMatchObject(ok);
       expect(bench.uploads).toHaveLength(2);
+      // As if /var/lib/muster were a disk of its own.
+      await sh('mkdir /var/lib/muster/lost+found');
       await bench.runner.cleanUp(rootContext(), [host.target], { fromDisk: true });
+      await sh('rmdir /var/lib/muster/lost+found /var/lib/muster');
       expect(await traces()).toBe('');
     });
 

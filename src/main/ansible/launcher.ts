@@ -151,7 +151,7 @@ function launchError(host: string, exitCode: number, stderr: string): MusterErro
 /** Keeps Ansible while the host has changes to roll back. */
 const REMOVE_SCRIPT = `${DIRECTORIES}
 own=\${saved%/*}
-if [ "$1" = true ] && ! ls "$own" 2>/dev/null | grep -qvxE 'ansible|bundle|lease[.]json|.*[.]part'; then
+if [ "$1" = true ] && ! ls "$own" 2>/dev/null | grep -qvxE 'ansible|bundle|lease[.]json|lost[+]found|.*[.]part'; then
   rm -rf "$saved" || exit 1
   [ ! -d "$own" ] || { flock -w 10 8 && rmdir "$own" 2>/dev/null; } 8<"$own"
 fi
