@@ -15,8 +15,8 @@ import { watchHostForSecrets } from './ansible-leaks.ts';
 
 const name = `test-pythons-${process.pid}`;
 const host = 'server-1';
-/** The oldest and the newest. All other tests use the third package, with Debian's Python 3.11. */
-const versions = process.env.MUSTER_LAB_PYTHONS?.split(',') ?? ['3.6', '3.14'];
+/** One for each package. 3.9 needs a library that Debian's 3.11, which all other tests use, does not. */
+const versions = process.env.MUSTER_LAB_PYTHONS?.split(',') ?? ['3.6', '3.9', '3.14'];
 const ansibleFor = (minor: number) => (minor <= 8 ? '2.11.' : minor <= 11 ? '2.15.' : '2.21.');
 const text = [
   "{{ lookup('pipe', 'id') }}",
