@@ -15,7 +15,7 @@ if (process.versions.node.startsWith('24.') || !existsSync(own)) {
   await import(pathToFileURL(built).href);
 } else {
   const child = spawn(own, [built, ...process.argv.slice(2)], { stdio: 'inherit' });
-  // Ctrl-C reaches the child by itself, and it stops in its own time; other signals have to be handed on, except on Windows.
+  // Ctrl-C reaches the child, and it stops in its own time; other signals have to be handed on, except on Windows.
   process.on('SIGINT', () => undefined);
   for (const signal of ['SIGTERM', 'SIGHUP'])
     process.on(signal, () => process.platform === 'win32' || child.kill(signal));

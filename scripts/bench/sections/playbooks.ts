@@ -63,8 +63,8 @@ async function compare(
     const cpu: Record<'muster' | 'controlNode', number[]> = { muster: [], controlNode: [] };
     const { first, second } = await alternate(
       manner.cheap,
-      recordCpu(cpu.muster, onHosts),
-      recordCpu(
+      addCpuTime(cpu.muster, onHosts),
+      addCpuTime(
         cpu.controlNode,
         async () => (await runOnControlNode(ctx, workshop, lab, { argv, inventory })).seconds,
       ),
@@ -85,7 +85,7 @@ async function compare(
 }
 
 /** Appends the CPU seconds that this process and its finished children use during each call. Lab hosts are not counted. */
-function recordCpu(samples: number[], work: () => Promise<number>): () => Promise<number> {
+function addCpuTime(samples: number[], work: () => Promise<number>): () => Promise<number> {
   const used = () => {
     // Fields 14 to 17 of proc_pid_stat(5), in hundredths of a second.
     const ticks = readFileSync('/proc/self/stat', 'utf8')

@@ -84,7 +84,7 @@ export interface StartedRollback extends StartedRun {
  * Keeps the evidence, then walks back as the offer says.
  * @throws MusterError `run-locked` while another run has the cluster, `run-mismatch` where the journal no longer says what the offer showed,
  * `database-corrupt` where it lacks what the run's files know, `preflight-blocked` if the servers belong to different clusters,
- * `ansible-missing`. Nothing has been taken back then; nor where `finished` rejects.
+ * `ansible-missing`. Nothing has been rolled back then, or when `finished` rejects.
  */
 export async function startRollback(
   ctx: CallContext,
