@@ -102,3 +102,18 @@ test.describe('what a dry run found', () => {
     await expect(page.getByRole('complementary', { name: 'Properties' })).toContainText('km7-a1');
   });
 });
+
+test.describe('a plan for selected hosts', () => {
+  test.use({ options: { script: 'good', pace: 5, empty: false, holdBefore: 'preflight' } });
+
+  test('keeps its selection after a run was started', async ({ page, served }) => {
+    await page.goto(served.face.url);
+    await page.getByRole('link', { name: 'Plan', exact: true }).click();
+    await page.getByLabel('Change only selected hosts').check();
+    await page.getByRole('checkbox', { name: 'km7-s1' }).check();
+    await page.getByRole('button', { name: 'Start', exact: true }).click();
+    await expect(page).toHaveURL(/run/);
+    await page.getByRole('link', { name: 'Plan', exact: true }).click();
+    await expect(page.getByLabel('Change only selected hosts')).toBeChecked();
+  });
+});

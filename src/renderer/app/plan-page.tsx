@@ -91,7 +91,6 @@ export function PlanPage({
     setStarting(true);
     setRefusal(null);
     client.call('runs.start', { ...request, typedName, seen: plan.seen }).then(({ runId }) => {
-      onLimit(undefined);
       // A user who has opened another screen stays there.
       if (shown.current) onStarted(runId);
     }, tellFailure);

@@ -63,7 +63,7 @@ export function ScreenOfRoute({
 }: ScreenOfRouteProps) {
   const about = useAbout(connection);
   const live = useStore(fleet);
-  // Kept while the user fixes a finding on another screen. Otherwise Start would then change all hosts.
+  // Kept until the user clears it, also after a run that preflight blocked. Otherwise the next Start would change all hosts.
   const [limits, setLimits] = useState<Readonly<Record<string, string[] | undefined>>>({});
   const toFleet = () => go({ screen: 'fleet' });
   switch (route.screen) {

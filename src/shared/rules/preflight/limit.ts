@@ -26,7 +26,10 @@ export function judgeLimit(input: PreflightInput, limit: readonly string[] | und
   const verdicts = empty
     .filter(({ wasInstalled }) => wasInstalled)
     .map(({ name }) =>
-      block(`${name} has lost its cluster data and is not selected`, `Add ${name} to the selected hosts.`),
+      block(
+        `${name} has lost its cluster data and is not selected`,
+        `Start a new run with ${name} among the selected hosts (--limit). Resuming keeps the old selection.`,
+      ),
     );
   const advice = empty.length === 0 ? null : serverCountAdvice(servers.length - empty.length);
   if (advice !== null)
