@@ -6,13 +6,11 @@ import { withDeadline } from '../../../src/main/platform/call-context.ts';
 import { type OfferedKey, readOfferedKey } from '../../../src/main/remote/ssh/host-keys.ts';
 import { endpointOf } from '../../../src/shared/model/host-key.ts';
 import { byPassword, credentialOf, errorOf, remoteWorld, wayTo } from '../../support/remote-world.ts';
+import { generateEd25519 } from '../../support/ssh-keys.ts';
 
-const pairs = [
-  ssh2.utils.generateKeyPairSync('ed25519'),
-  ssh2.utils.generateKeyPairSync('ecdsa', { bits: 256 }),
-];
+const pairs = [generateEd25519(), ssh2.utils.generateKeyPairSync('ecdsa', { bits: 256 })];
 const [ed25519, ecdsa] = pairs.map(({ public: text }) => keyOf(text));
-const other = keyOf(ssh2.utils.generateKeyPairSync('ed25519').public);
+const other = keyOf(generateEd25519().public);
 /** How often somebody tried to log in. */
 let logins = 0;
 const server = new ssh2.Server({ hostKeys: pairs.map(({ private: text }) => text) }, (client) => {

@@ -7,6 +7,7 @@ import { runJob } from '../../../src/main/remote/exec/run-job.ts';
 import { SshConnection } from '../../../src/main/remote/ssh/connection.ts';
 import { dial } from '../../../src/main/remote/ssh/dial.ts';
 import { byPassword, credentialOf, errorOf, wayTo } from '../../support/remote-world.ts';
+import { generateEd25519 } from '../../support/ssh-keys.ts';
 
 type OnSession = (accept: AcceptConnection<Session>, refuse: RejectConnection) => void;
 
@@ -24,14 +25,11 @@ const giving =
 
 /** A connection to a server that does this where a session is wanted. */
 async function connectionTo(onSession: OnSession) {
-  const server = new ssh2.Server(
-    { hostKeys: [ssh2.utils.generateKeyPairSync('ed25519').private] },
-    (client) => {
-      client.on('error', () => undefined);
-      client.on('authentication', (attempt) => attempt.accept());
-      client.on('session', onSession);
-    },
-  );
+  const server = new ssh2.Server({ hostKeys: [generateEd25519().private] }, (client) => {
+    client.on('error', () => undefined);
+    client.on('authentication', (attempt) => attempt.accept());
+    client.on('session', onSession);
+  });
   await new Promise<void>((resolve) => void server.listen(0, '127.0.0.1', resolve));
   const at = server.address();
   const port = typeof at === 'object' && at !== null ? at.port : 0;
