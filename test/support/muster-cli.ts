@@ -14,7 +14,8 @@ import { runStatusSchema } from '../../src/shared/model/run.ts';
 import { acceptOptions } from './accepted-site.ts';
 
 const root = join(import.meta.dirname, '..', '..');
-const entry = join(root, 'src', 'main', 'cli', 'main.ts');
+/** The build starts seven times as fast as the sources, and the tests start it hundreds of times. */
+const entry = join(root, 'out', 'main', 'cli.js');
 const binaries = join(root, 'node_modules', '.bin');
 
 const nodeStatusLine = z.object({
@@ -96,7 +97,7 @@ export interface RunningCli {
   readonly ended: Promise<CliResult>;
 }
 
-/** The real command line, started from its sources, in a data directory and a temporary directory of its own. */
+/** The built command line, in a data directory and a temporary directory of its own. */
 export class MusterCli {
   /** Data directory, as `--home` names it. */
   readonly home: string;
