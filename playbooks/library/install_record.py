@@ -18,7 +18,7 @@ options:
   record: {type: path, required: true, description: JSON file on the host; removed with the install.}
   distribution: {type: str, choices: [rke2, k3s], required: true, description: The distribution.}
   cluster: {type: str, default: '', description: Name of the cluster. A host that was installed for another one is refused.}
-  site: {type: str, default: '', description: Identifies the site. Two sites may have a cluster of the same name.}
+  site: {type: str, default: '', description: Name of the site. Two sites may have a cluster of the same name.}
   data_directory: {type: path, required: true, description: Data directory of the distribution.}
   paths: {type: list, elements: path, default: [], description: Other places that it writes to. What was there before stays.}
 """
@@ -129,7 +129,8 @@ def check_cluster(module, record):
         message = 'This host belongs to cluster %s (%s), not to %s (%s). Nothing was changed. Check its address in the site file.'
         module.fail_json(msg=message % (found + wanted))
     if module.params['site'] and record.get('site') not in (None, '', module.params['site']):
-        module.fail_json(msg='This host belongs to a cluster of another site. Nothing was changed. Check its address and site.name in the site file.')
+        message = 'This host belongs to site %s, not to %s. Nothing was changed. Check its address and site.name in the site file.'
+        module.fail_json(msg=message % (record['site'], module.params['site']))
 
 
 def with_places(record, places, is_data):

@@ -231,7 +231,14 @@ function createDeps(request: DepsRequest): AppDeps {
         if (target === undefined) throw new Error(`no way to ${node.hostname} is known`);
         return target;
       };
-      return exportInventory({ cluster, nodes, targetOf, bundleDirectory: bundles.stagingDirectory });
+      const siteName = stores.sites.list().find(({ id }) => id === cluster.siteId)?.name;
+      return exportInventory({
+        cluster,
+        siteName,
+        nodes,
+        targetOf,
+        bundleDirectory: bundles.stagingDirectory,
+      });
     },
   };
 }

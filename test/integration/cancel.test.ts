@@ -149,15 +149,15 @@ describe.skipIf(!isRoot)('a run that is stopped (skipped without root: hosts nee
       if (command === 'resume') {
         // One attempt: the playbook finished without Muster.
         expect(journalOf(cli).get('prepare-hosts/agent-1')).toBe('done 1');
-        // A host that another cluster has prepared is left alone.
-        await lab.sh('agent-1', 'echo other >/var/lib/muster/ansible/cluster');
+        // A host that another site has prepared for a cluster of the same name is left alone.
+        await lab.sh('agent-1', "sed -i 's/^/other-/' /var/lib/muster/ansible/cluster");
         const looks = linesOf((await cli.run(['--json', 'down', '--dry-run'])).stdout).flatMap((line) =>
           line.type === 'look' ? [JSON.stringify(line.look)] : [],
         );
         expect(looks.filter((look) => look.includes('Put the hosts file back'))).toEqual([
           expect.stringContaining('uninstall-servers'),
         ]);
-        await lab.sh('agent-1', 'echo edge >/var/lib/muster/ansible/cluster');
+        await lab.sh('agent-1', "sed -i 's/^other-//' /var/lib/muster/ansible/cluster");
         expect((await cli.run(['down', '--yes', 'edge'])).code).toBe(0);
       }
       for (const host of hosts) expect(await signsOf(lab, host)).toBe('');

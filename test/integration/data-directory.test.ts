@@ -1,8 +1,6 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { rootContext } from '../../src/main/platform/call-context.ts';
 import type { PlaybookName, TaskEvent } from '../../src/main/ports/playbook-runner.ts';
-import type { Cluster } from '../../src/shared/model/cluster.ts';
-import { siteIdSchema } from '../../src/shared/model/ids.ts';
 import { acquireLab, type HeldLab, type Lab } from '../lab/lab.ts';
 import { aCluster } from '../support/ansible-fixtures.ts';
 import { bundleDirectory, imageArchive, stageHusk } from './ansible-bundle.ts';
@@ -15,13 +13,19 @@ let held: HeldLab;
 let lab: Lab;
 let bench: AnsibleBench;
 
-async function play(playbook: PlaybookName, dataDir: string, check = false, other: Partial<Cluster> = {}) {
+async function play(
+  playbook: PlaybookName,
+  dataDir: string,
+  check = false,
+  { name = 'edge', siteName = 'Mill' } = {},
+) {
   const events: TaskEvent[] = [];
   const { hosts } = await bench.runner.run(
     rootContext(),
     {
       playbook,
-      cluster: aCluster({ version, dataDir, name: 'edge', ...other }),
+      cluster: aCluster({ version, dataDir, name }),
+      siteName,
       hosts: [bench.host(host)],
       allNodes: lab.hosts.map(({ name }) => bench.host(name).node),
       bundleDirectory,
@@ -179,9 +183,9 @@ describe.skipIf(!isRoot)('the data directory (skipped without root: lab hosts ne
       );
     }
     const sameName = await play('uninstall', '/srv/cluster', false, {
-      siteId: siteIdSchema.parse('site-copy'),
+      siteName: 'Dock',
     });
-    expect(sameName.error).toContain('This host belongs to a cluster of another site.');
+    expect(sameName.error).toContain('This host belongs to site Mill, not to Dock.');
     expect(await onHost('find /srv /usr/local/bin /var/lib/muster | sort')).toBe(before);
   });
 

@@ -19,7 +19,7 @@ const rollbacks: ReadonlySet<PlaybookName> = new Set(['take_back_nodes', 'restor
  * @throws MusterError `bad-input` for an invalid host name or variable.
  */
 export function renderJobInventory(request: PlaybookRequest, node: Node): string {
-  const { playbook, cluster, bundleDirectory, token, imageArchives = [], names = [] } = request;
+  const { playbook, cluster, siteName, bundleDirectory, token, imageArchives = [], names = [] } = request;
   const isRollback = rollbacks.has(playbook);
   return renderInventory({
     nodes: [node],
@@ -28,7 +28,13 @@ export function renderJobInventory(request: PlaybookRequest, node: Node): string
     variables: {
       ...(isRollback
         ? { ...buildRemovalVariables(request), host_restoration_names: [...names] }
-        : buildClusterVariables({ cluster, nodes: request.allNodes, bundleDirectory, imageArchives })),
+        : buildClusterVariables({
+            cluster,
+            siteName,
+            nodes: request.allNodes,
+            bundleDirectory,
+            imageArchives,
+          })),
       ...(request.joinAddress !== undefined && { cluster_registration_address: request.joinAddress }),
       ...(token !== undefined && {
         cluster_token: token,
@@ -47,6 +53,7 @@ export function renderJobInventory(request: PlaybookRequest, node: Node): string
 
 export interface ExportRequest {
   readonly cluster: Cluster;
+  readonly siteName?: string | undefined;
   readonly nodes: readonly Node[];
   readonly targetOf: (node: Node) => HostTarget;
   readonly bundleDirectory: string;
@@ -57,8 +64,8 @@ export interface ExportRequest {
  * @throws MusterError `bad-input` as rendering for a run does.
  */
 export function exportInventory(request: ExportRequest): string {
-  const { cluster, nodes, targetOf, bundleDirectory } = request;
-  const clusterVariables = buildClusterVariables({ cluster, nodes, bundleDirectory });
+  const { cluster, nodes, targetOf } = request;
+  const clusterVariables = buildClusterVariables(request);
   return renderInventory({
     nodes,
     variables: { ...clusterVariables, cluster_registries: { ...buildRegistries(cluster.registry) } },

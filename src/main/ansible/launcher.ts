@@ -93,7 +93,7 @@ exec "$python" -I -S "$run/$sum/launcher/launcher.py" "$@"
 export interface LauncherCall extends Pick<Command, 'stdin' | 'onStdout'> {
   readonly packages: readonly AnsiblePackage[];
   readonly args: readonly string[];
-  /** Name of the cluster. If given, the archive is kept on the host's disk, so that it is not sent again after a reboot. */
+  /** The cluster, as `ansibleOwner` names it. If given, the archive is kept on the host's disk, so that it is not sent again after a reboot. */
   readonly saveFor?: string;
 }
 

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { MusterError, toWireError } from '../../shared/model/error.ts';
-import { ansibleDirectories, playbookUnit } from '../../shared/rules/host-playbooks.ts';
+import { ansibleDirectories, ansibleOwner, playbookUnit } from '../../shared/rules/host-playbooks.ts';
 import { isUnreachable } from '../../shared/rules/unreachable.ts';
 import { type CallContext, ShutdownError, withDeadline } from '../platform/call-context.ts';
 import { mapLimited } from '../platform/limited.ts';
@@ -154,7 +154,7 @@ async function attach(ctx: CallContext, host: WriteRunner, job: PlaybookJob): Pr
   await callLauncher(ctx, host, {
     ...call,
     packages,
-    ...(save && { saveFor: job.request.cluster.name }),
+    ...(save && { saveFor: ansibleOwner(job.request.cluster) }),
     onStdout: events.reader(),
   });
   if (events.error === undefined)

@@ -30,6 +30,8 @@ export type HostsEntry = { readonly name: string; readonly address: string };
 export interface PlaybookRequest {
   readonly playbook: PlaybookName;
   readonly cluster: Cluster;
+  /** Hosts that were installed for another site are refused; not checked when absent. */
+  readonly siteName?: string;
   /** The hosts the playbook runs on. */
   readonly hosts: readonly PlaybookHost[];
   /** All nodes of the cluster, for what a configuration says of the others (names, addresses, certificates' names). */

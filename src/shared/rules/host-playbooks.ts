@@ -1,3 +1,5 @@
+import type { Cluster } from '../model/cluster.ts';
+
 /** Where Muster looks for Python on a host, in this order. RHEL 8 may have only its platform-python. */
 export const pythonCandidates = ['python3', '/usr/libexec/platform-python', 'python'] as const;
 
@@ -12,6 +14,11 @@ export const ansibleDirectories = { archive: '/var/lib/muster/ansible', runtime:
 
 /** Holds the name of the cluster for which Muster last changed the host. */
 export const ansibleOwnerFile = `${ansibleDirectories.archive}/cluster`;
+
+/** What {@link ansibleOwnerFile} holds. A site's id is derived from its name, so it is the same on every laptop. */
+export function ansibleOwner({ siteId, name }: Pick<Cluster, 'siteId' | 'name'>): string {
+  return `${siteId}/${name}`;
+}
 
 /** How to fix a playbook that blocks a host. */
 export function stuckPlaybookFix(host: string): string {

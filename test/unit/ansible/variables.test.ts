@@ -59,9 +59,11 @@ describe('variables of a cluster', () => {
 
   test('for taking away need no server to join through', () => {
     const cluster = aCluster({ apiAddress: null });
-    expect(buildRemovalVariables({ cluster, bundleDirectory: '/var/lib/muster/bundle' })).toEqual({
+    expect(
+      buildRemovalVariables({ cluster, siteName: 'Mill', bundleDirectory: '/var/lib/muster/bundle' }),
+    ).toEqual({
       cluster_name: 'alpha',
-      cluster_site: cluster.siteId,
+      cluster_site: 'Mill',
       cluster_distribution: 'rke2',
       cluster_version: 'v1.30.4+rke2r1',
       cluster_data_dir: '/var/lib/rancher/rke2',

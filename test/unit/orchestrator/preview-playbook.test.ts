@@ -22,7 +22,13 @@ function toolsOf(
   result: PlaybookHostResult,
   requests: object[] = [],
 ): PreviewTools {
-  const desired = { cluster: clusterRow(), nodes: [node], targets: new Map([[node.id, {}]]), bundle: null };
+  const desired = {
+    site: { name: 'Mill' },
+    cluster: clusterRow(),
+    nodes: [node],
+    targets: new Map([[node.id, {}]]),
+    bundle: null,
+  };
   return {
     desired,
     nodeById: (): Node => node,

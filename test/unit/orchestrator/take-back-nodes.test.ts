@@ -182,6 +182,7 @@ function world(start: LiveCluster, secrets: readonly string[] = [], strays: read
   const nodes = [s1, s2, s3, a1];
   const tools = {
     desired: {
+      site: { name: 'Mill' },
       cluster,
       targets: new Map(nodes.map((node) => [node.id, { name: node.hostname }])),
       nodes,

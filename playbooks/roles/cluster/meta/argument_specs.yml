@@ -4,7 +4,7 @@ argument_specs:
     short_description: What all playbooks know of a cluster, checked once
     options:
       cluster_name: {type: str, description: Name of the cluster. Hosts of another one are refused.}
-      cluster_site: {type: str, description: Identifies the site. Hosts of another one are refused.}
+      cluster_site: {type: str, description: Name of the site. Hosts of another one are refused.}
       cluster_distribution: {type: str, required: true, choices: [rke2, k3s], description: Distribution.}
       cluster_version: {type: str, required: true, description: "Version as the artifacts name it, such as v1.36.4+rke2r1."}
       cluster_data_dir: {type: path, description: Data directory on the nodes.}

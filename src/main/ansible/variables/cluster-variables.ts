@@ -9,6 +9,7 @@ import type { JsonValue, Settings } from './json-value.ts';
 /** What the playbooks are told of a cluster, secrets apart. */
 export interface ClusterVariablesRequest {
   readonly cluster: Cluster;
+  readonly siteName?: string | undefined;
   /** All nodes of the cluster; removed ones are left out here. */
   readonly nodes: readonly Node[];
   readonly bundleDirectory: string;
@@ -61,12 +62,12 @@ export function buildClusterConfig(
  */
 export function buildRemovalVariables({
   cluster,
+  siteName,
   bundleDirectory,
-}: Pick<ClusterVariablesRequest, 'cluster' | 'bundleDirectory'>): Settings {
+}: Pick<ClusterVariablesRequest, 'cluster' | 'siteName' | 'bundleDirectory'>): Settings {
   return {
     cluster_name: cluster.name,
-    // Derived from the site's name, so it is the same on every laptop.
-    cluster_site: cluster.siteId,
+    ...(siteName !== undefined && { cluster_site: siteName }),
     cluster_distribution: cluster.distribution,
     cluster_version: cluster.version,
     cluster_data_dir: cluster.dataDir,

@@ -220,6 +220,7 @@ export function playbookRequest(
   return {
     playbook: use.playbook,
     cluster: desired.cluster,
+    siteName: desired.site.name,
     hosts: nodes.map((node) => ({ node, target: targetOf(desired, node) })),
     allNodes: desired.nodes,
     bundleDirectory: tools.bundles.stagingDirectory,

@@ -1,4 +1,4 @@
-import { ansibleDirectories, ansibleOwnerFile } from '../../../shared/rules/host-playbooks.ts';
+import { ansibleDirectories, ansibleOwner, ansibleOwnerFile } from '../../../shared/rules/host-playbooks.ts';
 import type { CallContext } from '../../platform/call-context.ts';
 import { catCommand, presentCommand } from '../../ports/commands.ts';
 import type { ReadRunner } from '../../ports/hosts.ts';
@@ -64,7 +64,7 @@ async function hasOwnAnsible(
   { desired, bundles }: ReadTools,
 ): Promise<boolean> {
   const owner = (await runner.read(ctx, catCommand(ansibleOwnerFile))).stdout.trim();
-  if (owner !== '') return owner === desired.cluster.name;
+  if (owner !== '') return owner === ansibleOwner(desired.cluster);
   // Left by an uninstall that finished without Muster.
   const { stdout } = await runner.read(
     ctx,
