@@ -83,7 +83,7 @@ def file_of_others(directory):
 
 
 def open_to_others(path):
-    """A path at, above or below the data directory that another user than root can change. The same as in probe-script.ts."""
+    """A path at, above or below the data directory that another user than root can change. Preflight checks the upper levels."""
     real = os.path.realpath(path)
     inside = [os.path.join(parent, name) for parent, directories, files in os.walk(real) for name in directories + files]
     for each in filter(os.path.exists, with_parents(path) + with_parents(real) + inside):

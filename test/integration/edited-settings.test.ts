@@ -166,9 +166,7 @@ describe.skipIf(!isRoot)('a site file edited after the install (skipped without 
     await expect.poll(nodes).toContain(' Ready ');
     for (const command of ['up', 'check']) {
       const result = await cli.run([command, await siteWith()]);
-      expect(textOf(result)).toContain(
-        'F148 edge: server-1 runs another cluster than the edge that was installed',
-      );
+      expect(textOf(result)).toContain('F148 edge: server-1 no longer runs the installed cluster edge');
       expect(result.code).toBe(3);
     }
     await restart(`rm -r ${data}/server ${data}/agent; mv /root/disk/* ${data}`);

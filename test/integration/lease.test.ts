@@ -43,7 +43,7 @@ describe.skipIf(!isRoot)('a cluster for one laptop at a time (skipped without ro
   test('is held while a run works, refused to others, and free and without a trace afterwards', async () => {
     const running = one.start(['--json', 'up', await site(one)]);
     await running.event(({ body }) => body.type === 'phase' && body.phaseId === 'stage-bundle');
-    // Suspended, so that it keeps the lock however long the other laptop takes.
+    // Suspended, so that it cannot finish first. Its lock stays valid for two minutes.
     running.signal('SIGSTOP');
     const held = await note();
     expect(held).toContain('"operation":"install"');

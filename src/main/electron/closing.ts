@@ -23,7 +23,7 @@ export function closingQuestion(runs: readonly Pick<Run, 'plan'>[]): ClosingQues
   const which = one ? `The run on ${first.plan.clusterName} is` : `${runs.length} runs are`;
   return {
     message: `${which} under way.`,
-    detail: `Without the window ${one ? 'it goes' : 'they go'} on, and the window comes back at the end; starting Muster again shows it before that. Stopped, what is proved stays, and the run can go on from there.`,
+    detail: `Without the window ${one ? 'it goes' : 'they go'} on, and the window comes back at the end; starting Muster again shows it before that. If you stop, playbooks that have started finish on their hosts, and you can resume later.`,
     buttons: [
       { answer: 'keep-running', label: one ? 'Close, keep it running' : 'Close, keep them running' },
       { answer: 'stay', label: 'Back to the window' },

@@ -65,7 +65,7 @@ function onlyOne(deps: ChooseDeps): Run {
   if (only !== undefined && second === undefined) return only;
   if (second !== undefined) {
     throw new MusterError('not-found', 'More than one run can go on.', {
-      cure: `Name a cluster: ${waiting.map(({ plan }) => plan.clusterName).join(', ')}.`,
+      cure: `Name a cluster or a run: ${waiting.map(({ id, plan }) => `${plan.clusterName} (${id})`).join(', ')}.`,
     });
   }
   const [known] = newest;

@@ -125,7 +125,7 @@ if [ -n "$data" ]; then
   for d in "$named" "$data"; do
     while [ -n "$d" ]; do [ -e "$d" ] && set -- "$@" "$d"; d=\${d%/*}; done
   done
-  writable() { timeout 10 find -H "$@" ! -type l '(' ! -uid 0 -o -perm -002 -o -perm -020 ! -gid 0 ')' -print -quit; }
+  writable() { timeout 10 find -L "$@" ! -type l '(' ! -uid 0 -o -perm -002 -o -perm -020 ! -gid 0 ')' -print -quit; }
   [ $# = 0 ] || writable "$@" -maxdepth 0
   [ -e "$data" ] && writable "$data" -maxdepth 3
 fi

@@ -45,13 +45,15 @@ export function PlanSide({ plan, error, spans, votes, look, onFix }: PlanSidePro
           {sameFindings(spoken).map((same) => {
             const [finding] = same;
             const subjects = same.map(({ subject }) => subject.name);
+            const fix = fixOfFinding(finding, subjects);
             return (
               <FindingNote
                 key={`${finding.rule}/${finding.subject.name}/${finding.seen}`}
                 finding={finding}
                 subjects={subjects}
               >
-                <FixIt fix={fixOfFinding(finding, subjects)} onFix={onFix} />
+                {/* A new cluster is confirmed when the blocked run is resumed. */}
+                <FixIt fix={fix?.kind === 'new-cluster' ? null : fix} onFix={onFix} />
               </FindingNote>
             );
           })}

@@ -168,7 +168,7 @@ export function replacedCluster({ name, dataDir }: Cluster, server: string): Fin
     why: 'A server that starts without its data creates a new, empty cluster.',
   } as const;
   const verdict = block(
-    `${server} runs another cluster than the ${name} that was installed: its certificate authority has changed`,
+    `${server} no longer runs the installed cluster ${name}: its certificate authority has changed`,
     `Check that the disk with ${dataDir} is mounted on ${server}. If it is not, stop the service, mount the disk and start the service again.`,
     `If you replaced the cluster or its certificate authority on purpose, run muster up with: --new-cluster ${name}`,
   );
