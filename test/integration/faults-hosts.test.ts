@@ -176,7 +176,7 @@ describe.skipIf(!isRoot)('faults of hosts and artifacts (skipped without root: h
       await expectTold({
         code: 5,
         says: /^muster: agent-1: The host key of agent-1 \(.*\) has changed: known is .*, shown is SHA256:·{16,20}[^\s·]{23,27}\.$/,
-        cure: /-> Find out why at the host itself/,
+        cure: /-> Find out why on the host itself/,
       });
       const { stderr } = await up(undefined);
       expect(known.some((fingerprint) => stderr.includes(fingerprint))).toBe(true);

@@ -13,7 +13,7 @@ export const fixText = {
     secrets: 'A secret goes to the vault; no host is touched.',
     host: 'It becomes a draft of the topology; no host is touched.',
     topology: 'It becomes a draft of the topology; no host is touched.',
-    without: 'Only a host that does not answer can be skipped.',
+    without: 'Only a dead host can be skipped.',
     'new-cluster': 'Only if no earlier cluster of this name is left.',
   },
 } as const;

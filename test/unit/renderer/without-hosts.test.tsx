@@ -5,15 +5,16 @@ import { MarginNotes } from '../../../src/renderer/features/run/margin-notes.tsx
 import { ResumeDialog } from '../../../src/renderer/features/run/resume-dialog.tsx';
 import { hostsToSkip } from '../../../src/renderer/features/run/way-back.ts';
 import { runViewOf } from '../../../src/renderer/stores/projections/run-projection.ts';
+import type { ErrorCode } from '../../../src/shared/model/error.ts';
 import type { RunStatus } from '../../../src/shared/model/run.ts';
 import { applyRunEvents, eventsOf, freshRun, stepBody } from './samples.ts';
 
 const noop = () => undefined;
 
 /** A run that could not reach some hosts. */
-function runWithout(hosts: readonly string[], status: RunStatus) {
+function runWithout(hosts: readonly string[], status: RunStatus, code: ErrorCode = 'host-unreachable') {
   const fresh = runViewOf(freshRun());
-  const error = { code: 'host-unreachable', message: 'No answer.', retryable: true } as const;
+  const error = { code, message: 'No answer.', retryable: true } as const;
   const failed = hosts.map((host) => ({
     ...stepBody('connect', host, status === 'needs-attention' ? 'undo-failed' : 'failed'),
     error,
@@ -24,8 +25,8 @@ function runWithout(hosts: readonly string[], status: RunStatus) {
   return run;
 }
 
-function notesOf(status: RunStatus): string {
-  const run = runWithout(['km7-s1'], status);
+function notesOf(status: RunStatus, code?: ErrorCode): string {
+  const run = runWithout(['km7-s1'], status, code);
   return renderToStaticMarkup(
     <MarginNotes run={run} margin={marginOf(run)} open={null} onOpen={noop} onFix={noop} />,
   );
@@ -34,6 +35,11 @@ function notesOf(status: RunStatus): string {
 it('a run that stopped at a dead host offers to continue without it', () => {
   expect(notesOf('stopped')).toContain('Continue without this host…');
   expect(notesOf('running')).not.toContain('Continue without this host…');
+});
+
+it('a changed host key can be compared, or its host skipped; a rejected login cannot be skipped', () => {
+  expect(notesOf('stopped', 'host-key-changed')).toMatch(/compare host keys.*Continue without this host…/);
+  expect(notesOf('stopped', 'host-login')).not.toContain('Continue without this host…');
 });
 
 it('creating a cluster that may exist asks for its name', () => {

@@ -56,8 +56,8 @@ export function keyChanged(target: HostTarget, pinned: readonly HostKey[], offer
   return new MusterError('host-key-changed', message, {
     host: target.name,
     cure:
-      'Find out why at the host itself (reinstalled? somebody in between?); compare `ssh-keygen -lf` of its ' +
-      'public host key, and replace the pinned key only then.',
+      'Find out why on the host itself: it was reinstalled, or the connection is intercepted. Compare `ssh-keygen -lf` of its ' +
+      `public host key before you replace the pinned key. If another machine has the address now, add: --without ${target.name}`,
     detail: `endpoint ${endpointOf(target)}, algorithm ${offered.algorithm}`,
   });
 }

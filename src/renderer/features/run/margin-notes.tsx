@@ -87,7 +87,9 @@ function StepNote({ step, run, fold, onFix }: StepNoteProps) {
   const host = snapshot.nodes.find(({ id }) => id === step.nodeId)?.hostname ?? snapshot.clusterName;
   const phase = snapshot.run.plan.phases.find(({ id }) => id === step.phaseId)?.title ?? step.phaseId;
   const rest = { anchor: step.stepId, ...fold };
-  const fixIt = <FixIt fix={fixOfStep(step, host, snapshot.run)} onFix={onFix} />;
+  const fixIt = fixesOfStep(step, host, snapshot.run).map((fix) => (
+    <FixIt key={fix.kind} fix={fix} onFix={onFix} />
+  ));
   if (step.status === 'waiting') {
     return (
       <Note tone="ochre" mark="waiting" title={text.run.waitingTitle(host)} {...rest}>
@@ -116,10 +118,18 @@ function StepNote({ step, run, fold, onFix }: StepNoteProps) {
   );
 }
 
-/** The form that cures what kept a step from going. */
-function fixOfStep({ error, nodeId }: RunStep, host: string, { status }: Pick<Run, 'status'>): Fix | null {
+/** The forms that fix the error of a step. */
+function fixesOfStep(
+  { error, nodeId }: RunStep,
+  host: string,
+  { status }: Pick<Run, 'status'>,
+): readonly Fix[] {
   const fix = error === null ? null : fixOfError(error, nodeId === null ? null : host);
+  if (fix === null) return [];
+  // Another machine may have got the address of a dead host.
+  const mayBeDead = fix.kind === 'contact' && error?.code === 'host-key-changed';
+  const fixes: readonly Fix[] = mayBeDead ? [fix, { kind: 'without', hosts: fix.hosts }] : [fix];
   // Only a run that stopped can continue without the host.
-  if (fix?.kind === 'without' && !isResumable(status) && status !== 'needs-attention') return null;
-  return fix;
+  const isStopped = isResumable(status) || status === 'needs-attention';
+  return fixes.filter(({ kind }) => kind !== 'without' || isStopped);
 }
