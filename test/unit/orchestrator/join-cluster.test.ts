@@ -1,7 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import type { Desired, LiveCluster, Step, WriteTools } from '../../../src/main/orchestrator/engine/phase.ts';
 import { installInitialServer } from '../../../src/main/orchestrator/phases/install-initial-server.ts';
-import { initialServerUse, joinAccess } from '../../../src/main/orchestrator/phases/join-cluster.ts';
+import {
+  initialServerUse,
+  joinAccess,
+  removeReplacedNodes,
+} from '../../../src/main/orchestrator/phases/join-cluster.ts';
 import { rootContext } from '../../../src/main/platform/call-context.ts';
 import type { ClusterNode } from '../../../src/main/ports/cluster-api.ts';
 import { MusterError } from '../../../src/shared/model/error.ts';
@@ -163,4 +167,13 @@ it('a server joins through another one that is Ready, not through itself', async
   const live: LiveCluster = { ...running, via: s2 };
   const access = await joinAccess(ctx, [stepOf(s2)], toolsFor(new Map(), live));
   expect(access.joinAddress).toBe(cluster.apiAddress ?? s3.internalIp);
+});
+
+it('keeps the node of a host that has joined since the facts were gathered', async () => {
+  const agent = { ...s2, role: 'agent', facts: sampleFacts() } as const;
+  const live: LiveCluster = { answers: true, via: s1, nodes: [shown(s1, true), shown(s2, false)] };
+  // These tools cannot reach the cluster's API, so deleting the node would throw.
+  const tools = (now: HostFacts) => ({ ...toolsFor(new Map([[s2, now]]), live), nodeById: () => agent });
+  await expect(removeReplacedNodes(ctx, [stepOf(agent)], tools(member))).resolves.toBeUndefined();
+  await expect(removeReplacedNodes(ctx, [stepOf(agent)], tools(sampleFacts()))).rejects.toThrow('through');
 });

@@ -164,6 +164,9 @@ export async function removeReplacedNodes(
     if (node.facts === null || clusterDataOf(cluster.distribution, node.facts) !== null) continue;
     const live = await tools.liveCluster(ctx);
     if (!live.answers || findNode(live.nodes, node) === undefined) continue;
+    // The saved facts are from the start of the run. A node that was starting then has joined since.
+    const facts = await tools.hosts.facts(ctx, targetOf(tools.desired, node));
+    if (clusterDataOf(cluster.distribution, facts) !== null) continue;
     ctx.log.info(`${node.hostname} was rebuilt: removing its old node from the cluster`);
     const what = `Removing the old node of ${node.hostname}`;
     await withDeadline(ctx, { ms: NOT_READY_MS, what }, (limited) =>
