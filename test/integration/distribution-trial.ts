@@ -66,7 +66,7 @@ export class Trial {
 
   /** What the service wrote since its unit was last asked to start. */
   async journal(host: string, role: 'server' | 'agent'): Promise<string> {
-    return this.lab.sh(host, `journalctl --no-pager -o cat -u ${this.unit(role)}`);
+    return this.lab.sh(host, `journalctl --sync; journalctl --no-pager -o cat -u ${this.unit(role)}`);
   }
 
   /** Starts a unit and waits for systemd, which may refuse or never come back. Gives the exit code; 124 means it hung. */

@@ -136,7 +136,11 @@ describe.skipIf(!isRoot)('faults of hosts and artifacts (skipped without root: h
   test('sends no password to another machine that a changed site file names', async () => {
     const asSent = { distribution: 'k3s', user: 'worded' } as const;
     const withoutAsking = { accepts: false };
-    const connections = () => lab.sh('agent-1', 'journalctl --no-pager -t sshd -t sshd-session | wc -l');
+    const connections = () =>
+      lab.sh(
+        'agent-1',
+        "journalctl --sync; journalctl -o cat -t sshd -t sshd-session | grep -c '^Connection from'",
+      );
     const site = await siteFor(lab, cli, asSent);
     const refused = await cli.run(['check', site], withoutAsking);
     expect(refused).toMatchObject({ code: 2, stderr: expect.stringContaining('--accept host-keys=') });

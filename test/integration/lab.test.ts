@@ -1,4 +1,4 @@
-import { readdir, readFile } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { createLab, type Lab, openLab, removeLab } from '../lab/lab.ts';
 import { realSsh } from '../lab/real-ssh.ts';
@@ -170,10 +170,13 @@ describe.skipIf(!isRoot)('the lab (skipped without root: hosts need it)', () => 
   test('goes without a trace', async () => {
     expect(await traces(name)).not.toEqual([]);
     const subnet = lab.host('server-1').address.split('.')[2];
-    expect(await readdir('/sys/class/net')).toContain(`muster${subnet}`);
+    // By index: another lab may get the same subnet, and so the same name, at once.
+    const link = () => readFile(`/sys/class/net/muster${subnet}/ifindex`, 'utf8').catch(() => null);
+    const own = await link();
+    expect(own).not.toBeNull();
     await lab.down();
     expect(await traces(name)).toEqual([]);
-    expect(await readdir('/sys/class/net')).not.toContain(`muster${subnet}`);
+    expect(await link()).not.toBe(own);
     await expect(openLab(name)).rejects.toThrow(`no lab "${name}"`);
     await removeLab(name);
   });

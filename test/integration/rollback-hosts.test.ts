@@ -31,6 +31,7 @@ describe.skipIf(!isRoot).each(shapes)(
       cli = await cliFor(lab);
       site = await siteFor(lab, cli, { distribution, user: 'keyed' });
       hosts = lab.hosts.map((host) => host.name);
+      for (const host of hosts) await lab.sh(host, 'systemctl is-system-running --wait >/dev/null || true');
       // Logs in once, so that what a login itself leaves behind is there before.
       expect((await cli.run(['check', site])).stderr).toBe('');
       bare = new Map(

@@ -92,6 +92,8 @@ describe.skipIf(!isRoot)('a cluster with dead hosts (skipped without root: hosts
     expect(await nodesOn('server-1')).toEqual(['server-1 Ready', 'server-2 Ready', 'server-3 Ready']);
 
     await lab.boot('agent-1');
+    // An agent that is stopped while it registers leaves a node password, which the cluster deletes only after ten minutes.
+    await expect.poll(() => nodesOn('server-1')).toContain('agent-1 Ready');
     expect((await cli.run(['status'])).stdout).toMatch(left);
     const again = await cli.run(['rollback', 'edge', '--yes', 'edge']);
     expect(again.code, again.stdout + again.stderr).toBe(0);

@@ -28,10 +28,10 @@ export async function takeSubnet(labName: string): Promise<number> {
 
 async function subnetsOf(labName: string): Promise<number[]> {
   const folder = subnetFolder();
-  if (!existsSync(folder)) return [];
   const owned: number[] = [];
-  for (const file of await readdir(folder)) {
-    if ((await readFile(join(folder, file), 'utf8')) === labName) owned.push(Number(file));
+  // Other labs remove their files, and the last one the folder, at any time.
+  for (const file of await readdir(folder).catch(() => [])) {
+    if ((await readFile(join(folder, file), 'utf8').catch(() => '')) === labName) owned.push(Number(file));
   }
   return owned;
 }
