@@ -15,6 +15,25 @@ function inMemory(): Record<string, string> {
 /** For waits that only guard against hanging: what they wait for takes as long as the machine is slow. Vitest's own is 1 s. */
 const patient = { poll: { timeout: 120_000 } };
 
+/** Slow tests on hosts that `npm test` leaves to `npm run test:extended`. */
+const extended = [
+  'ansible-by-hand',
+  'ansible-pythons',
+  'cancel',
+  'distribution-*',
+  'limit',
+  'rollback-continue',
+  'rollback-hosts',
+].map((name) => `test/integration/${name}.test.ts`);
+
+/** Real hosts share one machine: two files at a time. Each has a lab of its own name. */
+const onHosts = {
+  testTimeout: 900_000,
+  hookTimeout: 900_000,
+  expect: { poll: { timeout: 300_000 } },
+  maxWorkers: 2,
+};
+
 export default defineConfig({
   test: {
     globalSetup: 'scripts/pack-ansible.ts',
@@ -43,17 +62,14 @@ export default defineConfig({
         },
       },
       {
-        // Real hosts share one machine: two files at a time, which wait more than they work. Each has a lab of its own name.
         test: {
           name: 'integration',
           include: ['test/integration/**/*.test.ts'],
-          exclude: ['test/integration/survival-*.test.ts'],
-          testTimeout: 900_000,
-          hookTimeout: 900_000,
-          expect: { poll: { timeout: 300_000 } },
-          maxWorkers: 2,
+          exclude: ['test/integration/survival-*.test.ts', ...extended],
+          ...onHosts,
         },
       },
+      { test: { name: 'extended', include: extended, ...onHosts } },
       {
         // Kills, pulled cables, full disks, a suspended laptop: minutes each, and the machine for itself.
         test: {

@@ -82,6 +82,18 @@ describe.skipIf(!isRoot)('a run that is stopped (skipped without root: hosts nee
     await expectNothingRuns();
   }
 
+  /** For a run with {@link pauseEarly}. The rest of an install does not depend on how the first phases were stopped. */
+  async function expectPrepares(words: readonly string[]): Promise<void> {
+    await lab.heal('agent-1');
+    await lab.sh('agent-1', freePython);
+    const again = await cli.run(['--json', ...words]);
+    expect(again.code, again.stdout.slice(-800)).toBe(0);
+    for (const host of hosts) expect(journalOf(cli).get(`prepare-hosts/${host}`)).toMatch(/^done/);
+    expect((await cli.run(['down', '--yes', 'edge'])).code).toBe(0);
+    await expectNothingRuns();
+  }
+
+  const pauseEarly = ['--pause-before', 'install-initial-server'];
   const places = ['sending artifacts', 'a task of a playbook'] as const;
   /** Stopped because somebody asked for it, and nothing runs on. */
   async function expectCancelled(running: RunningCli): Promise<void> {
@@ -111,14 +123,14 @@ describe.skipIf(!isRoot)('a run that is stopped (skipped without root: hosts nee
   });
 
   test.each(places)('by Ctrl-C twice while at %s leaves nothing running, and goes on', async (where) => {
-    const running = await startedUntil(where);
+    const running = await startedUntil(where, pauseEarly);
     const heard = running.said('Stopping after the steps under way');
     running.signal('SIGINT');
     await heard;
     expect(await processesOf(cli)).not.toEqual([]);
     running.signal('SIGINT');
     await expectCancelled(running);
-    await expectCarriesOn(['resume']);
+    await expectPrepares(['resume']);
   });
 
   test('by SIGKILL while sending artifacts is continued by the next run', async () => {
@@ -126,7 +138,7 @@ describe.skipIf(!isRoot)('a run that is stopped (skipped without root: hosts nee
     running.signal('SIGKILL');
     expect((await running.ended).code).toBe(137);
     expect((await cli.status()).run?.status).toBe('interrupted');
-    await expectCarriesOn(['up', site]);
+    await expectPrepares(['up', site, ...pauseEarly]);
   });
 
   test.each([
@@ -135,7 +147,7 @@ describe.skipIf(!isRoot)('a run that is stopped (skipped without root: hosts nee
   ] as const)(
     'by %s in a playbook leaves it running, and %s waits for it',
     async (signal, command, options) => {
-      const killed = await startedUntil('a task of a playbook', ['--pause-before', 'install-initial-server']);
+      const killed = await startedUntil('a task of a playbook', pauseEarly);
       killed.signal(signal);
       expect((await killed.ended).code).toBe(signal === 'SIGKILL' ? 137 : 130);
       expect(await processesOf(cli)).toEqual([]);
