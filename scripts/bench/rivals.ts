@@ -56,6 +56,8 @@ export async function runOnControlNode(
         ANSIBLE_REMOTE_USER: USER,
         ANSIBLE_PRIVATE_KEY_FILE: lab.keyPath,
         ANSIBLE_PIPELINING: 'true',
+        // The default of 10 s is too short for a host with a CPU quota.
+        ANSIBLE_TIMEOUT: '120',
         ANSIBLE_PYTHON_INTERPRETER: '/usr/bin/python3',
         ANSIBLE_SSH_CONTROL_PATH_DIR: sockets,
         ANSIBLE_SSH_ARGS: ['ControlMaster=auto', 'ControlPersist=60s', ...checks]

@@ -60,6 +60,21 @@ async function inheritCpus(hierarchy: string, group: string): Promise<void> {
   }
 }
 
+/** The kernel's default length of a CPU accounting period. */
+const CPU_PERIOD_US = 100_000;
+
+/** Limits a group to a fraction of one core. @returns its directory. @throws Error if there is no CPU controller. */
+export async function limitCpu(group: string, cores: number): Promise<string> {
+  for (const { path } of await hierarchies()) {
+    const dir = join(path, group);
+    const file = ['cpu.max', 'cpu.cfs_quota_us'].find((name) => existsSync(join(dir, name)));
+    if (file === undefined) continue;
+    await writeFile(join(dir, file), String(Math.round(cores * CPU_PERIOD_US)));
+    return dir;
+  }
+  throw new Error(`Cannot limit the CPU time of ${group}: this kernel has no CPU bandwidth control.`);
+}
+
 /** Every process in the group and below it, by process id. */
 export async function processesIn(group: string): Promise<number[]> {
   const found = new Set<number>();

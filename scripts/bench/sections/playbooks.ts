@@ -1,10 +1,14 @@
 import { readFileSync } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
+import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { exportInventory } from '../../../src/main/ansible/inventory.ts';
 import type { CallContext } from '../../../src/main/platform/call-context.ts';
 import { bundleDirectory } from '../../../test/integration/ansible-bundle.ts';
 import { openBench, playbooksDirectory } from '../../../test/integration/ansible-lab.ts';
+import { createCgroup, limitCpu } from '../../../test/lab/cgroups.ts';
 import type { Lab } from '../../../test/lab/lab.ts';
+import { labCgroup } from '../../../test/lab/paths.ts';
 import { aCluster } from '../../../test/support/ansible-fixtures.ts';
 import { withHosts } from '../bench-lab.ts';
 import { type Figure, ratios } from '../figures.ts';
@@ -12,7 +16,9 @@ import type { Workshop } from '../muster.ts';
 import { runOnControlNode } from '../rivals.ts';
 import { alternate, type Manner, type Section, waitForCalm } from '../section.ts';
 
-/** `prepare_hosts` on prepared hosts. All hosts share this machine's processors; real ones would each have their own. */
+const LAPTOP_CORES = 4;
+
+/** `prepare_hosts` on prepared hosts. */
 export const playbooks: Section = {
   name: 'playbooks',
   title: 'one playbook on 1 and on 20 hosts, beside ansible-playbook on a control node',
@@ -55,6 +61,7 @@ async function compare(
     for (const { error } of result.hosts.values()) if (error !== null) throw new Error(error.message);
     return (performance.now() - start) / 1000;
   };
+  const onControlNode = async () => (await runOnControlNode(ctx, workshop, lab, { argv, inventory })).seconds;
   const sentPerHost = () => bench.uploads.splice(0).reduce((sum, bytes) => sum + bytes, 0) / hosts.length;
   try {
     await waitForCalm(ctx, manner);
@@ -64,15 +71,32 @@ async function compare(
     const { first, second } = await alternate(
       manner.cheap,
       addCpuTime(cpu.muster, onHosts),
-      addCpuTime(
-        cpu.controlNode,
-        async () => (await runOnControlNode(ctx, workshop, lab, { argv, inventory })).seconds,
-      ),
+      addCpuTime(cpu.controlNode, onControlNode),
     );
+    const scaled =
+      hosts.length + LAPTOP_CORES > availableParallelism() && hosts.length > 1
+        ? await withOwnCores(lab, () => alternate(manner.dear, onHosts, onControlNode))
+        : null;
+    const target = { aim: { atMost } };
     return [
       { name: `One playbook, hosts: ${hosts.length}`, unit: 's', values: first },
       { name: '  from a control node', unit: 's', values: second },
-      { name: '  as a ratio to it', unit: '×', values: ratios(first, second), aim: { atMost } },
+      {
+        name: '  as a ratio to it',
+        unit: '×',
+        values: ratios(first, second),
+        ...(scaled === null && target),
+      },
+      ...(scaled === null
+        ? []
+        : [
+            {
+              name: '  the same, each machine with its own cores',
+              unit: '×' as const,
+              values: ratios(scaled.first, scaled.second),
+              ...target,
+            },
+          ]),
       { name: '  CPU time on the laptop', unit: 's', values: cpu.muster },
       { name: '  CPU time on the control node', unit: 's', values: cpu.controlNode },
       { name: '  first time, with login and delivery', unit: 's', values: [cold] },
@@ -81,6 +105,29 @@ async function compare(
     ];
   } finally {
     await bench.dispose();
+  }
+}
+
+/**
+ * A scale model of a site: each host gets one share of this machine's CPU time, and this process, the laptop, gets four. On shared cores a
+ * comparison only adds up CPU time, and hides that real hosts work in parallel. Everything slows down alike, so only ratios are meaningful.
+ */
+async function withOwnCores<T>(lab: Lab, work: () => Promise<T>): Promise<T> {
+  const share = availableParallelism() / (lab.hosts.length + LAPTOP_CORES);
+  for (const { name } of lab.hosts) await limitCpu(`${labCgroup(lab.name)}/${name}`, share);
+  const group = `${labCgroup(lab.name)}/laptop`;
+  await createCgroup(group);
+  const laptop = await limitCpu(group, share * LAPTOP_CORES);
+  const hierarchy = laptop.slice(0, -group.length);
+  const memberships = readFileSync('/proc/self/cgroup', 'utf8');
+  const [, original = '/'] =
+    /^\d+:(?:\w+,)*cpu(?:,\w+)*:(.*)$/m.exec(memberships) ?? /^0::(.*)$/m.exec(memberships) ?? [];
+  await writeFile(join(laptop, 'cgroup.procs'), String(process.pid));
+  try {
+    return await work();
+  } finally {
+    // Removing the lab kills every process in its groups.
+    await writeFile(join(hierarchy, original, 'cgroup.procs'), String(process.pid));
   }
 }
 
