@@ -26,6 +26,32 @@ const extended = [
   'rollback-hosts',
 ].map((name) => `test/integration/${name}.test.ts`);
 
+/** Unit tests that spend seconds on key derivation, fonts, fuzzing or real processes. `npm test` runs them; `npm run check` does not. */
+const slow = [
+  'ansible/hostile-facts',
+  'bench/timed-program',
+  'bundles/verify',
+  'cli/vault',
+  'orchestrator/stories',
+  'remote/lease',
+  'remote/ssh',
+  'reports/pdf',
+  'secrets/vault-key',
+  'serve/*',
+  'site-file/{fuzz,hostile,round-trip}',
+  'store/open-database',
+].map((name) => `test/unit/${name}.test.ts`);
+
+const withoutHosts = {
+  testTimeout: 240_000,
+  expect: patient,
+  // By default Vitest leaves one core free, which is half of a small laptop.
+  maxWorkers: '100%',
+  // Loading the modules again for every file takes longer than most tests.
+  isolate: false,
+  env: inMemory(),
+};
+
 /** Real hosts share one machine: two files at a time. Each has a lab of its own name. */
 const onHosts = {
   testTimeout: 900_000,
@@ -41,17 +67,8 @@ export default defineConfig({
       {
         test: { name: 'arch', include: ['test/arch/**/*.test.ts'], testTimeout: 60_000 },
       },
-      {
-        test: {
-          name: 'unit',
-          include: ['test/unit/**/*.test.ts', 'test/unit/**/*.test.tsx'],
-          testTimeout: 240_000,
-          expect: patient,
-          // All processors: by itself a run leaves one free, which on a laptop of two is half of it.
-          maxWorkers: '100%',
-          env: inMemory(),
-        },
-      },
+      { test: { name: 'unit', include: ['test/unit/**/*.test.{ts,tsx}'], exclude: slow, ...withoutHosts } },
+      { test: { name: 'slow', include: slow, ...withoutHosts } },
       {
         // What the engine promises, over a thousand made-up stories: for every `npm test`, not for every check.
         test: {

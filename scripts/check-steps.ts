@@ -4,7 +4,17 @@ import type { StepDefinition } from './steps.ts';
 export function checkSteps(): readonly StepDefinition[] {
   const types = (process: string): StepDefinition => ({
     name: `types: ${process}`,
-    argv: ['tsc', '-p', `tsconfig.${process}.json`],
+    // Each additional checker infers the contract's types again.
+    argv: [
+      'tsc',
+      '-p',
+      `tsconfig.${process}.json`,
+      '--checkers',
+      '1',
+      '--incremental',
+      '--tsBuildInfoFile',
+      `node_modules/.cache/types-${process}.json`,
+    ],
   });
   return [
     // First, because it takes longest: the others fill the time in which its tests wait.

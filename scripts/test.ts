@@ -40,6 +40,7 @@ await runAll(checkSteps(), PARALLEL_CHECKS);
 await runAll(
   [
     { name: 'build', argv: ['electron-vite', 'build'] },
+    { name: 'slow unit tests', argv: ['vitest', 'run', '--project', 'slow'], report: 'vitest' },
     { name: 'properties', argv: ['vitest', 'run', '--project', 'properties'], report: 'vitest' },
     {
       name: 'integration',

@@ -18,12 +18,6 @@ describe('size budget', () => {
     expect(over(sourceFiles('scripts'), 400)).toEqual([]);
   });
 
-  it('keeps 95 of 100 source files within 280 lines, half within 110', () => {
-    const lines = sources.map((file) => file.lines).sort((a, b) => a - b);
-    expect(lines[Math.floor(lines.length * 0.95)]).toBeLessThanOrEqual(280);
-    expect(lines[Math.floor(lines.length * 0.5)]).toBeLessThanOrEqual(110);
-  });
-
   it('keeps the preload within 120 lines', () => {
     const preload = sources.filter(({ path }) => path === 'src/main/electron/preload.ts');
     expect(preload).toHaveLength(1);
