@@ -77,13 +77,13 @@ export class MusterPage {
    * @param goOn lets a run go on that was held until here.
    */
   async watchToEnd(reloadAt: string, deadlineMs: number, goOn: () => void = () => undefined): Promise<void> {
-    await expect(this.step(reloadAt)).toHaveClass(/verified|held/, { timeout: deadlineMs });
+    await expect(this.step(reloadAt)).toHaveClass(/verified|unchanged/, { timeout: deadlineMs });
     await expect(this.state('running')).toBeVisible();
     const before = await this.count('verified');
     const address = this.page.url();
     await this.page.reload();
     expect(this.page.url()).toBe(address);
-    await expect(this.step(reloadAt)).toHaveClass(/verified|held/);
+    await expect(this.step(reloadAt)).toHaveClass(/verified|unchanged/);
     // A resumed run proves some steps again, so the count may fall for a moment by itself.
     await expect.poll(() => this.count('verified')).toBeGreaterThanOrEqual(before);
     goOn();

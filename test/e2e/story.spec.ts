@@ -93,7 +93,7 @@ test.describe('the whole story on real hosts', () => {
       await expect(screen.state('rolled-back')).toBeVisible({ timeout: INSTALL_MS });
       await shot('rolled-back');
       for (const { name } of lab.hosts)
-        await expect(screen.step(`prepare-hosts/${name}`)).toHaveClass(/undone/);
+        await expect(screen.step(`prepare-hosts/${name}`)).toHaveClass(/rolled-back/);
       expect(face.faults).toEqual([]);
     } finally {
       await face.close();

@@ -21,9 +21,9 @@ interface Fault {
   readonly edit?: (file: Document) => void;
   readonly env?: Readonly<Record<string, string>>;
   readonly code: number;
-  /** The sentence on standard error, which is all of it but for evidence and cure. */
+  /** The sentence on standard error, which is all of it but for evidence and fix. */
   readonly says: RegExp;
-  readonly cure: RegExp;
+  readonly fix: RegExp;
 }
 
 describe.skipIf(!isRoot)('faults of hosts and artifacts (skipped without root: hosts need it)', () => {
@@ -67,7 +67,7 @@ describe.skipIf(!isRoot)('faults of hosts and artifacts (skipped without root: h
   async function expectTold(fault: Omit<Fault, 'title'>): Promise<void> {
     const result = await up(fault.edit, fault.env);
     expect(result.stderr.split('\n')[0]).toMatch(fault.says);
-    expect(result.stderr).toMatch(fault.cure);
+    expect(result.stderr).toMatch(fault.fix);
     expect(stackOf(result)).toEqual([]);
     expect(result.code).toBe(fault.code);
     await expectUntouched();
@@ -83,14 +83,14 @@ describe.skipIf(!isRoot)('faults of hosts and artifacts (skipped without root: h
       env: { LAB_WORDED: 'not-the-password' },
       code: 5,
       says: /^muster: agent-1: Login to agent-1 \(.* through jump\) as worded \(credential other\) failed: the password is wrong\.$/,
-      cure: /-> Check the password of worded on agent-1/,
+      fix: /-> Check the password of worded on agent-1/,
     },
     {
       title: 'a wrong sudo password',
       env: { LAB_ASKING: 'not-the-password' },
       code: 5,
       says: /^muster: server-1: The sudo password of asking on server-1 \(.*\) is wrong \(credential engineer\)\. \(and 1 more in the same phase\)$/,
-      cure: /-> Correct the sudo password of the credential/,
+      fix: /-> Correct the sudo password of the credential/,
     },
     {
       title: 'a login that may not use sudo',
@@ -100,21 +100,21 @@ describe.skipIf(!isRoot)('faults of hosts and artifacts (skipped without root: h
       },
       code: 3,
       says: /^muster: 2 findings block the install: F102 server-1: sudo refuses this user$/,
-      cure: /-> Mend what the findings name; nothing has been changed on any host\./,
+      fix: /-> Mend what the findings name; nothing has been changed on any host\./,
     },
     {
       title: 'an address where no host is',
       edit: (file) => file.setIn(['hosts', 'agent-1', 'address'], noHostBeside(file)),
       code: 5,
       says: /^muster: agent-1 \(.*\.99:22 through jump\) cannot be reached from its jump host jump: no route to host\.$/,
-      cure: /-> Check that the host is on, that the cable is in and that the address in the site file is right\./,
+      fix: /-> Check that the host is on, that the cable is in and that the address in the site file is right\./,
     },
     {
       title: 'a host key that nobody has vouched for, with nobody to ask',
       edit: (file) => file.deleteIn(['hosts', 'agent-1', 'hostKey']),
       code: 5,
       says: /^muster: agent-1: Nobody has confirmed the host key of agent-1 \(.*\): SHA256:·{16,20}[^\s·]{23,27}\.$/,
-      cure: /-> Compare the fingerprint at the host itself and confirm it, or give it in the site file\./,
+      fix: /-> Compare the fingerprint at the host itself and confirm it, or give it in the site file\./,
     },
   ];
   test.each(logins)('says so of $title', expectTold);
@@ -129,7 +129,7 @@ describe.skipIf(!isRoot)('faults of hosts and artifacts (skipped without root: h
       },
       code: 5,
       says: /^muster: agent-1: Login to agent-1 \(.*\) as keyed \(credential other\) failed: the server does not accept the key\.$/,
-      cure: /-> Add the public key to ~keyed\/\.ssh\/authorized_keys on agent-1/,
+      fix: /-> Add the public key to ~keyed\/\.ssh\/authorized_keys on agent-1/,
     });
   });
 
@@ -180,7 +180,7 @@ describe.skipIf(!isRoot)('faults of hosts and artifacts (skipped without root: h
       await expectTold({
         code: 5,
         says: /^muster: agent-1: The host key of agent-1 \(.*\) has changed: known is .*, shown is SHA256:·{16,20}[^\s·]{23,27}\.$/,
-        cure: /-> Find out why on the host itself/,
+        fix: /-> Find out why on the host itself/,
       });
       const { stderr } = await up(undefined);
       expect(known.some((fingerprint) => stderr.includes(fingerprint))).toBe(true);
@@ -195,7 +195,7 @@ describe.skipIf(!isRoot)('faults of hosts and artifacts (skipped without root: h
       await expectTold({
         code: 5,
         says: /^muster: server-1 cannot be reached because its jump host jump fails: jump \(.*\) (?:cannot be reached: no host answers at that address|did not answer in time while connecting)\. \(and 1 more in the same phase\)$/,
-        cure: /-> Check that the host is on/,
+        fix: /-> Check that the host is on/,
       });
     } finally {
       await lab.heal('jump');
@@ -231,7 +231,7 @@ describe.skipIf(!isRoot)('faults of hosts and artifacts (skipped without root: h
     ] as const;
     for (const [path, says] of cases) {
       const edit = (file: Document) => file.setIn(['clusters', 'edge', 'bundle'], path);
-      await expectTold({ edit, code: 3, says, cure: /-> Mend what the findings name/ });
+      await expectTold({ edit, code: 3, says, fix: /-> Mend what the findings name/ });
     }
   });
 
@@ -266,7 +266,7 @@ describe.skipIf(!isRoot)('faults of hosts and artifacts (skipped without root: h
     const staged = second.events.flatMap(({ body }) =>
       body.type === 'step' && body.phaseId === 'stage-bundle' ? [`${body.stepId} ${body.status}`] : [],
     );
-    expect(staged).toContain('stage-bundle/server-1 held');
+    expect(staged).toContain('stage-bundle/server-1 unchanged');
     expect(staged).toContain('stage-bundle/agent-1 done');
   });
 });

@@ -28,9 +28,9 @@ clusters:
 `;
 
 /** What a person is told of a fault, and nothing else. */
-function expectTold(result: CliResult, told: { code: number; says: RegExp; cure: RegExp }): void {
+function expectTold(result: CliResult, told: { code: number; says: RegExp; fix: RegExp }): void {
   expect(result.stderr.split('\n')[0]).toMatch(told.says);
-  expect(result.stderr).toMatch(told.cure);
+  expect(result.stderr).toMatch(told.fix);
   expect(stackOf(result)).toEqual([]);
   expect(result.code).toBe(told.code);
 }
@@ -59,7 +59,7 @@ describe('faults on the laptop', () => {
     expectTold(result, {
       code: 6,
       says: /^muster: The database \S+\/muster\.db is in use by process \d+ on \S+, since \S+\.$/,
-      cure: /-> Wait until it is done, or end it/,
+      fix: /-> Wait until it is done, or end it/,
     });
     expect(result.stderr).toContain(`process ${serving.pid} `);
     expect((await cli.run(['--json', 'status'])).code).toBe(0);
@@ -76,7 +76,7 @@ describe('faults on the laptop', () => {
       other.pragma('locking_mode = EXCLUSIVE');
       other.exec('BEGIN EXCLUSIVE');
       const says = /^muster: Another program holds \S+\/muster\.db\.$/;
-      expectTold(await cli.run(['up', file]), { code: 6, says, cure: /-> Close the other program/ });
+      expectTold(await cli.run(['up', file]), { code: 6, says, fix: /-> Close the other program/ });
     } finally {
       other.close();
     }
@@ -94,7 +94,7 @@ describe('faults on the laptop', () => {
       expectTold(await cli.run(words), {
         code: 6,
         says: /^muster: The database \S+ has schema 999; this version of Muster knows schemas up to \d+\.$/,
-        cure: /-> Use the newer Muster that wrote it/,
+        fix: /-> Use the newer Muster that wrote it/,
       });
     }
     expect((await readFile(path)).equals(before)).toBe(true);
@@ -105,7 +105,7 @@ describe('faults on the laptop', () => {
     await writeFile(join(cli.home, 'muster.db'), 'this was overwritten by something else\n'.repeat(400));
     const file = await cli.file('site.yaml', site);
     const says = /^muster: \S+\/muster\.db is damaged or is not a database\.$/;
-    expectTold(await cli.run(['up', file]), { code: 6, says, cure: /-> Put back the newest backup/ });
+    expectTold(await cli.run(['up', file]), { code: 6, says, fix: /-> Put back the newest backup/ });
   });
 
   const malformed = [
@@ -125,11 +125,11 @@ describe('faults on the laptop', () => {
     ['nothing in it', '', /site\.yaml:1:1: /],
     ['bytes that are no text', '\u0000\u0001\ufffd\u0000', /site\.yaml:1:\d+: /],
   ] as const;
-  test.each(malformed)('names line, column and cure of a site file with %s', async (_, text, where) => {
+  test.each(malformed)('names line, column and fix of a site file with %s', async (_, text, where) => {
     const file = await cli.file('site.yaml', text);
     const says = /^muster: site\.yaml has \d+ problems?\.$/;
     const result = await cli.run(['up', file]);
-    expectTold(result, { code: 2, says, cure: /-> Mend the lines named; nothing was changed\./ });
+    expectTold(result, { code: 2, says, fix: /-> Mend the lines named; nothing was changed\./ });
     expect(result.stderr).toMatch(where);
     expect(result.stderr).not.toContain('hunter2');
     const status = await cli.run(['--json', 'status']);

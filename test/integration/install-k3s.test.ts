@@ -89,8 +89,8 @@ describe.skipIf(!isRoot)('a K3s cluster behind a jump host (skipped without root
     const result = await command.ended;
     expect(result.code, result.stdout.slice(-800)).toBe(0);
     expect(linesOf(result.stdout).at(-1)).toMatchObject({ type: 'end', status: 'done' });
-    expect(courseOf(command.events, 'install-initial-server/server-1')).toEqual(['held']);
-    expect(courseOf(command.events, 'stage-bundle/agent-1')).toEqual(['held']);
+    expect(courseOf(command.events, 'install-initial-server/server-1')).toEqual(['unchanged']);
+    expect(courseOf(command.events, 'stage-bundle/agent-1')).toEqual(['unchanged']);
     const nodes = await lab.sh('server-1', 'k3s kubectl get nodes --no-headers');
     for (const host of ['server-1', 'agent-1']) {
       const line = nodes.split('\n').find((each) => each.startsWith(`${host} `));

@@ -109,9 +109,12 @@ describe.skipIf(!isRoot)('an RKE2 cluster of five hosts (skipped without root: h
     runId = end?.runId ?? '';
     const outcomes = outcomesOf(events);
     for (const host of hosts) {
-      expect(outcomes).toMatchObject({ [`stage-bundle/${host}`]: 'held', [`prepare-hosts/${host}`]: 'held' });
+      expect(outcomes).toMatchObject({
+        [`stage-bundle/${host}`]: 'unchanged',
+        [`prepare-hosts/${host}`]: 'unchanged',
+      });
     }
-    expect(courseOf(events, 'install-initial-server/server-1')).toEqual(['held']);
+    expect(courseOf(events, 'install-initial-server/server-1')).toEqual(['unchanged']);
     expect(await serviceHistory(lab, 'server-1', 'rke2-server')).toBe(before);
     expect(await processesOf(cli)).toEqual([]);
   });
@@ -121,7 +124,9 @@ describe.skipIf(!isRoot)('an RKE2 cluster of five hosts (skipped without root: h
       events.find(
         ({ body }) => body.type === 'step' && body.stepId === stepId && statuses.includes(body.status),
       )?.sequence ?? Number.NaN;
-    expect(at('join-servers/server-2', 'done', 'held')).toBeLessThan(at('join-servers/server-3', 'running'));
+    expect(at('join-servers/server-2', 'done', 'unchanged')).toBeLessThan(
+      at('join-servers/server-3', 'running'),
+    );
     expect(at('join-servers/server-3', 'done')).toBeLessThan(at('join-first-agent/agent-1', 'running'));
     expect(at('join-first-agent/agent-1', 'done')).toBeLessThan(at('join-agents/agent-2', 'running'));
     // The cluster's own word: the second server voted before the service of the third was first started.
@@ -190,7 +195,7 @@ describe.skipIf(!isRoot)('an RKE2 cluster of five hosts (skipped without root: h
     expect(linesOf(result.stdout).at(-1)).toMatchObject({ type: 'end', status: 'unchanged' });
     const changing = /^(stage-bundle|prepare-hosts|install-|join-|fetch-)/;
     const outcomes = Object.entries(outcomesOf(eventsOf(result.stdout)));
-    expect(outcomes.filter(([id, status]) => changing.test(id) && status !== 'held')).toEqual([]);
+    expect(outcomes.filter(([id, status]) => changing.test(id) && status !== 'unchanged')).toEqual([]);
     expect(await histories()).toEqual(before);
   });
 

@@ -85,13 +85,13 @@ describe.skipIf(!isRoot)('a cluster for one laptop at a time (skipped without ro
     [7500, /has not renewed it for 2 h\. Make sure/, /lock is stale/],
   ])(
     'renewed by another laptop %d seconds ago is taken from it only deliberately',
-    async (age, cure, shown) => {
+    async (age, fix, shown) => {
       await lab.sh('server-1', noteOf(age));
       const file = await site(one);
       const refused = await one.run(['up', file]);
       expect(refused.code, refused.stdout + refused.stderr).toBe(4);
       expect(refused.stderr).toContain('Cluster edge is locked by anna at laptop-7 (install, run-7)');
-      expect(refused.stderr).toMatch(cure);
+      expect(refused.stderr).toMatch(fix);
 
       const nobody = await one.run(['unlock', 'edge']);
       expect(nobody.code).toBe(2);
@@ -139,7 +139,7 @@ describe.skipIf(!isRoot)('a cluster for one laptop at a time (skipped without ro
     running.signal('SIGCONT');
     const ended = await running.ended;
     expect(ended.code).toBe(4);
-    expect(ended.stdout).toContain('"code":"lease-lost"');
+    expect(ended.stdout).toContain('"code":"lock-lost"');
     expect(ended.stdout).toContain('It is now locked by anna at laptop-7');
     expect((await one.status()).run?.status).toBe('stopped');
     expect(await note()).toContain('laptop-7');

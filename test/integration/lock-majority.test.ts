@@ -50,7 +50,7 @@ describe.skipIf(!isRoot)('a lock on three servers (skipped without root: hosts n
       first.ended.then((result) => ({ refused: result, winner: second })),
       second.ended.then((result) => ({ refused: result, winner: first })),
     ]);
-    expect(refused.stdout).toMatch(/"code":"cluster-leased".*is locked by \S+ at /);
+    expect(refused.stdout).toMatch(/"code":"cluster-locked".*is locked by \S+ at /);
     expect(refused.code).toBe(4);
     const { runId } = await winner.event(isCopying);
     expect(await owners()).toEqual([runId, runId, runId]);
@@ -81,7 +81,7 @@ describe.skipIf(!isRoot)('a lock on three servers (skipped without root: hosts n
     expect(unlocked.stdout).toContain('Locked servers: server-2, server-3.');
     expect(unlocked.code).toBe(0);
     const ended = await running.ended;
-    expect(ended.stdout).toContain('"code":"lease-lost"');
+    expect(ended.stdout).toContain('"code":"lock-lost"');
     expect(ended.code).toBe(4);
     expect(await owners()).toEqual([null, null, null]);
     await Promise.all(servers.map((host) => lab.heal(host)));

@@ -97,7 +97,7 @@ describe.skipIf(!isRoot)('rolling back on a running cluster (skipped without roo
     expect(result.code, result.stdout.slice(-1500) + result.stderr).toBe(0);
     expect(linesOf(result.stdout).at(-1)).toMatchObject({ type: 'end', status: 'rolled-back' });
     const outcomes = Object.entries(outcomesOf(eventsOf(result.stdout)));
-    return outcomes.flatMap(([stepId, outcome]) => (outcome === 'undone' ? [stepId] : []));
+    return outcomes.flatMap(([stepId, outcome]) => (outcome === 'rolled-back' ? [stepId] : []));
   }
 
   test('removes the agent that the run added, and nothing else', async () => {

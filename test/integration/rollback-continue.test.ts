@@ -73,8 +73,8 @@ describe.skipIf(!isRoot)('taking a K3s cluster back (skipped without root: hosts
     expect(lines.flatMap((line) => (line.type === 'end' ? [line.status] : []))).toEqual(['needs-attention']);
     const [error] = lines.flatMap((line) => (line.type === 'error' ? [line.error] : []));
     expect(error?.message).toContain('agent-1');
-    expect(error?.cure).toContain('muster rollback run');
-    expect(outcomesOf(eventsOf(result.stdout))['join-first-agent/agent-1']).toBe('undo-failed');
+    expect(error?.fix).toContain('muster rollback run');
+    expect(outcomesOf(eventsOf(result.stdout))['join-first-agent/agent-1']).toBe('rollback-failed');
     const status = await cli.status();
     expect(status.run?.status).toBe('needs-attention');
     expect(status.nodes.map(({ hostname, status: node }) => `${hostname} ${node}`)).toEqual([

@@ -49,7 +49,7 @@ describe.skipIf(!isRoot).each(shapes)(
       expect(result.code, result.stdout.slice(-1500) + result.stderr).toBe(0);
       expect(linesOf(result.stdout).at(-1)).toMatchObject({ type: 'end', status });
       const outcomes = Object.entries(outcomesOf(eventsOf(result.stdout)));
-      return outcomes.filter(([, outcome]) => outcome === 'undone').map(([stepId]) => stepId);
+      return outcomes.filter(([, outcome]) => outcome === 'rolled-back').map(([stepId]) => stepId);
     }
 
     const etcd = () => etcdOn(lab, 'server-1', '/var/lib/rancher/rke2');

@@ -41,12 +41,12 @@ describe.skipIf(!isRoot)('a run that meets faults (skipped without root: hosts n
     return running;
   }
 
-  /** Stopped with one sentence and a cure, and in a state that can be gone on with. */
+  /** Stopped with one sentence and a fix, and in a state that can be gone on with. */
   async function expectStopped(result: CliResult, says: RegExp): Promise<void> {
     expect(result.code, result.stdout.slice(-1500)).toBeGreaterThan(3);
     const told = errorOf(result);
     expect(told?.message).toMatch(says);
-    expect(told?.cure).toBeDefined();
+    expect(told?.fix).toBeDefined();
     expect(told?.code).not.toBe('internal');
     expect(stackOf(result)).toEqual([]);
     expect(await processesOf(cli)).toEqual([]);
@@ -188,8 +188,8 @@ describe.skipIf(!isRoot)('a run that meets faults (skipped without root: hosts n
       }
       expect(result.code, result.stdout.slice(-1500)).toBe(0);
       expect(endOf(result)).toMatchObject({ status: 'paused' });
-      expect(journalOf(cli).get('stage-bundle/agent-1')).toMatch(/^(?:done 1|held 0)$/);
-      expect(journalOf(cli).get('prepare-hosts/server-1')).toMatch(/^(?:done 1|held 0)$/);
+      expect(journalOf(cli).get('stage-bundle/agent-1')).toMatch(/^(?:done 1|unchanged 0)$/);
+      expect(journalOf(cli).get('prepare-hosts/server-1')).toMatch(/^(?:done 1|unchanged 0)$/);
     });
 
     test('goes on from another laptop, with a copy of the database and the key of its secrets', async () => {

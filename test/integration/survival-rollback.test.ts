@@ -74,7 +74,7 @@ describe.skipIf(!isRoot)('taking back RKE2, 3 + 2 (skipped without root: hosts n
     expect(result.code, result.stdout.slice(-1500) + result.stderr).toBe(0);
     expect(linesOf(result.stdout).at(-1)).toMatchObject({ type: 'end', status });
     const outcomes = Object.entries(outcomesOf(eventsOf(result.stdout)));
-    return outcomes.flatMap(([stepId, outcome]) => (outcome === 'undone' ? [stepId] : [])).toSorted();
+    return outcomes.flatMap(([stepId, outcome]) => (outcome === 'rolled-back' ? [stepId] : [])).toSorted();
   }
 
   async function goOn(words: readonly string[]): Promise<void> {

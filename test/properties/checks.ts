@@ -18,7 +18,7 @@ export interface Scene {
   readonly nodeIds: readonly NodeId[];
 }
 
-const underWay: readonly string[] = ['running', 'waiting', 'undoing', 'rolling-back'];
+const underWay: readonly string[] = ['running', 'waiting', 'rolling-back', 'rolling-back'];
 
 /** At rest nothing is under way, and a run that says it is through is. */
 export function checkRest(scene: Scene, runId: RunId): void {
@@ -38,7 +38,7 @@ export function checkRest(scene: Scene, runId: RunId): void {
 export function checkUndone({ witness, world, chronicle }: Scene, runId: RunId): void {
   for (const { stepId, status } of witness.steps(runId)) {
     const isSeen = world.effects.has(stepId) || (world.ghosts.get(stepId) ?? 0) > 0;
-    if (status === 'undone' && isSeen) chronicle.blame('undone', `${stepId} is still seen`);
+    if (status === 'rolled-back' && isSeen) chronicle.blame('rolled-back', `${stepId} is still seen`);
   }
 }
 
@@ -50,7 +50,7 @@ function checkDone(scene: Scene, runId: RunId): void {
   }
   for (const { stepId, status, nodeId } of witness.steps(runId)) {
     const { spec } = layout.place(stepId);
-    const wanted: readonly string[] = spec.skip ? ['skipped'] : ['done', 'held'];
+    const wanted: readonly string[] = spec.skip ? ['skipped'] : ['done', 'unchanged'];
     if (!wanted.includes(status)) chronicle.blame('done', `step ${stepId} is ${status}`);
     // A hold lasts no longer than its process; the watch looks after it.
     const stays = spec.kind !== 'look' && spec.kind !== 'hold';
@@ -72,7 +72,7 @@ function checkMade(
 export function checkAsBefore({ layout, world, chronicle }: Scene, before: ReadonlySet<string>): void {
   for (const [stepId, { by }] of world.effects) {
     const { spec } = layout.place(stepId);
-    if (by !== 'before' && spec.takeBack) chronicle.blame('as-before', `${stepId} is still there`);
+    if (by !== 'before' && spec.rollback) chronicle.blame('as-before', `${stepId} is still there`);
   }
   for (const stepId of before) {
     if (!world.effects.has(stepId)) chronicle.blame('before-stays', `${stepId} is gone`);

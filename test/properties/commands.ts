@@ -27,7 +27,7 @@ function phase(kind: PhaseSpec['kind'], group: fc.Arbitrary<PhaseSpec['group']>)
       kind === 'change' || kind === 'hold'
         ? rarely.map((home) => (home ? 'laptop' : 'hosts'))
         : fc.constant('hosts' as const),
-    takeBack: kind === 'change' ? often : fc.constant(kind !== 'look' && kind !== 'hold'),
+    rollback: kind === 'change' ? often : fc.constant(kind !== 'look' && kind !== 'hold'),
     skip: ordinary ? rarely : fc.constant(false),
     pauseBefore: fc.integer({ min: 0, max: 7 }).map((n) => n === 7),
     slow: fc.nat(3),

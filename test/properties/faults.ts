@@ -34,20 +34,20 @@ export function createFaults(faults: readonly Fault[], layout: Layout, chronicle
 
 /** The error of a call that failed in this way. */
 export function errorOf(kind: FaultKind, stepId: string): Error {
-  const cure = 'Mend it.';
+  const fix = 'Mend it.';
   switch (kind) {
     case 'host-gone':
       return new MusterError('host-unreachable', `${stepId}: the host does not answer.`, {
-        cure,
+        fix,
         retryable: true,
       });
     case 'is-forgotten':
-      return new MusterError('cluster-api', `${stepId}: no answer in time.`, { cure, retryable: true });
+      return new MusterError('cluster-api', `${stepId}: no answer in time.`, { fix, retryable: true });
     case 'defect':
       return new Error(`${stepId}: a made-up defect`);
     case 'fails':
     case 'works-but-reports-failure':
     case 'is-never-seen':
-      return new MusterError('remote-command', `${stepId}: the command failed.`, { cure });
+      return new MusterError('remote-command', `${stepId}: the command failed.`, { fix });
   }
 }

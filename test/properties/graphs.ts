@@ -23,37 +23,37 @@ export const runMoves: Graph<RunStatus> = {
 /** Of phases that change something once. */
 export const phaseMoves: Graph<PhaseStatus> = {
   // A phase of which a part stays may be told of so more than once.
-  pending: ['running', 'done', 'skipped', 'undoing', 'undone', 'pending'],
+  pending: ['running', 'done', 'skipped', 'rolling-back', 'rolled-back', 'pending'],
   running: ['done', 'failed', 'pending'],
-  done: ['undoing', 'undone'],
+  done: ['rolling-back', 'rolled-back'],
   // `pending`: the nodes that failed were taken back, the others stay.
-  failed: ['running', 'done', 'undoing', 'undone', 'pending'],
+  failed: ['running', 'done', 'rolling-back', 'rolled-back', 'pending'],
   // What was left out may stand since an earlier run.
-  skipped: ['undoing', 'undone'],
-  undoing: ['undone', 'failed', 'pending'],
-  undone: ['running', 'done', 'skipped', 'undoing'],
+  skipped: ['rolling-back', 'rolled-back'],
+  'rolling-back': ['rolled-back', 'failed', 'pending'],
+  'rolled-back': ['running', 'done', 'skipped', 'rolling-back'],
 };
 
 /** Of steps that change something once. */
 export const stepMoves: Graph<StepStatus> = {
   // Without having run: it could not be looked at.
-  pending: ['running', 'failed', 'held', 'skipped', 'undoing', 'undone', 'undo-failed'],
-  running: ['waiting', 'done', 'failed', 'interrupted', 'undoing', 'undone', 'undo-failed'],
+  pending: ['running', 'failed', 'unchanged', 'skipped', 'rolling-back', 'rolled-back', 'rollback-failed'],
+  running: ['waiting', 'done', 'failed', 'interrupted', 'rolling-back', 'rolled-back', 'rollback-failed'],
   waiting: ['waiting', 'done', 'failed', 'interrupted'],
-  held: ['undoing', 'undone', 'undo-failed'],
-  done: ['undoing', 'undone', 'undo-failed'],
-  failed: ['running', 'held', 'done', 'failed', 'undoing', 'undone', 'undo-failed'],
-  interrupted: ['running', 'done', 'failed', 'undoing', 'undone', 'undo-failed'],
-  skipped: ['undoing', 'undone', 'undo-failed'],
-  undoing: ['undoing', 'undone', 'undo-failed'],
-  undone: ['running', 'held', 'skipped', 'undoing', 'undone', 'undo-failed'],
-  'undo-failed': ['running', 'held', 'done', 'undoing', 'undone', 'undo-failed'],
+  unchanged: ['rolling-back', 'rolled-back', 'rollback-failed'],
+  done: ['rolling-back', 'rolled-back', 'rollback-failed'],
+  failed: ['running', 'unchanged', 'done', 'failed', 'rolling-back', 'rolled-back', 'rollback-failed'],
+  interrupted: ['running', 'done', 'failed', 'rolling-back', 'rolled-back', 'rollback-failed'],
+  skipped: ['rolling-back', 'rolled-back', 'rollback-failed'],
+  'rolling-back': ['rolling-back', 'rolled-back', 'rollback-failed'],
+  'rolled-back': ['running', 'unchanged', 'skipped', 'rolling-back', 'rolled-back', 'rollback-failed'],
+  'rollback-failed': ['running', 'unchanged', 'done', 'rolling-back', 'rolled-back', 'rollback-failed'],
 };
 
 /** What is done anew each time may also begin again once it is settled. */
-export const repeatedPhaseMoves: Graph<PhaseStatus> = { ...phaseMoves, done: ['running', 'undoing'] };
+export const repeatedPhaseMoves: Graph<PhaseStatus> = { ...phaseMoves, done: ['running', 'rolling-back'] };
 export const repeatedStepMoves: Graph<StepStatus> = {
   ...stepMoves,
   done: ['running', 'done', 'failed'],
-  held: ['running', 'held', 'failed'],
+  unchanged: ['running', 'unchanged', 'failed'],
 };

@@ -4,7 +4,7 @@ import { createNodeLife } from '../../src/main/orchestrator/engine/node-life.ts'
 import type { Operation } from '../../src/main/orchestrator/engine/phase.ts';
 import { planRollback } from '../../src/main/orchestrator/engine/plan-rollback.ts';
 import { resumeChanges } from '../../src/main/orchestrator/engine/resume-check.ts';
-import { pauseAnswered, standingOf } from '../../src/main/orchestrator/engine/standing.ts';
+import { pauseAnswered, readRunState } from '../../src/main/orchestrator/engine/standing.ts';
 import { appVersion } from '../../src/main/platform/version.ts';
 import { rolledBackSince } from '../../src/main/use-cases/choose-run.ts';
 import { MusterError } from '../../src/shared/model/error.ts';
@@ -144,10 +144,11 @@ export async function live(story: Story, ground: Ground): Promise<Lived> {
     const status = witness.runStatus(runId);
     const asked = answered.get(runId) ?? new Set<string>();
     answered.set(runId, asked);
-    for (const phase of witness.phases(runId)) if (phase.status === 'undone') asked.delete(phase.phaseId);
+    for (const phase of witness.phases(runId))
+      if (phase.status === 'rolled-back') asked.delete(phase.phaseId);
     if (status !== 'paused') return;
     // Whoever lets a paused run go on answers the pause it stands at: that of the first phase with something open.
-    const settled = ['done', 'held', 'skipped'];
+    const settled = ['done', 'unchanged', 'skipped'];
     const open = witness.steps(runId).find((step) => !settled.includes(step.status));
     if (open !== undefined) asked.add(open.phaseId);
   }
@@ -184,7 +185,7 @@ export async function live(story: Story, ground: Ground): Promise<Lived> {
     chronicle.say(`resume of a run that is ${run.status}`);
     if (rolledBackSince(opened.journal, run) !== null) return false;
     if (canGoOn(run.status) && !isStillWanted(run)) return false;
-    const goesPast = pauseAnswered(run, standingOf(opened.journal, run));
+    const goesPast = pauseAnswered(run, readRunState(opened.journal, run));
     if (!accepts(() => opened.journal.adopt(run.id, owner), canGoOn(run.status))) return false;
     await work(run, trouble, ({ ctx }, deps) => executeRun(ctx, run, operation, deps), {
       ...onward,
@@ -195,7 +196,7 @@ export async function live(story: Story, ground: Ground): Promise<Lived> {
 
   /** Nobody has changed his mind, so nobody is asked; but a run cannot go on with nodes that another one has taken out. */
   function isStillWanted(run: Run): boolean {
-    const standing = standingOf(opened.journal, run);
+    const standing = readRunState(opened.journal, run);
     const left = all.filter(({ id }) => !isHere(id));
     const desired = { ...wanted, nodes: all.filter(({ id }) => isHere(id)) };
     const here = { version: appVersion, host: owner.host, editedSiteFile: null };
@@ -234,7 +235,7 @@ export async function live(story: Story, ground: Ground): Promise<Lived> {
     try {
       plan = planBack(runId, limit);
     } catch (error) {
-      const named = error instanceof MusterError && error.code === 'bad-input' && error.cure !== undefined;
+      const named = error instanceof MusterError && error.code === 'bad-input' && error.fix !== undefined;
       if (!named || limit.kind === 'all') chronicle.blame('way-out', `refused with ${String(error)}`);
       return chronicle.say(`  refused: ${String(error)}`);
     }
@@ -255,7 +256,7 @@ export async function live(story: Story, ground: Ground): Promise<Lived> {
       ask();
     } catch (error) {
       chronicle.say(`  refused: ${String(error)}`);
-      const named = error instanceof MusterError && error.code === 'run-mismatch' && error.cure !== undefined;
+      const named = error instanceof MusterError && error.code === 'run-mismatch' && error.fix !== undefined;
       if (expected === true || !named) chronicle.blame('way-out', `refused with ${String(error)}`);
       return false;
     }

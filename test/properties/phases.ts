@@ -1,4 +1,4 @@
-import type { Desired, Operation, Phase, TakeBack } from '../../src/main/orchestrator/engine/phase.ts';
+import type { Desired, Operation, Phase, PhaseRollback } from '../../src/main/orchestrator/engine/phase.ts';
 import { stepsOf } from './layout.ts';
 import type { PhaseSpec, Story } from './story.ts';
 import type { World } from './world.ts';
@@ -36,14 +36,14 @@ function phaseOf(spec: PhaseSpec, world: World): Phase {
     ...(kind === 'hold' && { everyTime: true }),
     ...(kind === 'start' && { reaches: 'joining-servers' as const }),
     ...(isMaking(kind) && { nodeStatus: joins }),
-    ...(spec.takeBack && { takeBack: takeBackOf(spec, world) }),
+    ...(spec.rollback && { rollback: takeBackOf(spec, world) }),
     before: async (_ctx, step) => world.before(step),
     gate: (ctx, batch) => world.gate(ctx, spec, batch),
     run: (ctx, batch) => world.act(ctx, spec, batch),
   };
 }
 
-function takeBackOf(spec: PhaseSpec, world: World): TakeBack {
+function takeBackOf(spec: PhaseSpec, world: World): PhaseRollback {
   return {
     planUndo: ({ there }) =>
       there === false ? { does: 'restore' } : { does: 'keep', words: 'It was there before.' },

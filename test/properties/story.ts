@@ -8,7 +8,7 @@ export interface PhaseSpec {
   readonly kind: 'look' | 'change' | 'hold' | 'start' | 'join' | 'agents';
   readonly group: 'together' | 'pairs' | 'one-by-one' | 'cluster';
   readonly touches: 'hosts' | 'laptop';
-  readonly takeBack: boolean;
+  readonly rollback: boolean;
   readonly skip: boolean;
   readonly pauseBefore: boolean;
   /** Looks it takes after acting until the effect is seen. */
@@ -95,7 +95,7 @@ function tellPhase(spec: PhaseSpec): string {
     spec.id,
     spec.group,
     spec.touches === 'laptop' && 'on the laptop',
-    spec.takeBack && 'has a way back',
+    spec.rollback && 'has a way back',
     spec.skip && 'LEFT OUT',
     spec.pauseBefore && 'PAUSE before',
     spec.slow > 0 && `seen after ${spec.slow} looks`,

@@ -35,8 +35,8 @@ export interface WatchParts {
   readonly chronicle: Chronicle;
 }
 
-const settled = ['done', 'held', 'skipped'];
-const standing = ['running', 'waiting', 'done', 'failed', 'interrupted', 'undoing', 'undo-failed'];
+const settled = ['done', 'unchanged', 'skipped'];
+const standing = ['running', 'waiting', 'done', 'failed', 'interrupted', 'rolling-back', 'rollback-failed'];
 
 /** Changed by this run, and still to be rolled back. */
 function stands({ status, found }: WitnessedStep): boolean {
@@ -163,7 +163,7 @@ export function createWatch({ story, layout, witness, chronicle }: WatchParts): 
     if (work.inPart) return;
     for (const row of rows) {
       const { spec, group } = layout.place(row.stepId);
-      if (group > first.group && spec.takeBack && stands(row))
+      if (group > first.group && spec.rollback && stands(row))
         blame('reverse', `${names(batch)} is taken back while ${row.stepId} is ${row.status}`);
     }
   }
@@ -173,7 +173,7 @@ export function createWatch({ story, layout, witness, chronicle }: WatchParts): 
       work = next;
       const own = witness
         .steps(next.runId)
-        .filter(({ attempt, status }) => attempt > 0 && status !== 'undone');
+        .filter(({ attempt, status }) => attempt > 0 && status !== 'rolled-back');
       begun = new Set(own.map(({ stepId }) => stepId));
       looks.clear();
       hostGroups = 0;
@@ -202,8 +202,8 @@ export function createWatch({ story, layout, witness, chronicle }: WatchParts): 
     },
     undoes: (spec, batch, effects) => {
       checkAnew(batch, layout.phases, effects);
-      const rows = checkRows(batch, { run: 'rolling-back', step: ['undoing'] });
-      if (!spec.takeBack) blame('left-out', `${names(batch)} has no way back`);
+      const rows = checkRows(batch, { run: 'rolling-back', step: ['rolling-back'] });
+      if (!spec.rollback) blame('left-out', `${names(batch)} has no way back`);
       checkLooked('look-back', batch);
       checkReverse(batch, rows);
     },

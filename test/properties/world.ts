@@ -180,7 +180,7 @@ function verdictOf(fault: FaultKind | null, step: Step, isSo: boolean, what: str
   if (fault === 'works-but-reports-failure') {
     return {
       state: 'broken',
-      error: new MusterError('node-failed', `${what} is broken.`, { cure: 'Mend it.' }),
+      error: new MusterError('node-failed', `${what} is broken.`, { fix: 'Mend it.' }),
     };
   }
   if (fault !== null && !isLie(fault)) throw errorOf(fault, step.id);
@@ -191,5 +191,5 @@ function verdictOf(fault: FaultKind | null, step: Step, isSo: boolean, what: str
 function resultOf(fault: FaultKind | null, step: Step): ActResult {
   if (fault !== 'fails' && fault !== 'works-but-reports-failure') return { acted: true };
   const message = `${step.id}: the work failed.`;
-  return { acted: false, error: new MusterError('ansible-failed', message, { cure: 'Mend it.' }) };
+  return { acted: false, error: new MusterError('ansible-failed', message, { fix: 'Mend it.' }) };
 }

@@ -6,8 +6,8 @@ import { executeRun, type RunResult } from '../../src/main/orchestrator/engine/e
 import { makePlan } from '../../src/main/orchestrator/engine/make-plan.ts';
 import { type Cleanups, createNodeLife } from '../../src/main/orchestrator/engine/node-life.ts';
 import type { Desired, Operation, WriteTools } from '../../src/main/orchestrator/engine/phase.ts';
-import { pauseAnswered, standingOf } from '../../src/main/orchestrator/engine/standing.ts';
-import { noWishes, type RunWishes } from '../../src/main/orchestrator/engine/wishes.ts';
+import { pauseAnswered, readRunState } from '../../src/main/orchestrator/engine/standing.ts';
+import { defaultRunOptions, type RunOptions } from '../../src/main/orchestrator/engine/wishes.ts';
 import { type CallContext, rootContext } from '../../src/main/platform/call-context.ts';
 import { systemClock } from '../../src/main/platform/clock.ts';
 import { newId } from '../../src/main/platform/ids.ts';
@@ -29,7 +29,7 @@ export interface WorldOptions {
   readonly crash?: CrashHook;
   readonly letGo?: () => Promise<void>;
   readonly deadlineMs?: number;
-  readonly wishes?: Partial<RunWishes>;
+  readonly wishes?: Partial<RunOptions>;
   /** Hosts that the run continues without. */
   readonly skippedHosts?: ReadonlySet<NodeId>;
   readonly cleanups?: Cleanups;
@@ -68,7 +68,7 @@ export function engineWorld(shape: { readonly servers: number; readonly agents: 
       findings: [],
       deadlines: () => options.deadlineMs ?? 5000,
       madeAt: new Date().toISOString(),
-      wishes: { ...noWishes, ...options.wishes },
+      wishes: { ...defaultRunOptions, ...options.wishes },
     });
     const row: Run = {
       id: runIdSchema.parse(newId('run')),
@@ -119,7 +119,7 @@ export function engineWorld(shape: { readonly servers: number; readonly agents: 
   ): Promise<WalkedRun> {
     const row = journal.run(id);
     if (row === null) throw new Error(`no run ${id}`);
-    const goesPast = pauseAnswered(row, standingOf(journal, row));
+    const goesPast = pauseAnswered(row, readRunState(journal, row));
     journal.adopt(id, owner);
     return execute(row, operation, { ...options, goesPast });
   }

@@ -11,29 +11,29 @@ export interface KeptRun {
 const looked: readonly StepStatus[] = [
   'running',
   'failed',
-  'held',
+  'unchanged',
   'done',
   'skipped',
-  'undoing',
-  'undone',
-  'undo-failed',
+  'rolling-back',
+  'rolled-back',
+  'rollback-failed',
 ];
 const outcomes: readonly StepStatus[] = ['done', 'failed', 'interrupted'];
-const undoOutcomes: readonly StepStatus[] = ['undone', 'undo-failed'];
+const undoOutcomes: readonly StepStatus[] = ['rolled-back', 'rollback-failed'];
 
 /** Which status of a step may follow which. A first look may fail, or settle anything that is not settled; what looks is looked at again. */
 const ways: Readonly<Record<StepStatus, readonly StepStatus[]>> = {
   pending: looked,
   running: ['waiting', ...outcomes],
   waiting: ['waiting', ...outcomes],
-  held: looked,
+  unchanged: looked,
   done: looked,
   failed: looked,
   interrupted: looked,
   skipped: ['running', 'skipped'],
-  undoing: ['undoing', ...undoOutcomes],
-  undone: ['running', 'held', 'done', 'skipped', 'undone'],
-  'undo-failed': looked,
+  'rolling-back': ['rolling-back', ...undoOutcomes],
+  'rolled-back': ['running', 'unchanged', 'done', 'skipped', 'rolled-back'],
+  'rollback-failed': looked,
 };
 
 /** What in the journal of a run that is over does not fit together, a sentence each. */
@@ -85,7 +85,7 @@ function effectsWithoutRow({ events }: KeptRun): readonly string[] {
   return events.flatMap(({ sequence, body }) => {
     if (body.type === 'step') {
       const place = `${body.phaseId} ${body.nodeId}`;
-      if (body.status === 'running' || body.status === 'undoing') underWay.add(place);
+      if (body.status === 'running' || body.status === 'rolling-back') underWay.add(place);
       else if (body.status !== 'waiting') underWay.delete(place);
     }
     if (body.type !== 'log' || body.nodeId === null || !body.text.startsWith('changed: ')) return [];

@@ -25,7 +25,7 @@ export function keptRuns(home: string): readonly KeptRun[] {
 export function settledForGood({ steps }: KeptRun): ReadonlyMap<string, string> {
   const again = new Set(install.phases.filter(repeats).map(({ id }) => id));
   const settled = steps.filter(
-    ({ phaseId, status }) => !again.has(phaseId) && (status === 'done' || status === 'held'),
+    ({ phaseId, status }) => !again.has(phaseId) && (status === 'done' || status === 'unchanged'),
   );
   return new Map(settled.map((step) => [step.stepId, JSON.stringify(step)]));
 }

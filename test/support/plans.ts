@@ -35,7 +35,7 @@ export function planOf(phases: readonly PlannedPhase[]): Plan {
     clusterName: 'c',
     madeAt: '',
     madeWith: '0.1.0',
-    wanted: {},
+    desired: {},
     stageBefore: 'none',
     pauseBetween: false,
     mayCreateCluster: false,

@@ -42,7 +42,7 @@ export function planBack(
 }
 
 /** Takes a run back through the real engine and journal. */
-export async function takeBack(
+export async function rollback(
   world: EngineWorld,
   runId: RunId,
   operation: Operation,
@@ -94,7 +94,7 @@ export async function dieTakingBack(
     if (!dead && options.dies(...args)) dead = true;
     if (dead) throw new Error('dead');
   };
-  await takeBack(world, runId, operation, { ...options, journal, crash }).catch(() => undefined);
+  await rollback(world, runId, operation, { ...options, journal, crash }).catch(() => undefined);
   if (!dead) throw new Error('it lived through it');
   world.journal.reap(() => false);
 }

@@ -59,7 +59,7 @@ export function toyPhase(world: ToyWorld, options: ToyOptions = {}): ChangingPha
       const results = new Map(allActed(batch));
       for (const step of batch) {
         if (options.fails?.has(nodeOf(step).hostname)) {
-          const error = new MusterError('ansible-failed', 'the toy broke', { cure: 'Get another.' });
+          const error = new MusterError('ansible-failed', 'the toy broke', { fix: 'Get another.' });
           results.set(step.id, { acted: false, error });
         }
       }

@@ -1,10 +1,10 @@
-import type { ChangingPhase, Step, TakeBack } from '../../src/main/orchestrator/engine/phase.ts';
+import type { ChangingPhase, PhaseRollback, Step } from '../../src/main/orchestrator/engine/phase.ts';
 import { allActed, nodeOf } from '../../src/main/orchestrator/phases/steps.ts';
 import { MusterError } from '../../src/shared/model/error.ts';
 import type { ToyWorld } from './toy-phase.ts';
 
 export interface ToyWayBackOptions
-  extends Pick<TakeBack, 'asOne' | 'gate' | 'leave' | 'nodeStatus' | 'returnsTo'> {
+  extends Pick<PhaseRollback, 'asOne' | 'gate' | 'leave' | 'nodeStatus' | 'returnsTo'> {
   /** Taking back fails, by hostname; whoever holds the set can heal it. */
   readonly fails?: ReadonlySet<string>;
   /** Hosts that cannot be looked at. */
@@ -22,7 +22,7 @@ export function withWayBack(
   const { fails, lost, looks = 0, asOne = false, gate, leave, nodeStatus, returnsTo } = options;
   const seen = new Map<string, number>();
   const key = (step: Step) => `${phase.id}/${nodeOf(step).hostname}`;
-  const takeBack: TakeBack = {
+  const rollback: PhaseRollback = {
     asOne,
     ...(gate && { gate }),
     ...(leave && { leave }),
@@ -44,12 +44,12 @@ export function withWayBack(
       for (const step of batch) {
         if (!fails?.has(nodeOf(step).hostname)) world.done.delete(key(step));
         else {
-          const error = new MusterError('ansible-failed', 'the toy is stuck', { cure: 'Pull harder.' });
+          const error = new MusterError('ansible-failed', 'the toy is stuck', { fix: 'Pull harder.' });
           results.set(step.id, { acted: false, error });
         }
       }
       return results;
     },
   };
-  return { ...phase, takeBack };
+  return { ...phase, rollback };
 }

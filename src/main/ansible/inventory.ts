@@ -96,7 +96,7 @@ function connectionVariables(target: HostTarget): Settings {
 function checkTarget({ name, address, credential }: HostTarget): void {
   if (isIP(address) === 0 && !/^[A-Za-z0-9](?:[A-Za-z0-9.-]{0,252})$/.test(address)) {
     throw new MusterError('bad-input', `${JSON.stringify(address)} is not an address of ${name}.`, {
-      cure: 'Give an IP address or a DNS name.',
+      fix: 'Give an IP address or a DNS name.',
     });
   }
   if (!loginName.test(credential.user)) {
@@ -104,7 +104,7 @@ function checkTarget({ name, address, credential }: HostTarget): void {
       'bad-input',
       `${JSON.stringify(credential.user)} is not a user name (credential ${credential.name}).`,
       {
-        cure: 'Give the name of the account that logs in.',
+        fix: 'Give the name of the account that logs in.',
       },
     );
   }
@@ -142,7 +142,7 @@ export function renderInventory(request: InventoryRequest): string {
     const name = checkHostName(node.hostname);
     if (name in hosts) {
       throw new MusterError('bad-input', `Two nodes are called ${name}.`, {
-        cure: 'Give each node its own host name.',
+        fix: 'Give each node its own host name.',
       });
     }
     hosts[name] = { ...request.hostVariables(node) };
@@ -183,7 +183,7 @@ function checkHostName(name: string): string {
   const problem = hostnameProblem(name);
   if (problem === null) return name;
   throw new MusterError('bad-input', `${JSON.stringify(name)} is not a host name: ${problem}.`, {
-    cure: 'Give the host another name in the site file: lower-case letters, digits, hyphens and dots (RFC 1123).',
+    fix: 'Give the host another name in the site file: lower-case letters, digits, hyphens and dots (RFC 1123).',
   });
 }
 

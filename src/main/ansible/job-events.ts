@@ -78,7 +78,7 @@ export class JobEvents {
 
   #invalid(detail: string): MusterError {
     return new MusterError('ansible-failed', `Ansible on ${this.#options.host} sent invalid output.`, {
-      cure: 'Check that /run on the host has free space, then try again.',
+      fix: 'Check that /run on the host has free space, then try again.',
       detail,
     });
   }
@@ -98,7 +98,7 @@ export class JobEvents {
     } else if (event.event === 'exit') this.error = this.#exitError(event);
     else if (event.event === 'busy') {
       this.error = new MusterError('run-locked', `Another playbook is still running on ${host}.`, {
-        cure: stuckPlaybookFix(host),
+        fix: stuckPlaybookFix(host),
         retryable: true,
       });
     } else if (event.event === 'lost') {
@@ -106,7 +106,7 @@ export class JobEvents {
         'ansible-failed',
         `Playbook ${playbook} on ${host} did not finish: it was killed, or the host rebooted.`,
         {
-          cure: 'Check the journal of the host, then try again. Completed steps are not repeated.',
+          fix: 'Check the journal of the host, then try again. Completed steps are not repeated.',
           retryable: true,
         },
       );
@@ -122,7 +122,7 @@ export class JobEvents {
       /^(?:ERROR[!:]|\[ERROR\]:) (.*)$/m.exec(output)?.[1] ??
       (code === 0 ? 'no task applies to this host' : `exit code ${code}`);
     return new MusterError('ansible-failed', `Ansible could not run ${playbook} on ${host}: ${reason}`, {
-      cure: 'Check the output below and the Python installation on the host, then try again.',
+      fix: 'Check the output below and the Python installation on the host, then try again.',
       detail: output.slice(-MAX_DETAIL),
     });
   }
@@ -133,7 +133,7 @@ function taskError(host: string, failed: Extract<JobEvent, { event: 'failed' }>)
   const detail = evidence.slice(-MAX_DETAIL);
   if (evidence.includes('No space left on device')) {
     return new MusterError('disk-full', `A file system on ${host} is full.`, {
-      cure: 'Free some space on the host and start again.',
+      fix: 'Free some space on the host and start again.',
       detail,
     });
   }

@@ -42,7 +42,7 @@ export async function readPackages(directory: string): Promise<readonly AnsibleP
       'ansible-missing',
       `Muster's Ansible packages in ${directory} are missing or damaged.`,
       {
-        cure: 'Reinstall Muster. In a source checkout, run: npm run build',
+        fix: 'Reinstall Muster. In a source checkout, run: npm run build',
         cause,
       },
     );
@@ -133,17 +133,17 @@ function launchError(host: string, exitCode: number, stderr: string): MusterErro
       'preflight-blocked',
       `Python 3.${supportedPython.oldest} or newer is not installed on ${host}.`,
       {
-        cure: 'Install the package python3 on the host.',
+        fix: 'Install the package python3 on the host.',
       },
     );
   }
   if (exitCode === exits.noSpace || stderr.includes('No space left')) {
     return new MusterError('disk-full', `/run on ${host} is full.`, {
-      cure: 'Free 30 MiB there, then try again.',
+      fix: 'Free 30 MiB there, then try again.',
     });
   }
   return new MusterError('ansible-failed', `Cannot start Ansible on ${host}.`, {
-    cure: 'Check the output below. The host needs tar, gzip, flock and the full python3 package, not python3-minimal.',
+    fix: 'Check the output below. The host needs tar, gzip, flock and the full python3 package, not python3-minimal.',
     detail: stderr.slice(-4000),
   });
 }
@@ -168,7 +168,7 @@ export async function removePackage(
   const { exitCode, stderr } = await host.exec(ctx, { argv, sudo: true, allowExit: [1] });
   if (exitCode === 0) return;
   throw new MusterError('remote-command', `Cannot remove Ansible from ${host.target.name}.`, {
-    cure: 'Wait until no other run or dry run uses this host, then try again.',
+    fix: 'Wait until no other run or dry run uses this host, then try again.',
     detail: stderr,
     retryable: true,
   });

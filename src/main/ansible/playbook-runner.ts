@@ -159,7 +159,7 @@ async function attach(ctx: CallContext, host: WriteRunner, job: PlaybookJob): Pr
   });
   if (events.error === undefined)
     throw new MusterError('ansible-failed', `Ansible on ${job.target.name} ended without a result.`, {
-      cure: 'Try again. Completed steps are not repeated.',
+      fix: 'Try again. Completed steps are not repeated.',
       retryable: true,
     });
 }

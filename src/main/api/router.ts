@@ -97,7 +97,7 @@ function resolve(message: Opening): { entry: Entry; handler: AnyHandler; input: 
 
 function outside(message: string): MusterError {
   return new MusterError('bad-input', message, {
-    cure: 'Reload the window, so that both ends are of the same version.',
+    fix: 'Reload the window, so that both ends are of the same version.',
   });
 }
 

@@ -74,6 +74,6 @@ function incomplete(bundle: Bundle, architecture: string, missing: readonly stri
   return new MusterError(
     'bundle-incomplete',
     `The bundle ${bundle.path} (${title} ${bundle.version}) lacks for ${architecture}: ${missing.join('; ')}.`,
-    { cure: `Copy the missing files of release ${bundle.version} there, then start again.` },
+    { fix: `Copy the missing files of release ${bundle.version} there, then start again.` },
   );
 }

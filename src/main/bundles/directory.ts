@@ -46,7 +46,7 @@ export async function readText(ctx: CallContext, directory: string, file: Presen
       'bundle-unreadable',
       `${path} is too big to be a text file (${file.sizeBytes} bytes).`,
       {
-        cure: 'Copy the file of the release here again.',
+        fix: 'Copy the file of the release here again.',
       },
     );
   }

@@ -30,20 +30,20 @@ interface Statement {
   readonly severity: Severity;
   readonly seen: string;
   readonly why: string;
-  readonly cure: readonly string[];
+  readonly fix: readonly string[];
 }
 
 /** Makes findings about one directory. */
 export type Say = (statement: Statement) => Finding;
 
 export function sayAbout(directory: string): Say {
-  return ({ rule, severity, seen, why, cure }) => ({
+  return ({ rule, severity, seen, why, fix }) => ({
     rule: bundleFindingNumbers[rule],
     severity,
     subject: { kind: 'bundle', name: directory },
-    seen,
+    fact: seen,
     why,
-    cure: [...cure],
+    fix: [...fix],
   });
 }
 
@@ -56,7 +56,7 @@ export function noDistribution(say: Say, found: readonly Distribution[]): Findin
       severity: 'block',
       seen: 'no file in this directory is an RKE2 or K3s artifact',
       why: 'Without artifacts there is nothing to install.',
-      cure: ['Name the directory that holds the release files themselves, not one above it.'],
+      fix: ['Name the directory that holds the release files themselves, not one above it.'],
     });
   }
   return say({
@@ -64,7 +64,7 @@ export function noDistribution(say: Say, found: readonly Distribution[]): Findin
     severity: 'block',
     seen: 'artifacts of RKE2 and of K3s lie in the same directory',
     why: 'Both have an install.sh and checksum files of the same names, so one has overwritten the other.',
-    cure: ['Give each distribution a directory of its own and copy its files there again.'],
+    fix: ['Give each distribution a directory of its own and copy its files there again.'],
   });
 }
 
@@ -83,7 +83,7 @@ export function unknownVersion(say: Say, distribution: Distribution, candidates:
     severity: 'block',
     seen,
     why: 'After the install every node is checked for the version that was wanted.',
-    cure: candidates.length === 0 ? [...list, write] : [many],
+    fix: candidates.length === 0 ? [...list, write] : [many],
   });
 }
 
@@ -93,7 +93,7 @@ export function noChecksumFile(say: Say, architecture: string): Finding {
     severity: 'block',
     seen: `sha256sum-${architecture}.txt is missing`,
     why: `Without it no file for ${architecture} can be proved right.`,
-    cure: [`Copy sha256sum-${architecture}.txt of the same release here.`],
+    fix: [`Copy sha256sum-${architecture}.txt of the same release here.`],
   });
 }
 
@@ -107,7 +107,7 @@ export function malformedChecksumFile(
     severity: 'block',
     seen: `${file}, line ${problem.line}, ${problem.what}`,
     why: 'The install script looks files up in this file and misreads such a line without saying so.',
-    cure: [`Copy ${file} of the release here again, unchanged by an editor or a text-mode transfer.`],
+    fix: [`Copy ${file} of the release here again, unchanged by an editor or a text-mode transfer.`],
   });
 }
 
@@ -125,7 +125,7 @@ export function wrongChecksum(
     severity: 'block',
     seen: `${wrong.name} has sha256 ${wrong.actual}, ${wrong.listedIn} says ${wrong.expected}`,
     why: 'The file is damaged, cut short, or of another release.',
-    cure: [COPY_AGAIN],
+    fix: [COPY_AGAIN],
   });
 }
 
@@ -135,7 +135,7 @@ export function noChecksumLine(say: Say, name: string, checksumFile: string): Fi
     severity: 'block',
     seen: `${checksumFile} has no line for ${name}`,
     why: 'The file cannot be proved right, and an install script passes over it without a word.',
-    cure: [`Copy ${checksumFile} and ${name} of one and the same release here.`],
+    fix: [`Copy ${checksumFile} and ${name} of one and the same release here.`],
   });
 }
 
@@ -145,7 +145,7 @@ export function contradictingChecksums(say: Say, name: string, files: readonly s
     severity: 'block',
     seen: `${files.join(' and ')} give different sums for ${name}`,
     why: 'The checksum files belong to different releases.',
-    cure: ['Copy the checksum files of one release here.'],
+    fix: ['Copy the checksum files of one release here.'],
   });
 }
 
@@ -162,7 +162,7 @@ export function untrustedFile(
     severity: 'block',
     seen: `${file.name} has sha256 ${file.sha256}, and ${source}`,
     why: 'This is not the file that was checked, and it would run as root on every node.',
-    cure: [COPY_AGAIN, update],
+    fix: [COPY_AGAIN, update],
   });
 }
 
@@ -172,7 +172,7 @@ export function pinnedFileMissing(say: Say, name: string): Finding {
     severity: 'block',
     seen: `the site file pins the checksum of ${name}, which is not here`,
     why: 'A checksum under a wrong name protects nothing.',
-    cure: ['Copy the file here, or correct its name in bundleChecksums.'],
+    fix: ['Copy the file here, or correct its name in bundleChecksums.'],
   });
 }
 
@@ -182,7 +182,7 @@ export function unverified(say: Say, names: readonly string[]): Finding {
     severity: 'warn',
     seen: `not verified independently: ${names.join(', ')}`,
     why: 'Their checksums are in the same directory, so anyone who changes the files can change the checksums too.',
-    cure: [
+    fix: [
       'Import checksums from another source: muster bundle trust FILE. Or pin them in the site file: bundleChecksums',
     ],
   });
@@ -195,7 +195,7 @@ export function badInstallScript(say: Say, distribution: Distribution, seen: str
     severity: 'block',
     seen,
     why: 'The program, its units and its uninstall script are put in place by it.',
-    cure: [`Save ${source} as install.sh on a machine with internet and copy it here in binary mode.`],
+    fix: [`Save ${source} as install.sh on a machine with internet and copy it here in binary mode.`],
   });
 }
 
@@ -213,7 +213,7 @@ export function noProgram(
     severity: missing.othersAreThere ? 'warn' : 'block',
     seen: `${name} is missing`,
     why: `Nodes of architecture ${missing.architecture} cannot be installed from this bundle.`,
-    cure: [`Copy ${name} of the same release here.`],
+    fix: [`Copy ${name} of the same release here.`],
   });
 }
 
@@ -230,7 +230,7 @@ export function noImages(
     severity: missing.registryServes ? 'warn' : 'block',
     seen: `the image archive for ${missing.architecture} is missing: ${missing.names.join(' and ')}`,
     why: 'Without internet a node has no other source for the images it starts from, but a private registry.',
-    cure: ['Copy the image archive of the same release here.'],
+    fix: ['Copy the image archive of the same release here.'],
   });
 }
 
@@ -240,7 +240,7 @@ export function noNetworkImages(say: Say, architecture: string): Finding {
     severity: 'warn',
     seen: `for ${architecture} there are core images, but of no pod network`,
     why: 'Only a cluster that brings its own pod network (cni: none) can be installed from this bundle.',
-    cure: [`Copy rke2-images.linux-${architecture}.tar.zst, or the archive of the pod network wanted, here.`],
+    fix: [`Copy rke2-images.linux-${architecture}.tar.zst, or the archive of the pod network wanted, here.`],
   });
 }
 
@@ -265,6 +265,6 @@ export function complete(
     severity: 'ok',
     seen: `${title} ${bundle.version} for ${bundle.architectures.join(', ')}: ${files}${script}`,
     why: 'Every file a node needs is here and has the sum its release gives it.',
-    cure: [],
+    fix: [],
   });
 }

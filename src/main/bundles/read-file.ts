@@ -81,9 +81,9 @@ export function unreadable(path: string, error: unknown): MusterError {
     EACCES: ['may not be read by this user', 'Give this user the right to read it.'],
     EIO: ['cannot be read: the medium reports an error', 'Copy the artifacts from another medium.'],
   };
-  const [what, cure] = reasons[code === 'EPERM' ? 'EACCES' : code] ?? [
+  const [what, fix] = reasons[code === 'EPERM' ? 'EACCES' : code] ?? [
     `cannot be read (${String(error)})`,
     'Copy the artifacts there again.',
   ];
-  return new MusterError('bundle-unreadable', `${path} ${what}.`, { cure, cause: error });
+  return new MusterError('bundle-unreadable', `${path} ${what}.`, { fix, cause: error });
 }

@@ -93,7 +93,7 @@ async function refuseWithoutRoom(
     'disk-full',
     `${node.target.name} has ${Math.floor(Number(free) / MIB)} MiB free on ${mount}, the artifacts need ${mebibytes(needed)} in ${directory}.`,
     {
-      cure: `Free at least ${mebibytes(needed - Number(free))} on ${mount} of ${node.target.name}, then start again.`,
+      fix: `Free at least ${mebibytes(needed - Number(free))} on ${mount} of ${node.target.name}, then start again.`,
     },
   );
 }

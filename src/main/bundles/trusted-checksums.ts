@@ -46,14 +46,14 @@ export async function importChecksums(
   const siblings = await readArtifacts(ctx, dirname(file));
   const artifact = siblings.find(({ name }) => name === basename(file));
   if (artifact === undefined) {
-    throw new MusterError('bad-input', `${path} is not a file.`, { cure: 'Name a checksum file.' });
+    throw new MusterError('bad-input', `${path} is not a file.`, { fix: 'Name a checksum file.' });
   }
   if (!remove && siblings.some(({ role }) => mustBeVerified.includes(role))) {
     throw new MusterError(
       'bad-input',
       `${path} is in the same directory as the files it should verify. Anyone who changes them can change it too.`,
       {
-        cure: 'Get the checksum file from another source, such as the release page, and save it in another directory.',
+        fix: 'Get the checksum file from another source, such as the release page, and save it in another directory.',
       },
     );
   }
@@ -63,7 +63,7 @@ export async function importChecksums(
   const [problem] = problems;
   if (problem !== undefined) {
     throw new MusterError('bad-input', `${path}, line ${problem.line}, ${problem.what}.`, {
-      cure: 'Use the checksum file of the release, or the output of sha256sum.',
+      fix: 'Use the checksum file of the release, or the output of sha256sum.',
     });
   }
   const known = importedChecksums(settings);

@@ -117,7 +117,7 @@ export function reportError(
     error instanceof MusterError || options.verbose
       ? error
       : new MusterError('internal', toWireError(error).message, {
-          cure: 'This is a defect in Muster. Run the command again with --verbose and keep what it prints.',
+          fix: 'This is a defect in Muster. Run the command again with --verbose and keep what it prints.',
         });
   if (options.json) terminal.out(`${errorJson(told)}\n`);
   else terminal.err(`${errorLines(told).join('\n')}\n`);

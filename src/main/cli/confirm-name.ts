@@ -20,7 +20,7 @@ export async function confirmName(
   const typed = yes ?? (terminal.interactive ? await terminal.ask('Type the name of the cluster: ') : null);
   if (typed === null) {
     const message = ['Nobody is there to confirm.', besides].filter((part) => part !== undefined).join(' ');
-    throw new MusterError('bad-input', message, { cure: `Add: --yes ${clusterName}` });
+    throw new MusterError('bad-input', message, { fix: `Add: --yes ${clusterName}` });
   }
   if (typed.trim() === clusterName) return true;
   say('That is not its name. Nothing was changed.');

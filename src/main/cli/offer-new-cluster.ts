@@ -14,7 +14,7 @@ export async function offerNewCluster(command: CommandContext, run: FollowedRun)
   const blocking = app.deps.stores.findings.ofRun(runId).filter(({ severity }) => severity === 'block');
   const [finding] = blocking;
   if (blocking.length !== 1 || finding?.rule !== NEW_CLUSTER_RULE) return run;
-  say('', `${finding.seen}.`, finding.why);
+  say('', `${finding.fact}.`, finding.why);
   const newCluster = await terminal.ask(
     'If it does not exist, type its name to create it. Press Enter to stop: ',
   );

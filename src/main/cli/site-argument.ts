@@ -66,7 +66,7 @@ export async function clusterFromSiteFile(command: CommandContext, argument: Sit
   if (only !== undefined && second === undefined) return only;
   const names = description.clusters.map(({ name }) => name).join(', ') || 'none';
   throw new MusterError('not-found', `Which cluster of ${file.fileName} is meant? It has: ${names}.`, {
-    cure: 'Name one with --cluster.',
+    fix: 'Name one with --cluster.',
   });
 }
 
@@ -93,6 +93,6 @@ async function confirmTrust(
   });
   if (answer.trim().toLowerCase() === 'yes') return [...accepted, ...accept.values()];
   throw new MusterError('bad-input', `${file.fileName} was not accepted. Nothing was changed.`, {
-    cure: 'Check the file with the person who sent it, and correct what is wrong.',
+    fix: 'Check the file with the person who sent it, and correct what is wrong.',
   });
 }

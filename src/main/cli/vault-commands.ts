@@ -57,7 +57,7 @@ async function newPassphrase({ terminal, ctx }: CommandContext): Promise<string>
   const again = await terminal.askSecret('Repeat the passphrase: ', { signal: ctx.signal });
   if (typed === again) return typed;
   throw new MusterError('bad-input', 'The two passphrases differ. Nothing was changed.', {
-    cure: 'Run the command again.',
+    fix: 'Run the command again.',
   });
 }
 

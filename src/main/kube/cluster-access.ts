@@ -114,7 +114,7 @@ async function readKubeconfig(
   const { exitCode, stdout } = await reader.read(ctx, catCommand(kubeconfigFile));
   if (exitCode === 0 && stdout.trim() !== '') return stdout;
   throw new MusterError('not-found', `${server.name} has no kubeconfig at ${kubeconfigFile} yet.`, {
-    cure: `${title} writes it when its first server has started; look into the journal of its unit if it does not come.`,
+    fix: `${title} writes it when its first server has started; look into the journal of its unit if it does not come.`,
     retryable: true,
   });
 }

@@ -48,7 +48,7 @@ async function placeOf(
       'not-found',
       `${server.name} has no ${etcdTls}/${name}, so its etcd cannot be asked.`,
       {
-        cure: 'Check that its data directory is the one in the site file, and that the server has started once.',
+        fix: 'Check that its data directory is the one in the site file, and that the server has started once.',
         retryable: true,
       },
     );

@@ -99,7 +99,7 @@ function unary(session: ClientHttp2Session, { method, message }: Request): Promi
 function noAnswer(error: unknown, { server }: EtcdPlace): MusterError {
   if (error instanceof MusterError) return error;
   return new MusterError('cluster-api', `etcd on ${server} does not answer as expected.`, {
-    cure: `Look into the journal of the server's unit on ${server}.`,
+    fix: `Look into the journal of the server's unit on ${server}.`,
     detail: error instanceof Error ? error.message : String(error),
     retryable: true,
     cause: error,

@@ -6,7 +6,7 @@ export interface ApiPlace {
   readonly port: number;
 }
 
-const certificateCodes: Readonly<Record<string, readonly [what: string, cure: string]>> = {
+const certificateCodes: Readonly<Record<string, readonly [what: string, fix: string]>> = {
   CERT_HAS_EXPIRED: [
     'has expired',
     'Check the clocks of laptop and server; the distribution renews certificates when its service restarts.',
@@ -46,9 +46,9 @@ export function explainNoAnswer(error: unknown, place: ApiPlace): MusterError {
   const code = codeOf(error);
   const certificate = otherCaCodes.includes(code) ? OTHER_CA : certificateCodes[code];
   if (certificate !== undefined) {
-    const [what, cure] = certificate;
+    const [what, fix] = certificate;
     return new MusterError('cluster-api', `${api} shows a certificate that ${what}.`, {
-      cure,
+      fix,
       detail: code,
       cause: error,
     });
@@ -63,7 +63,7 @@ export function explainNoAnswer(error: unknown, place: ApiPlace): MusterError {
   }
   if (code.startsWith('ERR_SSL') || code === 'EPROTO') {
     return new MusterError('cluster-api', `${api} does not speak TLS as expected on port ${place.port}.`, {
-      cure: 'Find out what listens on that port.',
+      fix: 'Find out what listens on that port.',
       detail,
       cause: error,
     });
@@ -72,7 +72,7 @@ export function explainNoAnswer(error: unknown, place: ApiPlace): MusterError {
     'cluster-api',
     `${api} does not answer: nothing accepts connections on port ${place.port}.`,
     {
-      cure: 'It may still be starting; otherwise look into the journal of its unit.',
+      fix: 'It may still be starting; otherwise look into the journal of its unit.',
       detail,
       retryable: true,
       cause: error,
@@ -89,14 +89,14 @@ export function explainStatus(status: number, text: string, place: ApiPlace): Mu
       'cluster-api',
       `${api} does not accept the certificate of its own admin kubeconfig.`,
       {
-        cure: 'The cluster was reinstalled or its certificates were replaced; start again to read the kubeconfig anew.',
+        fix: 'The cluster was reinstalled or its certificates were replaced; start again to read the kubeconfig anew.',
         detail,
       },
     );
   }
   if (status === 403) {
     return new MusterError('cluster-api', `${api} forbids this to its own admin.`, {
-      cure: 'Check whether the admin binding of the cluster was changed.',
+      fix: 'Check whether the admin binding of the cluster was changed.',
       detail,
     });
   }

@@ -185,6 +185,6 @@ function describeIssues({ issues }: z.ZodError): string {
 
 function unusable(where: string, why: string): MusterError {
   return new MusterError('cluster-api', `${where} cannot be used: ${why}.`, {
-    cure: 'The distribution writes this file when its service starts: remove the file and restart the service.',
+    fix: 'The distribution writes this file when its service starts: remove the file and restart the service.',
   });
 }

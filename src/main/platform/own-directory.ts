@@ -21,7 +21,7 @@ export function requireOwnDirectory(path: string): void {
   const owner = [lstatSync(path).uid, directory.uid].find((uid) => uid !== user);
   if (owner !== undefined) {
     throw new MusterError('bad-input', `The data directory ${path} belongs to another user (uid ${owner}).`, {
-      cure: 'Run Muster as that user, without sudo, or choose another directory with --home.',
+      fix: 'Run Muster as that user, without sudo, or choose another directory with --home.',
     });
   }
   const shared = [resolve(path), realpathSync(path)]
@@ -32,13 +32,13 @@ export function requireOwnDirectory(path: string): void {
       'bad-input',
       `Another user can change ${shared}, and could replace the data directory ${path}.`,
       {
-        cure: 'Choose a directory in your home directory with --home.',
+        fix: 'Choose a directory in your home directory with --home.',
       },
     );
   }
   if ((directory.mode & WRITABLE_BY_OTHERS) === 0) return;
   throw new MusterError('bad-input', `Other users can write to the data directory ${path}.`, {
-    cure: `Check that its files are yours, then run: chmod 700 "${path}"`,
+    fix: `Check that its files are yours, then run: chmod 700 "${path}"`,
   });
 }
 
@@ -87,6 +87,6 @@ export function restrictToOwner(path: string): void {
   const { status } = runWindowsTool('icacls.exe', [real, '/inheritance:r', '/grant:r', ...grants]);
   if (status === 0) return;
   throw new MusterError('bad-input', `Cannot protect ${path} from other users.`, {
-    cure: `Choose a path in ${homedir()}.`,
+    fix: `Choose a path in ${homedir()}.`,
   });
 }

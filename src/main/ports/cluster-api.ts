@@ -37,7 +37,7 @@ export interface EtcdMember {
 
 /** The Kubernetes API of one cluster, through an SSH tunnel to one of its servers. */
 export interface ClusterApi {
-  /** `ok`, or the reason it is not, a connection that may come back included. @throws MusterError for what waiting cannot cure. */
+  /** `ok`, or the reason it is not, a connection that may come back included. @throws MusterError for what waiting cannot fix. */
   readiness(ctx: CallContext): Promise<{ readonly ready: boolean; readonly reason: string }>;
   nodes(ctx: CallContext): Promise<readonly ClusterNode[]>;
   /** Deletes the Node object; absent is fine. */

@@ -21,13 +21,13 @@ export interface ClusterLock {
   /**
    * Locks the servers and renews their leases from then on. A lease that a dead process of this laptop left is taken over and logged.
    * Servers that do not answer are passed over as long as a majority is locked; on any failure nothing stays locked.
-   * @throws MusterError `cluster-leased` naming owner, run and age; `host-unreachable` where too few servers answer; and whatever else
+   * @throws MusterError `cluster-locked` naming owner, run and age; `host-unreachable` where too few servers answer; and whatever else
    * reaching a server throws.
    */
   acquire(ctx: CallContext, request: LockRequest): Promise<void>;
   /** Asks the servers whether this run still has its majority. @returns evidence, or null. */
   look(ctx: CallContext): Promise<string | null>;
-  /** Fires with a MusterError `lease-lost` when the majority was lost: to someone else, or because it could not be renewed in time. */
+  /** Fires with a MusterError `lock-lost` when the majority was lost: to someone else, or because it could not be renewed in time. */
   readonly lost: AbortSignal;
   /**
    * Stops renewing and removes the leases, with their directory where nothing else is in it. Never throws: a server that does not answer is
@@ -41,7 +41,7 @@ export interface ClusterLocks {
   forRun(owner: LockOwner): ClusterLock;
   /** The lease on one server; null where there is none. */
   look(ctx: CallContext, server: HostTarget): Promise<FoundLease | null>;
-  /** The error `cluster-leased` if an active run has locked one of these servers. Stale locks and servers that cannot be asked do not count. */
+  /** The error `cluster-locked` if an active run has locked one of these servers. Stale locks and servers that cannot be asked do not count. */
   findConflict(
     ctx: CallContext,
     clusterName: string,

@@ -20,7 +20,7 @@ export interface DesiredSettings {
   readonly cluster: Cluster;
   readonly nodes: readonly Node[];
   /** What the site file said at earlier installs: only what it once set, and no longer does, counts as removed from it. */
-  readonly earlier: () => readonly Plan['wanted'][];
+  readonly earlier: () => readonly Plan['desired'][];
 }
 
 /** Names the settings that an installed node has otherwise than the site file says. Pure; no secret is in the result. */

@@ -13,13 +13,13 @@ import type {
 
 /** How a step ended; an error is an outcome like any other and is stored. */
 export type StepOutcome =
-  | { readonly status: 'held' | 'done' | 'skipped'; readonly output: string | null }
+  | { readonly status: 'unchanged' | 'done' | 'skipped'; readonly output: string | null }
   | { readonly status: 'failed' | 'interrupted'; readonly error: WireError };
 
 /** How taking a step back ended. */
 export type UndoOutcome =
-  | { readonly status: 'undone'; readonly output: string | null }
-  | { readonly status: 'undo-failed'; readonly error: WireError };
+  | { readonly status: 'rolled-back'; readonly output: string | null }
+  | { readonly status: 'rollback-failed'; readonly error: WireError };
 
 /** A run as far as its row can be read. */
 export interface RecordedRun {
@@ -112,7 +112,7 @@ export interface Journal {
   startUndo(runId: RunId, stepId: StepId): void;
   settleUndo(runId: RunId, stepId: StepId, outcome: UndoOutcome): void;
   /** `pending`: taking back ended in good order with some of its steps still done. */
-  settlePhaseUndo(runId: RunId, phaseId: string, status: 'undone' | 'failed' | 'pending'): void;
+  settlePhaseUndo(runId: RunId, phaseId: string, status: 'rolled-back' | 'failed' | 'pending'): void;
   /**
    * Runs that are under way but not alive, as when their owner is dead: `running` becomes `interrupted`, `rolling-back` becomes `needs-attention`, with their
    * running steps. @returns them.

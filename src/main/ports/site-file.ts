@@ -1,6 +1,6 @@
 import type { SiteDescription } from './stores.ts';
 
-/** One thing wrong in a site file, with its place (both counted from 1) and the cure. */
+/** One thing wrong in a site file, with its place (both counted from 1) and the fix. */
 export interface SiteFileProblem {
   readonly file: string;
   readonly line: number;

@@ -22,7 +22,7 @@ export function findingSummary(findings: readonly Finding[]): string {
   return parts.join(', ');
 }
 
-/** Everything that was found, worst first: what needs somebody as notes with their cures, what held as one table. */
+/** Everything that was found, worst first: what needs somebody as notes with their fixes, what held as one table. */
 export function findingsSection(findings: readonly Finding[]): readonly Block[] {
   if (findings.length === 0)
     return [heading('Findings'), { kind: 'paragraph', text: 'Nothing was checked.' }];
@@ -34,7 +34,7 @@ export function findingsSection(findings: readonly Finding[]): readonly Block[] 
   ];
   for (const finding of [...of('block'), ...of('warn')]) blocks.push(note(finding));
   if (held.length === 0) return blocks;
-  const rows = held.map((finding) => [{ machine: finding.rule }, subjectOf(finding), finding.seen]);
+  const rows = held.map((finding) => [{ machine: finding.rule }, subjectOf(finding), finding.fact]);
   return [
     ...blocks,
     heading(`${count(held.length, 'check')} held`, 3),
@@ -44,8 +44,8 @@ export function findingsSection(findings: readonly Finding[]): readonly Block[] 
 
 function note(finding: Finding): Block {
   const { says, tone } = words[finding.severity];
-  const title = `${finding.rule} ${says}: ${subjectOf(finding)}: ${sentence(finding.seen)}`;
-  return { kind: 'note', tone, title, text: sentence(finding.why), steps: finding.cure };
+  const title = `${finding.rule} ${says}: ${subjectOf(finding)}: ${sentence(finding.fact)}`;
+  return { kind: 'note', tone, title, text: sentence(finding.why), steps: finding.fix };
 }
 
 function subjectOf({ subject }: Finding): string {

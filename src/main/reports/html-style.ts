@@ -25,7 +25,7 @@ td code{overflow-wrap:break-word}
 td:first-child code{white-space:nowrap}
 .state{font-weight:600;white-space:nowrap}
 .note .state{white-space:normal}
-.good .title,.state.good{color:var(--green)}.state.moving,.state.held{color:var(--blue)}
+.good .title,.state.good{color:var(--green)}.state.moving,.state.unchanged{color:var(--blue)}
 .waits .title,.state.waits{color:var(--ochre)}.bad .title,.state.bad{color:var(--red)}.state.quiet{color:var(--ink2)}
 .note{border:1px solid var(--frame);border-left-width:6px;background:var(--sheet);padding:12px 16px;margin:16px 0}
 .note p{margin:0 0 4px}.note .title{font-size:17px}.note ol{margin:8px 0 0}

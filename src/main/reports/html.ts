@@ -48,7 +48,7 @@ function inline(text: string): string {
 /** Outline first, then words, then colour: each mark differs in shape as well. */
 const marks: Readonly<Record<Tone, string>> = {
   good: '●',
-  held: '○',
+  unchanged: '○',
   moving: '▶',
   waits: '◆',
   bad: '■',

@@ -6,7 +6,7 @@ import { count } from './format.ts';
 /** What a person does after a run, in order. */
 export function nextSteps(input: RunReportInput): readonly string[] {
   const { run, findings, steps } = input;
-  const takenBack = run.error === null && steps.some(({ status }) => status === 'undone');
+  const takenBack = run.error === null && steps.some(({ status }) => status === 'rolled-back');
   const warnings = findings.filter(({ severity }) => severity === 'warn').length;
   const look = warnings === 0 ? [] : [`Look at ${count(warnings, 'warning')} under Findings.`];
   if (!['done', 'unchanged'].includes(run.status))

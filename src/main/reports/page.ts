@@ -1,5 +1,5 @@
 /** How a thing went, for colour and mark; the words always say it, too. */
-export type Tone = 'good' | 'held' | 'moving' | 'waits' | 'bad' | 'quiet';
+export type Tone = 'good' | 'unchanged' | 'moving' | 'waits' | 'bad' | 'quiet';
 
 /** A cell of a table: plain text, a name or value as machines write it, or a state. */
 export type Cell = string | { readonly machine: string } | { readonly state: string; readonly tone: Tone };

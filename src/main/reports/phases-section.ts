@@ -19,22 +19,22 @@ const phaseWords: Readonly<Record<RunPhase['status'], { readonly state: string; 
   done: { state: 'done', tone: 'good' },
   failed: { state: 'failed', tone: 'bad' },
   skipped: { state: 'left out', tone: 'quiet' },
-  undoing: { state: 'rolling back', tone: 'moving' },
-  undone: { state: 'rolled back', tone: 'quiet' },
+  'rolling-back': { state: 'rolling back', tone: 'moving' },
+  'rolled-back': { state: 'rolled back', tone: 'quiet' },
 };
 
 const stepWords: Readonly<Record<StepStatus, { readonly state: string; readonly tone: Tone }>> = {
   pending: { state: 'not begun', tone: 'quiet' },
   running: { state: 'running', tone: 'moving' },
   waiting: { state: 'waiting', tone: 'waits' },
-  held: { state: 'already so', tone: 'held' },
+  unchanged: { state: 'already so', tone: 'unchanged' },
   done: { state: 'done', tone: 'good' },
   failed: { state: 'failed', tone: 'bad' },
   interrupted: { state: 'interrupted', tone: 'waits' },
   skipped: { state: 'left out', tone: 'quiet' },
-  undoing: { state: 'rolling back', tone: 'moving' },
-  undone: { state: 'rolled back', tone: 'quiet' },
-  'undo-failed': { state: 'not rolled back', tone: 'bad' },
+  'rolling-back': { state: 'rolling back', tone: 'moving' },
+  'rolled-back': { state: 'rolled back', tone: 'quiet' },
+  'rollback-failed': { state: 'not rolled back', tone: 'bad' },
 };
 
 /** The phases in order with their times, then what happened on each node. */
@@ -63,7 +63,7 @@ function phaseRow(walked: Walked, planned: PlannedPhase, index: number): readonl
 
 /** Nothing for a phase that is taken back: between its beginning and its way back lies all that came after it. */
 function tookText(phase: RunPhase | undefined): string {
-  if (phase === undefined || phase.status === 'undone' || phase.status === 'undoing') return '';
+  if (phase === undefined || phase.status === 'rolled-back' || phase.status === 'rolling-back') return '';
   return between(phase.startedAt, phase.finishedAt);
 }
 

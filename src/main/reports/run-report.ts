@@ -65,7 +65,7 @@ const partlyBack = { title: 'Partly rolled back; it can be resumed', tone: 'wait
 
 function outcomeNote({ run, steps }: RunReportInput): Block {
   const inPart =
-    run.status === 'stopped' && run.error === null && steps.some(({ status }) => status === 'undone');
+    run.status === 'stopped' && run.error === null && steps.some(({ status }) => status === 'rolled-back');
   const { title, tone } = inPart ? partlyBack : outcomes[run.status];
   const began = `Started ${moment(run.startedAt)}`;
   const ended =
@@ -99,7 +99,7 @@ function errorSection({ run, steps, nodes }: RunReportInput): readonly Block[] {
 
 function errorBlocks(error: WireError, where: string | null): readonly Block[] {
   const title = `${where === null ? '' : `${where}: `}${sentence(error.message)}`;
-  const steps = error.cure === undefined ? [] : [error.cure];
+  const steps = error.fix === undefined ? [] : [error.fix];
   const note: Block = { kind: 'note', tone: 'bad', title, text: `Error ${error.code}.`, steps };
   if (error.detail === undefined || error.detail.trim() === '') return [note];
   return [note, { kind: 'evidence', title: 'Evidence', text: error.detail }];

@@ -14,7 +14,7 @@ export function takenBackSection({ steps, nodes, run }: RunReportInput): readonl
     return [
       node === undefined ? 'cluster' : { machine: node.hostname },
       titles.get(step.phaseId) ?? step.phaseId,
-      step.status === 'undone'
+      step.status === 'rolled-back'
         ? { state: 'rolled back', tone: 'quiet' }
         : { state: 'not rolled back', tone: 'bad' },
       step.undoFinishedAt === null ? '' : moment(step.undoFinishedAt),
@@ -29,5 +29,5 @@ export function takenBackSection({ steps, nodes, run }: RunReportInput): readonl
 }
 
 function isBack(status: RunReportInput['steps'][number]['status']): boolean {
-  return status === 'undone' || status === 'undo-failed' || status === 'undoing';
+  return status === 'rolled-back' || status === 'rollback-failed' || status === 'rolling-back';
 }

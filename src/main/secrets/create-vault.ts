@@ -39,7 +39,7 @@ export function createVault(options: VaultOptions): SecretVault {
     const content = openBox(key.forOpening(), secretLabel(name), sealed);
     if (content !== null) return know(name, content.toString('utf8'));
     throw new MusterError('secret-sealed', `The key of this database does not open ${describe(name)}.`, {
-      cure: 'Give the secret anew; it was sealed with another key or the row was changed.',
+      fix: 'Give the secret anew; it was sealed with another key or the row was changed.',
     });
   };
   const requireKey = passphraseQuestion(key, options.prompt);

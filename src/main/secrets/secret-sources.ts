@@ -8,8 +8,8 @@ import { isHomePath } from '../../shared/rules/laptop-paths.ts';
 import type { CallContext } from '../platform/call-context.ts';
 
 /** A secret that is not there, or that cannot be had. */
-function missing(what: string, message: string, cure: string, cause?: unknown): MusterError {
-  return new MusterError('not-found', `${capitalised(what)} is missing: ${message}`, { cure, cause });
+function missing(what: string, message: string, fix: string, cause?: unknown): MusterError {
+  return new MusterError('not-found', `${capitalised(what)} is missing: ${message}`, { fix, cause });
 }
 
 /** @param what which secret of whom, for the sentence. */

@@ -196,7 +196,7 @@ function wrapAndVerify(storage: KeyStorage, key: Uint8Array): string {
     'secret-sealed',
     `The key could not be read back from ${storageNames[storage.kind]}.`,
     {
-      cure: 'Nothing was changed. Use another way to protect it.',
+      fix: 'Nothing was changed. Use another way to protect it.',
     },
   );
 }
@@ -217,16 +217,16 @@ function unwrapFirst(wrapped: WrappedKeys, storages: readonly KeyStorage[]): Uin
 
 function needsPassphrase(cause: unknown): MusterError {
   return new MusterError('secret-sealed', 'The stored secrets are locked with a passphrase.', {
-    cure: 'Enter it: select "Secrets" at the bottom of the window, or run the command in a terminal, which asks for it.',
+    fix: 'Enter it: select "Secrets" at the bottom of the window, or run the command in a terminal, which asks for it.',
     cause,
   });
 }
 
 /** A locked copy of an old key file may open the secrets, or belong to another backup: only trying tells. */
 function mayBeBackup(cause: unknown): MusterError {
-  const { message, cure } = toWireError(cause);
+  const { message, fix } = toWireError(cause);
   return new MusterError('secret-sealed', message, {
-    cure: `If this database is a backup from before a passphrase was set, enter that passphrase. Otherwise: ${cure}`,
+    fix: `If this database is a backup from before a passphrase was set, enter that passphrase. Otherwise: ${fix}`,
     cause,
   });
 }
@@ -240,13 +240,13 @@ const storageNames: Readonly<Record<KeyStorageKind, string>> = {
 function lockedElsewhere(kinds: readonly KeyStorageKind[]): MusterError {
   const names = kinds.map((kind) => storageNames[kind]).join(' or ');
   return new MusterError('secret-sealed', `The stored secrets can only be opened with ${names}.`, {
-    cure: 'Unlock the keychain and start the desktop app again. A recovery passphrase set there opens them everywhere.',
+    fix: 'Unlock the keychain and start the desktop app again. A recovery passphrase set there opens them everywhere.',
   });
 }
 
 function noPassphrase(): MusterError {
   return new MusterError('bad-input', 'No passphrase is set for the stored secrets.', {
-    cure: 'To set one, run `muster vault passphrase set`.',
+    fix: 'To set one, run `muster vault passphrase set`.',
   });
 }
 
@@ -254,7 +254,7 @@ function noPassphrase(): MusterError {
 function checkStrength(passphrase: NewPassphrase['passphrase']): void {
   if (passphrase.length >= MIN_PASSPHRASE_LENGTH) return;
   throw new MusterError('bad-input', `The passphrase has fewer than ${MIN_PASSPHRASE_LENGTH} characters.`, {
-    cure: 'Choose a longer one: four random words are easy to remember and hard to guess.',
+    fix: 'Choose a longer one: four random words are easy to remember and hard to guess.',
   });
 }
 

@@ -94,7 +94,7 @@ function listen(server: Server, port: number): Promise<string> {
       if (error.code !== 'EADDRINUSE' && error.code !== 'EACCES') return reject(error);
       const message = `Port ${port} on ${address} cannot be used: ${error.code === 'EACCES' ? 'not allowed' : 'something else listens there'}.`;
       reject(
-        new MusterError('bad-input', message, { cure: 'Name another with --port, or none.', cause: error }),
+        new MusterError('bad-input', message, { fix: 'Name another with --port, or none.', cause: error }),
       );
     });
     server.listen({ host: address, port }, () => {

@@ -38,7 +38,7 @@ export async function loadStaticFiles(directory: string): Promise<ReadonlyMap<st
 
 function notBuilt(directory: string, cause: unknown): MusterError {
   return new MusterError('unsupported', `The screens are not built: ${directory} has no index.html.`, {
-    cure: 'Build them first: npm run build',
+    fix: 'Build them first: npm run build',
     cause,
   });
 }

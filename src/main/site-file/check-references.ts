@@ -28,7 +28,11 @@ function unknownName(path: Path, name: string, among: Among): Trouble {
     near === null
       ? `Describe it under ${among.what}, or name one of: ${known}.`
       : `Write ${near}, or describe ${quoted(name)} under ${among.what}.`;
-  return { path, message: `${pathText(path)} names ${quoted(name)}, which is not under ${among.what}.`, fix };
+  return {
+    path,
+    message: `${pathText(path)} names ${quoted(name)}, which is not under ${among.what}.`,
+    fix,
+  };
 }
 
 function reference(path: Path, name: string | undefined, among: Among): readonly Trouble[] {

@@ -38,12 +38,12 @@ const PAGES_PER_TURN = 256;
 function checkTarget(target: string): void {
   if (existsSync(target)) {
     throw new MusterError('bad-input', `${target} is there already; a backup overwrites nothing.`, {
-      cure: 'Name a file that does not exist yet.',
+      fix: 'Name a file that does not exist yet.',
     });
   }
   if (!existsSync(dirname(target))) {
     throw new MusterError('bad-input', `There is no directory ${dirname(target)} to put the backup in.`, {
-      cure: 'Make the directory, or name another one.',
+      fix: 'Make the directory, or name another one.',
     });
   }
 }

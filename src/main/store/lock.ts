@@ -72,7 +72,7 @@ function busyError(path: string, holder: Holder | null, cause: unknown): MusterE
       ? 'another process'
       : `process ${holder.pid} on ${holder.host}, since ${holder.startedAt}`;
   return new MusterError('database-busy', `The database ${path} is in use by ${who}.`, {
-    cure: 'Wait until it is done, or end it (close the window, or press Ctrl-C where it runs); muster status reads beside it.',
+    fix: 'Wait until it is done, or end it (close the window, or press Ctrl-C where it runs); muster status reads beside it.',
     retryable: true,
     cause,
   });

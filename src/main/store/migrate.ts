@@ -41,7 +41,7 @@ export function checkVersion(
       'database-from-future',
       `The database ${path} has schema ${found}; this version of Muster knows schemas up to ${known}.`,
       {
-        cure: `Use the newer Muster that wrote it, or put back the copy it left beside it (…before-${known + 1}.…).`,
+        fix: `Use the newer Muster that wrote it, or put back the copy it left beside it (…before-${known + 1}.…).`,
       },
     );
   }
@@ -49,7 +49,7 @@ export function checkVersion(
   throw new MusterError(
     'unsupported',
     `The database ${path} has schema ${found}; this version of Muster reads schema ${known}.`,
-    { cure: 'Run muster up or muster serve once: it makes a backup and brings the database up to date.' },
+    { fix: 'Run muster up or muster serve once: it makes a backup and brings the database up to date.' },
   );
 }
 

@@ -47,7 +47,7 @@ export function openDatabase(options: OpenOptions): MusterDatabase {
 function openToRead(path: string, notify: MusterDatabase['notify']): MusterDatabase {
   if (!existsSync(path)) {
     throw new MusterError('not-found', `There is no database at ${path} yet.`, {
-      cure: 'Describe a site in a file and run: muster up site.yaml',
+      fix: 'Describe a site in a file and run: muster up site.yaml',
     });
   }
   return guarded(path, () => {
@@ -153,7 +153,7 @@ function checkIdentity(sqlite: Database.Database, path: string): void {
   const tables = sqlite.prepare('SELECT count(*) FROM sqlite_schema').pluck().get();
   if (id === APPLICATION_ID || (id === 0 && tables === 0)) return;
   throw new MusterError('database-corrupt', `${path} is a database, but not one of Muster.`, {
-    cure: 'Name another data directory, or move that file away.',
+    fix: 'Name another data directory, or move that file away.',
   });
 }
 

@@ -4,7 +4,7 @@ import { type ErrorCode, MusterError } from '../../shared/model/error.ts';
 interface Explanation {
   readonly code: ErrorCode;
   readonly message: (path: string) => string;
-  readonly cure: string;
+  readonly fix: string;
   readonly retryable: boolean;
 }
 
@@ -15,7 +15,7 @@ const explanations: readonly (readonly [prefix: string, Explanation])[] = [
     {
       code: 'disk-full',
       message: (path) => `The laptop's disk is full: nothing more can be written to ${path}.`,
-      cure: 'Free some space on that disk and start the same command again; a run goes on with muster resume.',
+      fix: 'Free some space on that disk and start the same command again; a run goes on with muster resume.',
       retryable: false,
     },
   ],
@@ -24,7 +24,7 @@ const explanations: readonly (readonly [prefix: string, Explanation])[] = [
     {
       code: 'database-busy',
       message: (path) => `Another program holds ${path}.`,
-      cure: 'Close the other program (a database viewer, a backup) and try again.',
+      fix: 'Close the other program (a database viewer, a backup) and try again.',
       retryable: true,
     },
   ],
@@ -35,7 +35,7 @@ const explanations: readonly (readonly [prefix: string, Explanation])[] = [
     {
       code: 'unsupported',
       message: (path) => `${path} is open for reading only.`,
-      cure: 'Check that the file and its directory belong to you and can be written.',
+      fix: 'Check that the file and its directory belong to you and can be written.',
       retryable: false,
     },
   ],
@@ -45,7 +45,7 @@ function corrupt(): Explanation {
   return {
     code: 'database-corrupt',
     message: (path) => `${path} is damaged or is not a database.`,
-    cure: 'Put back the newest backup that lies beside it (muster db verify tells whether a file is sound). Copies of a database in use are made with muster db backup; a file manager gives torn ones.',
+    fix: 'Put back the newest backup that lies beside it (muster db verify tells whether a file is sound). Copies of a database in use are made with muster db backup; a file manager gives torn ones.',
     retryable: false,
   };
 }
@@ -72,13 +72,13 @@ function codeOf(error: unknown): string {
 }
 
 function explained(
-  { code, message, cure, retryable }: Explanation,
+  { code, message, fix, retryable }: Explanation,
   cause: unknown,
   { call, path }: { readonly call: string; readonly path: string },
 ): MusterError {
   const said = cause instanceof Error ? cause.message : String(cause);
   const detail = `${call}: ${codeOf(cause)}: ${said}`;
-  return new MusterError(code, message(path), { cure, detail, retryable, cause });
+  return new MusterError(code, message(path), { fix, detail, retryable, cause });
 }
 
 /** Whether an error says that a row with the same unique value is there already. */

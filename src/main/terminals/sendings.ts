@@ -30,7 +30,7 @@ export class Sendings {
   ): Promise<{ sendingId: SendingId; path: string }> {
     if (this.#all.size + this.#opening >= LIMIT) {
       throw new MusterError('bad-input', `${LIMIT} files are on their way already.`, {
-        cure: 'Wait for one of them to arrive.',
+        fix: 'Wait for one of them to arrive.',
       });
     }
     this.#opening += 1;
@@ -91,12 +91,12 @@ export class Sendings {
   #find(id: SendingId): Sending {
     const sending = this.#all.get(id);
     if (sending !== undefined) return sending;
-    throw new MusterError('not-found', 'This file is not on its way any more.', { cure: 'Send it again.' });
+    throw new MusterError('not-found', 'This file is not on its way any more.', { fix: 'Send it again.' });
   }
 
   async #refuse(id: SendingId, why: string): Promise<never> {
     await this.cancel(id);
-    throw new MusterError('bad-input', why, { cure: 'Send it again.' });
+    throw new MusterError('bad-input', why, { fix: 'Send it again.' });
   }
 
   #goneLater(id: SendingId): NodeJS.Timeout {

@@ -43,7 +43,7 @@ export function createTerminals(options: TerminalsOptions): Terminals {
     const found = sessions.get(id);
     if (found !== undefined) return found;
     throw new MusterError('not-found', 'This terminal is not open any more.', {
-      cure: 'Open a new one to the host.',
+      fix: 'Open a new one to the host.',
     });
   };
   const close = async (id: TerminalId) => {
@@ -121,14 +121,14 @@ function checkRoom(open: readonly TerminalSession[], { name, nodeId }: HostTarge
   const living = open.filter(({ isOver }) => !isOver);
   if (open.length >= TERMINAL_LIMIT)
     throw new MusterError('bad-input', `${TERMINAL_LIMIT} terminals are open already.`, {
-      cure: 'Close one that is not needed.',
+      fix: 'Close one that is not needed.',
     });
   if (living.filter(({ terminal }) => terminal.nodeId === nodeId).length >= HOST_LIMIT)
     throw new MusterError(
       'bad-input',
       `${HOST_LIMIT} terminals to ${name} are open already, and its sshd allows no more.`,
       {
-        cure: `Close a terminal to ${name} that is not needed.`,
+        fix: `Close a terminal to ${name} that is not needed.`,
       },
     );
 }
@@ -156,7 +156,7 @@ async function record(options: TerminalsOptions, session: TerminalSession): Prom
       'bad-input',
       `A recording of ${terminal.hostname} cannot be written on this laptop.`,
       {
-        cure: 'Check the free space and the rights of the data directory.',
+        fix: 'Check the free space and the rights of the data directory.',
         detail: error instanceof Error ? error.message : String(error),
       },
     );

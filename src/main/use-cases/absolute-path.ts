@@ -10,6 +10,6 @@ export function absolutePath(path: string, of: string): string {
   if (isAbsolute(path) || isHomePath(path)) return path;
   const starts = process.platform === 'win32' ? 'a drive such as "C:\\", or "~\\"' : '"/" or "~/"';
   throw new MusterError('bad-input', `"${path}" is not an absolute path.`, {
-    cure: `Begin the path of ${of} with ${starts}.`,
+    fix: `Begin the path of ${of} with ${starts}.`,
   });
 }

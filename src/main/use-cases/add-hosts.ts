@@ -42,7 +42,7 @@ export function addHosts(deps: AddDeps, { site, login, hosts }: AddHosts): SiteI
   const twice = hosts.find(({ hostname }) => taken.has(hostname) || !taken.add(hostname));
   if (twice !== undefined) {
     throw new MusterError('bad-input', `${before.site.name} has a host ${twice.hostname} already.`, {
-      cure: 'Give each host of a site its own name.',
+      fix: 'Give each host of a site its own name.',
     });
   }
   const ids = new Map<string, NodeId>(before.nodes.map(({ hostname, id }) => [hostname, id]));
@@ -73,7 +73,7 @@ export function addCluster(
   const before = siteOf(deps, wanted.site);
   if (before.clusters.some(({ name }) => name === wanted.name)) {
     throw new MusterError('bad-input', `${before.site.name} has a cluster ${wanted.name} already.`, {
-      cure: 'Give it another name.',
+      fix: 'Give it another name.',
     });
   }
   const cluster = newCluster(wanted, before);
@@ -98,7 +98,7 @@ function siteOf(deps: AddDeps, which: WhichSite): SiteDescription {
   const name = which.newSite.trim();
   if (deps.stores.sites.byName(name) !== null) {
     throw new MusterError('bad-input', `There is a site "${name}" already.`, {
-      cure: 'Choose it, or give the new one another name.',
+      fix: 'Choose it, or give the new one another name.',
     });
   }
   const site = { id: siteIdSchema.parse('site-new'), name, notes: '' };
@@ -114,7 +114,7 @@ function withLogin(
   if ('credential' in login) {
     if (known !== undefined) return { all, chosen: known.id };
     throw new MusterError('not-found', `There is no credential "${name}" at this site.`, {
-      cure: `Choose one of: ${all.map((one) => one.name).join(', ') || 'a new one'}.`,
+      fix: `Choose one of: ${all.map((one) => one.name).join(', ') || 'a new one'}.`,
     });
   }
   const problem = plainNameProblem(name);
@@ -125,7 +125,7 @@ function withLogin(
         ? `There is a credential "${name}" already.`
         : `"${name}" cannot be the name of a login: ${problem}.`,
       {
-        cure: 'Give the new login another name.',
+        fix: 'Give the new login another name.',
       },
     );
   }
@@ -169,7 +169,7 @@ function checkWays(nodes: readonly Node[]): void {
       if (way.includes(at)) {
         const names = [...way.slice(way.indexOf(at)), at].map(({ hostname }) => hostname);
         throw new MusterError('bad-input', `The way to ${node.hostname} is a circle: ${names.join(' → ')}.`, {
-          cure: 'Remove one jump of the circle.',
+          fix: 'Remove one jump of the circle.',
         });
       }
       way.push(at);
@@ -193,7 +193,7 @@ function newNode(
   const jumpHostId = jump === null ? null : ids.get(jump);
   if (id === undefined || jumpHostId === undefined) {
     throw new MusterError('bad-input', `${hostname} goes through ${jump}, which is no host of this site.`, {
-      cure: 'Add the jump host too, or take it out.',
+      fix: 'Add the jump host too, or take it out.',
     });
   }
   return {
@@ -228,7 +228,7 @@ function newCluster(
   const login = credentials.find((one) => one.name === credential);
   if (credential !== null && login === undefined) {
     throw new MusterError('not-found', `There is no credential "${credential}" at ${site.name}.`, {
-      cure: 'Choose one of the list, or none.',
+      fix: 'Choose one of the list, or none.',
     });
   }
   return {

@@ -25,7 +25,7 @@ export function editCluster(deps: ChangeDeps, { clusterId, was, version, bundle 
       'bad-input',
       `${cluster.name} is recorded otherwise by now than this window last saw it.`,
       {
-        cure: 'Look at what is recorded again and change what is still wanted.',
+        fix: 'Look at what is recorded again and change what is still wanted.',
       },
     );
   }
@@ -34,7 +34,7 @@ export function editCluster(deps: ChangeDeps, { clusterId, was, version, bundle 
       'bad-input',
       `${cluster.name} is installed as ${cluster.version}: another version is an upgrade.`,
       {
-        cure: `Leave the version as it is, or take the cluster down first.`,
+        fix: `Leave the version as it is, or take the cluster down first.`,
       },
     );
   }
@@ -57,12 +57,12 @@ export function removeCluster(deps: ChangeDeps, clusterId: ClusterId): void {
   const occupied = members.find(({ status }) => isOccupied(status));
   if (occupied !== undefined) {
     throw new MusterError('bad-input', `${occupied.hostname} has something of ${cluster.name} on it.`, {
-      cure: 'Uninstall the cluster first.',
+      fix: 'Uninstall the cluster first.',
     });
   }
   if (deps.journal.standings(clusterId).length > 0) {
     throw new MusterError('bad-input', `${cluster.name} has runs, and they are kept with it.`, {
-      cure: 'Leave it as it is: without hosts it takes part in nothing.',
+      fix: 'Leave it as it is: without hosts it takes part in nothing.',
     });
   }
   const before = descriptionOf(deps, cluster.siteId);
@@ -96,20 +96,20 @@ export function removeHosts(deps: ChangeDeps, nodeIds: readonly NodeId[]): void 
     const node = deps.stores.nodes.byId(id);
     if (node !== null) return node;
     throw new MusterError('not-found', 'A host of these is not recorded any more.', {
-      cure: 'Choose again.',
+      fix: 'Choose again.',
     });
   });
   const [first] = hosts;
   if (first === undefined) return;
   if (hosts.some(({ siteId }) => siteId !== first.siteId)) {
     throw new MusterError('bad-input', 'These hosts are of several sites.', {
-      cure: 'Remove those of one site after the other.',
+      fix: 'Remove those of one site after the other.',
     });
   }
   const busy = hosts.find(({ role, status }) => role !== null || isOccupied(status));
   if (busy !== undefined) {
     throw new MusterError('bad-input', `${busy.hostname} has a role in a cluster.`, {
-      cure: 'Take it out of the cluster first, and save that.',
+      fix: 'Take it out of the cluster first, and save that.',
     });
   }
   // Removed nodes are in no description, and their rows hold the rows of their jump hosts.
@@ -122,7 +122,7 @@ export function removeHosts(deps: ChangeDeps, nodeIds: readonly NodeId[]): void 
       'bad-input',
       `${behind.hostname} is reached through ${jump?.hostname ?? 'one of them'}.`,
       {
-        cure:
+        fix:
           behind.status === 'removed'
             ? `Keep it: ${behind.hostname} was taken out of its cluster, and what is recorded of it has the way to it.`
             : 'Remove the hosts behind it first.',
@@ -152,6 +152,6 @@ function freeCluster(deps: ChangeDeps, clusterId: ClusterId): Cluster {
   const cluster = clusterById(deps, clusterId);
   if (!deps.journal.standings(clusterId).some((status) => isBusy({ status }))) return cluster;
   throw new MusterError('run-locked', `A run is under way on ${cluster.name}.`, {
-    cure: 'Wait until it has ended.',
+    fix: 'Wait until it has ended.',
   });
 }

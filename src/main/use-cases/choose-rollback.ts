@@ -31,7 +31,7 @@ export function chooseRollback(
   if (hostsToClean(deps, run, limit) !== null) return { run, plan: rollbackPlan(deps, run, limit) };
   if (run.status === 'rolled-back') {
     throw new MusterError('run-mismatch', `Run ${run.id} is already rolled back. Nothing was changed.`, {
-      cure: `To roll back an earlier run, name it: muster rollback RUN (muster runs lists them). To remove the cluster: muster down ${run.plan.clusterName}`,
+      fix: `To roll back an earlier run, name it: muster rollback RUN (muster runs lists them). To remove the cluster: muster down ${run.plan.clusterName}`,
     });
   }
   requireNotBuiltOn(deps, run);
@@ -69,7 +69,7 @@ function newestRun(deps: ChooseDeps, clusterName: string | null): Run {
   const [newest] = deps.journal.history(id);
   if (newest !== undefined) return readable(newest);
   throw new MusterError('not-found', `Cluster ${name} has no run to roll back.`, {
-    cure: 'To install it: muster up site.yaml',
+    fix: 'To install it: muster up site.yaml',
   });
 }
 
@@ -77,7 +77,7 @@ function newestRun(deps: ChooseDeps, clusterName: string | null): Run {
 function readable({ id, run, reason }: RecordedRun): Run {
   if (run !== null) return run;
   throw new MusterError('database-corrupt', `Run ${id} cannot be read: ${reason}.`, {
-    cure: 'Run muster db verify to find the damage, then restore a backup.',
+    fix: 'Run muster db verify to find the damage, then restore a backup.',
   });
 }
 
@@ -96,12 +96,12 @@ function newerChange(deps: ChooseDeps, run: Run): Run | undefined {
 function requireNotBuiltOn(deps: ChooseDeps, run: Run): void {
   const upon = newerChange(deps, run);
   if (upon === undefined) return;
-  const isFinal = upon.plan.phases.every(({ reversal }) => reversal !== 'way-back');
+  const isFinal = upon.plan.phases.every(({ reversal }) => reversal !== 'reversible');
   throw new MusterError(
     'run-mismatch',
     `Run ${upon.id} (${upon.operation}) changed the cluster after run ${run.id}. Nothing was changed now.`,
     {
-      cure: isFinal
+      fix: isFinal
         ? `It cannot be rolled back, so neither can an earlier run. To remove what is left: muster down ${run.plan.clusterName}`
         : `Roll back the newer run first: muster rollback ${upon.id}`,
     },

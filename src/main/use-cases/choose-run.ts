@@ -21,18 +21,18 @@ export function chooseRun(deps: ChooseDeps, what: string | null): Run {
     throw new MusterError(
       'run-mismatch',
       `Run ${run.id} is not the newest of cluster ${run.plan.clusterName}: ${newest.id} (${newest.operation}) came after it.`,
-      { cure: `What it had proved may have changed since. ${instead(newest)}` },
+      { fix: `What it had proved may have changed since. ${instead(newest)}` },
     );
   }
   const undone = rolledBackSince(deps.journal, run);
   if (undone !== null) {
     throw new MusterError('run-mismatch', `Run ${undone} was rolled back after run ${run.id} started.`, {
-      cure: `Its completed steps may no longer be valid. Start a new run: ${upCommand(run.plan)}`,
+      fix: `Its completed steps may no longer be valid. Start a new run: ${upCommand(run.plan)}`,
     });
   }
   if (canGoOn.includes(run.status)) return run;
   throw new MusterError('run-mismatch', `Run ${run.id} is ${run.status}: there is nothing to go on with.`, {
-    cure: instead(run),
+    fix: instead(run),
   });
 }
 
@@ -53,7 +53,7 @@ function named({ stores, journal }: ChooseDeps, what: string): Run {
   const [newest] = journal.runsOf(cluster.id);
   if (newest !== undefined) return newest;
   throw new MusterError('not-found', `There has been no run of cluster ${cluster.name} yet.`, {
-    cure: 'Begin one: muster up site.yaml',
+    fix: 'Begin one: muster up site.yaml',
   });
 }
 
@@ -65,13 +65,13 @@ function onlyOne(deps: ChooseDeps): Run {
   if (only !== undefined && second === undefined) return only;
   if (second !== undefined) {
     throw new MusterError('not-found', 'More than one run can go on.', {
-      cure: `Name a cluster or a run: ${waiting.map(({ id, plan }) => `${plan.clusterName} (${id})`).join(', ')}.`,
+      fix: `Name a cluster or a run: ${waiting.map(({ id, plan }) => `${plan.clusterName} (${id})`).join(', ')}.`,
     });
   }
   const [known] = newest;
   if (known !== undefined && newest.length === 1) return known;
   throw new MusterError('not-found', 'There is no run that could go on.', {
-    cure: 'Begin one: muster up site.yaml',
+    fix: 'Begin one: muster up site.yaml',
   });
 }
 

@@ -97,7 +97,7 @@ export function removeDoneCleanups(
 ): void {
   const steps = journal.steps(id);
   for (const { nodeId, runId } of stores.cleanups.list()) {
-    const isLeft = steps.some((step) => step.nodeId === nodeId && step.status === 'undo-failed');
+    const isLeft = steps.some((step) => step.nodeId === nodeId && step.status === 'rollback-failed');
     if (runId === id && !isLeft) stores.cleanups.remove(nodeId);
   }
 }

@@ -31,6 +31,6 @@ function asRead({ siteFile }: Pick<AppDeps, 'siteFile'>, wanted: SiteDescription
   throw new MusterError(
     'bad-input',
     first?.message ?? 'What was drawn cannot be written as a site file.',
-    first === undefined ? {} : { cure: first.fix },
+    first === undefined ? {} : { fix: first.fix },
   );
 }

@@ -129,7 +129,7 @@ async function written(directory: string, work: () => Promise<void>): Promise<vo
       code === 'ENOSPC' || code === 'EDQUOT' ? 'disk-full' : 'bad-input',
       `The evidence cannot be written to ${directory}, so the rollback did not start.`,
       {
-        cure: 'Make room on the laptop, or mend the permissions of that directory, and start the same command again.',
+        fix: 'Make room on the laptop, or mend the permissions of that directory, and start the same command again.',
         detail: error instanceof Error ? error.message : String(error),
         cause: error,
       },

@@ -162,7 +162,7 @@ class ShownKeys {
     const one = this.#read(read);
     if (this.#pinned(one).length > 0) {
       throw new MusterError('host-key-changed', `Another key is pinned for ${one.target.name}.`, {
-        cure: 'Ask the host for its key again, and compare both.',
+        fix: 'Ask the host for its key again, and compare both.',
       });
     }
     return this.#pin(read.nodeId, one, `confirm host key ${one.key.fingerprint}`);
@@ -172,7 +172,7 @@ class ShownKeys {
     const one = this.#read(wanted);
     if (wanted.hostname !== one.target.name) {
       throw new MusterError('bad-input', `"${wanted.hostname}" is not the name of this host.`, {
-        cure: `Type ${one.target.name}.`,
+        fix: `Type ${one.target.name}.`,
       });
     }
     const before = this.#pinned(one).map(({ fingerprint }) => fingerprint);
@@ -204,7 +204,7 @@ class ShownKeys {
     const one = this.#shown.get(nodeId);
     if (one === undefined || coveredPrint(one.key.fingerprint) !== covered) {
       throw new MusterError('not-found', 'The host key has changed since it was shown.', {
-        cure: 'Ask the host for its key again.',
+        fix: 'Ask the host for its key again.',
       });
     }
     const { name } = one.target;
@@ -215,7 +215,7 @@ class ShownKeys {
         'bad-input',
         `A wrong fingerprint was entered ${wrong.length} times for ${name}.`,
         {
-          cure: 'Wait 10 minutes, or compare with a list. If the characters were right, something else answers at its address: do not log in.',
+          fix: 'Wait 10 minutes, or compare with a list. If the characters were right, something else answers at its address: do not log in.',
         },
       );
     }
@@ -225,12 +225,12 @@ class ShownKeys {
         return one;
       case 'too-short':
         throw new MusterError('bad-input', `The fingerprint of ${name} is too short.`, {
-          cure: `Type the first ${comparedLength(one.key.fingerprint)} characters after "SHA256:".`,
+          fix: `Type the first ${comparedLength(one.key.fingerprint)} characters after "SHA256:".`,
         });
       case 'different':
         this.#wrongReadings.set(nodeId, [...wrong, now]);
         throw new MusterError('bad-input', `${name} shows a key with a different fingerprint.`, {
-          cure: 'Read it at the host itself again. If it stays different, something else answers at its address: do not log in.',
+          fix: 'Read it at the host itself again. If it stays different, something else answers at its address: do not log in.',
         });
     }
   }
@@ -282,7 +282,7 @@ function requirePinned(deps: ContactDeps, target: HostTarget): void {
   for (let at: HostTarget | null = target; at !== null; at = at.jump) {
     if (deps.stores.hostKeys.byEndpoint(endpointOf(at)).length > 0) continue;
     throw new MusterError('host-key-unknown', `Nobody has confirmed the host key of ${at.name} yet.`, {
-      cure: 'Ask it for its key, compare that at the host itself, and ask again here.',
+      fix: 'Ask it for its key, compare that at the host itself, and ask again here.',
     });
   }
 }
@@ -292,7 +292,7 @@ function covered(error: WireError): WireError {
   if (error.code !== 'host-key-changed') return error;
   const { code, retryable } = error;
   const message = 'It shows another key than the pinned one, so nobody logged in.';
-  return { code, retryable, message, cure: 'Ask it for its key again, and compare both at the host itself.' };
+  return { code, retryable, message, fix: 'Ask it for its key again, and compare both at the host itself.' };
 }
 
 /** What an error says of a host; null where it was never asked, or where only a key waits to be compared. */

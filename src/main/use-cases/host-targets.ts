@@ -57,7 +57,7 @@ function jumpHostOf(node: Node, nodes: readonly Node[]): Node | null {
   const jump = nodes.find(({ id }) => id === node.jumpHostId);
   if (jump !== undefined) return jump;
   throw new MusterError('not-found', `The jump host of ${node.hostname} is not in the database.`, {
-    cure: 'Name an existing host under hosts.*.jump in the site file.',
+    fix: 'Name an existing host under hosts.*.jump in the site file.',
   });
 }
 
@@ -66,7 +66,7 @@ function credentialOf(node: Node, { credentials, clusters }: TargetSources): Cre
   const credential = credentials.find(({ id }) => id === wanted);
   if (credential !== undefined) return credential;
   throw new MusterError('bad-input', `Nothing says how to log in to ${node.hostname}.`, {
-    cure: `Give host ${node.hostname}, or its cluster, a credential in the site file.`,
+    fix: `Give host ${node.hostname}, or its cluster, a credential in the site file.`,
   });
 }
 
@@ -75,7 +75,7 @@ function circle(node: Node): MusterError {
     'bad-input',
     `${node.hostname} is behind a jump host that is behind ${node.hostname} itself.`,
     {
-      cure: 'Break the circle under hosts.*.jump in the site file.',
+      fix: 'Break the circle under hosts.*.jump in the site file.',
     },
   );
 }

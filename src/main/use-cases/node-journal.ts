@@ -37,7 +37,7 @@ export async function readNodeJournal(
     throw new MusterError(
       'not-found',
       `${node?.hostname ?? nodeId} is no host of cluster ${cluster.name} now.`,
-      { cure: 'Its journal of the time of the run, where one was kept, is among the evidence of the run.' },
+      { fix: 'Its journal of the time of the run, where one was kept, is among the evidence of the run.' },
     );
   }
   const unit = traitsOf(cluster.distribution).units[node.role ?? 'agent'];

@@ -20,7 +20,7 @@ const PARALLEL_HOSTS = 20;
 /**
  * Looks at every host once and judges what was seen. A host that cannot be reached is a finding, not an end: the others are
  * judged all the same. A changed host key does end it.
- * @throws MusterError `cluster-leased` instead of blockers while another run is changing the cluster.
+ * @throws MusterError `cluster-locked` instead of blockers while another run is changing the cluster.
  */
 export async function observeAndJudge(
   ctx: CallContext,

@@ -110,7 +110,7 @@ export async function writeReportFile(path: string, content: Uint8Array): Promis
 function notWritten(path: string, error: unknown): MusterError {
   const full = error instanceof Error && 'code' in error && error.code === 'ENOSPC';
   return new MusterError(full ? 'disk-full' : 'bad-input', `The report cannot be written to ${path}.`, {
-    cure: 'Name a place that you may write to and that has room.',
+    fix: 'Name a place that you may write to and that has room.',
     detail: error instanceof Error ? error.message : String(error),
     cause: error,
   });

@@ -16,9 +16,9 @@ import { hostsSkippedBefore } from '../orchestrator/engine/skip-hosts.ts';
 import {
   isSettled,
   pauseAnswered,
+  type RunState,
+  readRunState,
   repeats,
-  type Standing,
-  standingOf,
 } from '../orchestrator/engine/standing.ts';
 import { operations } from '../orchestrator/operations/index.ts';
 import type { CallContext } from '../platform/call-context.ts';
@@ -57,7 +57,7 @@ export interface ResumeOffer {
   /** What is not as it was when the plan was made; from {@link readResume} all of it is accepted. */
   readonly changes: readonly ResumeChange[];
   readonly reading: DesiredReading;
-  readonly standing: Standing;
+  readonly standing: RunState;
   /** Nodes that were taken back and come back in. */
   readonly returning: readonly NodeId[];
   /** Hosts that it will still uninstall; null for a run that deletes no cluster. */
@@ -99,7 +99,7 @@ export async function lookAtResume(
 ): Promise<ResumeOffer> {
   const run = chooseRun(deps, what);
   await requireNewest(deps, run.id);
-  const standing = standingOf(deps.journal, run);
+  const standing = readRunState(deps.journal, run);
   const { siteId } = clusterById(deps, run.clusterId);
   const returning = returningNodes(deps, run, siteFileReadAt(deps, siteId));
   const read = await readDesired(ctx, deps, run.clusterId, {
@@ -126,7 +126,7 @@ export async function lookAtResume(
 function hostsToUninstall(
   { stores }: Pick<AppDeps, 'stores'>,
   { operation, plan }: Run,
-  standing: Standing,
+  standing: RunState,
 ): ResumeOffer['uninstalls'] {
   const { deletesCluster, phases } = operations[operation];
   if (deletesCluster !== true) return null;
@@ -169,7 +169,7 @@ function requireSeenOffer(offer: ResumeOffer, seen: string): void {
   throw new MusterError(
     'run-mismatch',
     `Where the run on ${offer.run.plan.clusterName} goes on, or what has changed since, is not what was shown any more; nothing was begun.`,
-    { cure: 'Read it again, and accept what has changed now.' },
+    { fix: 'Read it again, and accept what has changed now.' },
   );
 }
 
@@ -210,7 +210,7 @@ function removedNodes({ stores }: Pick<AppDeps, 'stores'>, { plan, clusterId }: 
 
 /** Nodes this run has taken back, and that nobody has taken out of the site file since. */
 function returningNodes(deps: AppDeps, run: Run, readAt: string | null): readonly NodeId[] {
-  const undone = deps.journal.steps(run.id).filter(({ status }) => status === 'undone');
+  const undone = deps.journal.steps(run.id).filter(({ status }) => status === 'rolled-back');
   const isNamed = (id: NodeId) =>
     undone.some(({ nodeId, undoFinishedAt }) => nodeId === id && (readAt ?? '') < (undoFinishedAt ?? ''));
   return removedNodes(deps, run).flatMap(({ id }) => (isNamed(id) ? [id] : []));

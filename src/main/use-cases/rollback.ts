@@ -192,7 +192,7 @@ async function requireOneCluster(
   const split = severalClusters(desired.cluster.distribution, asked);
   if (split === null) return;
   throw new MusterError('preflight-blocked', `Nothing was rolled back, because ${split.seen}.`, {
-    cure: split.cure.join(' '),
+    fix: split.fix.join(' '),
   });
 }
 
@@ -232,11 +232,11 @@ export async function lookBack(
 
 async function oneLook(
   ctx: CallContext,
-  { takeBack }: ChangingPhase,
+  { rollback }: ChangingPhase,
   item: RollbackItem,
   { tools, before }: { readonly tools: ReadTools; readonly before: StepBefore },
 ): Promise<FirstVerdict> {
-  if (takeBack === undefined) throw new Error(`phase ${item.phaseId} has no way back`);
+  if (rollback === undefined) throw new Error(`phase ${item.phaseId} has no way back`);
   const { stepId: id, nodeId, title } = item;
   const step: UndoStep = {
     id,
@@ -246,7 +246,7 @@ async function oneLook(
     actedAt: null,
     before,
   };
-  return firstLook(ctx, (looking) => takeBack.isUndone(looking, step, tools), POLL_MS);
+  return firstLook(ctx, (looking) => rollback.isUndone(looking, step, tools), POLL_MS);
 }
 
 /** Nodes that were taken out half-way are still part of the way back, and of how the others are reached. */
@@ -272,7 +272,7 @@ async function readWithout(
     throw new MusterError(
       'bad-input',
       `This run created cluster ${clusterName} on ${initial.hostname}, so it cannot be rolled back without this host.`,
-      { cure: `To remove the cluster, run: muster down ${clusterName} --without ${initial.hostname}` },
+      { fix: `To remove the cluster, run: muster down ${clusterName} --without ${initial.hostname}` },
     );
   }
   const request = { names, before: new Set<NodeId>(), removesCluster: false };
@@ -299,7 +299,7 @@ export function checkShown(
 ): void {
   if (idsToUndo(plan).join() === shown.join()) return;
   throw new MusterError('run-mismatch', `Run ${run.id} has gone on since the list was made.`, {
-    cure: 'Look at the list again: it is made anew each time it is asked for.',
+    fix: 'Look at the list again: it is made anew each time it is asked for.',
   });
 }
 

@@ -89,14 +89,14 @@ export function runNamed({ journal, stores }: HistoryDeps, name: string | null):
   if (found !== undefined) return found;
   if (all.length === 0) {
     throw new MusterError('not-found', 'There is no run in the database yet.', {
-      cure: 'Describe a site in a file and run: muster up site.yaml',
+      fix: 'Describe a site in a file and run: muster up site.yaml',
     });
   }
   const message =
     cluster === undefined
       ? `There is no run and no cluster "${name}".`
       : `Cluster ${cluster.name} has no run yet.`;
-  throw new MusterError('not-found', message, { cure: 'muster runs lists them.' });
+  throw new MusterError('not-found', message, { fix: 'muster runs lists them.' });
 }
 
 /** Everything recorded of one run. */
@@ -199,14 +199,14 @@ function nameOf(stores: HistoryDeps['stores'], clusterId: ClusterId): string {
 /** The phase where a run failed, is, or goes on. */
 function placeOf(phases: readonly RunPhase[], run: Run | null): string | null {
   const at =
-    phases.find(({ status }) => status === 'failed' || status === 'running' || status === 'undoing') ??
+    phases.find(({ status }) => status === 'failed' || status === 'running' || status === 'rolling-back') ??
     phases.find(({ status }) => status === 'pending');
   if (at === undefined) return null;
   return run?.plan.phases.find(({ id }) => id === at.phaseId)?.title ?? at.phaseId;
 }
 
 function wentBack({ status }: { readonly status: PhaseStatus }): boolean {
-  return status === 'undoing' || status === 'undone';
+  return status === 'rolling-back' || status === 'rolled-back';
 }
 
 /** Milliseconds between two stored moments; 0 where the clock went back in between; null where one is missing. */

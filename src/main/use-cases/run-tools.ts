@@ -143,9 +143,9 @@ export function settingsComparer(
   { journal, compareSettings }: Pick<AppDeps, 'journal' | 'compareSettings'>,
   { cluster, nodes }: Pick<Desired, 'cluster' | 'nodes'>,
 ): WriteTools['compareSettings'] {
-  let known: readonly Plan['wanted'][] | undefined;
+  let known: readonly Plan['desired'][] | undefined;
   const earlier = () => {
-    known ??= journal.runsOf(cluster.id).map(({ plan }) => plan.wanted);
+    known ??= journal.runsOf(cluster.id).map(({ plan }) => plan.desired);
     return known;
   };
   return (installed) => compareSettings(installed, { cluster, nodes, earlier });
@@ -165,7 +165,7 @@ export function nodeKnown({ stores }: Pick<AppDeps, 'stores'>, id: NodeId): Node
   const node = stores.nodes.byId(id);
   if (node !== null) return node;
   throw new MusterError('not-found', `Node ${id} is no longer in the database.`, {
-    cure: 'Read the site file again and start anew.',
+    fix: 'Read the site file again and start anew.',
   });
 }
 

@@ -10,7 +10,7 @@ import { executeRun, type RunResult } from '../orchestrator/engine/execute-run.t
 import { resolveLimit } from '../orchestrator/engine/limit.ts';
 import { makePlan } from '../orchestrator/engine/make-plan.ts';
 import type { Operation } from '../orchestrator/engine/phase.ts';
-import { noWishes, type RunWishes } from '../orchestrator/engine/wishes.ts';
+import { defaultRunOptions, type RunOptions } from '../orchestrator/engine/wishes.ts';
 import { operations } from '../orchestrator/operations/index.ts';
 import { defaultDeadlines } from '../orchestrator/phases/deadlines.ts';
 import type { CallContext } from '../platform/call-context.ts';
@@ -36,7 +36,7 @@ export interface StartRequest {
   readonly clusterId: ClusterId;
   readonly operation: OperationId;
   /** Phases to leave out and places to stand still at; none when absent. */
-  readonly wishes?: RunWishes;
+  readonly wishes?: RunOptions;
   /** The only hosts to change: host names, `servers` or `agents`. All hosts when absent. */
   readonly limit?: readonly string[] | undefined;
   /** Names of hosts that do not answer and are skipped. */
@@ -73,7 +73,7 @@ export function checkTypedName(clusterName: string, typed: string): void {
     'bad-input',
     `Nothing was changed: the cluster's name, ${clusterName}, was not typed.`,
     {
-      cure: 'Read what will be deleted, then type the name where it is asked for.',
+      fix: 'Read what will be deleted, then type the name where it is asked for.',
     },
   );
 }
@@ -125,7 +125,7 @@ export async function planRun(
     ],
     deadlines: defaultDeadlines,
     madeAt: isoNow(deps.clock),
-    wishes: request.wishes ?? noWishes,
+    wishes: request.wishes ?? defaultRunOptions,
   });
   return { ...reading, plan, operation, returning };
 }

@@ -22,7 +22,7 @@ export function oneScanAtATime<T extends readonly unknown[]>(
   return async function* (...request) {
     if (isScanning) {
       throw new MusterError('bad-input', 'Muster is looking for hosts already.', {
-        cure: 'Wait until that look has ended, or stop it.',
+        fix: 'Wait until that look has ended, or stop it.',
       });
     }
     isScanning = true;
@@ -44,10 +44,10 @@ export async function* scanForSsh(
   { range: typed, port, mayBePublic }: ScanRequest,
 ): AsyncGenerator<ScanItem> {
   const { range, problem } = readScanRange(typed);
-  if (range === null) throw new MusterError('bad-input', problem, { cure: 'Type the range again.' });
+  if (range === null) throw new MusterError('bad-input', problem, { fix: 'Type the range again.' });
   if (range.isPublic && !mayBePublic) {
     throw new MusterError('bad-input', 'These are public addresses, which may belong to somebody else.', {
-      cure: 'Say that you may look there, or take a private range.',
+      fix: 'Say that you may look there, or take a private range.',
     });
   }
   recordAct(deps, { what: `look for SSH on port ${port}`, subject: typed.trim() });

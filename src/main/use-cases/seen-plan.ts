@@ -7,9 +7,9 @@ import type { Plan } from '../../shared/model/plan.ts';
  * made says nothing of that, and how a finding is worded neither. Pure.
  */
 export function seenOf(plan: Plan): string {
-  const { version, operation, clusterId, clusterName, madeWith, wanted, pauseBetween, phases, findings } =
+  const { version, operation, clusterId, clusterName, madeWith, desired, pauseBetween, phases, findings } =
     plan;
-  const settings = Object.entries(wanted).toSorted(([a], [b]) => (a < b ? -1 : 1));
+  const settings = Object.entries(desired).toSorted(([a], [b]) => (a < b ? -1 : 1));
   const against = findings
     .filter(({ severity }) => severity !== 'ok')
     .map(({ rule, severity, subject: { kind, name } }) => [rule, severity, kind, name].join(' '))
@@ -34,6 +34,6 @@ export function requireSeen(plan: Plan, seen: string): void {
   throw new MusterError(
     'run-mismatch',
     `What a run on ${plan.clusterName} would do has changed since its plan was shown, so nothing was begun.`,
-    { cure: 'Read the plan again; it is made anew each time it is asked for.' },
+    { fix: 'Read the plan again; it is made anew each time it is asked for.' },
   );
 }

@@ -12,7 +12,7 @@ import { visible } from '../../shared/rules/plain-text.ts';
 export async function readSiteText(path: string): Promise<SiteFileText> {
   const refuse = (why: string, cause?: unknown) =>
     new MusterError('site-file', `The site file ${visible(path)} ${why}.`, {
-      cure: 'Give the path of a site file; resources/examples has some to start from.',
+      fix: 'Give the path of a site file; resources/examples has some to start from.',
       cause,
     });
   try {

@@ -65,7 +65,7 @@ export function recordSite(deps: ImportDeps, file: SiteFileText & { readonly see
 function requireSeen(now: string, seen: string): void {
   if (now === seen) return;
   throw new MusterError('bad-input', 'What is recorded has changed since these changes were shown.', {
-    cure: 'Read the changes again, and record them if they are still wanted.',
+    fix: 'Read the changes again, and record them if they are still wanted.',
   });
 }
 
@@ -75,7 +75,7 @@ function requireDirectory([first]: readonly string[], { fileName, directory }: S
     'bad-input',
     `${fileName} names ${first}, a path beside it, and where it lies is not known.`,
     {
-      cure: 'Enter the absolute path of the directory that contains the file.',
+      fix: 'Enter the absolute path of the directory that contains the file.',
     },
   );
 }
@@ -95,7 +95,7 @@ function changesOf(
     return {
       changes: [],
       refused: toWireError(
-        new MusterError('run-locked', message, { cure: 'Wait for its end, or cancel it.' }),
+        new MusterError('run-locked', message, { fix: 'Wait for its end, or cancel it.' }),
       ),
     };
   }

@@ -60,7 +60,7 @@ function secretPath(path: string, resolve: ResolvePath): string {
     : file === join(realpathSync(base), relative(base, resolved));
   if (isOwn) return resolved;
   throw new MusterError('bad-input', `${resolved} is a link to ${file}.`, {
-    cure: `To use that file, write its own path into the site file: ${file}`,
+    fix: `To use that file, write its own path into the site file: ${file}`,
   });
 }
 

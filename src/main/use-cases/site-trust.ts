@@ -109,7 +109,7 @@ export function requireAccepted(
   const listed = new Intl.ListFormat('en', { type: 'conjunction' }).format(kinds);
   throw new MusterError('bad-input', `${fileName} has new or changed ${listed} that you have not accepted.`, {
     detail: open.map(trustLine).join('\n'),
-    cure: `Check the lines above: they apply to ${siteText}. To accept them, add: ${missing.map(([, name]) => `--accept ${name}`).join(' ')}`,
+    fix: `Check the lines above: they apply to ${siteText}. To accept them, add: ${missing.map(([, name]) => `--accept ${name}`).join(' ')}`,
   });
 }
 

@@ -66,7 +66,7 @@ export function requireInstalledNodes(deps: Pick<AppDeps, 'siteFile' | 'stores'>
     'bad-input',
     `Installed nodes are missing from ${file.fileName}: ${missing.join(', ')}. Muster cannot remove nodes yet. Nothing was changed.`,
     {
-      cure: 'Put them back in the file. To skip a dead host, add --without HOST. To remove a node whose install failed, run: muster rollback --only-failed',
+      fix: 'Put them back in the file. To skip a dead host, add --without HOST. To remove a node whose install failed, run: muster rollback --only-failed',
     },
   );
 }
@@ -109,7 +109,7 @@ function siteFileError(fileName: string, problems: readonly SiteFileProblem[]): 
   const message = first === undefined ? `${fileName} cannot be read.` : `${fileName} has ${count}.`;
   return new MusterError('site-file', message, {
     detail: problems.map(problemLine).join('\n'),
-    cure: 'Mend the lines named; nothing was changed.',
+    fix: 'Mend the lines named; nothing was changed.',
   });
 }
 
@@ -121,7 +121,7 @@ export function clusterNamed(deps: Pick<AppDeps, 'stores'>, name: string | null)
   const clusters = deps.stores.clusters.list();
   if (clusters.length > 0) return findNamed(deps, clusters, { kind: 'cluster', name });
   throw new MusterError('not-found', 'There is no cluster in the database yet.', {
-    cure: 'Describe one in a site file and run: muster up site.yaml',
+    fix: 'Describe one in a site file and run: muster up site.yaml',
   });
 }
 
@@ -145,7 +145,7 @@ export function findNamed<T extends { readonly siteId: SiteId; readonly name: st
   const ambiguous =
     name === null ? `There is more than one ${kind}.` : `More than one site has a ${kind} "${name}".`;
   throw new MusterError('not-found', only === undefined ? `There is no ${kind} "${name}".` : ambiguous, {
-    cure: `Name one of: ${choices.join(', ')}.`,
+    fix: `Name one of: ${choices.join(', ')}.`,
   });
 }
 

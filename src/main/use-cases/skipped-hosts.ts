@@ -6,7 +6,7 @@ import { quorumOf } from '../../shared/rules/quorum.ts';
 import { hasOtherKey, isUnreachable, unreachableHosts } from '../../shared/rules/unreachable.ts';
 import type { Desired, LiveCluster } from '../orchestrator/engine/phase.ts';
 import { hostsSkippedBefore } from '../orchestrator/engine/skip-hosts.ts';
-import { countsForMajority } from '../orchestrator/phases/hold-cluster.ts';
+import { countsForMajority } from '../orchestrator/phases/lock-cluster.ts';
 import { serversOf } from '../orchestrator/phases/steps.ts';
 import { createLiveCluster } from '../orchestrator/waits/live-cluster.ts';
 import { conditionOf, findNode } from '../orchestrator/waits/node-conditions.ts';
@@ -58,7 +58,7 @@ function nodeNamed({ cluster, nodes }: Desired, name: string): Node {
   const node = nodes.find(({ hostname }) => hostname === name);
   if (node !== undefined) return node;
   throw new MusterError('bad-input', `Cluster ${cluster.name} has no host "${name}".`, {
-    cure: `Name one of: ${nodes.map(({ hostname }) => hostname).join(', ')}.`,
+    fix: `Name one of: ${nodes.map(({ hostname }) => hostname).join(', ')}.`,
   });
 }
 
@@ -74,7 +74,7 @@ function requireMajority(desired: Desired, live: LiveCluster): void {
     'bad-input',
     `Cluster ${cluster.name} cannot do without ${names}: ${needed} of its ${servers.length} servers are needed to change anything.`,
     {
-      cure: `Start ${missing.length === 1 ? 'this server' : 'one of these servers'} again. If the cluster is lost, remove it: muster down ${cluster.name} ${missing.map(({ hostname }) => `--without ${hostname}`).join(' ')}`,
+      fix: `Start ${missing.length === 1 ? 'this server' : 'one of these servers'} again. If the cluster is lost, remove it: muster down ${cluster.name} ${missing.map(({ hostname }) => `--without ${hostname}`).join(' ')}`,
     },
   );
 }
@@ -101,14 +101,14 @@ async function requireSilent(
       'bad-input',
       `${hostname} answers, so it cannot be skipped. ${error.message}`,
       {
-        cure: `Fix this first, then start again without "--without ${hostname}".`,
+        fix: `Fix this first, then start again without "--without ${hostname}".`,
       },
     );
     if (hasOtherKey(error, hostname)) return refusal;
     throw refusal;
   }
   throw new MusterError('bad-input', `${hostname} answers, so it cannot be skipped.`, {
-    cure: `Start again without "--without ${hostname}".`,
+    fix: `Start again without "--without ${hostname}".`,
   });
 }
 
@@ -128,7 +128,7 @@ function requireNotReady(
     'bad-input',
     `${hostname} does not answer this laptop, but cluster ${name} reports it as Ready, so it cannot be skipped.`,
     {
-      cure: `Check the network between this laptop and ${hostname}. If the host was switched off a moment ago, start again in a minute.`,
+      fix: `Check the network between this laptop and ${hostname}. If the host was switched off a moment ago, start again in a minute.`,
     },
   );
 }
@@ -141,7 +141,7 @@ function requireInitialServer({ cluster, nodes, skippedHosts }: Desired, reason:
     'bad-input',
     `Cluster ${cluster.name} cannot do without its initial server ${initial.hostname}, because no other server answers for it: ${reason}`,
     {
-      cure: `Start ${initial.hostname} again. If it was never installed, you can choose another initial server in the site file.`,
+      fix: `Start ${initial.hostname} again. If it was never installed, you can choose another initial server in the site file.`,
     },
   );
 }

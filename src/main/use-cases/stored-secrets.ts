@@ -30,7 +30,7 @@ type SecretDeps = Pick<AppDeps, 'stores' | 'vault' | 'clock'>;
  */
 export function storeSecret(deps: SecretDeps, secret: StoredSecret, value: string): void {
   if (value === '')
-    throw new MusterError('bad-input', 'An empty secret is not kept.', { cure: 'Type it, or pipe it in.' });
+    throw new MusterError('bad-input', 'An empty secret is not kept.', { fix: 'Type it, or pipe it in.' });
   deps.vault.seal(nameOf(deps, secret), value);
   recordAct(deps, { what: 'store secret', subject: subjectOf(secret) });
 }
@@ -57,7 +57,7 @@ function credentialSecret(
   const all = stores.sites.list().flatMap(({ id }) => stores.credentials.ofSite(id));
   if (all.length === 0) {
     throw new MusterError('not-found', `There is no credential "${name}".`, {
-      cure: 'Read a site file first: muster plan site.yaml',
+      fix: 'Read a site file first: muster plan site.yaml',
     });
   }
   return { kind: credentialKinds[kind], id: findNamed({ stores }, all, { kind: 'credential', name }).id };
@@ -70,6 +70,6 @@ function registryPassword(deps: SecretDeps, of: string): SecretName {
   const known = Object.keys(cluster.registry.configs);
   if (known.includes(registry)) return { kind: 'registry-password', id: `${cluster.id}/${registry}` };
   throw new MusterError('not-found', `Cluster ${cluster.name} has no registry "${registry}".`, {
-    cure: `Name one of registry.configs in the site file: ${known.join(', ') || 'there is none'}.`,
+    fix: `Name one of registry.configs in the site file: ${known.join(', ') || 'there is none'}.`,
   });
 }

@@ -17,7 +17,7 @@ export function keptTemplates({ stores }: Pick<TemplateDeps, 'stores'>): readonl
   const read = listSchema.safeParse(parsed(stored));
   if (read.success) return read.data;
   throw new MusterError('database-corrupt', 'The templates of topologies that are stored cannot be read.', {
-    cure: 'Restore the database from a backup; clusters and hosts are not concerned.',
+    fix: 'Restore the database from a backup; clusters and hosts are not concerned.',
   });
 }
 
@@ -28,13 +28,13 @@ export function keepTemplate(deps: TemplateDeps, template: Template): void {
       'bad-input',
       `"${template.name}" is one of the templates that are always offered.`,
       {
-        cure: 'Choose another name.',
+        fix: 'Choose another name.',
       },
     );
   }
   const others = keptTemplates(deps).filter(({ name }) => name !== template.name);
   if (others.length >= MOST) {
-    throw new MusterError('bad-input', `There are ${MOST} templates already.`, { cure: 'Drop one first.' });
+    throw new MusterError('bad-input', `There are ${MOST} templates already.`, { fix: 'Drop one first.' });
   }
   write(deps, [...others, template], `keep template ${template.name}`);
 }

@@ -16,7 +16,7 @@ export function targetOfNode(deps: Pick<AppDeps, 'stores'>, nodeId: NodeId): Hos
   const node = deps.stores.nodes.byId(nodeId);
   if (node === null) {
     throw new MusterError('not-found', 'This host is not recorded any more.', {
-      cure: 'Choose another one in the fleet.',
+      fix: 'Choose another one in the fleet.',
     });
   }
   return hostTarget(node, sourcesOf(deps, node.siteId));

@@ -45,7 +45,7 @@ export function saveTopology(deps: TopologyDeps, draft: TopologyDraft): void {
   const refusal = saveRefusal(placing, hosts) ?? firstSettingRefusal(recorded, edits);
   if (refusal !== null) {
     throw new MusterError(placing.busy ? 'run-locked' : 'bad-input', `${refusal.says} ${refusal.why}`, {
-      cure: refusal.cure,
+      fix: refusal.fix,
     });
   }
   const description = descriptionOf(deps, cluster.siteId);
@@ -70,7 +70,7 @@ function editsIn(nodes: readonly Node[], changes: readonly HostChange[]): Readon
       const node = nodes.find(({ id }) => id === nodeId);
       if (node === undefined) {
         throw new MusterError('bad-input', 'A host of the draft is not recorded in this site any more.', {
-          cure: 'Reload the window and draw the change again.',
+          fix: 'Reload the window and draw the change again.',
         });
       }
       const overtaken = settingNames.find(
@@ -80,7 +80,7 @@ function editsIn(nodes: readonly Node[], changes: readonly HostChange[]): Readon
         throw new MusterError(
           'bad-input',
           `${overtaken} of ${node.hostname} is recorded otherwise by now than this window last saw it.`,
-          { cure: 'Look at what is recorded again and save what is still wanted.' },
+          { fix: 'Look at what is recorded again and save what is still wanted.' },
         );
       }
       return [nodeId, realEdit(node, wanted)];
@@ -102,7 +102,7 @@ function checkStanding(cluster: Cluster, hosts: readonly Placed[], changes: read
     const host = hosts.find(({ node }) => node.id === nodeId);
     if (host === undefined) {
       throw new MusterError('bad-input', `A host of the draft cannot be given a place in ${cluster.name}.`, {
-        cure: 'Reload the window and draw the change again.',
+        fix: 'Reload the window and draw the change again.',
       });
     }
     if (wanted.isInitial && wanted.role !== 'server') {
@@ -112,7 +112,7 @@ function checkStanding(cluster: Cluster, hosts: readonly Placed[], changes: read
     throw new MusterError(
       'bad-input',
       `${host.node.hostname} is recorded as ${placeText(host.recorded)} by now; it was ${placeText(was)} as this window last saw it.`,
-      { cure: 'Look at the recorded places again and save what is still wanted.' },
+      { fix: 'Look at the recorded places again and save what is still wanted.' },
     );
   }
 }

@@ -39,12 +39,12 @@ export function giveSecret(deps: SecretDeps, { siteId, kind, id, value }: GivenS
   const wanted = wantedSecrets(deps, siteId).find((one) => one.kind === kind && one.id === id);
   if (wanted === undefined) {
     throw new MusterError('not-found', 'This site needs no such secret any more.', {
-      cure: 'Open the list of its secrets again.',
+      fix: 'Open the list of its secrets again.',
     });
   }
   // A private key keeps its line end; one that came along when a password was pasted goes.
   const secret = value.includes('-----BEGIN ') ? `${value.trimEnd()}\n` : value.replace(/[\r\n]+$/, '');
-  if (secret === '') throw new MusterError('bad-input', 'An empty secret is not kept.', { cure: 'Type it.' });
+  if (secret === '') throw new MusterError('bad-input', 'An empty secret is not kept.', { fix: 'Type it.' });
   if (wanted.isKept) deps.vault.seal({ kind, id }, secret);
   else deps.vault.answer({ kind, id }, secret);
   recordAct(deps, {

@@ -142,6 +142,6 @@ function connectionLost(): MusterError {
 
 function otherVersion(name: string): MusterError {
   return new MusterError('internal', `Muster answered "${name}" in a way this window does not understand.`, {
-    cure: 'Reload the window, so that both are of the same version.',
+    fix: 'Reload the window, so that both are of the same version.',
   });
 }

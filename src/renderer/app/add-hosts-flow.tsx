@@ -51,7 +51,7 @@ export function AddHostsFlow({ connection, fleet, view, onAdded, onClose, onFail
     chooseFiles('.csv,.tsv,.txt', (files) => {
       void readText(files).then((read) => {
         if (read.ok) take(read.text);
-        else setError({ code: 'bad-input', message: read.message, cure: read.cure, retryable: false });
+        else setError({ code: 'bad-input', message: read.message, fix: read.fix, retryable: false });
       });
     });
   return (

@@ -74,7 +74,9 @@ export function App({ connection, fleet, view, draftOf, files }: AppProps) {
         onAsk={setAsking}
         onPlan={plan}
         onRefused={setRefused}
-        onFix={(clusterId, fix) => doFix(fix, { clusterId, fleet: live.known, draftOf, onAsk: setAsking })}
+        onFix={(clusterId, quickFix) =>
+          doFix(quickFix, { clusterId, fleet: live.known, draftOf, onAsk: setAsking })
+        }
         onSiteFiles={setSiteFiles}
       />
       <SiteFileAsks
@@ -108,7 +110,7 @@ function Refused() {
     <main className="sheet-alone">
       <Note tone="ochre" mark="warns" title={<h1>{text.refused.title}</h1>}>
         <p className="say">{text.refused.say}</p>
-        <DoThis steps={text.refused.cure} />
+        <DoThis steps={text.refused.fix} />
       </Note>
     </main>
   );

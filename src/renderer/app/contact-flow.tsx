@@ -137,7 +137,7 @@ export function ContactFlow({ connection, nodes, all, firstSay, onClose }: Conta
           chooseFiles('.txt,.csv', (files) => {
             void readText(files).then((read) => {
               if (read.ok) list(by, read.text);
-              else setError({ code: 'bad-input', message: read.message, cure: read.cure, retryable: false });
+              else setError({ code: 'bad-input', message: read.message, fix: read.fix, retryable: false });
             });
           }),
         )

@@ -1,6 +1,6 @@
 import type { FleetSnapshot } from '../../shared/contract/fleet.ts';
 import type { ClusterId } from '../../shared/model/ids.ts';
-import type { Fix } from '../../shared/rules/fix.ts';
+import type { QuickFix } from '../../shared/rules/fix.ts';
 import { withWay } from '../features/contact/way.ts';
 import type { TopologyStore } from '../stores/view/topology-store.ts';
 import type { FleetAsk } from './fleet-asks.tsx';
@@ -16,15 +16,15 @@ export interface FixPlace {
 }
 
 /** Opens the form that mends something. Names are looked up among the hosts of the cluster: elsewhere another host may be called so. */
-export function doFix(fix: Fix, { clusterId, fleet, draftOf, onAsk }: FixPlace): void {
-  const hosts = 'hosts' in fix ? fix.hosts : [];
+export function doFix(quickFix: QuickFix, { clusterId, fleet, draftOf, onAsk }: FixPlace): void {
+  const hosts = 'hosts' in quickFix ? quickFix.hosts : [];
   const all = fleet?.nodes ?? [];
   const nodes = all.filter((node) => node.clusterId === clusterId && hosts.includes(node.hostname));
-  if (fix.kind === 'contact') {
+  if (quickFix.kind === 'contact') {
     onAsk({ what: 'contact', nodes: withWay(nodes, all) });
     return;
   }
-  if (fix.kind === 'secrets') {
+  if (quickFix.kind === 'secrets') {
     const siteId = fleet?.clusters.find(({ id }) => id === clusterId)?.siteId;
     const site = fleet?.sites.find(({ id }) => id === siteId);
     if (site !== undefined)

@@ -5,7 +5,7 @@ import type { WireError } from '../../shared/model/error.ts';
 import type { ClusterId, NodeId, RunId } from '../../shared/model/ids.ts';
 import type { OperationId, Plan } from '../../shared/model/plan.ts';
 import { isBusy as isBusyRun } from '../../shared/model/run.ts';
-import type { Fix } from '../../shared/rules/fix.ts';
+import type { QuickFix } from '../../shared/rules/fix.ts';
 import { type VotesRow, votesOnTheWay } from '../../shared/rules/votes.ts';
 import type { Connection } from '../api/connection.ts';
 import { planAsText, planRows } from '../features/plan/plan-rows.ts';
@@ -34,12 +34,12 @@ export interface PlanPageProps {
   readonly onLimit: (limit: RunWishesInput['limit']) => void;
   readonly onStarted: (runId: RunId) => void;
   readonly onLeave: () => void;
-  readonly onFix: (fix: Fix) => void;
+  readonly onFix: (quickFix: QuickFix) => void;
   /** What kept the run from beginning, where the screen is gone by then. */
   readonly onRefused: (error: WireError) => void;
 }
 
-const noWishes: RunWishesInput = { pauseBefore: [], pauseBetween: false, skip: [] };
+const defaultRunOptions: RunWishesInput = { pauseBefore: [], pauseBetween: false, skip: [] };
 
 /** The plan screen, joined to the app. */
 export function PlanPage({
@@ -58,7 +58,9 @@ export function PlanPage({
   const state = useConnection(connection);
   const client = state.status === 'open' ? state.client : null;
   const canLimit = operation === 'install';
-  const [wishes, setWishes] = useState<RunWishesInput>(canLimit ? { ...noWishes, limit } : noWishes);
+  const [wishes, setWishes] = useState<RunWishesInput>(
+    canLimit ? { ...defaultRunOptions, limit } : defaultRunOptions,
+  );
   const onWishes = (changed: RunWishesInput) => {
     setWishes(changed);
     if (canLimit) onLimit(changed.limit);

@@ -1,7 +1,7 @@
 import type { WireError } from '../../shared/model/error.ts';
 import type { RunId } from '../../shared/model/ids.ts';
 import type { OperationId } from '../../shared/model/plan.ts';
-import type { Fix } from '../../shared/rules/fix.ts';
+import type { QuickFix } from '../../shared/rules/fix.ts';
 import type { Connection } from '../api/connection.ts';
 import { ResumeDialog } from '../features/run/resume-dialog.tsx';
 import { useFlow } from './use-flow.ts';
@@ -11,7 +11,7 @@ export interface ResumeFlowProps {
   readonly clusterName: string;
   readonly operation: OperationId;
   /** What the run is to do besides its plan; null where it does as planned. */
-  readonly fix: Fix | null;
+  readonly quickFix: QuickFix | null;
   readonly connection: Connection;
   /** The run goes on, or the person went away. */
   readonly onClose: () => void;
@@ -20,14 +20,14 @@ export interface ResumeFlowProps {
 }
 
 /** Names of the hosts that a run is to continue without. */
-function hostsWithout(fix: Fix | null): readonly string[] {
-  return fix?.kind === 'without' ? fix.hosts : [];
+function hostsWithout(quickFix: QuickFix | null): readonly string[] {
+  return quickFix?.kind === 'without' ? quickFix.hosts : [];
 }
 
 /** Asks where the run would go on and what has changed since, shows it, and goes on when told to. */
-export function ResumeFlow({ runId, connection, onClose, onFailed, fix, ...of }: ResumeFlowProps) {
-  const without = hostsWithout(fix);
-  const createsCluster = fix?.kind === 'new-cluster';
+export function ResumeFlow({ runId, connection, onClose, onFailed, quickFix, ...of }: ResumeFlowProps) {
+  const without = hostsWithout(quickFix);
+  const createsCluster = quickFix?.kind === 'new-cluster';
   const { start, ...shown } = useFlow({
     connection,
     ask: (client) => client.call('runs.resumePlan', { runId }),

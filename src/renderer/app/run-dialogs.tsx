@@ -3,7 +3,7 @@ import type { WireError } from '../../shared/model/error.ts';
 import type { RunId } from '../../shared/model/ids.ts';
 import type { ReportFormat } from '../../shared/model/report.ts';
 import { type CancelMode, isBusy } from '../../shared/model/run.ts';
-import type { Fix } from '../../shared/rules/fix.ts';
+import type { QuickFix } from '../../shared/rules/fix.ts';
 import type { Connection } from '../api/connection.ts';
 import { CancelDialog } from '../features/run/cancel-dialog.tsx';
 import { PauseDialog } from '../features/run/pause-dialog.tsx';
@@ -22,7 +22,7 @@ export interface RunDialogsProps {
   readonly connection: Connection;
   readonly asking: Asking;
   /** What the run is to do besides its plan; null where it does as planned. */
-  readonly fix: Fix | null;
+  readonly quickFix: QuickFix | null;
   readonly onCancel: (mode: CancelMode) => void;
   readonly onReport: (format: ReportFormat) => void;
   readonly onClose: () => void;
@@ -30,7 +30,7 @@ export interface RunDialogsProps {
 }
 
 /** What is asked before a run is stopped, goes on, is taken back or reported. */
-export function RunDialogs({ run, asking, fix, onCancel, onReport, ...flow }: RunDialogsProps) {
+export function RunDialogs({ run, asking, quickFix, onCancel, onReport, ...flow }: RunDialogsProps) {
   const { onClose } = flow;
   const isAboutWalk = asking === 'cancel' || asking === 'pause';
   const isOver = isAboutWalk && run !== null && !isBusy(run.snapshot.run);
@@ -41,9 +41,9 @@ export function RunDialogs({ run, asking, fix, onCancel, onReport, ...flow }: Ru
   if (run === null || asking === null) return null;
   const { clusterName, run: row } = run.snapshot;
   if (asking === 'resume')
-    return <ResumeFlow {...flow} clusterName={clusterName} operation={row.operation} fix={fix} />;
+    return <ResumeFlow {...flow} clusterName={clusterName} operation={row.operation} quickFix={quickFix} />;
   if (asking === 'roll-back')
-    return <RollbackFlow {...flow} run={run} without={hostsToSkip(run.snapshot, fix)} />;
+    return <RollbackFlow {...flow} run={run} without={hostsToSkip(run.snapshot, quickFix)} />;
   if (asking === 'report')
     return <ReportDialog clusterName={clusterName} onReport={onReport} onClose={flow.onClose} />;
   if (isOver) return null;

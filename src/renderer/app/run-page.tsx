@@ -4,7 +4,7 @@ import { toWireError, type WireError } from '../../shared/model/error.ts';
 import type { ClusterId, RunId } from '../../shared/model/ids.ts';
 import type { ReportFormat } from '../../shared/model/report.ts';
 import { type CancelMode, isBusy } from '../../shared/model/run.ts';
-import type { Fix } from '../../shared/rules/fix.ts';
+import type { QuickFix } from '../../shared/rules/fix.ts';
 import type { Client } from '../api/client.ts';
 import type { Connection } from '../api/connection.ts';
 import { RunScreen } from '../features/run/run-screen.tsx';
@@ -28,8 +28,8 @@ export interface RunPageProps {
   readonly runId: RunId;
   readonly connection: Connection;
   readonly view: ViewStore;
-  /** Opens the form that cures what a note says. */
-  readonly onFix: (clusterId: ClusterId, fix: Fix) => void;
+  /** Opens the form that fixes what a note says. */
+  readonly onFix: (clusterId: ClusterId, quickFix: QuickFix) => void;
 }
 
 /** The run screen, joined to the app. */
@@ -53,7 +53,7 @@ function FollowedPage({
   const run = live.known?.snapshot;
   const busy = run !== undefined && isBusy(run.run);
   const goesBack = run !== undefined && mayGoBack(run);
-  const { asking, setAsking, fix, open } = useAsking(setFailure);
+  const { asking, setAsking, fix: quickFix, open } = useAsking(setFailure);
   const onCell = useCallback(
     ({ nodeId, phaseId }: SelectedCell) => {
       const step = run?.steps.find((one) => one.nodeId === nodeId && one.phaseId === phaseId);
@@ -143,7 +143,7 @@ function FollowedPage({
         run={live.known}
         connection={connection}
         asking={asking}
-        fix={fix}
+        quickFix={quickFix}
         onCancel={cancel}
         onReport={report}
         onClose={close}
@@ -156,9 +156,9 @@ function FollowedPage({
 /** Which dialog is open, and what it is to fix. */
 function useAsking(setFailure: (failure: null) => void) {
   const [asking, setAsking] = useState<Asking>(null);
-  const [fix, setFix] = useState<Fix | null>(null);
+  const [quickFix, setFix] = useState<QuickFix | null>(null);
   const open = useCallback(
-    (dialog: 'resume' | 'roll-back', toFix: Fix | null = null) => {
+    (dialog: 'resume' | 'roll-back', toFix: QuickFix | null = null) => {
       // What kept an earlier try from beginning says nothing of the next one.
       setFailure(null);
       setFix(toFix);
@@ -166,7 +166,7 @@ function useAsking(setFailure: (failure: null) => void) {
     },
     [setFailure],
   );
-  return { asking, setAsking, fix, open };
+  return { asking, setAsking, fix: quickFix, open };
 }
 
 /** Asks the app to do something. What it answers instead of doing it is kept, to be shown beside the run. */

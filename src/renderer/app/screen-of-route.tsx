@@ -2,7 +2,7 @@ import { lazy, Suspense, useState } from 'react';
 import { useStore } from 'zustand';
 import type { WireError } from '../../shared/model/error.ts';
 import type { ClusterId } from '../../shared/model/ids.ts';
-import type { Fix } from '../../shared/rules/fix.ts';
+import type { QuickFix } from '../../shared/rules/fix.ts';
 import type { Connection } from '../api/connection.ts';
 import type { ReadableFile } from '../features/site-file/read-text.ts';
 import type { Files } from '../features/terminals/sending.ts';
@@ -42,8 +42,8 @@ export interface ScreenOfRouteProps {
   readonly onAsk: (ask: FleetAsk) => void;
   readonly onPlan: (clusterId: ClusterId) => void;
   readonly onRefused: (refused: RefusedStart) => void;
-  /** Opens the form that cures what speaks against a run. */
-  readonly onFix: (clusterId: ClusterId, fix: Fix) => void;
+  /** Opens the form that fixes what speaks against a run. */
+  readonly onFix: (clusterId: ClusterId, quickFix: QuickFix) => void;
   readonly onSiteFiles: (files: readonly ReadableFile[]) => void;
 }
 
@@ -97,7 +97,7 @@ export function ScreenOfRoute({
           onLimit={(limit) => setLimits((before) => ({ ...before, [route.clusterId]: limit }))}
           onStarted={(runId) => go({ screen: 'run', runId })}
           onLeave={toFleet}
-          onFix={(fix) => onFix(route.clusterId, fix)}
+          onFix={(quickFix) => onFix(route.clusterId, quickFix)}
           onRefused={(error) => onRefused({ clusterId: route.clusterId, error })}
         />
       );

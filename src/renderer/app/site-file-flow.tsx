@@ -116,7 +116,7 @@ async function readOffered(client: Client): Promise<Read | null> {
     const file = await client.call('sites.offered', {});
     return file === null ? null : { ok: true, ...file };
   } catch (error) {
-    const { message, cure } = toWireError(error);
-    return { ok: false, message, cure: cure ?? '' };
+    const { message, fix } = toWireError(error);
+    return { ok: false, message, fix: fix ?? '' };
   }
 }

@@ -7,12 +7,12 @@ import { text } from './text.ts';
 export function ErrorNote({
   error,
 }: {
-  error: (Pick<WireError, 'message' | 'cure'> & { readonly code?: string }) | null;
+  error: (Pick<WireError, 'message' | 'fix'> & { readonly code?: string }) | null;
 }) {
   if (error === null) return null;
   return (
     <Note tone="red" mark="blocks" title={visible(error.message)} tag={error.code}>
-      <DoThis steps={error.cure === undefined ? [] : [error.cure]} />
+      <DoThis steps={error.fix === undefined ? [] : [error.fix]} />
     </Note>
   );
 }
@@ -25,7 +25,7 @@ export function ErrorBody({ error }: { readonly error: WireError | null }) {
       <p className="say">
         <b>{visible(error.message)}</b>
       </p>
-      <DoThis steps={error.cure === undefined ? [] : [error.cure]} />
+      <DoThis steps={error.fix === undefined ? [] : [error.fix]} />
       {error.detail === undefined ? null : (
         <>
           <div className="cap">{text.run.evidence}</div>

@@ -17,20 +17,20 @@ export interface FindingNoteProps extends Pick<NoteProps, 'anchor' | 'folded' | 
 
 /** What was found: on whom, what is seen, why it matters and what to do. What a host wrote of it is shown with nothing hidden in it. */
 export function FindingNote({ finding, subjects, children, ...note }: FindingNoteProps) {
-  const { rule, severity, seen, why, cure } = finding;
+  const { rule, severity, fact, why, fix } = finding;
   const blocks = severity === 'block';
   return (
     <Note
       tone={blocks ? 'red' : 'ochre'}
       mark={blocks ? 'blocks' : 'warns'}
-      title={subjects === null ? seen : named(subjects)}
+      title={subjects === null ? fact : named(subjects)}
       tag={rule}
       {...note}
     >
       <p className="say">
-        {subjects === null ? null : <b>{sentence(visible(seen))}</b>} {visible(why)}
+        {subjects === null ? null : <b>{sentence(visible(fact))}</b>} {visible(why)}
       </p>
-      <DoThis steps={cure} />
+      <DoThis steps={fix} />
       {children}
     </Note>
   );

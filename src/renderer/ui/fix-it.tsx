@@ -1,22 +1,22 @@
-import type { Fix } from '../../shared/rules/fix.ts';
+import type { QuickFix } from '../../shared/rules/fix.ts';
 import { text } from './text.ts';
 
 export interface FixItProps {
   /** Null where the window can do nothing about it. */
-  readonly fix: Fix | null;
-  readonly onFix: (fix: Fix) => void;
+  readonly quickFix: QuickFix | null;
+  readonly onFix: (quickFix: QuickFix) => void;
 }
 
 /** The one button of a note that does what the note asks for, and what it touches. */
-export function FixIt({ fix, onFix }: FixItProps) {
-  if (fix === null) return null;
-  const words = text.fix;
+export function FixIt({ quickFix, onFix }: FixItProps) {
+  if (quickFix === null) return null;
+  const words = text.quickFix;
   return (
     <div className="fix-it">
-      <button type="button" className="btn primary" onClick={() => onFix(fix)}>
-        {words.does[fix.kind]}
+      <button type="button" className="btn primary" onClick={() => onFix(quickFix)}>
+        {words.does[quickFix.kind]}
       </button>
-      <p className="small quiet">{words.touches[fix.kind]}</p>
+      <p className="small quiet">{words.touches[quickFix.kind]}</p>
     </div>
   );
 }

@@ -68,8 +68,8 @@ export function DoThis({ steps }: { steps: readonly string[] }) {
 }
 
 /** What to do about an error, where it is one sentence; nothing where it has none. */
-export function Cure({ of }: { of: { readonly cure?: string | undefined } }) {
-  return of.cure === undefined ? null : <p className="say">{visible(cureInWindow(of.cure))}</p>;
+export function Fix({ of }: { of: { readonly fix?: string | undefined } }) {
+  return of.fix === undefined ? null : <p className="say">{visible(cureInWindow(of.fix))}</p>;
 }
 
 export interface LegendProps {

@@ -4,8 +4,8 @@ import type { Finding } from '../../shared/model/finding.ts';
 export function sameFindings(findings: readonly Finding[]): readonly (readonly [Finding, ...Finding[]])[] {
   const groups = new Map<string, [Finding, ...Finding[]]>();
   for (const finding of findings) {
-    const { rule, severity, seen, why, cure } = finding;
-    const key = JSON.stringify([rule, severity, seen, why, cure]);
+    const { rule, severity, fact, why, fix } = finding;
+    const key = JSON.stringify([rule, severity, fact, why, fix]);
     const group = groups.get(key);
     if (group === undefined) groups.set(key, [finding]);
     else group.push(finding);

@@ -55,9 +55,9 @@ export const logText = {
     runs: (span: string) => `It has run for ${span}.`,
     back: 'What can be undone',
     reversal: {
-      'way-back': 'Can be rolled back.',
+      reversible: 'Can be rolled back.',
       nothing: 'Changes nothing, so there is nothing to roll back.',
-      'no-way-back': 'Cannot be rolled back.',
+      irreversible: 'Cannot be rolled back.',
     },
     findings: 'Found on it',
     skip: (why: string) => `Left out: ${why}`,

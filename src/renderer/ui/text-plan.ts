@@ -15,9 +15,9 @@ export const planText = {
   oneByOne: 'one by one',
   batches: (n: number) => `${n} batches`,
   back: {
-    'way-back': 'can be undone',
+    reversible: 'can be undone',
     nothing: 'changes nothing',
-    'no-way-back': 'no undo',
+    irreversible: 'no undo',
   },
   undo: 'Rollback',
   noReturn: (title: string) =>

@@ -31,10 +31,10 @@ export const topologyText = {
     bootstraps: (host: string) => `${host} joins through nobody: it bootstraps the cluster.`,
     spare: (host: string) => `${host} is in no cluster, so it joins through nobody.`,
     why: 'One address is written on all members, so that they keep finding the cluster when a server goes: the cluster’s own, or the initial server’s.',
-    cureInitial:
+    fixInitial:
       'Make another server the initial one (I), or give the cluster an API address in its site file.',
-    cureAddress: 'Change the API address of the cluster in its site file.',
-    cureSpare: 'Drop it on a role first.',
+    fixAddress: 'Change the API address of the cluster in its site file.',
+    fixSpare: 'Drop it on a role first.',
   },
   makeInitialHere: 'Make it the initial server',
   isInitial: 'bootstraps the cluster',

@@ -72,8 +72,8 @@ const telling: ReadonlySet<StepStatus> = new Set([
   'waiting',
   'failed',
   'interrupted',
-  'undoing',
-  'undo-failed',
+  'rolling-back',
+  'rollback-failed',
 ]);
 
 /** Whether a fleet has to speak of a step; the others are at rest, and 2 000 nodes would not fit with them. */

@@ -10,7 +10,7 @@ export const errorCodeSchema = z.enum([
   'bundle-unreadable',
   'cancelled',
   'cluster-api',
-  'cluster-leased',
+  'cluster-locked',
   'database-busy',
   'database-corrupt',
   'database-from-future',
@@ -22,7 +22,7 @@ export const errorCodeSchema = z.enum([
   'host-unreachable',
   'internal',
   'jump-host',
-  'lease-lost',
+  'lock-lost',
   'node-failed',
   'not-found',
   'preflight-blocked',
@@ -43,7 +43,7 @@ export const wireErrorSchema = z.object({
   /** One sentence: what is wrong and where. */
   message: z.string(),
   /** What a person can do about it. */
-  cure: z.string().optional(),
+  fix: z.string().optional(),
   /** Evidence for the curious: stderr, journal lines, an exit code. Never a secret. */
   detail: z.string().optional(),
   /** The host that a connection or login failed for. A step on one host can fail because of another. */
@@ -55,7 +55,7 @@ export type WireError = z.infer<typeof wireErrorSchema>;
 
 /** What a {@link MusterError} is made from; `cause` stays in the process. */
 export interface MusterErrorOptions {
-  readonly cure?: string | undefined;
+  readonly fix?: string | undefined;
   readonly detail?: string | undefined;
   readonly host?: string | undefined;
   readonly retryable?: boolean | undefined;
@@ -66,7 +66,7 @@ export interface MusterErrorOptions {
 export class MusterError extends Error {
   override readonly name = 'MusterError';
   readonly code: ErrorCode;
-  readonly cure: string | undefined;
+  readonly fix: string | undefined;
   readonly detail: string | undefined;
   readonly host: string | undefined;
   readonly retryable: boolean;
@@ -74,7 +74,7 @@ export class MusterError extends Error {
   constructor(code: ErrorCode, message: string, options: MusterErrorOptions = {}) {
     super(message, options.cause === undefined ? undefined : { cause: options.cause });
     this.code = code;
-    this.cure = options.cure;
+    this.fix = options.fix;
     this.detail = options.detail;
     this.host = options.host;
     this.retryable = options.retryable ?? false;
@@ -84,12 +84,12 @@ export class MusterError extends Error {
 /** Turns anything thrown into the form that is stored and sent. A foreign error becomes `internal` with its message kept. */
 export function toWireError(error: unknown): WireError {
   if (error instanceof MusterError) {
-    const { code, message, cure, detail, host, retryable } = error;
+    const { code, message, fix, detail, host, retryable } = error;
     return {
       code,
       message,
       retryable,
-      ...(cure && { cure }),
+      ...(fix && { fix }),
       ...(detail && { detail }),
       ...(host && { host }),
     };

@@ -18,10 +18,10 @@ export const findingSchema = z.object({
   severity: severitySchema,
   subject: findingSubjectSchema,
   /** What was seen, one clause with the value. */
-  seen: z.string(),
+  fact: z.string(),
   /** Why it matters. */
   why: z.string(),
   /** What to do, in order. */
-  cure: z.array(z.string()),
+  fix: z.array(z.string()),
 });
 export type Finding = z.infer<typeof findingSchema>;

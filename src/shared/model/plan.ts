@@ -28,8 +28,8 @@ export const plannedPhaseSchema = z.object({
   deadlineMs: z.number().int().positive(),
   /** What taking it back would do, or why it cannot be taken back. */
   undo: z.string(),
-  /** Whether rollback has something to do for it: `way-back`; nothing was changed (`nothing`); no way back exists (`no-way-back`). */
-  reversal: z.enum(['way-back', 'nothing', 'no-way-back']).default('no-way-back'),
+  /** Whether rollback has something to do for it: `reversible`; nothing was changed (`nothing`); no way back exists (`irreversible`). */
+  reversal: z.enum(['reversible', 'nothing', 'irreversible']).default('irreversible'),
   /** Why a person left it out; null for a phase that is done. */
   skip: z.string().nullable().default(null),
   /** Whether the run stands still before it until somebody says go on. */
@@ -49,7 +49,7 @@ export const planSchema = z.object({
   /** Version of Muster that made it. */
   madeWith: z.string().default('unknown'),
   /** What was wanted, setting by setting ("cluster.version", "nodes.s1.role"), so that a later change can be named. No secret is in it. */
-  wanted: z.record(z.string(), z.string()).default({}),
+  desired: z.record(z.string(), z.string()).default({}),
   /** Install stage of the cluster when the plan was made; a rollback never goes back further. */
   stageBefore: installStageSchema.default('none'),
   /** Whether the run stands still after each group of steps that changed a host. */

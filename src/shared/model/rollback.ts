@@ -3,7 +3,7 @@ import { clusterIdSchema, nodeIdSchema, runIdSchema, stepIdSchema } from './ids.
 
 /**
  * One step of a rollback. `undo`: what this run changed is rolled back. `nothing`: it stays, because this run did not change it or it was
- * there before. `no-way-back`: this run changed it, and that cannot be undone. `words` says what is restored, or why it stays.
+ * there before. `irreversible`: this run changed it, and that cannot be undone. `words` says what is restored, or why it stays.
  */
 export const rollbackItemSchema = z.object({
   stepId: stepIdSchema,
@@ -11,7 +11,7 @@ export const rollbackItemSchema = z.object({
   /** Null for a step on the cluster. */
   nodeId: nodeIdSchema.nullable(),
   title: z.string(),
-  verdict: z.enum(['undo', 'nothing', 'no-way-back']),
+  verdict: z.enum(['undo', 'nothing', 'irreversible']),
   words: z.string(),
 });
 export type RollbackItem = z.infer<typeof rollbackItemSchema>;

@@ -50,21 +50,21 @@ export function needsPerson(status: RunStatus): status is NeedyRunStatus {
 export type RestingRunStatus = Exclude<RunStatus, BusyRunStatus>;
 
 /**
- * `held`: the post-condition was there before we did anything; recorded, not repeated. `skipped`: a person decided so, with a reason.
- * `undoing`, `undone`, `undo-failed`: taking it back is under way, proved, or stopped with an error.
+ * `unchanged`: the post-condition was there before we did anything; recorded, not repeated. `skipped`: a person decided so, with a reason.
+ * `rolling-back`, `rolled-back`, `rollback-failed`: taking it back is under way, proved, or stopped with an error.
  */
 export const stepStatusSchema = z.enum([
   'pending',
   'running',
   'waiting',
-  'held',
+  'unchanged',
   'done',
   'failed',
   'interrupted',
   'skipped',
-  'undoing',
-  'undone',
-  'undo-failed',
+  'rolling-back',
+  'rolled-back',
+  'rollback-failed',
 ]);
 export type StepStatus = z.infer<typeof stepStatusSchema>;
 
@@ -75,8 +75,8 @@ export const phaseStatusSchema = z.enum([
   'done',
   'failed',
   'skipped',
-  'undoing',
-  'undone',
+  'rolling-back',
+  'rolled-back',
 ]);
 export type PhaseStatus = z.infer<typeof phaseStatusSchema>;
 

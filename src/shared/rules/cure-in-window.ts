@@ -11,11 +11,11 @@ const owning: ReadonlySet<string> = new Set(['up', 'down', 'plan', 'check', 'unl
 const named = /\bmuster (db \w+|\w+)/g;
 
 /**
- * A cure as a person in front of a window is to read it. Cures name commands; some of them the window has a button for, and others
+ * A fix as a person in front of a window is to read it. Fixes name commands; some of them the window has a button for, and others
  * cannot run while it is open, since one process at a time has the database.
  */
-export function cureInWindow(cure: string): string {
-  const commands = new Set([...cure.matchAll(named)].map(([, command = '']) => command));
+export function cureInWindow(fix: string): string {
+  const commands = new Set([...fix.matchAll(named)].map(([, command = '']) => command));
   const here = [...commands].flatMap((command) => buttons[command] ?? []);
   const sentences = [
     ...(here.length === 0 ? [] : [`Here that is ${here.join(' or ')}.`]),
@@ -23,6 +23,6 @@ export function cureInWindow(cure: string): string {
       ? ['The command is for a terminal, once this Muster is ended: one at a time has the database.']
       : []),
   ];
-  if (sentences.length === 0) return cure;
-  return `${cure}${/[.!?)]$/.test(cure) ? '' : '.'} ${sentences.join(' ')}`;
+  if (sentences.length === 0) return fix;
+  return `${fix}${/[.!?)]$/.test(fix) ? '' : '.'} ${sentences.join(' ')}`;
 }

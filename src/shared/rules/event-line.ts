@@ -56,8 +56,8 @@ function tell(body: RunEventBody): Told {
     case 'step':
       return tellStep(body);
     case 'finding': {
-      const { severity, rule, subject, seen, cure } = body.finding;
-      return { level: findingLevels[severity], text: `${rule} ${subject.name}: ${seen}`, more: cure };
+      const { severity, rule, subject, fact, fix } = body.finding;
+      return { level: findingLevels[severity], text: `${rule} ${subject.name}: ${fact}`, more: fix };
     }
     case 'node':
       return { level: 'info', nodeId: body.nodeId, text: `node is ${body.status} now` };
@@ -69,7 +69,7 @@ function tell(body: RunEventBody): Told {
 function tellStep(body: Extract<RunEventBody, { type: 'step' }>): Told {
   const { status, phaseId, nodeId, attempt, waitingFor, lastReason, error } = body;
   const about = { level: stepLevels[status], phaseId, nodeId };
-  if (waitingFor !== null && (status === 'waiting' || status === 'undoing')) {
+  if (waitingFor !== null && (status === 'waiting' || status === 'rolling-back')) {
     return {
       ...about,
       level: 'progress',
@@ -82,8 +82,8 @@ function tellStep(body: Extract<RunEventBody, { type: 'step' }>): Told {
 
 function withError(text: string, error: WireError | null): Pick<Told, 'text' | 'more'> {
   if (error === null) return { text };
-  const { message, detail, cure } = error;
-  return { text: `${text}: ${message}`, more: [detail, cure].filter((part) => part !== undefined) };
+  const { message, detail, fix } = error;
+  return { text: `${text}: ${message}`, more: [detail, fix].filter((part) => part !== undefined) };
 }
 
 /** A line for people: time, level, phase, node, text; what belongs below it is indented. No character of a host can steer a terminal. */
@@ -132,15 +132,15 @@ export const phaseStandings: Readonly<Record<PhaseStatus, string>> = {
   done: 'done',
   failed: 'failed',
   skipped: 'left out',
-  undoing: 'being rolled back',
-  undone: 'rolled back',
+  'rolling-back': 'being rolled back',
+  'rolled-back': 'rolled back',
 };
 
 /** The same behind "phase", at the moment it came to that. */
 const phaseWords: Readonly<Record<PhaseStatus, string>> = {
   ...phaseStandings,
   running: 'begins',
-  undoing: 'is being rolled back',
+  'rolling-back': 'is being rolled back',
 };
 
 const phaseLevels: Readonly<Record<PhaseStatus, LogLevel>> = {
@@ -149,8 +149,8 @@ const phaseLevels: Readonly<Record<PhaseStatus, LogLevel>> = {
   done: 'success',
   failed: 'error',
   skipped: 'info',
-  undoing: 'info',
-  undone: 'success',
+  'rolling-back': 'info',
+  'rolled-back': 'success',
 };
 
 /** A step in words that fit behind "step". */
@@ -158,28 +158,28 @@ export const stepWords: Readonly<Record<StepStatus, string>> = {
   pending: 'pending',
   running: 'begins',
   waiting: 'waits',
-  held: 'already so',
+  unchanged: 'already so',
   done: 'proved',
   failed: 'failed',
   interrupted: 'interrupted',
   skipped: 'left out',
-  undoing: 'is being rolled back',
-  undone: 'rolled back',
-  'undo-failed': 'not rolled back',
+  'rolling-back': 'is being rolled back',
+  'rolled-back': 'rolled back',
+  'rollback-failed': 'not rolled back',
 };
 
 const stepLevels: Readonly<Record<StepStatus, LogLevel>> = {
   pending: 'debug',
   running: 'info',
   waiting: 'progress',
-  held: 'success',
+  unchanged: 'success',
   done: 'success',
   failed: 'error',
   interrupted: 'warn',
   skipped: 'info',
-  undoing: 'info',
-  undone: 'success',
-  'undo-failed': 'error',
+  'rolling-back': 'info',
+  'rolled-back': 'success',
+  'rollback-failed': 'error',
 };
 
 const findingLevels = { block: 'error', warn: 'warn', ok: 'debug' } as const;

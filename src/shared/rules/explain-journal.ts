@@ -8,7 +8,7 @@ export interface JournalExplanation {
   readonly fatal: boolean;
   /** One sentence for people. */
   readonly meaning: string;
-  readonly cure: string;
+  readonly fix: string;
   /** The last line that said so, without the logger's own time and level. */
   readonly line: string;
   /** How many lines said so. */
@@ -46,14 +46,14 @@ export function explainJournal(lines: readonly string[]): readonly JournalExplan
     if (text === null || text.kind === 'noise') continue;
     const count = (found.get(text.id)?.count ?? 0) + 1;
     found.delete(text.id);
-    const { id, meaning, cure } = text;
-    found.set(id, { id, fatal: text.kind === 'fatal', meaning, cure, line: messageOf(line), count });
+    const { id, meaning, fix } = text;
+    found.set(id, { id, fatal: text.kind === 'fatal', meaning, fix, line: messageOf(line), count });
   }
   const latestFirst = [...found.values()].reverse();
   return latestFirst.toSorted((a, b) => Number(b.fatal) - Number(a.fatal));
 }
 
-/** The latest explanation that waiting does not cure, or null. */
+/** The latest explanation that waiting does not fix, or null. */
 export function fatalIn(lines: readonly string[]): JournalExplanation | null {
   return explainJournal(lines).find((explanation) => explanation.fatal) ?? null;
 }

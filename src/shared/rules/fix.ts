@@ -2,7 +2,7 @@ import type { ErrorCode, WireError } from '../model/error.ts';
 import type { Finding } from '../model/finding.ts';
 
 /** What the window can do itself about something that speaks against a run: each opens a form, and nothing is changed before it is confirmed there. */
-export type Fix =
+export type QuickFix =
   /** Compare host keys, pin them, and log in. */
   | { readonly kind: 'contact'; readonly hosts: readonly string[] }
   /** Give the secrets of the site. */
@@ -16,8 +16,8 @@ export type Fix =
   /** Confirm that no earlier cluster of this name is left. */
   | { readonly kind: 'new-cluster' };
 
-/** Rules whose cure is a setting that Muster keeps. What lies on the host, or in the bundle, is not Muster's to mend. */
-const kinds: Readonly<Record<string, Exclude<Fix['kind'], 'without'>>> = {
+/** Rules whose fix is a setting that Muster keeps. What lies on the host, or in the bundle, is not Muster's to mend. */
+const kinds: Readonly<Record<string, Exclude<QuickFix['kind'], 'without'>>> = {
   /** Hosts can be logged in to. */
   F101: 'contact',
   /** The address is on the host. */
@@ -34,8 +34,8 @@ const kinds: Readonly<Record<string, Exclude<Fix['kind'], 'without'>>> = {
   F148: 'new-cluster',
 };
 
-/** The form that cures a finding; null where none does. @param hosts those it was found on. Pure. */
-export function fixOfFinding({ rule, subject }: Finding, hosts: readonly string[]): Fix | null {
+/** The form that fixes a finding; null where none does. @param hosts those it was found on. Pure. */
+export function quickFixForFinding({ rule, subject }: Finding, hosts: readonly string[]): QuickFix | null {
   const kind = kinds[rule];
   if (kind === undefined) return null;
   if (kind === 'topology' || kind === 'secrets' || kind === 'new-cluster') return { kind };
@@ -45,7 +45,10 @@ export function fixOfFinding({ rule, subject }: Finding, hosts: readonly string[
 const contact: ReadonlySet<ErrorCode> = new Set(['host-key-unknown', 'host-key-changed', 'host-login']);
 
 /** The form that fixes the error of a step; null if there is none. @param stepHost null for a step of the cluster. Pure. */
-export function fixOfError(error: Pick<WireError, 'code' | 'host'>, stepHost: string | null): Fix | null {
+export function quickFixForError(
+  error: Pick<WireError, 'code' | 'host'>,
+  stepHost: string | null,
+): QuickFix | null {
   const { code, host = stepHost } = error;
   if (host !== null && contact.has(code)) return { kind: 'contact', hosts: [host] };
   if (host !== null && code === 'host-unreachable') return { kind: 'without', hosts: [host] };

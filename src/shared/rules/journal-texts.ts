@@ -1,6 +1,6 @@
 /**
  * Texts that RKE2 and K3s write to the journal and what they mean (both share the supervisor's code, so the texts are the same).
- * `fatal` is a state that waiting does not cure: somebody has to change something. `waiting` may pass by itself and is worth
+ * `fatal` is a state that waiting does not fix: somebody has to change something. `waiting` may pass by itself and is worth
  * showing as the last reason seen. `noise` belongs to every healthy start.
  */
 export interface JournalText {
@@ -9,10 +9,10 @@ export interface JournalText {
   readonly pattern: RegExp;
   /** One sentence. */
   readonly meaning: string;
-  readonly cure: string;
+  readonly fix: string;
 }
 
-type Row = readonly [id: string, pattern: RegExp, meaning: string, cure: string];
+type Row = readonly [id: string, pattern: RegExp, meaning: string, fix: string];
 
 const tokens: readonly Row[] = [
   [
@@ -238,7 +238,7 @@ const noise: readonly Row[] = [
 ].map((text, index) => [`noise-${index + 1}`, new RegExp(text, 'i'), 'Part of every start.', ''] as const);
 
 function rows(kind: JournalText['kind'], table: readonly Row[]): readonly JournalText[] {
-  return table.map(([id, pattern, meaning, cure]) => ({ id, kind, pattern, meaning, cure }));
+  return table.map(([id, pattern, meaning, fix]) => ({ id, kind, pattern, meaning, fix }));
 }
 
 /**

@@ -19,7 +19,7 @@ export function redactBody(body: RunEventBody, redact: Redact): RunEventBody {
       };
     case 'finding': {
       const { finding } = body;
-      return { ...body, finding: { ...finding, seen: redact(finding.seen), cure: finding.cure.map(redact) } };
+      return { ...body, finding: { ...finding, fact: redact(finding.fact), fix: finding.fix.map(redact) } };
     }
     case 'phase':
     case 'node':
@@ -31,11 +31,11 @@ export function redactBody(body: RunEventBody, redact: Redact): RunEventBody {
 /** The same for the error of an outcome. */
 export function redactError<T extends WireError | null>(error: T, redact: Redact): T | WireError {
   if (error === null) return error;
-  const { message, cure, detail } = error;
+  const { message, fix, detail } = error;
   return {
     ...error,
     message: redact(message),
-    ...(cure !== undefined && { cure: redact(cure) }),
+    ...(fix !== undefined && { fix: redact(fix) }),
     ...(detail !== undefined && { detail: redact(detail) }),
   };
 }

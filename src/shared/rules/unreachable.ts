@@ -24,7 +24,8 @@ export function unreachableHosts(
   nameOf: (id: NodeId) => string | undefined,
 ): readonly string[] {
   const names = steps.flatMap(({ status, nodeId, error }) => {
-    if ((status !== 'failed' && status !== 'undo-failed') || error?.code !== 'host-unreachable') return [];
+    if ((status !== 'failed' && status !== 'rollback-failed') || error?.code !== 'host-unreachable')
+      return [];
     return error.host ?? (nodeId === null ? undefined : nameOf(nodeId)) ?? [];
   });
   return [...new Set(names)];

@@ -23,7 +23,7 @@ export interface VoteStep {
 /** What is known of the votes after a step has moved. A server that is being worked on is not known to vote. */
 export function votesAfter(before: VotesSeen | null, step: VoteStep, at: string): VotesSeen | null {
   const { phaseId, nodeId, status } = step;
-  const proved = status === 'done' || status === 'held';
+  const proved = status === 'done' || status === 'unchanged';
   if (phaseId === provesAll) return proved && before !== null ? { ...before, at } : before;
   if (!provesOne.has(phaseId) || nodeId === null) return before;
   const others = before?.nodeIds.filter((id) => id !== nodeId) ?? [];

@@ -135,8 +135,8 @@ const bareHost = { staged: false, prepared: false, names: [], installed: false, 
 function moved(step: SavedStep, body: Extract<RunEventBody, { type: 'step' }>, at: string): SavedStep {
   const { status, attempt, waitingFor, lastReason, error } = body;
   const said = { ...step, status, attempt, waitingFor, lastReason, error };
-  if (status === 'undoing') return { ...said, undoStartedAt: at, undoFinishedAt: null };
-  if (status === 'undone' || status === 'undo-failed') return { ...said, undoFinishedAt: at };
+  if (status === 'rolling-back') return { ...said, undoStartedAt: at, undoFinishedAt: null };
+  if (status === 'rolled-back' || status === 'rollback-failed') return { ...said, undoFinishedAt: at };
   const begins = status === 'running';
   const before = begins ? (step.before ?? bareHost) : step.before;
   const ends = !begins && status !== 'waiting' && status !== 'pending';

@@ -47,7 +47,7 @@ export const tokenError: WireError = {
   code: 'node-failed',
   message:
     'km7-a3 cannot join: the token CA hash does not match the cluster, the initial server was reinstalled.',
-  cure: 'Give km7-a3 the token of the new CA: start the same install again, it writes the token anew.',
+  fix: 'Give km7-a3 the token of the new CA: start the same install again, it writes the token anew.',
   detail:
     'rke2-agent[4127]: level=error msg="token CA hash does not match the Cluster CA certificate hash: 1f0c… != 9be4…"\nsystemd: rke2-agent.service: Main process exited, code=exited, status=1/FAILURE',
   retryable: false,
@@ -83,7 +83,7 @@ export async function playInstall(play: Play): Promise<void> {
 const processEnded: WireError = {
   code: 'cancelled',
   message: 'The process that did this ended before the outcome was known.',
-  cure: 'Go on with: muster resume (it looks at the hosts first, and goes on from what they show)',
+  fix: 'Go on with: muster resume (it looks at the hosts first, and goes on from what they show)',
   retryable: true,
 };
 
@@ -165,7 +165,7 @@ async function playStep(play: Play, place: Place, say: Say): Promise<StepStatus>
     return 'failed';
   }
   const held = phase.id === 'stage-bundle' && index === 0;
-  say(body(held ? 'held' : 'done'));
+  say(body(held ? 'unchanged' : 'done'));
   move('active');
   return 'done';
 }
@@ -213,9 +213,9 @@ function sayFindings(say: Say): void {
         rule: 'F101',
         severity: 'ok',
         subject: { kind: 'node', name },
-        seen: 'reachable',
+        fact: 'reachable',
         why: '',
-        cure: [],
+        fix: [],
       },
     });
   }
@@ -228,8 +228,8 @@ export const lateDisk: RunEventBody = {
     rule: 'F207',
     severity: 'warn',
     subject: { kind: 'node', name: 'km7-s3' },
-    seen: 'fsync takes 14 ms at p99, wanted below 10',
+    fact: 'fsync takes 14 ms at p99, wanted below 10',
     why: 'etcd changes its leader when the disk is late; likely under load.',
-    cure: ['Put etcd on /dev/nvme0n1, which is empty.'],
+    fix: ['Put etcd on /dev/nvme0n1, which is empty.'],
   },
 };

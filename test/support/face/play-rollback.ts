@@ -20,7 +20,7 @@ export interface PlayedWayBack {
 const stuck = {
   code: 'host-unreachable',
   message: 'km7-s3 does not answer.',
-  cure: 'Look at the cable of km7-s3. Then go on taking it back.',
+  fix: 'Look at the cable of km7-s3. Then go on taking it back.',
   retryable: true,
 } as const;
 
@@ -32,17 +32,17 @@ export async function playRollback(play: PlayedWayBack): Promise<void> {
   for (const phase of plan.phases) {
     const items = phase.batches.flat().filter(({ verdict }) => verdict === 'undo');
     if (items.length === 0) continue;
-    say({ type: 'phase', phaseId: phase.id, status: 'undoing' });
+    say({ type: 'phase', phaseId: phase.id, status: 'rolling-back' });
     for (const item of items) {
-      say(stepBody(item, 'undoing'));
+      say(stepBody(item, 'rolling-back'));
       if (!(await undone(play, item))) {
-        say(stepBody(item, 'undo-failed'), { type: 'phase', phaseId: phase.id, status: 'failed' });
+        say(stepBody(item, 'rollback-failed'), { type: 'phase', phaseId: phase.id, status: 'failed' });
         say({ type: 'run', status: 'needs-attention', error: stuck });
         return;
       }
-      say(stepBody(item, 'undone'));
+      say(stepBody(item, 'rolled-back'));
     }
-    say({ type: 'phase', phaseId: phase.id, status: 'undone' });
+    say({ type: 'phase', phaseId: phase.id, status: 'rolled-back' });
   }
   for (const { nodeId } of stepsToUndo(plan)) {
     if (nodeId === null) continue;
@@ -65,9 +65,12 @@ async function undone({ pace, sticks, signal }: PlayedWayBack, { stepId }: Rollb
   }
 }
 
-function stepBody(item: RollbackItem, status: 'undoing' | 'undone' | 'undo-failed'): RunEventBody {
+function stepBody(
+  item: RollbackItem,
+  status: 'rolling-back' | 'rolled-back' | 'rollback-failed',
+): RunEventBody {
   const { stepId, phaseId, nodeId } = item;
-  const error = status === 'undo-failed' ? stuck : null;
+  const error = status === 'rollback-failed' ? stuck : null;
   return {
     type: 'step',
     stepId,

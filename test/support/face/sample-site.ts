@@ -108,7 +108,7 @@ export function samplePlan(
   nodes: readonly Node[],
   { operation, wishes }: Pick<PlanRequest, 'operation' | 'wishes'> = {
     operation: 'install',
-    wishes: noWishes,
+    wishes: defaultRunOptions,
   },
 ): Plan {
   const desired = { site: sampleSite.site, cluster: wanted, nodes, bundle: null, targets: new Map() };
@@ -123,7 +123,7 @@ export function samplePlan(
   });
 }
 
-const noWishes = { pauseBefore: [], pauseBetween: false, skip: [] };
+const defaultRunOptions = { pauseBefore: [], pauseBetween: false, skip: [] };
 
 /** What a look ahead says of the first hosts. */
 export function sampleLook(nodes: readonly Node[]): readonly LookLine[] {
@@ -160,7 +160,7 @@ export const sampleFindings: Finding[] = (
   rule,
   severity: 'block',
   subject: { kind: 'node', name },
-  seen,
+  fact: seen,
   why: 'An install would stop here.',
-  cure: ['Look at it.'],
+  fix: ['Look at it.'],
 }));

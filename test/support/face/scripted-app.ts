@@ -150,7 +150,7 @@ export function scriptedApp(options: ScriptedAppOptions): ScriptedApp {
       if (options.holdBefore === 'start') {
         await opened;
         throw new MusterError('run-locked', 'Cluster km7 has a run under way.', {
-          cure: 'Wait for its end.',
+          fix: 'Wait for its end.',
         });
       }
       const cluster = clusters.find(({ id }) => id === clusterId);
@@ -219,7 +219,7 @@ export function scriptedApp(options: ScriptedAppOptions): ScriptedApp {
         throw new MusterError('run-mismatch', `Run ${runId} has gone on since the list was made.`);
       if (options.holdBefore === 'rollback') {
         await opened;
-        throw new MusterError('cluster-leased', 'Cluster km7 is locked by mika@other.');
+        throw new MusterError('cluster-locked', 'Cluster km7 is locked by mika@other.');
       }
       const stop = new AbortController();
       stops.set(runId, stop);

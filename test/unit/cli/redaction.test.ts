@@ -83,9 +83,9 @@ it('no secret is in any file or any word about a run', async () => {
       rule: 'F101',
       severity: 'warn' as const,
       subject: { kind: 'node' as const, name: 'server-1' },
-      seen: `config holds ${token}`,
+      fact: `config holds ${token}`,
       why: 'It should not.',
-      cure: [`Remove ${password}`],
+      fix: [`Remove ${password}`],
     };
     stores.findings.replace(runId, [finding]);
     journal.append(runId, [{ type: 'finding', finding }]);
@@ -97,7 +97,7 @@ it('no secret is in any file or any word about a run', async () => {
     const error = {
       code: 'node-failed' as const,
       message: `server-1: exit 1: ${token}`,
-      cure: `Try ${password}`,
+      fix: `Try ${password}`,
       detail: output.text(),
       retryable: false,
     };

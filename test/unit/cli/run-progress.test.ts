@@ -31,7 +31,7 @@ function told(
   return written;
 }
 
-const step = (id: string, status: 'done' | 'skipped' | 'undone' | 'undo-failed'): RunEventBody => ({
+const step = (id: string, status: 'done' | 'skipped' | 'rolled-back' | 'rollback-failed'): RunEventBody => ({
   type: 'step',
   stepId: stepIdSchema.parse(id),
   phaseId: id.slice(0, id.indexOf('/')),
@@ -88,7 +88,12 @@ it('tells of phases that are taken back, in the order they are', () => {
   const text = told(
     phases,
     [],
-    [phaseIs('two', 'undoing'), step('two/a', 'undone'), phaseIs('two', 'undone'), phaseIs('one', 'undoing')],
+    [
+      phaseIs('two', 'rolling-back'),
+      step('two/a', 'rolled-back'),
+      phaseIs('two', 'rolled-back'),
+      phaseIs('one', 'rolling-back'),
+    ],
   );
   expect(text.split('\n')).toEqual([
     '[2/2] Rolling back: TWO',
@@ -101,7 +106,11 @@ it('tells of phases that are taken back, in the order they are', () => {
 
 it('tells of what is taken back in a phase that this run had left out', () => {
   const phases = [phaseOn('one', ['a', 'b'], { skip: 'by hand' })];
-  const bodies = [phaseIs('one', 'undoing'), step('one/a', 'undone'), step('one/b', 'undo-failed')];
+  const bodies = [
+    phaseIs('one', 'rolling-back'),
+    step('one/a', 'rolled-back'),
+    step('one/b', 'rollback-failed'),
+  ];
   expect(told(phases, [], bodies).split('\n')).toEqual([
     '[1/1] Rolling back: ONE',
     '      a  rolled back',

@@ -187,9 +187,9 @@ describe('texts of hosts', () => {
         rule: 'F101',
         severity: 'warn',
         subject: { kind: 'node', name: 's1' },
-        seen: `system ${steering}`,
+        fact: `system ${steering}`,
         why: 'Because.',
-        cure: [],
+        fix: [],
       },
     ]);
     expect(line).toBe(`  warns  F101 s1: system ${harmless}. Because.`);

@@ -18,7 +18,7 @@ import { scriptedApp } from '../../support/face/scripted-app.ts';
 
 describe('an error that ends the app', () => {
   it('is told with what to do about it, where that is known', () => {
-    const locked = new MusterError('database-busy', 'Another Muster works here.', { cure: 'End it first.' });
+    const locked = new MusterError('database-busy', 'Another Muster works here.', { fix: 'End it first.' });
     expect(lastWords(locked)).toBe('Another Muster works here.\n\nEnd it first.');
     expect(lastWords(new Error('The disk is full.'))).toBe('The disk is full.');
     expect(lastWords('no window')).toBe('no window');

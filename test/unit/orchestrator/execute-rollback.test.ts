@@ -8,7 +8,7 @@ import { openDatabase } from '../../../src/main/store/open-database.ts';
 import { MusterError } from '../../../src/shared/model/error.ts';
 import type { RunId } from '../../../src/shared/model/ids.ts';
 import { type EngineWorld, engineWorld } from '../../support/engine-world.ts';
-import { dieTakingBack, operationOf, takeBack } from '../../support/rollback-world.ts';
+import { dieTakingBack, operationOf, rollback } from '../../support/rollback-world.ts';
 import { type ToyWorld, toyPhase } from '../../support/toy-phase.ts';
 import { type ToyWayBackOptions, withWayBack } from '../../support/toy-way-back.ts';
 
@@ -57,12 +57,12 @@ describe('taking a run back', () => {
   it('goes through the groups in exact reverse, proves each, and leaves nothing', async () => {
     const phases = phasesWith({ looks: 2 });
     const id = await installed(phases);
-    const result = await takeBack(world, id, operationOf(phases));
+    const result = await rollback(world, id, operationOf(phases));
     expect(result).toEqual({ status: 'rolled-back', error: null, undone: 8 });
     expect(toys.log).toEqual(reverse);
     expect(toys.done.size).toBe(0);
-    expect(new Set(Object.values(statuses(id)))).toEqual(new Set(['undone']));
-    expect(new Set(world.journal.phases(id).map(({ status }) => status))).toEqual(new Set(['undone']));
+    expect(new Set(Object.values(statuses(id)))).toEqual(new Set(['rolled-back']));
+    expect(new Set(world.journal.phases(id).map(({ status }) => status))).toEqual(new Set(['rolled-back']));
     expect(world.journal.run(id)).toMatchObject({ status: 'rolled-back', error: null });
     expect(nodeStatuses()).toEqual(['removed', 'removed', 'removed', 'removed']);
     expect(stage()).toBe('none');
@@ -71,7 +71,7 @@ describe('taking a run back', () => {
   it('hands a phase all its groups at once where that keeps its own order', async () => {
     const phases = phasesWith({ asOne: true });
     const id = await installed(phases);
-    expect(await takeBack(world, id, operationOf(phases))).toMatchObject({
+    expect(await rollback(world, id, operationOf(phases))).toMatchObject({
       status: 'rolled-back',
       undone: 8,
     });
@@ -82,14 +82,14 @@ describe('taking a run back', () => {
     const phases = phasesWith();
     const id = await installed(phases);
     const [prepare, servers, agents] = phases;
-    if (prepare?.takeBack === undefined || servers === undefined || agents === undefined)
+    if (prepare?.rollback === undefined || servers === undefined || agents === undefined)
       throw new Error('toys');
     const rows: string[][] = [];
-    const { undo } = prepare.takeBack;
+    const { undo } = prepare.rollback;
     const watched: ChangingPhase = {
       ...prepare,
-      takeBack: {
-        ...prepare.takeBack,
+      rollback: {
+        ...prepare.rollback,
         undo: (ctx, batch, tools) => {
           const ids = new Set<string>(batch.map((step) => step.id));
           const steps = world.journal.steps(id).filter(({ stepId }) => ids.has(stepId));
@@ -98,8 +98,8 @@ describe('taking a run back', () => {
         },
       },
     };
-    await takeBack(world, id, operationOf([watched, servers, agents]));
-    expect(rows).toEqual([['undoing', 'undoing', 'undoing', 'undoing']]);
+    await rollback(world, id, operationOf([watched, servers, agents]));
+    expect(rows).toEqual([['rolling-back', 'rolling-back', 'rolling-back', 'rolling-back']]);
   });
 
   it('lets go of what it holds after the last step, before it writes that it is rolled back', async () => {
@@ -108,8 +108,8 @@ describe('taking a run back', () => {
     const seen: unknown[] = [];
     const letGo = async () =>
       void seen.push(world.journal.run(id)?.status, new Set(Object.values(statuses(id))));
-    await takeBack(world, id, operationOf(phases), { letGo });
-    expect(seen).toEqual(['rolling-back', new Set(['undone'])]);
+    await rollback(world, id, operationOf(phases), { letGo });
+    expect(seen).toEqual(['rolling-back', new Set(['rolled-back'])]);
   });
 
   it('does not act on what is gone already', async () => {
@@ -117,9 +117,9 @@ describe('taking a run back', () => {
     const id = await installed(phases);
     toys.done.delete('agents/a1');
     toys.done.delete('servers/s2');
-    expect((await takeBack(world, id, operationOf(phases))).status).toBe('rolled-back');
+    expect((await rollback(world, id, operationOf(phases))).status).toBe('rolled-back');
     expect(toys.log).toEqual(['undo agents: a2', 'undo servers: s1', 'undo prepare: a2 a1 s2 s1']);
-    expect(statuses(id)).toMatchObject({ 'agents/a1': 'undone', 'servers/s2': 'undone' });
+    expect(statuses(id)).toMatchObject({ 'agents/a1': 'rolled-back', 'servers/s2': 'rolled-back' });
     expect(nodeStatuses()).toEqual(['removed', 'removed', 'removed', 'removed']);
   });
 
@@ -133,10 +133,12 @@ describe('taking a run back', () => {
     };
     const phases = phasesWith({}, { gate });
     const id = await installed(phases);
-    expect((await takeBack(world, id, operationOf(phases))).status).toBe('rolled-back');
+    expect((await rollback(world, id, operationOf(phases))).status).toBe('rolled-back');
     const waits = world.journal
       .events(id, 0, 1000)
-      .flatMap(({ body }) => (body.type === 'step' && body.status === 'undoing' ? [body.lastReason] : []));
+      .flatMap(({ body }) =>
+        body.type === 'step' && body.status === 'rolling-back' ? [body.lastReason] : [],
+      );
     expect(waits).toContain('look 2');
   });
 });
@@ -146,13 +148,13 @@ describe('a step that cannot be taken back', () => {
     const fails = new Set(['a1']);
     const phases = phasesWith({ fails });
     const id = await installed(phases);
-    const result = await takeBack(world, id, operationOf(phases));
+    const result = await rollback(world, id, operationOf(phases));
     expect(result).toMatchObject({ status: 'needs-attention', undone: 1 });
     expect(result.error?.message).toBe('a1: the toy is stuck');
-    expect(result.error?.cure).toBe(`Pull harder. Then continue the rollback: muster rollback ${id}`);
+    expect(result.error?.fix).toBe(`Pull harder. Then continue the rollback: muster rollback ${id}`);
     expect(statuses(id)).toMatchObject({
-      'agents/a1': 'undo-failed',
-      'agents/a2': 'undone',
+      'agents/a1': 'rollback-failed',
+      'agents/a2': 'rolled-back',
       'servers/s1': 'done',
     });
     expect(world.journal.run(id)?.status).toBe('needs-attention');
@@ -160,7 +162,7 @@ describe('a step that cannot be taken back', () => {
 
     fails.clear();
     toys.log.length = 0;
-    expect((await takeBack(world, id, operationOf(phases))).status).toBe('rolled-back');
+    expect((await rollback(world, id, operationOf(phases))).status).toBe('rolled-back');
     expect(toys.log).toEqual(['undo agents: a1', ...reverse.slice(1)]);
     expect(nodeStatuses()).toEqual(['removed', 'removed', 'removed', 'removed']);
     expect(stage()).toBe('none');
@@ -170,32 +172,32 @@ describe('a step that cannot be taken back', () => {
     const lost = new Set(['a2']);
     const phases = phasesWith({ lost });
     const id = await installed(phases);
-    const result = await takeBack(world, id, operationOf(phases));
+    const result = await rollback(world, id, operationOf(phases));
     expect(result.error).toMatchObject({ code: 'host-unreachable', message: 'a2 does not answer.' });
     expect(toys.log).toEqual(['undo agents: a1']);
-    expect(statuses(id)).toMatchObject({ 'agents/a1': 'undone', 'agents/a2': 'undo-failed' });
+    expect(statuses(id)).toMatchObject({ 'agents/a1': 'rolled-back', 'agents/a2': 'rollback-failed' });
     lost.clear();
-    expect((await takeBack(world, id, operationOf(phases))).status).toBe('rolled-back');
+    expect((await rollback(world, id, operationOf(phases))).status).toBe('rolled-back');
   });
 
   it('is waited for by its group also where the journal takes one outcome no more', async () => {
     const phases = phasesWith({}, { looks: 5 });
     const id = await installed(phases);
     const full = new MusterError('disk-full', "The laptop's disk is full.");
-    const result = await takeBack(world, id, operationOf(phases), {
+    const result = await rollback(world, id, operationOf(phases), {
       crash: (point, { stepId }) => {
         if (point === 'undo-acted' && stepId === 'prepare/s1') throw full;
       },
     });
     expect(result).toMatchObject({ status: 'needs-attention', error: { code: 'disk-full' } });
-    const left = Object.entries(statuses(id)).filter(([, status]) => status !== 'undone');
-    expect(left).toEqual([['prepare/s1', 'undoing']]);
+    const left = Object.entries(statuses(id)).filter(([, status]) => status !== 'rolled-back');
+    expect(left).toEqual([['prepare/s1', 'rolling-back']]);
   });
 
   it('says what it waited for when time runs out', async () => {
     const phases = phasesWith({ looks: 1_000_000 });
     const { run } = await world.run({ phases }, { deadlineMs: 300 });
-    const result = await takeBack(world, run.id, operationOf(phases));
+    const result = await rollback(world, run.id, operationOf(phases));
     expect(result).toMatchObject({ status: 'needs-attention', error: { code: 'deadline' } });
     expect(result.error?.message).toContain('Rolling back "Toy agents"');
     expect(result.error?.message).toMatch(/a[12] to be quiet/);
@@ -207,7 +209,7 @@ describe('somebody who stops it', () => {
     const stop = new AbortController();
     const phases = phasesWith();
     const id = await installed(phases);
-    const result = await takeBack(world, id, operationOf(phases), {
+    const result = await rollback(world, id, operationOf(phases), {
       ctx: rootContext({ stopSoon: stop.signal }),
       crash: (point, { stepId }) => {
         if (point === 'undo-settled' && stepId === 'servers/s2') stop.abort(cancelledError());
@@ -215,9 +217,9 @@ describe('somebody who stops it', () => {
     });
     expect(result).toMatchObject({ status: 'needs-attention', error: { code: 'cancelled' } });
     expect(result.error?.message).toBe('Rollback stopped as requested: 3 of 8 steps are rolled back.');
-    expect(result.error?.cure).toContain(`muster rollback ${id}`);
-    expect(statuses(id)).toMatchObject({ 'servers/s1': 'done', 'servers/s2': 'undone' });
-    expect((await takeBack(world, id, operationOf(phases))).status).toBe('rolled-back');
+    expect(result.error?.fix).toContain(`muster rollback ${id}`);
+    expect(statuses(id)).toMatchObject({ 'servers/s1': 'done', 'servers/s2': 'rolled-back' });
+    expect((await rollback(world, id, operationOf(phases))).status).toBe('rolled-back');
     expect(toys.log).toEqual(reverse);
   });
 
@@ -230,7 +232,7 @@ describe('somebody who stops it', () => {
     const phases = phasesWith({ gate });
     const id = await installed(phases);
     const ctx = rootContext({ stopSoon: stop.signal });
-    const result = await takeBack(world, id, operationOf(phases), { ctx });
+    const result = await rollback(world, id, operationOf(phases), { ctx });
     expect(result).toMatchObject({ status: 'needs-attention', error: { code: 'cancelled' } });
     expect(toys.log).toEqual([]);
   });
@@ -239,12 +241,12 @@ describe('somebody who stops it', () => {
     const stop = new AbortController();
     const phases = phasesWith({ looks: 1_000_000 });
     const id = await installed(phases);
-    const result = await takeBack(world, id, operationOf(phases), {
+    const result = await rollback(world, id, operationOf(phases), {
       ctx: rootContext({ signal: stop.signal }),
       crash: (point) => point === 'undo-acted' && stop.abort(cancelledError()),
     });
     expect(result).toMatchObject({ status: 'needs-attention', error: { code: 'cancelled' } });
-    expect(statuses(id)).toMatchObject({ 'agents/a1': 'undo-failed', 'servers/s1': 'done' });
+    expect(statuses(id)).toMatchObject({ 'agents/a1': 'rollback-failed', 'servers/s1': 'done' });
   });
 });
 
@@ -265,13 +267,13 @@ describe('a part of a run', () => {
     const { run, status } = await world.run({ phases: failing });
     expect(status).toBe('stopped');
     toys.log.length = 0;
-    const result = await takeBack(world, run.id, operationOf(failing), { limit: { kind: 'only-failed' } });
+    const result = await rollback(world, run.id, operationOf(failing), { limit: { kind: 'only-failed' } });
     expect(result).toMatchObject({ status: 'stopped', error: null, undone: 2 });
     expect(toys.log).toEqual(['undo prepare: a1']);
     expect(statuses(run.id)).toMatchObject({
-      'agents/a1': 'undone',
+      'agents/a1': 'rolled-back',
       'agents/a2': 'done',
-      'prepare/a1': 'undone',
+      'prepare/a1': 'rolled-back',
       'prepare/a2': 'done',
     });
     expect(nodeStatuses()).toEqual(['active', 'active', 'pending', 'active']);
@@ -288,7 +290,7 @@ describe('a part of a run', () => {
     const phases = phasesWith();
     const id = await installed(phases);
     const limit = { kind: 'to', phaseId: 'servers' } as const;
-    const result = await takeBack(world, id, operationOf(phases), { limit });
+    const result = await rollback(world, id, operationOf(phases), { limit });
     expect(result).toMatchObject({ status: 'stopped', error: null, undone: 2 });
     expect(toys.log).toEqual(['undo agents: a2 a1']);
     expect(stage()).toBe('agents');
@@ -303,7 +305,7 @@ describe('what has to be before it begins', () => {
     const phases = phasesWith();
     const id = await installed(phases);
     const before = () => Promise.reject(new MusterError('disk-full', 'No room for evidence.'));
-    await expect(takeBack(world, id, operationOf(phases), { before })).rejects.toMatchObject({
+    await expect(rollback(world, id, operationOf(phases), { before })).rejects.toMatchObject({
       code: 'disk-full',
     });
     expect(toys.log).toEqual([]);
@@ -316,7 +318,7 @@ describe('what has to be before it begins', () => {
     const before = () => Promise.reject(new MusterError('disk-full', 'No room for evidence.'));
     const seen: unknown[] = [];
     const letGo = async () => void seen.push(world.journal.run(id)?.status);
-    await expect(takeBack(world, id, operationOf(phases), { before, letGo })).rejects.toThrow('No room');
+    await expect(rollback(world, id, operationOf(phases), { before, letGo })).rejects.toThrow('No room');
     expect(seen).toEqual(['rolling-back']);
   });
 
@@ -331,7 +333,7 @@ describe('what has to be before it begins', () => {
       stuck: new Set(['s1']),
     });
     const phases = [{ ...never, everyTime: true }, ...phasesWith()];
-    await expect(takeBack(world, run.id, operationOf(phases))).rejects.toMatchObject({ code: 'deadline' });
+    await expect(rollback(world, run.id, operationOf(phases))).rejects.toMatchObject({ code: 'deadline' });
     expect(world.journal.run(run.id)).toMatchObject({ status: 'done', error: null });
   });
 
@@ -340,7 +342,7 @@ describe('what has to be before it begins', () => {
     const phases = [{ ...hold, everyTime: true }, ...phasesWith()];
     const id = await installed(phases);
     const before = async () => void toys.log.push('evidence');
-    expect((await takeBack(world, id, operationOf(phases), { before })).status).toBe('rolled-back');
+    expect((await rollback(world, id, operationOf(phases), { before })).status).toBe('rolled-back');
     expect(toys.log).toEqual(['hold: s1', 'evidence', ...reverse]);
     expect(statuses(id)['hold/s1']).toBe('done');
   });
@@ -352,9 +354,9 @@ describe('a run of which another one has taken a part away since', () => {
     const first = await installed(phases);
     await dieTakingBack(world, first, operationOf(phases), { dies: (point) => point === 'undo-settled' });
     const second = await installed(phases);
-    expect((await takeBack(world, second, operationOf(phases))).status).toBe('rolled-back');
-    expect((await takeBack(world, first, operationOf(phases))).status).toBe('rolled-back');
-    expect(world.journal.phases(first).map(({ status }) => status)).toEqual(['undone']);
+    expect((await rollback(world, second, operationOf(phases))).status).toBe('rolled-back');
+    expect((await rollback(world, first, operationOf(phases))).status).toBe('rolled-back');
+    expect(world.journal.phases(first).map(({ status }) => status)).toEqual(['rolled-back']);
   });
 });
 
@@ -373,11 +375,11 @@ describe('a process that dies while taking back', () => {
       };
       await dieTakingBack(world, id, operationOf(phases), { dies });
       expect(world.journal.run(id)?.status).toBe('needs-attention');
-      expect(Object.values(statuses(id))).not.toContain('undoing');
-      expect((await takeBack(world, id, operationOf(phases))).status).toBe('rolled-back');
+      expect(Object.values(statuses(id))).not.toContain('rolling-back');
+      expect((await rollback(world, id, operationOf(phases))).status).toBe('rolled-back');
       expect(toys.done.size).toBe(0);
-      expect(new Set(Object.values(statuses(id)))).toEqual(new Set(['undone']));
-      expect(new Set(world.journal.phases(id).map(({ status }) => status))).toEqual(new Set(['undone']));
+      expect(new Set(Object.values(statuses(id)))).toEqual(new Set(['rolled-back']));
+      expect(new Set(world.journal.phases(id).map(({ status }) => status))).toEqual(new Set(['rolled-back']));
       expect(nodeStatuses()).toEqual(['removed', 'removed', 'removed', 'removed']);
       expect(stage()).toBe('none');
       for (const { id: nodeId } of world.desired.nodes) {

@@ -39,14 +39,16 @@ describe('a run', () => {
     const second = await world.run({ phases });
     expect(second.status).toBe('unchanged');
     expect(toys.log).toEqual([]);
-    expect(new Set(Object.values(statuses(world.journal.steps(second.run.id))))).toEqual(new Set(['held']));
+    expect(new Set(Object.values(statuses(world.journal.steps(second.run.id))))).toEqual(
+      new Set(['unchanged']),
+    );
   });
 
   it('carries on after a failure without repeating what is proved', async () => {
     const broken = await world.run({ phases: [toyPhase(toys, { size: 1, fails: new Set(['s3']) })] });
     expect(broken.status).toBe('stopped');
     expect(broken.error?.message).toBe('s3: the toy broke');
-    expect(broken.error?.cure).toBe('Get another.');
+    expect(broken.error?.fix).toBe('Get another.');
     expect(toys.log).toEqual(['toy: s1', 'toy: s2', 'toy: s3']);
     toys.log.length = 0;
     const second = await world.run({ phases: [toyPhase(toys, { size: 1 })] });
@@ -70,7 +72,7 @@ describe('a run', () => {
   });
 
   it('does nothing to what it cannot look at, and says why', async () => {
-    const torn = new MusterError('remote-command', 's2 does not say.', { cure: 'Look there.' });
+    const torn = new MusterError('remote-command', 's2 does not say.', { fix: 'Look there.' });
     const toy = toyPhase(toys);
     const verify: ChangingPhase['verify'] = (ctx, step, tools) =>
       nodeOf(step).hostname === 's2' ? Promise.reject(torn) : toy.verify(ctx, step, tools);
@@ -93,7 +95,7 @@ describe('a run', () => {
     };
     const phases = [{ ...toy, verify }];
     const first = await world.run({ phases });
-    expect(world.journal.steps(first.run.id).map(({ status }) => status)).toEqual(['held']);
+    expect(world.journal.steps(first.run.id).map(({ status }) => status)).toEqual(['unchanged']);
     faults.push(away, away, away);
     expect((await world.run({ phases })).error).toMatchObject({ code: 'host-unreachable' });
     faults.push(new TypeError('undefined is not a host'));
@@ -148,7 +150,7 @@ describe('a run', () => {
     });
     const phases = [toyPhase(toys, { stuck: new Set(['s1']) }), toyPhase(toys, { id: 'later' })];
     const result = await world.run({ phases }, { ctx: rootContext({ signal: stop.signal }) });
-    expect(result).toMatchObject({ status: 'cancelled', error: { cure: 'Go on with: muster resume edge' } });
+    expect(result).toMatchObject({ status: 'cancelled', error: { fix: 'Go on with: muster resume edge' } });
     expect(statuses(world.journal.steps(result.run.id))).toMatchObject({
       'toy/s1': 'interrupted',
       'later/s1': 'pending',

@@ -7,7 +7,7 @@ import { cancelledError, rootContext } from '../../../src/main/platform/call-con
 import { MusterError } from '../../../src/shared/model/error.ts';
 import type { RunId } from '../../../src/shared/model/ids.ts';
 import { type EngineWorld, engineWorld } from '../../support/engine-world.ts';
-import { operationOf, planBack, takeBack } from '../../support/rollback-world.ts';
+import { operationOf, planBack, rollback } from '../../support/rollback-world.ts';
 import { type ToyWorld, toyPhase } from '../../support/toy-phase.ts';
 import { withWayBack } from '../../support/toy-way-back.ts';
 
@@ -111,8 +111,8 @@ describe('a run that goes on', () => {
     const [step] = journal.steps(first.run.id).filter(({ stepId }) => stepId === 'two/a2');
     if (step === undefined) throw new Error('no such step');
     journal.startUndo(first.run.id, step.stepId);
-    journal.settleUndo(first.run.id, step.stepId, { status: 'undone', output: null });
-    journal.settlePhaseUndo(first.run.id, 'two', 'undone');
+    journal.settleUndo(first.run.id, step.stepId, { status: 'rolled-back', output: null });
+    journal.settlePhaseUndo(first.run.id, 'two', 'rolled-back');
     journal.settleRun(first.run.id, 'stopped', null);
     toys.done.delete('two/a2');
     toys.log.length = 0;
@@ -140,7 +140,7 @@ describe('a run that goes on', () => {
     toys.log.length = 0;
     expect((await world.resume(id, { phases })).status).toBe('done');
     expect(toys.log).toEqual(['toy: a1', 'toy: a2']);
-    expect(rows(id).slice(1, 3)).toEqual(['toy/s2 done 1', 'toy/s3 held 0']);
+    expect(rows(id).slice(1, 3)).toEqual(['toy/s2 done 1', 'toy/s3 unchanged 0']);
   });
 
   it('acts again on what it began itself, also where that cannot be looked at any more', async () => {
@@ -158,14 +158,14 @@ describe('a run that goes on', () => {
     const toy = withWayBack(toyPhase(toys, { nodes: ({ nodes }) => nodes.slice(0, 1) }), toys);
     const first = toyPhase(toys, { id: 'first', nodes: ({ nodes }) => nodes.slice(0, 1) });
     const { run } = await world.run({ phases: [first, toy] });
-    await takeBack(world, run.id, operationOf([first, toy]), { limit: { kind: 'to', phaseId: 'first' } });
+    await rollback(world, run.id, operationOf([first, toy]), { limit: { kind: 'to', phaseId: 'first' } });
     const torn = new MusterError('remote-command', 's1 does not say.');
     const blind = { ...toy, verify: () => Promise.reject(torn) };
     expect(await world.resume(run.id, { phases: [first, blind] })).toMatchObject({
       status: 'stopped',
       error: { message: 's1 does not say.' },
     });
-    expect(rows(run.id)).toEqual(['first/s1 done 1', 'toy/s1 undone 1']);
+    expect(rows(run.id)).toEqual(['first/s1 done 1', 'toy/s1 rolled-back 1']);
     expect(planBack(world, run.id, operationOf([first, toy])).phases).toMatchObject([
       { id: 'toy', batches: [[{ verdict: 'nothing' }]] },
       { id: 'first' },

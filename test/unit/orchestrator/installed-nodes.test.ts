@@ -81,7 +81,7 @@ async function judge(world: World): Promise<readonly string[]> {
     // The comparison uses nothing else.
   } as unknown as CompareTools;
   const findings = await judgeInstalledNodes(rootContext(), [node], tools);
-  return findings.map(({ rule, severity, subject, seen }) => `${rule} ${severity} ${subject.name}: ${seen}`);
+  return findings.map(({ rule, severity, subject, fact }) => `${rule} ${severity} ${subject.name}: ${fact}`);
 }
 
 const file = 'F145 block s1: tlsSans is a on the host, but the site file says b';

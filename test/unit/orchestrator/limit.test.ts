@@ -58,7 +58,7 @@ describe('a limit', () => {
 
   it('blocks if an installed server has lost its data and is not selected', () => {
     expect(judgeLimit(seenWith(sampleFacts()), ['a1'])).toMatchObject([
-      { severity: 'block', seen: expect.stringContaining('s1') },
+      { severity: 'block', fact: expect.stringContaining('s1') },
     ]);
   });
 });
@@ -91,7 +91,7 @@ describe('a broken server outside the limit', () => {
   it('keeps another server from joining', async () => {
     expect(await serversAreVoting(rootContext(), joining, toolsWith(['s3']))).toMatchObject({
       state: 'not-yet',
-      cure: expect.stringContaining('while s2 is down'),
+      fix: expect.stringContaining('while s2 is down'),
     });
   });
 });

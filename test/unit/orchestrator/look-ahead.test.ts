@@ -9,7 +9,7 @@ import type {
   PreviewTools,
   Verdict,
 } from '../../../src/main/orchestrator/engine/phase.ts';
-import { noWishes } from '../../../src/main/orchestrator/engine/wishes.ts';
+import { defaultRunOptions } from '../../../src/main/orchestrator/engine/wishes.ts';
 import { nodeOf, together } from '../../../src/main/orchestrator/phases/steps.ts';
 import { cancelledError, rootContext } from '../../../src/main/platform/call-context.ts';
 import { MusterError } from '../../../src/shared/model/error.ts';
@@ -40,7 +40,7 @@ async function look(phases: readonly Phase[], { ctx, skip, deadlineMs = 2000 }: 
     findings: [],
     deadlines: () => deadlineMs,
     madeAt: new Date(0).toISOString(),
-    wishes: { ...noWishes, ...(skip && { skip }) },
+    wishes: { ...defaultRunOptions, ...(skip && { skip }) },
   });
   const lines: LookLine[] = [];
   // These phases look at a made-up world; of the tools they use nothing else.
@@ -73,7 +73,7 @@ function looking(verify: () => Promise<Verdict>, id = 'seeing'): ObservingPhase 
 }
 
 const isSo = async (): Promise<Verdict> => ({ state: 'holds', evidence: 'as it should be' });
-const isBroken = new MusterError('node-failed', 'it broke', { cure: 'Mend it.' });
+const isBroken = new MusterError('node-failed', 'it broke', { fix: 'Mend it.' });
 
 function previewing(preview: Omit<Preview, 'nodeId'>): NonNullable<ChangingPhase['preview']> {
   return async (_ctx, batch) => batch.map((step) => ({ ...preview, nodeId: step.nodeId }));
@@ -152,12 +152,12 @@ describe('looking ahead', () => {
       state: 'not-yet',
       waitingFor: 'rain',
       reason: 'sun',
-      cure: 'Dance.',
+      fix: 'Dance.',
     });
     const { error } = await look([looking(notYet)], { deadlineMs: 30 });
     expect(error?.code).toBe('deadline');
     expect(error?.message).toMatch(/waiting for rain; last seen: sun$/);
-    expect(error?.cure).toBe('Dance.');
+    expect(error?.fix).toBe('Dance.');
   });
 
   it('tells what a person left out with the reason', async () => {

@@ -192,7 +192,7 @@ describe('a gate that keeps nodes from joining', () => {
     expect(verdict).toMatchObject({
       state: 'not-yet',
       waitingFor: 'node s1 to be Ready',
-      cure: expect.stringMatching(/^Start s1 again.*kubectl delete node s1/),
+      fix: expect.stringMatching(/^Start s1 again.*kubectl delete node s1/),
     });
   });
 });

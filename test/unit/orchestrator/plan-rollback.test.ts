@@ -5,7 +5,7 @@ import { MusterError } from '../../../src/shared/model/error.ts';
 import type { RunId } from '../../../src/shared/model/ids.ts';
 import { type RollbackPlan, rollbackItems, stepsToUndo } from '../../../src/shared/model/rollback.ts';
 import { type EngineWorld, engineWorld } from '../../support/engine-world.ts';
-import { operationOf, planBack, takeBack } from '../../support/rollback-world.ts';
+import { operationOf, planBack, rollback } from '../../support/rollback-world.ts';
 import { thrownBy } from '../../support/thrown.ts';
 import { type ToyWorld, toyPhase } from '../../support/toy-phase.ts';
 import { withWayBack } from '../../support/toy-way-back.ts';
@@ -78,10 +78,10 @@ describe('the list of what is taken back', () => {
   });
 
   it('says of what has no way back why it stays', async () => {
-    const { takeBack: _none, ...oneWay } = withWayBack(toyPhase(toys, { id: 'one-way' }), toys);
+    const { rollback: _none, ...oneWay } = withWayBack(toyPhase(toys, { id: 'one-way' }), toys);
     const phases = [...prepareAnd(2), { ...oneWay, undo: 'The letter is sent.' }];
     const plan = planBack(world, await ran(phases), operationOf(phases));
-    expect(rollbackItems(plan)[0]).toMatchObject({ verdict: 'no-way-back', words: 'The letter is sent.' });
+    expect(rollbackItems(plan)[0]).toMatchObject({ verdict: 'irreversible', words: 'The letter is sent.' });
     expect(undone(plan)).toHaveLength(6);
   });
 });
@@ -130,7 +130,7 @@ describe('what was there before this run', () => {
     const phases: readonly ChangingPhase[] = [{ ...prepare, before: async () => ({ ...state }) }];
     const id = await ran([...phases, toyPhase(toys, { id: 'late', fails: new Set(['a2']) })]);
     const all = [...phases, toyPhase(toys, { id: 'late' })];
-    await takeBack(world, id, operationOf(all), { limit: { kind: 'only-failed' } });
+    await rollback(world, id, operationOf(all), { limit: { kind: 'only-failed' } });
     state.round = 2;
     await world.resume(id, { phases: all });
     const found = new Map(world.journal.steps(id).map(({ stepId, before }) => [String(stepId), before]));
@@ -140,16 +140,16 @@ describe('what was there before this run', () => {
 
   it('decides how a step is rolled back, and whether it stays', async () => {
     const [prepare, join] = prepareAnd(2);
-    if (prepare?.takeBack === undefined || join === undefined) throw new Error('toys');
+    if (prepare?.rollback === undefined || join === undefined) throw new Error('toys');
     const before: ChangingPhase['before'] = async (_ctx, { node }) => ({ was: node?.hostname ?? '' });
-    const takeBackHere: ChangingPhase['takeBack'] = {
-      ...prepare.takeBack,
+    const takeBackHere: ChangingPhase['rollback'] = {
+      ...prepare.rollback,
       planUndo: ({ was }) =>
         was === 's1'
           ? { does: 'keep', words: 'It was there.' }
           : { does: 'restore', ...(was === 'a1' && { words: 'Restores the names.' }) },
     };
-    const phases = [{ ...prepare, before, takeBack: takeBackHere }, join];
+    const phases = [{ ...prepare, before, rollback: takeBackHere }, join];
     const plan = planBack(world, await ran(phases), operationOf(phases));
     const words = rollbackItems(plan).flatMap((item) => (item.phaseId === 'prepare' ? [item.words] : []));
     expect(words).toEqual(['Forget it.', 'Restores the names.', 'It was there.']);
@@ -185,7 +185,7 @@ describe('a part of the list', () => {
     journal.beginRollback(id, run.owner);
     const joined = journal.steps(id).find(({ stepId }) => stepId === 'join/a2');
     if (joined === undefined) throw new Error('no step');
-    journal.settleUndo(id, joined.stepId, { status: 'undone', output: null });
+    journal.settleUndo(id, joined.stepId, { status: 'rolled-back', output: null });
     journal.reap(() => false);
     const plan = planBack(world, id, operationOf(phases), { kind: 'only-failed' });
     expect(undone(plan)).toEqual(['prepare/a2']);
@@ -207,7 +207,7 @@ describe('a part of the list', () => {
     const error = thrownBy(() => planBack(world, id, operationOf(phases), { kind: 'to', phaseId: 'moon' }));
     expect(error).toMatchObject({
       code: 'bad-input',
-      cure: 'Name the phase that is to stay, one of: prepare, join.',
+      fix: 'Name the phase that is to stay, one of: prepare, join.',
     });
   });
 });
@@ -230,7 +230,7 @@ describe('a run that cannot be read as it was meant', () => {
       initialServer: null,
     };
     const error = thrownBy(() => planRollback({ past: strange, ...request }));
-    expect(error).toMatchObject({ code: 'run-mismatch', cure: expect.stringContaining('muster down edge') });
+    expect(error).toMatchObject({ code: 'run-mismatch', fix: expect.stringContaining('muster down edge') });
   });
 
   it('a phase that the code does not have is refused', async () => {

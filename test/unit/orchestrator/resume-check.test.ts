@@ -5,7 +5,7 @@ import {
   resumeChanges,
   resumePoint,
 } from '../../../src/main/orchestrator/engine/resume-check.ts';
-import { standingOf } from '../../../src/main/orchestrator/engine/standing.ts';
+import { readRunState } from '../../../src/main/orchestrator/engine/standing.ts';
 import type { Run } from '../../../src/shared/model/run.ts';
 import { type EngineWorld, engineWorld } from '../../support/engine-world.ts';
 import { type ToyWorld, toyPhase } from '../../support/toy-phase.ts';
@@ -34,7 +34,7 @@ async function question(changes: Partial<ResumeQuestion> = {}): Promise<ResumeQu
   return {
     run: stored,
     operation: operation(),
-    standing: standingOf(world.journal, run),
+    standing: readRunState(world.journal, run),
     desired: world.desired,
     left: [],
     here: { version: stored.plan.madeWith, host: stored.owner.host, editedSiteFile: null },
@@ -63,7 +63,7 @@ describe('the point where a run goes on', () => {
     );
     const run = world.journal.run(id);
     if (run === null) throw new Error('no run');
-    expect(resumePoint(run, standingOf(world.journal, run))).toBeNull();
+    expect(resumePoint(run, readRunState(world.journal, run))).toBeNull();
   });
 });
 
@@ -139,7 +139,7 @@ describe('what nobody can accept', () => {
       {
         code: 'run-mismatch',
         message: expect.stringContaining('a plan of form 99'),
-        cure: 'Go on with the Muster that made it (7.0.0); or make a new plan: muster up site.yaml (what is done is recognised and not repeated).',
+        fix: 'Go on with the Muster that made it (7.0.0); or make a new plan: muster up site.yaml (what is done is recognised and not repeated).',
       },
     );
   });
@@ -170,7 +170,7 @@ describe('what nobody can accept', () => {
     expect(refusal({ ...asked, desired: { ...world.desired, nodes } })).toMatchObject({
       code: 'run-mismatch',
       message: 'The plan has work for a2, which the site file no longer names.',
-      cure: expect.stringMatching(/^Put them back .*; or make a new plan: muster up site\.yaml/),
+      fix: expect.stringMatching(/^Put them back .*; or make a new plan: muster up site\.yaml/),
     });
   });
 });
@@ -193,7 +193,7 @@ describe('accepting', () => {
         code: 'run-mismatch',
         message: 'Since this run was planned: The site file says something else.',
         detail: 'cluster.cni: a',
-        cure: 'Put the site file back as it was and read it in (muster plan site.yaml); or make a new plan, muster up site.yaml (what is done is recognised and not repeated); or go on with the old plan all the same: muster resume edge --accept site-file --accept laptop',
+        fix: 'Put the site file back as it was and read it in (muster plan site.yaml); or make a new plan, muster up site.yaml (what is done is recognised and not repeated); or go on with the old plan all the same: muster resume edge --accept site-file --accept laptop',
       }),
     );
   });

@@ -5,7 +5,7 @@ import { nodeOf, together } from '../../../src/main/orchestrator/phases/steps.ts
 import { MusterError } from '../../../src/shared/model/error.ts';
 import type { NodeId, RunId } from '../../../src/shared/model/ids.ts';
 import { type EngineWorld, engineWorld } from '../../support/engine-world.ts';
-import { operationOf, takeBack } from '../../support/rollback-world.ts';
+import { operationOf, rollback } from '../../support/rollback-world.ts';
 import { type ToyWorld, toyPhase } from '../../support/toy-phase.ts';
 import { withWayBack } from '../../support/toy-way-back.ts';
 
@@ -116,7 +116,7 @@ describe('a rollback without a host', () => {
     const { run } = await world.run({ phases: all });
     toys.log.length = 0;
     const skippedHosts = only('s3');
-    const back = await takeBack(world, run.id, operationOf(all), { skippedHosts, cleanups });
+    const back = await rollback(world, run.id, operationOf(all), { skippedHosts, cleanups });
     expect(back).toMatchObject({ status: 'rolled-back', error: null });
     expect(toys.log).toEqual(['leave: s3', 'undo join: a2 a1 s2 s1', 'undo prepare: a2 a1 s2 s1']);
     expect(saved).toEqual(only('s3'));
@@ -124,7 +124,7 @@ describe('a rollback without a host', () => {
     expect([...toys.done]).toEqual(['prepare/s3', 'join/s3']);
 
     toys.log.length = 0;
-    const again = await takeBack(world, run.id, operationOf(all), { cleanups });
+    const again = await rollback(world, run.id, operationOf(all), { cleanups });
     expect(again.status).toBe('rolled-back');
     expect(toys.log).toEqual(['undo join: s3', 'undo prepare: s3']);
     expect(toys.done.size).toBe(0);
@@ -136,7 +136,7 @@ describe('a rollback without a host', () => {
     });
     const { run } = await world.run({ phases: all });
     toys.log.length = 0;
-    const back = await takeBack(world, run.id, operationOf(all), { skippedHosts: only('s3'), cleanups });
+    const back = await rollback(world, run.id, operationOf(all), { skippedHosts: only('s3'), cleanups });
     expect(back).toMatchObject({ status: 'needs-attention', error: { code: 'cluster-api' } });
     expect(toys.log).toEqual([]);
   });

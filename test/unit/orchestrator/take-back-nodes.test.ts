@@ -111,7 +111,7 @@ describe('a server may leave etcd', () => {
     const verdict = mayLeave(live({ s1: 'up', s2: 'silent', s3: 'up' }), s3, []);
     expect(verdict).toMatchObject({
       state: 'not-yet',
-      cure: expect.stringMatching(/^Bring s2 up again\. .*kubectl delete node s2\.$/),
+      fix: expect.stringMatching(/^Bring s2 up again\. .*kubectl delete node s2\.$/),
     });
   });
 
@@ -121,7 +121,7 @@ describe('a server may leave etcd', () => {
       '1 of the 2 voters left would answer, and 2 are needed (without an answer: s9)',
     );
     expect(mayLeave(state, s3, [member('s1'), member('s3'), member('s9')])).toMatchObject({
-      cure: expect.stringContaining('Bring s9 up again'),
+      fix: expect.stringContaining('Bring s9 up again'),
     });
     expect(reason(mayLeave(state, s3, [member('s1'), member('s3'), member('s9', true)]))).toBeNull();
     // Its own vote, which nobody answers for, is the one that goes.

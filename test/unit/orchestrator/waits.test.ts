@@ -199,7 +199,7 @@ describe('a unit', () => {
     });
   });
 
-  it('ends the wait at a text that waiting cannot cure', async () => {
+  it('ends the wait at a text that waiting cannot fix', async () => {
     const journal =
       'time="2026-01-02T03:04:05Z" level=fatal msg="Error: preparing server: failed to validate token: token CA hash does not match the Cluster CA certificate hash: a != b"\n';
     const verdict = await look(runnerThat({ unit: unit('activating'), journal }), 1);
@@ -207,7 +207,7 @@ describe('a unit', () => {
     expect(verdict.state === 'broken' ? verdict.error.message : '').toMatch(
       /^s2: The join token belongs to another cluster/,
     );
-    expect(verdict.state === 'broken' ? verdict.error.cure : '').not.toBe('');
+    expect(verdict.state === 'broken' ? verdict.error.fix : '').not.toBe('');
   });
 
   it('reads only what its present start wrote', async () => {

@@ -124,7 +124,7 @@ describe('a lease', () => {
       const winners = racers.filter((_, index) => results[index]?.status === 'fulfilled');
       expect(winners).toHaveLength(1);
       for (const result of results) {
-        if (result.status === 'rejected') expect(result.reason).toMatchObject({ code: 'cluster-leased' });
+        if (result.status === 'rejected') expect(result.reason).toMatchObject({ code: 'cluster-locked' });
       }
       // Losers that leave do not take the winner's lease with them.
       await Promise.all(racers.filter((lock) => !winners.includes(lock)).map((lock) => lock.release(ctx)));
@@ -148,7 +148,7 @@ describe('a lease', () => {
           await lock.look(ctx);
           owners -= 1;
         } catch (error) {
-          expect(error).toMatchObject({ code: 'cluster-leased' });
+          expect(error).toMatchObject({ code: 'cluster-locked' });
         }
         await lock.release(ctx);
       }
@@ -203,14 +203,14 @@ describe('a lease', () => {
     }
   });
 
-  it('names owner, laptop, run, age and the cure to who comes second', async () => {
+  it('names owner, laptop, run, age and the fix to who comes second', async () => {
     await lockOf(laptop('one')).acquire(ctx, on(server));
     const error = await errorOf(lockOf(laptop('two')).acquire(ctx, on(server)));
-    expect(error.code).toBe('cluster-leased');
+    expect(error.code).toBe('cluster-locked');
     expect(error.message).toMatch(
       /^Cluster edge is locked by anna "of" one at one \(install, run-1\), since 20\S+Z, last renewed \d s ago\.$/,
     );
-    expect(error.cure).toMatch(/muster unlock edge$/);
+    expect(error.fix).toMatch(/muster unlock edge$/);
   });
 
   it('is no conflict if its server cannot be asked, and looking for one leaves nothing behind', async () => {
@@ -249,7 +249,7 @@ describe('a lease', () => {
     if (found === null) throw new Error('nobody locks it');
     expect(await two.break(ctx, server, found)).toBe(true);
     await expect.poll(() => lock.lost.aborted).toBe(true);
-    expect(lock.lost.reason).toMatchObject({ code: 'lease-lost' });
+    expect(lock.lost.reason).toMatchObject({ code: 'lock-lost' });
     const next = lockOf(two);
     await next.acquire(ctx, on(server));
     await lock.release(ctx);
@@ -280,14 +280,14 @@ describe('a lease', () => {
     const earlier = createLockThatStays({ ...own, pid, start: start ?? '' });
     await earlier.acquire(ctx, on(server));
     const conflict = await laptop('one', { process: own }).findConflict(ctx, 'edge', [server]);
-    expect(conflict?.code).toBe(taken ? undefined : 'cluster-leased');
+    expect(conflict?.code).toBe(taken ? undefined : 'cluster-locked');
     const lines: string[] = [];
     const log = { ...ctx.log, warn: (text: string) => void lines.push(text) };
     const taking = lockOf(laptop('one', { process: own })).acquire({ ...ctx, log }, on(server));
     if (taken) {
       await taking;
       expect(lines.join()).toContain('Taking over.');
-    } else expect(await errorOf(taking)).toMatchObject({ code: 'cluster-leased' });
+    } else expect(await errorOf(taking)).toMatchObject({ code: 'cluster-locked' });
   });
 
   function createLockThatStays(process: LeaseTaker['process']): ClusterLock {
@@ -303,7 +303,7 @@ describe('a lease', () => {
     await writeFile(join(directory, 'lease.json'), text);
     const one = laptop('one');
     const error = await errorOf(lockOf(one).acquire(ctx, on(server)));
-    expect(error).toMatchObject({ code: 'cluster-leased' });
+    expect(error).toMatchObject({ code: 'cluster-locked' });
     expect(error.message).toContain('cannot be read');
     const found = await one.look(ctx, server);
     expect(found?.lease).toBeNull();
@@ -380,7 +380,7 @@ describe('a lock on several servers', () => {
     await rm(directoryOf('s3'), { recursive: true });
     await expect.poll(() => lock.lost.aborted).toBe(true);
     expect(lock.lost.reason).toMatchObject({
-      code: 'lease-lost',
+      code: 'lock-lost',
       message: 'This run lost its lock on cluster edge. It is not locked now.',
     });
   });
@@ -403,7 +403,7 @@ describe('a lock on several servers', () => {
     lateMs = 165_000;
     await expect.poll(() => lock.lost.aborted).toBe(true);
     expect(lock.lost.reason).toMatchObject({
-      code: 'lease-lost',
+      code: 'lock-lost',
       message: 'This run cannot renew its lock on cluster edge: s1, s3 did not answer in time.',
     });
   });
@@ -438,8 +438,8 @@ describe('a lock on several servers', () => {
     await leaveStale('s2');
     await leaveStale('s3');
     const error = await errorOf(lockOf(laptop('one')).acquire(ctx, on(...servers)));
-    expect(error).toMatchObject({ code: 'cluster-leased', retryable: false });
-    expect(error.cure).toMatch(/muster unlock edge$/);
+    expect(error).toMatchObject({ code: 'cluster-locked', retryable: false });
+    expect(error.fix).toMatch(/muster unlock edge$/);
     expect((await readdir(base)).toSorted()).toEqual(['s2', 's3']);
   });
 });

@@ -53,9 +53,9 @@ describe('fleet projection', () => {
   });
 
   it.each([
-    ['undoing', true],
-    ['undo-failed', true],
-    ['undone', false],
+    ['rolling-back', true],
+    ['rollback-failed', true],
+    ['rolled-back', false],
     ['skipped', false],
   ] as const)('has the same to say of a step that is %s as the snapshot of the app', (status, told) => {
     const app = scriptedApp({ pace: 1_000_000 });

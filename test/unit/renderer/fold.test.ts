@@ -48,7 +48,7 @@ describe('passed phases', () => {
     expect(foldedColumns(matrixOf(good), nothing)).toBe(0);
   });
 
-  it.each(['failed', 'waiting', 'running', 'interrupted', 'undo-failed', 'undone'] as const)(
+  it.each(['failed', 'waiting', 'running', 'interrupted', 'rollback-failed', 'rolled-back'] as const)(
     'stay with a step that is %s',
     (status) => {
       const steps = failed.steps.map((step) =>
@@ -118,7 +118,7 @@ describe('finished rows', () => {
     const { shown, folded } = foldRows(matrix, of(matrix, 'agents'), none);
     expect(shown.length).toBeGreaterThan(0);
     for (const { cells } of folded)
-      for (const cell of cells) if (cell !== null) expect(['verified', 'held']).toContain(cell.mark);
+      for (const cell of cells) if (cell !== null) expect(['verified', 'unchanged']).toContain(cell.mark);
     expect(shown.some(({ cells }) => cells.some((cell) => cell?.mark === 'failed'))).toBe(true);
     // The line of the cluster is not one of many.
     expect(foldRows(matrix, of(matrix, 'cluster'), none).folded).toEqual([]);

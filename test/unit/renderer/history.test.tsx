@@ -36,7 +36,7 @@ describe('two runs beside each other', () => {
     const plan = {
       ...run.run.plan,
       madeWith: '0.2.0',
-      wanted: { ...run.run.plan.wanted, 'cluster.cni': 'x' },
+      desired: { ...run.run.plan.desired, 'cluster.cni': 'x' },
     };
     const other = compareRuns({ ...begun(run, 1), findings: [] }, begun(run, 2, { plan }));
     expect(other.wanted.map(({ name }) => name)).toEqual(['madeWith', 'cluster.cni']);
@@ -50,10 +50,10 @@ describe('what hosts have said', () => {
     const { run } = await endedRun('good');
     const told = run.findings.find(({ severity }) => severity !== 'ok');
     if (told === undefined) throw new Error('the script has no finding');
-    const hostile = { ...told, seen: 'kernel \u202e6.1\u001b[31m' };
+    const hostile = { ...told, fact: 'kernel \u202e6.1\u001b[31m' };
     const plan = {
       ...run.run.plan,
-      wanted: { ...run.run.plan.wanted, 'cluster.apiAddress': '10.0.0.\u200b1' },
+      desired: { ...run.run.plan.desired, 'cluster.apiAddress': '10.0.0.\u200b1' },
     };
     const other = begun({ ...run, findings: [...run.findings, hostile] }, 2, { plan });
     const drawn = renderToStaticMarkup(

@@ -36,14 +36,14 @@ const NASTY = 'turned \u202egnp\u001b[2J end';
 const SHOWN = 'turned [U+202E]gnp[U+001B][2J end';
 
 const noop = () => undefined;
-const error: WireError = { code: 'host-unreachable', message: NASTY, cure: NASTY, retryable: false };
+const error: WireError = { code: 'host-unreachable', message: NASTY, fix: NASTY, retryable: false };
 const finding: Finding = {
   rule: 'F143',
   severity: 'block',
   subject: { kind: 'node', name: 'km7-a1' },
-  seen: NASTY,
+  fact: NASTY,
   why: NASTY,
-  cure: [NASTY],
+  fix: [NASTY],
 };
 
 function told(node: ReactNode): string {
@@ -138,7 +138,7 @@ describe('what a host has written', () => {
     ['what a run waits for', () => band([{ ...step, ...said, status: 'waiting' }])],
     [
       'the last reason on the way back',
-      () => band([{ ...step, ...said, status: 'undoing' }], 'rolling-back'),
+      () => band([{ ...step, ...said, status: 'rolling-back' }], 'rolling-back'),
     ],
     ['why a run stopped', () => band([step], 'stopped')],
     [

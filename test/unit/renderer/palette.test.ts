@@ -71,10 +71,10 @@ describe('the registry', () => {
     const registry = createActionRegistry();
     let title = 'first';
     registry.contribute(() => [action('one', { title }), action('two')]);
-    const takeBack = registry.contribute(() => [action('two', { title: 'of the screen' })]);
+    const rollback = registry.contribute(() => [action('two', { title: 'of the screen' })]);
     title = 'second';
     expect(registry.all().map((found) => found.title)).toEqual(['second', 'of the screen']);
-    takeBack();
+    rollback();
     expect(registry.all().map((found) => found.title)).toEqual(['second', 'two']);
   });
 });

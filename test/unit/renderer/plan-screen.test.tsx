@@ -10,8 +10,9 @@ import { sampleLook, sampleNodes, samplePlan, sampleSite } from '../../support/f
 const noop = () => undefined;
 const [cluster] = sampleSite.clusters;
 const nodes = sampleNodes().ofCluster(cluster.id);
-const noWishes = { pauseBefore: [], pauseBetween: false, skip: [] };
-const planFor = (operation: OperationId) => samplePlan(cluster, nodes, { operation, wishes: noWishes });
+const defaultRunOptions = { pauseBefore: [], pauseBetween: false, skip: [] };
+const planFor = (operation: OperationId) =>
+  samplePlan(cluster, nodes, { operation, wishes: defaultRunOptions });
 const hostOf = (id: string) => id.replace('node-', '');
 
 function draw(props: Partial<ComponentProps<typeof PlanScreen>>): string {
@@ -26,7 +27,7 @@ function draw(props: Partial<ComponentProps<typeof PlanScreen>>): string {
       spans={null}
       votes={[]}
       questions={new Map()}
-      wishes={noWishes}
+      wishes={defaultRunOptions}
       onWishes={noop}
       hosts={nodes}
       hostOf={hostOf}
@@ -50,9 +51,9 @@ const finding: Finding = {
   rule: 'F110',
   severity: 'block',
   subject: { kind: 'node', name: 'km7-s1' },
-  seen: 'the port is shut',
+  fact: 'the port is shut',
   why: 'w',
-  cure: ['Open it.'],
+  fix: ['Open it.'],
 };
 
 const startButton = /<button type="submit"[^>]*>/;
@@ -79,15 +80,15 @@ describe('plan screen', () => {
       rule: 'F301',
       severity: 'block',
       subject: { kind: 'bundle', name: 'rke2' },
-      seen: 'one file is missing',
+      fact: 'one file is missing',
       why: 'w',
-      cure: ['Copy it.'],
+      fix: ['Copy it.'],
     } as const;
     expect(draw({ plan: null }).match(startButton)?.[0]).toContain('disabled');
-    const blocked = draw({ plan: { ...planFor('install'), findings: [{ ...block, cure: ['Copy it.'] }] } });
+    const blocked = draw({ plan: { ...planFor('install'), findings: [{ ...block, fix: ['Copy it.'] }] } });
     expect(blocked.match(startButton)?.[0]).toContain('disabled');
     expect(blocked).toContain('Copy it.');
-    const wishes = { ...noWishes, skip: [{ phaseId: 'report', reason: ' ' }] };
+    const wishes = { ...defaultRunOptions, skip: [{ phaseId: 'report', reason: ' ' }] };
     expect(draw({ wishes }).match(startButton)?.[0]).toContain('disabled');
   });
 
@@ -178,7 +179,7 @@ describe('plan rows', () => {
 
   it('are a text with every step and the line of no return', () => {
     const plan = planFor('uninstall');
-    const told = planAsText(plan, { rows: planRows(plan, null), wishes: noWishes, hostOf });
+    const told = planAsText(plan, { rows: planRows(plan, null), wishes: defaultRunOptions, hostOf });
     for (const { title } of plan.phases.flatMap(({ batches }) => batches.flat()))
       expect(told).toContain(title);
     expect(told.match(/no way back/g)).toHaveLength(1);

@@ -27,8 +27,8 @@ describe('a file that was dropped', () => {
       { ...fileOf(''), arrayBuffer: () => Promise.reject(new Error('NotReadableError')) },
       'site.yaml cannot be read.',
     ],
-  ])('is refused %s, in one sentence with a cure', async (_what, file, message) => {
-    expect(await readText([file])).toMatchObject({ ok: false, message, cure: expect.stringMatching(/\.$/) });
+  ])('is refused %s, in one sentence with a fix', async (_what, file, message) => {
+    expect(await readText([file])).toMatchObject({ ok: false, message, fix: expect.stringMatching(/\.$/) });
   });
 
   it('is refused huge without being read', async () => {

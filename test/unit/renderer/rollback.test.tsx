@@ -52,12 +52,12 @@ describe('a way back', () => {
   );
 
   it('is offered again for a host that the rollback skipped', () => {
-    const skipped = steps.slice(0, 1).map((step) => ({ ...step, status: 'undo-failed' as const }));
+    const skipped = steps.slice(0, 1).map((step) => ({ ...step, status: 'rollback-failed' as const }));
     expect(mayGoBack({ steps: skipped, run: { ...run, status: 'rolled-back' } })).toBe(true);
   });
 
   it('is not offered where no phase has one', () => {
-    const phases = run.plan.phases.map((phase) => ({ ...phase, reversal: 'no-way-back' as const }));
+    const phases = run.plan.phases.map((phase) => ({ ...phase, reversal: 'irreversible' as const }));
     expect(mayGoBack({ steps, run: { ...run, status: 'done', plan: { ...run.plan, phases } } })).toBe(false);
   });
 

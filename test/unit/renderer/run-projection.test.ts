@@ -91,16 +91,16 @@ describe('run projection', () => {
       stepBody('connect', 'km7-s1', 'running'),
       stepBody('connect', 'km7-s1', 'done'),
       { type: 'run', status: 'rolling-back', error: null },
-      stepBody('connect', 'km7-s1', 'undoing'),
-      stepBody('connect', 'km7-s1', 'undoing', { waitingFor: 'unit gone', lastReason: 'stopping' }),
-      stepBody('connect', 'km7-s1', 'undoing', { waitingFor: 'unit gone', lastReason: 'stopping' }),
-      stepBody('connect', 'km7-s1', 'undone'),
+      stepBody('connect', 'km7-s1', 'rolling-back'),
+      stepBody('connect', 'km7-s1', 'rolling-back', { waitingFor: 'unit gone', lastReason: 'stopping' }),
+      stepBody('connect', 'km7-s1', 'rolling-back', { waitingFor: 'unit gone', lastReason: 'stopping' }),
+      stepBody('connect', 'km7-s1', 'rolled-back'),
     ]);
     const after = applyRunEvents(view, events);
     const step = after?.snapshot.steps.find(({ stepId }) => stepId === 'connect/km7-s1');
     expect(after?.snapshot.run).toMatchObject({ status: 'rolling-back', finishedAt: null });
     expect(step).toMatchObject({
-      status: 'undone',
+      status: 'rolled-back',
       startedAt: events[0]?.at,
       finishedAt: events[1]?.at,
       undoStartedAt: events[3]?.at,
@@ -125,13 +125,13 @@ describe('run projection', () => {
         rule: 'F101',
         severity: 'warn',
         subject: { kind: 'node', name: 'a' },
-        seen,
+        fact: seen,
         why: '',
-        cure: [],
+        fix: [],
       },
     });
     const next = applyRunEvents(view, eventsOf(view.snapshot.run.id, [finding('one'), finding('two')]));
-    expect(next?.snapshot.findings.map(({ seen }) => seen)).toEqual(['two']);
+    expect(next?.snapshot.findings.map(({ fact }) => fact)).toEqual(['two']);
   });
 
   it('counts log lines that it was not sent', () => {

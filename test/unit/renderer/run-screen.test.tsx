@@ -10,7 +10,7 @@ import {
   stepSpanMs,
 } from '../../../src/renderer/features/run/matrix.ts';
 import { nextNeedy } from '../../../src/renderer/features/run/needs.ts';
-import { standingOf } from '../../../src/renderer/features/run/now.ts';
+import { readRunState } from '../../../src/renderer/features/run/now.ts';
 import { RunScreen } from '../../../src/renderer/features/run/run-screen.tsx';
 import { gaugeTimes, WaitGauge } from '../../../src/renderer/features/run/wait-gauge.tsx';
 import { freshlyKnown } from '../../../src/renderer/stores/projections/live.ts';
@@ -53,7 +53,7 @@ describe('matrix', () => {
     ['pending', 'running', 'queued'],
     ['running', 'running', 'running'],
     ['done', 'done', 'verified'],
-    ['held', 'done', 'held'],
+    ['unchanged', 'done', 'unchanged'],
     ['failed', 'failed', 'failed'],
   ] as const)('draws a %s step of a %s phase as %s', (status, phase, mark) => {
     expect(stepMark({ status }, phase)).toBe(mark);
@@ -97,19 +97,19 @@ describe('standing', () => {
     stepBody('join-servers', host, 'waiting', { waitingFor: 'voter', lastReason: 'learner' });
 
   it('speaks of the longest wait, and counts the others', () => {
-    const standing = standingOf(
+    const standing = readRunState(
       viewAfter([wait('km7-s3'), wait('km7-s2'), stepBody('connect', 'km7-a1', 'running')]),
     );
     expect(standing).toMatchObject({ kind: 'waiting', others: 1, step: { stepId: 'join-servers/km7-s3' } });
   });
 
   it('speaks of the work when nothing waits, and of neither in between', () => {
-    expect(standingOf(viewAfter([stepBody('connect', 'km7-s1', 'running')]))).toMatchObject({
+    expect(readRunState(viewAfter([stepBody('connect', 'km7-s1', 'running')]))).toMatchObject({
       kind: 'working',
     });
-    expect(standingOf(viewAfter([]))).toEqual({ kind: 'between' });
+    expect(readRunState(viewAfter([]))).toEqual({ kind: 'between' });
     expect(
-      standingOf(viewAfter([wait('km7-s2'), { type: 'run', status: 'cancelled', error: null }])),
+      readRunState(viewAfter([wait('km7-s2'), { type: 'run', status: 'cancelled', error: null }])),
     ).toEqual({ kind: 'ended' });
   });
 });
@@ -136,7 +136,7 @@ describe('a run that is taken back', () => {
   const back = { type: 'run', status: 'rolling-back', error: null } as const;
 
   it('is not drawn as one that stopped', () => {
-    const html = draw(viewAfter([back, stepBody('connect', 'km7-s1', 'undoing')]));
+    const html = draw(viewAfter([back, stepBody('connect', 'km7-s1', 'rolling-back')]));
     expect(html).toMatch(/Rolling back [^:]+:<\/b> km7-s1/);
     expect(html).not.toContain('Stopped.');
     expect(html).toContain('Cancel…');
@@ -147,7 +147,7 @@ describe('a run that is taken back', () => {
   it('says in the margin which host was not taken back', () => {
     const view = viewAfter([
       back,
-      stepBody('connect', 'km7-s1', 'undo-failed'),
+      stepBody('connect', 'km7-s1', 'rollback-failed'),
       { type: 'run', status: 'needs-attention', error: null },
     ]);
     expect(marginOf(view).notes.map(({ id }) => id)).toContain('connect/km7-s1');
@@ -163,7 +163,7 @@ describe('margin', () => {
   it('puts what failed first, then what blocks, waits and warns, in the order of rows', () => {
     const finding = (severity: 'block' | 'warn' | 'ok', name: string): RunEventBody => ({
       type: 'finding',
-      finding: { rule: 'F101', severity, subject: { kind: 'node', name }, seen: 's', why: 'w', cure: [] },
+      finding: { rule: 'F101', severity, subject: { kind: 'node', name }, fact: 's', why: 'w', fix: [] },
     });
     const { notes, held } = marginOf(
       viewAfter([

@@ -73,7 +73,7 @@ export function stepBody(
     waitingFor: more.waitingFor ?? null,
     lastReason: more.lastReason ?? null,
     error:
-      status === 'failed' || status === 'undo-failed'
+      status === 'failed' || status === 'rollback-failed'
         ? { code: 'node-failed', message: `${host} broke.`, retryable: false }
         : null,
   };

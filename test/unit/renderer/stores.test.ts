@@ -174,7 +174,9 @@ describe('run store', () => {
     await until(() => followed.store.getState().known?.snapshot.run.status === 'done');
     const known = followed.store.getState().known;
     expect(known?.snapshot.lastSequence).toBe(app.journal.lastSequence(runId));
-    expect(known?.snapshot.steps.every(({ status }) => status === 'done' || status === 'held')).toBe(true);
+    expect(known?.snapshot.steps.every(({ status }) => status === 'done' || status === 'unchanged')).toBe(
+      true,
+    );
     followed.stop();
   });
 
@@ -201,9 +203,9 @@ describe('run store', () => {
         rule: 'F101',
         severity: 'warn',
         subject: { kind: 'node', name },
-        seen: '',
+        fact: '',
         why: '',
-        cure: [],
+        fix: [],
       },
     });
     app.journal.append(runId, ['a', 'b', 'c', 'd'].map(found));

@@ -162,7 +162,7 @@ describe('through what a host joins', () => {
     const clusters = known.clusters.map((cluster) => ({ ...cluster, apiAddress: 'fd00::10' }));
     const { refusal } = told('km7-a1', { ...known, clusters }) ?? {};
     expect(refusal?.says).toContain('[fd00::10]:9345');
-    expect(refusal?.cure).toBe('Change the API address of the cluster in its site file.');
+    expect(refusal?.fix).toBe('Change the API address of the cluster in its site file.');
   });
 });
 

@@ -123,8 +123,8 @@ describe('marks', () => {
   });
 
   it('are spoken, unless the words beside them are', () => {
-    expect(drawn('held').html).toContain('aria-label="already held"');
-    expect(renderToStaticMarkup(<Mark name="held" label="" />)).toContain('aria-hidden="true"');
+    expect(drawn('unchanged').html).toContain('aria-label="already held"');
+    expect(renderToStaticMarkup(<Mark name="unchanged" label="" />)).toContain('aria-hidden="true"');
     expect(toneOf('failed')).toBe('red');
     expect(toneOf('pending')).toBe('ink');
   });

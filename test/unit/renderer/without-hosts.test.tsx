@@ -16,7 +16,7 @@ function runWithout(hosts: readonly string[], status: RunStatus, code: ErrorCode
   const fresh = runViewOf(freshRun());
   const error = { code, message: 'No answer.', retryable: true } as const;
   const failed = hosts.map((host) => ({
-    ...stepBody('connect', host, status === 'needs-attention' ? 'undo-failed' : 'failed'),
+    ...stepBody('connect', host, status === 'needs-attention' ? 'rollback-failed' : 'failed'),
     error,
   }));
   const bodies = [...failed, { type: 'run', status, error: null } as const];

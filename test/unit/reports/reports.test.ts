@@ -54,7 +54,7 @@ const hostile = [
 /** The run with `text` in every place that holds free text. */
 function poisoned(text: string): RunReportInput {
   const input = stoppedRun();
-  const error = { code: 'internal' as const, message: text, cure: text, detail: text, retryable: false };
+  const error = { code: 'internal' as const, message: text, fix: text, detail: text, retryable: false };
   return {
     ...input,
     site: { ...input.site, name: text, notes: text },
@@ -81,7 +81,7 @@ function poisoned(text: string): RunReportInput {
       plan: { ...input.run.plan, phases: input.run.plan.phases.map((p) => ({ ...p, title: text })) },
     },
     steps: input.steps.map((step) => ({ ...step, title: text, output: text, lastReason: text, error })),
-    findings: [{ ...blocking, subject: { kind: 'node', name: text }, seen: text, why: text, cure: [text] }],
+    findings: [{ ...blocking, subject: { kind: 'node', name: text }, fact: text, why: text, fix: [text] }],
   };
 }
 
@@ -163,7 +163,7 @@ describe('what to do next', () => {
     expect(next(doneRun())).toContain('muster kubeconfig');
   });
 
-  it('is to cure and go on after a stopped one', () => {
+  it('is to fix and go on after a stopped one', () => {
     expect(next(stoppedRun())).toContain('1. Do what stands under What went wrong.');
     expect(next(stoppedRun())).toContain('2. Go on with muster resume');
   });

@@ -68,17 +68,17 @@ export const findings: readonly Finding[] = [
     rule: 'F301',
     severity: 'ok',
     subject: { kind: 'bundle', name: '/media/usb/rke2' },
-    seen: 'RKE2 v1.36.4+rke2r1 for amd64: 3 files are right',
+    fact: 'RKE2 v1.36.4+rke2r1 for amd64: 3 files are right',
     why: 'Every file a node needs is here.',
-    cure: [],
+    fix: [],
   },
   {
     rule: 'F203',
     severity: 'warn',
     subject: { kind: 'cluster', name: 'km7' },
-    seen: '2 servers',
+    fact: '2 servers',
     why: 'Two servers bear the loss of none, as one does.',
-    cure: ['Add a third server.', 'Or make one of the two an agent.'],
+    fix: ['Add a third server.', 'Or make one of the two an agent.'],
   },
 ];
 
@@ -86,9 +86,9 @@ export const blocking: Finding = {
   rule: 'F101',
   severity: 'block',
   subject: { kind: 'node', name: 'km7-a1' },
-  seen: 'the connection was refused',
+  fact: 'the connection was refused',
   why: 'What cannot be reached cannot be installed.',
-  cure: ['Start sshd on km7-a1.'],
+  fix: ['Start sshd on km7-a1.'],
 };
 
 const run: Run = runSchema.parse({
@@ -164,7 +164,7 @@ export function doneRun(): RunReportInput {
       }),
     ),
     steps: [
-      step('connect', 'km7-s1', { status: 'held', output: 'connected' }),
+      step('connect', 'km7-s1', { status: 'unchanged', output: 'connected' }),
       step('connect', 'km7-s2'),
       step('connect', 'km7-a1'),
       step('install-initial-server', 'km7-s1', {
@@ -186,7 +186,7 @@ export function stoppedRun(): RunReportInput {
   const error = {
     code: 'node-failed' as const,
     message: 'km7-s2 does not join: the token is not the one of this cluster',
-    cure: 'Write the right token into the site file.',
+    fix: 'Write the right token into the site file.',
     detail:
       'rke2[812]: level=fatal msg="token CA hash does not match the Cluster CA certificate hash"\n```\nnot a fence\n',
     retryable: false,

@@ -11,7 +11,7 @@ function takenBack(status: Run['status']): RunReportInput {
     run: { ...input.run, status, error: null },
     steps: input.steps.map((step, index) => ({
       ...step,
-      status: 'undone' as const,
+      status: 'rolled-back' as const,
       output: 'nothing of it is left',
       undoStartedAt: `2026-03-04T12:00:${String(59 - index).padStart(2, '0')}.000Z`,
       undoFinishedAt: `2026-03-04T12:01:${String(59 - index).padStart(2, '0')}.000Z`,
@@ -34,7 +34,7 @@ describe('the report of a run that was taken back', () => {
 
   it('gives a phase that is taken back no time of its own', () => {
     const input = takenBack('rolled-back');
-    const phases = input.phases.map((phase) => ({ ...phase, status: 'undone' as const }));
+    const phases = input.phases.map((phase) => ({ ...phase, status: 'rolled-back' as const }));
     const { markdown } = createReportRenderer().run({ ...input, phases }, asItIs);
     expect(markdown).toMatch(/\| 1 \| Connect \| rolled back \| *\|/);
   });

@@ -5,7 +5,7 @@ import { cureInWindow } from '../../../src/shared/rules/cure-in-window.ts';
 
 const terminal = 'The command is for a terminal, once this Muster is ended: one at a time has the database.';
 
-describe('a cure in a window', () => {
+describe('a fix in a window', () => {
   it.each([
     [
       'Go on with: muster resume',
@@ -24,17 +24,17 @@ describe('a cure in a window', () => {
     ['See what became of it: muster show run-1', 'See what became of it: muster show run-1'],
     ['Run muster db verify for the whole list.', 'Run muster db verify for the whole list.'],
     ['Plug the cable in.', 'Plug the cable in.'],
-  ])('%s', (cure, said) => expect(cureInWindow(cure)).toBe(said));
+  ])('%s', (fix, said) => expect(cureInWindow(fix)).toBe(said));
 
-  it('is said by every screen: none shows a cure as it came', () => {
+  it('is said by every screen: none shows a fix as it came', () => {
     const renderer = join(import.meta.dirname, '../../../src/renderer');
     const screens = readdirSync(renderer, { recursive: true, encoding: 'utf8' }).filter((path) =>
       path.endsWith('.tsx'),
     );
     expect(screens.length).toBeGreaterThan(20);
-    // `DoThis` and `Cure` of ui/parts.tsx say it for them.
+    // `DoThis` and `Fix` of ui/parts.tsx say it for them.
     const raw = screens.filter((path) =>
-      /\{(error|live\.error|failure)\??\.cure\}/.test(readFileSync(join(renderer, path), 'utf8')),
+      /\{(error|live\.error|failure)\??\.fix\}/.test(readFileSync(join(renderer, path), 'utf8')),
     );
     expect(raw).toEqual([]);
   });

@@ -21,13 +21,13 @@ const failure = {
   code: 'node-failed',
   message: 'It broke.',
   detail: 'one\ntwo',
-  cure: 'Mend it.',
+  fix: 'Mend it.',
   retryable: false,
 };
 
 const waits = (status: string, waitingFor: string, lastReason: string) =>
   step({ status, waitingFor, lastReason });
-const stuck = step({ status: 'undo-failed', error: { ...failure, detail: undefined, cure: undefined } });
+const stuck = step({ status: 'rollback-failed', error: { ...failure, detail: undefined, fix: undefined } });
 
 describe('an event as a line', () => {
   it.each<[string, unknown, string]>([
@@ -49,16 +49,16 @@ describe('an event as a line', () => {
       'success   join  -  phase done',
     ],
     ['a step that is proved', step({ status: 'done' }), 'success   join  s1  step proved'],
-    ['a step that held', step({ status: 'held' }), 'success   join  s1  step already so'],
+    ['a step that held', step({ status: 'unchanged' }), 'success   join  s1  step already so'],
     ['a second attempt', step({ attempt: 2 }), 'info      join  s1  step begins, attempt 2'],
     ['a wait', waits('waiting', 'Ready', 'no node'), 'progress  join  s1  waits for Ready: no node'],
     [
       'a wait on the way back',
-      waits('undoing', 'its end', 'up'),
+      waits('rolling-back', 'its end', 'up'),
       'progress  join  s1  waits for its end: up',
     ],
     ['an undo that fails', stuck, 'error     join  s1  step not rolled back: It broke.'],
-    ['a step rolled back', step({ status: 'undone' }), 'success   join  s1  step rolled back'],
+    ['a step rolled back', step({ status: 'rolled-back' }), 'success   join  s1  step rolled back'],
     [
       'a finding',
       {
@@ -67,9 +67,9 @@ describe('an event as a line', () => {
           rule: 'F101',
           severity: 'warn',
           subject: { kind: 'node', name: 's1' },
-          seen: 'swap',
+          fact: 'swap',
           why: '',
-          cure: ['off'],
+          fix: ['off'],
         },
       },
       'warn      -  -  F101 s1: swap\n    off',

@@ -129,7 +129,7 @@ describe('known texts', () => {
     expect(new Set(journalTexts.map(({ id }) => id)).size).toBe(journalTexts.length);
     for (const text of journalTexts) {
       expect(text.meaning).toMatch(/^[A-Za-z].*\.$/);
-      if (text.kind !== 'noise') expect(text.cure).toMatch(/^[A-Z].*\.$/);
+      if (text.kind !== 'noise') expect(text.fix).toMatch(/^[A-Z].*\.$/);
       expect(text.pattern.flags).not.toContain('g');
     }
   });

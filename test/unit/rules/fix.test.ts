@@ -3,7 +3,7 @@ import type { HostTarget } from '../../../src/main/ports/host-target.ts';
 import { connectionLost } from '../../../src/main/remote/ssh/errors.ts';
 import { errorCodeSchema, toWireError } from '../../../src/shared/model/error.ts';
 import type { Finding } from '../../../src/shared/model/finding.ts';
-import { fixOfError, fixOfFinding } from '../../../src/shared/rules/fix.ts';
+import { quickFixForError, quickFixForFinding } from '../../../src/shared/rules/fix.ts';
 import { unreachableHosts } from '../../../src/shared/rules/unreachable.ts';
 import { nodeRow } from '../../support/descriptions.ts';
 
@@ -11,9 +11,9 @@ const finding = (rule: string, kind: Finding['subject']['kind'] = 'node'): Findi
   rule,
   severity: 'block',
   subject: { kind, name: 'km7-a1' },
-  seen: '',
+  fact: '',
   why: '',
-  cure: [],
+  fix: [],
 });
 
 describe('what the window mends', () => {
@@ -25,24 +25,24 @@ describe('what the window mends', () => {
     ['F204', 'topology'],
     ['F210', 'host'],
   ])('%s by %s', (rule, kind) => {
-    expect(fixOfFinding(finding(rule), ['km7-a1', 'km7-a2'])?.kind).toBe(kind);
+    expect(quickFixForFinding(finding(rule), ['km7-a1', 'km7-a2'])?.kind).toBe(kind);
   });
 
   it('is nothing that lies on a host or in a bundle, and no host where none is named', () => {
     for (const rule of ['F103', 'F120', 'F133', 'F143', 'F301', 'F352', 'F999'])
-      expect(fixOfFinding(finding(rule), ['km7-a1'])).toBeNull();
-    expect(fixOfFinding(finding('F132', 'cluster'), ['km7'])).toBeNull();
-    expect(fixOfFinding(finding('F101'), [])).toBeNull();
+      expect(quickFixForFinding(finding(rule), ['km7-a1'])).toBeNull();
+    expect(quickFixForFinding(finding('F132', 'cluster'), ['km7'])).toBeNull();
+    expect(quickFixForFinding(finding('F101'), [])).toBeNull();
   });
 
   it('names every host that the same was found on', () => {
-    expect(fixOfFinding(finding('F101'), ['a', 'b'])).toEqual({ kind: 'contact', hosts: ['a', 'b'] });
+    expect(quickFixForFinding(finding('F101'), ['a', 'b'])).toEqual({ kind: 'contact', hosts: ['a', 'b'] });
   });
 
   it('is of errors those of a host key, a login, a host that does not answer, and sudo', () => {
     const kinds = errorCodeSchema.options.flatMap((code) => {
-      const fix = fixOfError({ code }, 'km7-a1');
-      return fix === null ? [] : [`${code} ${fix.kind}`];
+      const quickFix = quickFixForError({ code }, 'km7-a1');
+      return quickFix === null ? [] : [`${code} ${quickFix.kind}`];
     });
     expect(kinds).toEqual([
       'host-key-changed contact',
@@ -51,14 +51,14 @@ describe('what the window mends', () => {
       'host-unreachable without',
       'sudo secrets',
     ]);
-    expect(fixOfError({ code: 'host-login' }, null)).toBeNull();
+    expect(quickFixForError({ code: 'host-login' }, null)).toBeNull();
   });
 });
 
 it('offers to skip the host that does not answer, not the host whose step asked it', () => {
   const agent = { name: 'a1', address: '10.0.0.51', port: 22, jump: null } as HostTarget;
   const error = toWireError(connectionLost(agent, 'running a script'));
-  expect(fixOfError(error, 's1')).toEqual({ kind: 'without', hosts: ['a1'] });
+  expect(quickFixForError(error, 's1')).toEqual({ kind: 'without', hosts: ['a1'] });
   const step = { status: 'failed', nodeId: nodeRow('s1', 'server').id, error } as const;
   expect(unreachableHosts([step], () => 's1')).toEqual(['a1']);
 });

@@ -35,9 +35,9 @@ const finding = (severity: 'ok' | 'warn' | 'block'): RunEventBody => ({
     rule: 'F101',
     severity,
     subject: { kind: 'node', name: 'n' },
-    seen: 'Seen',
+    fact: 'Seen',
     why: '',
-    cure: ['Cure it'],
+    fix: ['Fix it'],
   },
 });
 
@@ -95,7 +95,7 @@ describe('log filter', () => {
   it('finds text in whatever case, also in what belongs below a line', () => {
     const bodies = [said('info', 'Token CA hash'), said('info', 'other'), finding('warn')];
     expect(kept({ text: 'ca HASH' }, bodies)).toEqual([1]);
-    expect(kept({ text: 'cure' }, bodies)).toEqual([3]);
+    expect(kept({ text: 'fix' }, bodies)).toEqual([3]);
     expect(kept({ text: '.*' }, bodies)).toEqual([]);
   });
 });

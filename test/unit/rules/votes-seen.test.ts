@@ -12,7 +12,7 @@ const step = (phaseId: string, nodeId: VoteStep['nodeId'] = null, status: VoteSt
 describe('votes that were seen', () => {
   it('are those of servers whose joining was proved, at the time of the last proof', () => {
     const steps = [
-      { ...step('join-servers', two, 'held'), finishedAt: '2026-01-01T00:00:02Z' },
+      { ...step('join-servers', two, 'unchanged'), finishedAt: '2026-01-01T00:00:02Z' },
       { ...step('install-initial-server', one), finishedAt: '2026-01-01T00:00:01Z' },
       { ...step('join-agents', two), finishedAt: '2026-01-01T00:00:03Z' },
       { ...step('verify-cluster'), finishedAt: null },
@@ -25,7 +25,7 @@ describe('votes that were seen', () => {
     expect(votesSeen(verified)).toEqual({ nodeIds: [one, two], at: '2026-01-01T00:00:09Z' });
   });
 
-  it.each(['failed', 'running', 'undone', 'interrupted'] as const)(
+  it.each(['failed', 'running', 'rolled-back', 'interrupted'] as const)(
     'are not those of a server that is %s',
     (status) => {
       const both = { nodeIds: [one, two], at: 'then' } as never;

@@ -214,7 +214,11 @@ describe('older words', () => {
     expect(reading.description).toEqual(descriptionOf(goodText));
     expect(reading.notes).toHaveLength(1);
     const line = text.split('\n').findIndex((candidate) => candidate.includes(old)) + 1;
-    expect(reading.notes[0]).toMatchObject({ file: 'site.yaml', line, fix: `Write ${word.split(':')[0]}.` });
+    expect(reading.notes[0]).toMatchObject({
+      file: 'site.yaml',
+      line,
+      fix: `Write ${word.split(':')[0]}.`,
+    });
   });
 
   it('do not hide the present ones', () => {

@@ -59,7 +59,7 @@ describe('a run', () => {
     journal.stepWaits(runId, step, { waitingFor: 'the node', lastReason: 'not Ready' });
     clock.advance(1000);
     journal.settleStep(runId, step, { status: 'done', output: 'Ready' });
-    journal.settleStep(runId, other, { status: 'held', output: 'was Ready' });
+    journal.settleStep(runId, other, { status: 'unchanged', output: 'was Ready' });
     journal.settlePhase(runId, 'prepare', 'done');
     journal.settleRun(runId, 'done', null);
     expect(stepRow()).toMatchObject({
@@ -72,7 +72,7 @@ describe('a run', () => {
       output: 'Ready',
     });
     expect(stepRow(other)).toMatchObject({
-      status: 'held',
+      status: 'unchanged',
       attempt: 0,
       startedAt: '2026-03-01T08:00:02.000Z',
     });
@@ -84,7 +84,7 @@ describe('a run', () => {
       'step running',
       'step waiting',
       'step done',
-      'step held',
+      'step unchanged',
       'phase done',
       'run done',
     ]);
@@ -307,9 +307,9 @@ describe('events', () => {
           rule: 'F101',
           severity: 'ok',
           subject: { kind: 'site', name: 'n' },
-          seen: 'hunter2',
+          fact: 'hunter2',
           why: 'w',
-          cure: ['hunter2'],
+          fix: ['hunter2'],
         },
       },
     ]);
@@ -362,7 +362,7 @@ describe('after a death', () => {
     expect(stepRow(other)).toMatchObject({
       waitingFor: null,
       lastReason: 'booting',
-      error: { retryable: true, cure: expect.stringContaining('muster resume run-1') },
+      error: { retryable: true, fix: expect.stringContaining('muster resume run-1') },
     });
     expect(it.journal.phases(runId).map(({ status }) => status)).toEqual(['failed', 'pending']);
     expect(it.journal.reap(() => false)).toEqual([]);

@@ -151,16 +151,16 @@ test('findings of a run replace earlier ones, in order, without secrets', () => 
     rule,
     severity: 'warn',
     subject: { kind: 'node', name: 'server-1' },
-    seen: 'sudo says hunter2',
+    fact: 'sudo says hunter2',
     why: 'it matters',
-    cure: ['first', 'not hunter2'],
+    fix: ['first', 'not hunter2'],
   });
   it.stores.findings.replace(id, [finding('F101'), finding('F102')]);
   it.stores.findings.replace(id, [finding('F103'), finding('F101')]);
   expect(it.stores.findings.ofRun(id).map(({ rule }) => rule)).toEqual(['F103', 'F101']);
   expect(it.stores.findings.ofRun(id)[0]).toMatchObject({
-    seen: 'sudo says [redacted]',
-    cure: ['first', 'not [redacted]'],
+    fact: 'sudo says [redacted]',
+    fix: ['first', 'not [redacted]'],
   });
 });
 

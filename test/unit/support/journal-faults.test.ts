@@ -62,9 +62,21 @@ describe('the journal of a run', () => {
   test.each<{ readonly course: Parameters<typeof kept>[0] }>([
     { course: ['running', did, 'waiting', 'done'] },
     { course: ['running', did, 'interrupted', 'done'] },
-    { course: ['running', 'interrupted', 'running', did, 'done', 'undoing', did, 'undo-failed', 'undone'] },
-    { course: ['failed', 'running', did, 'done', 'undo-failed', 'held'] },
-    { course: ['held'] },
+    {
+      course: [
+        'running',
+        'interrupted',
+        'running',
+        did,
+        'done',
+        'rolling-back',
+        did,
+        'rollback-failed',
+        'rolled-back',
+      ],
+    },
+    { course: ['failed', 'running', did, 'done', 'rollback-failed', 'unchanged'] },
+    { course: ['unchanged'] },
   ])('fits together: $course', ({ course }) => {
     expect(journalFaults(kept(course))).toEqual([]);
   });
@@ -80,7 +92,11 @@ describe('the journal of a run', () => {
       found: kept(['running', 'done', did]),
       fault: /^event 3: .*nothing is under way$/,
     },
-    { why: 'a way that is none', found: kept(['running', 'held']), fault: /goes from running to held$/ },
+    {
+      why: 'a way that is none',
+      found: kept(['running', 'unchanged']),
+      fault: /goes from running to unchanged$/,
+    },
     {
       why: 'an outcome that nobody began',
       found: kept(['done', 'waiting', 'done']),
@@ -100,7 +116,10 @@ describe('the journal of a run', () => {
     { why: 'a planned step without a row', found: { ...kept(['done']), steps: [] }, fault: /has no row$/ },
     {
       why: 'a gap',
-      found: { ...kept(['held', 'held']), events: kept(['held', 'held']).events.slice(1) },
+      found: {
+        ...kept(['unchanged', 'unchanged']),
+        events: kept(['unchanged', 'unchanged']).events.slice(1),
+      },
       fault: /^event 1 has number 2$/,
     },
   ])('is at fault with $why', ({ found, fault }) => {

@@ -202,7 +202,7 @@ describe('a terminal', () => {
 
   it('tries again by itself only where that may help, and at once when asked', async () => {
     const made = world();
-    made.refusal = new MusterError('host-key-changed', 'another key', { cure: 'look' });
+    made.refusal = new MusterError('host-key-changed', 'another key', { fix: 'look' });
     const { id } = made.terminals.open(node, size);
     await until(() => made.waits.length === 1);
     expect(made.terminals.list()).toMatchObject([

@@ -20,7 +20,7 @@ it('blocks the plan of an install that names no bundle, before any host is looke
     const planned = async (operation: 'install' | 'uninstall') =>
       (await services.planRun(rootContext(), { clusterId: cluster.id, operation, wishes })).findings;
     expect(await planned('install')).toMatchObject([
-      { rule: 'F350', severity: 'block', seen: 'no bundle is named' },
+      { rule: 'F350', severity: 'block', fact: 'no bundle is named' },
     ]);
     expect(await planned('uninstall')).toEqual([]);
     mkdirSync(join(at.home, 'artifacts'));

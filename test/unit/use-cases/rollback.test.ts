@@ -70,7 +70,7 @@ async function desired() {
 
 /** A run as the journal has it after the steps named came to what is said of them. */
 async function past(
-  steps: Readonly<Record<string, Extract<StepStatus, 'done' | 'held' | 'failed'>>>,
+  steps: Readonly<Record<string, Extract<StepStatus, 'done' | 'unchanged' | 'failed'>>>,
   status: RestingRunStatus = 'done',
   operation: OperationId = 'install',
 ): Promise<RunId> {
@@ -99,7 +99,7 @@ async function past(
     const came = steps[stepId];
     if (came === undefined) continue;
     clock.advance(1000);
-    if (came !== 'held') journal.startStep(id, stepId, bareHost);
+    if (came !== 'unchanged') journal.startStep(id, stepId, bareHost);
     const error = { code: 'node-failed', message: 'no', retryable: false } as const;
     journal.settleStep(
       id,
@@ -122,7 +122,7 @@ const undoneBy = ({ plan }: ReturnType<typeof readRollback>) => stepsToUndo(plan
 describe('the run that is rolled back', () => {
   it('is the newest of the cluster, or the one that is named', async () => {
     await past(prepared);
-    const second = await past({ 'prepare-hosts/s1': 'held', 'prepare-hosts/a1': 'done' });
+    const second = await past({ 'prepare-hosts/s1': 'unchanged', 'prepare-hosts/a1': 'done' });
     for (const what of [null, 'edge', second]) {
       const offer = readRollback(depsWith(), { what, limit: all });
       expect(offer).toMatchObject({ run: { id: second }, touchesHosts: true, isOpen: true });
@@ -132,7 +132,7 @@ describe('the run that is rolled back', () => {
 
   it('is never an older one by itself: after a run that changed nothing there is nothing to roll back', async () => {
     const first = await past(installed);
-    const second = await past({ 'install-initial-server/s1': 'held' }, 'unchanged');
+    const second = await past({ 'install-initial-server/s1': 'unchanged' }, 'unchanged');
     const offer = readRollback(depsWith(), { what: 'edge', limit: all });
     expect(offer).toMatchObject({ run: { id: second }, isOpen: false, touchesHosts: false });
     expect(undoneBy(offer)).toEqual([]);
@@ -155,10 +155,10 @@ describe('the run that is rolled back', () => {
 
   it('is not one that a newer run was built on', async () => {
     const first = await past({ 'prepare-hosts/s1': 'done' });
-    const second = await past({ 'prepare-hosts/s1': 'held', 'prepare-hosts/a1': 'done' });
+    const second = await past({ 'prepare-hosts/s1': 'unchanged', 'prepare-hosts/a1': 'done' });
     expect(thrownBy(() => readRollback(depsWith(), { what: first, limit: all }))).toMatchObject({
       code: 'run-mismatch',
-      cure: `Roll back the newer run first: muster rollback ${second}`,
+      fix: `Roll back the newer run first: muster rollback ${second}`,
     });
   });
 
@@ -167,7 +167,7 @@ describe('the run that is rolled back', () => {
     await past({ 'uninstall-servers/s1': 'done' }, 'done', 'uninstall');
     expect(thrownBy(() => readRollback(depsWith(), { what: first, limit: all }))).toMatchObject({
       code: 'run-mismatch',
-      cure: expect.stringContaining('cannot be rolled back'),
+      fix: expect.stringContaining('cannot be rolled back'),
     });
     expect(readRollback(depsWith(), { what: null, limit: all })).toMatchObject({ isOpen: false });
   });
@@ -207,7 +207,7 @@ describe('the run that is rolled back', () => {
     const { journal } = database;
     journal.beginRollback(id, owner);
     for (const { stepId, status } of journal.steps(id)) {
-      if (status === 'done') journal.settleUndo(id, stepId, { status: 'undone', output: null });
+      if (status === 'done') journal.settleUndo(id, stepId, { status: 'rolled-back', output: null });
     }
     journal.reap(() => false);
     const offer = readRollback(depsWith(), { what: null, limit: all });
@@ -298,7 +298,7 @@ describe('beginning', () => {
     journal.beginRollback(id, owner);
     const step = stepsToUndo(offer.plan)[0];
     if (step === undefined) throw new Error('no step');
-    journal.settleUndo(id, step.stepId, { status: 'undone', output: null });
+    journal.settleUndo(id, step.stepId, { status: 'rolled-back', output: null });
     journal.settleRun(id, 'stopped', null);
     await expect(startRollback(rootContext(), deps, offer)).rejects.toMatchObject({ code: 'run-mismatch' });
     expect(journal.run(id)?.status).toBe('stopped');

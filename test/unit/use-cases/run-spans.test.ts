@@ -14,7 +14,7 @@ function past(seconds: number, status: StepStatus = 'done', attempt = 1): PastRu
     ],
     steps: [
       { phaseId: 'join', status, attempt },
-      { phaseId: 'join', status: 'held', attempt: 0 },
+      { phaseId: 'join', status: 'unchanged', attempt: 0 },
     ],
   };
 }
@@ -29,7 +29,7 @@ describe('spans of earlier runs', () => {
   });
 
   it('say nothing of a phase that found its work done, or was tried twice', () => {
-    expect(spansOf([past(1, 'held')]).phases).toEqual([]);
+    expect(spansOf([past(1, 'unchanged')]).phases).toEqual([]);
     expect(spansOf([past(900, 'done', 2)])).toEqual({ runs: 1, whole: null, phases: [] });
   });
 

@@ -11,9 +11,9 @@ const finding: Finding = {
   rule: 'F301',
   severity: 'warn',
   subject: { kind: 'bundle', name: '/bundle' },
-  seen: 'read 3 s ago',
+  fact: 'read 3 s ago',
   why: '',
-  cure: [],
+  fix: [],
 };
 
 describe('what a plan stands for', () => {
@@ -21,7 +21,7 @@ describe('what a plan stands for', () => {
     ['the time it was made', { madeAt: '2031-01-01T00:00:00.000Z' }],
     [
       'the order its settings are told in',
-      { wanted: Object.fromEntries(Object.entries(plan.wanted).reverse()) },
+      { desired: Object.fromEntries(Object.entries(plan.desired).reverse()) },
     ],
     ['a check that held', { findings: [...plan.findings, { ...finding, severity: 'ok' }] }],
   ])('is the same whatever %s', (_what, change) => {
@@ -34,7 +34,7 @@ describe('what a plan stands for', () => {
       { phases: plan.phases.map((phase, index) => ({ ...phase, skip: index === 0 ? 'why' : null })) },
     ],
     ['a step more', { phases: plan.phases.map((phase) => ({ ...phase, batches: [...phase.batches, []] })) }],
-    ['another setting', { wanted: { ...plan.wanted, 'cluster.cni': 'other' } }],
+    ['another setting', { desired: { ...plan.desired, 'cluster.cni': 'other' } }],
     ['something that speaks against it', { findings: [finding] }],
     ['another operation', { operation: 'uninstall' }],
     ['a pause', { pauseBetween: true }],
@@ -46,7 +46,7 @@ describe('what a plan stands for', () => {
   });
 
   it('is the same for a warning that is worded otherwise', () => {
-    const worded = { ...finding, seen: 'read 9 s ago' };
+    const worded = { ...finding, fact: 'read 9 s ago' };
     expect(seenOf({ ...plan, findings: [worded] })).toBe(seenOf({ ...plan, findings: [finding] }));
   });
 });

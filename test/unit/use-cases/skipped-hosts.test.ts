@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { Desired, LiveCluster, Step, WriteTools } from '../../../src/main/orchestrator/engine/phase.ts';
 import { serversAreVoting } from '../../../src/main/orchestrator/phases/distribution-node.ts';
-import { holdCluster, lockRemainingCluster } from '../../../src/main/orchestrator/phases/hold-cluster.ts';
+import { holdCluster, lockRemainingCluster } from '../../../src/main/orchestrator/phases/lock-cluster.ts';
 import { rootContext } from '../../../src/main/platform/call-context.ts';
 import type { ClusterNode } from '../../../src/main/ports/cluster-api.ts';
 import type { LockRequest } from '../../../src/main/ports/cluster-lock.ts';
@@ -147,7 +147,7 @@ describe('a run is refused without a host', () => {
   ])('%s', async (_, names, site, message) => {
     const error = await errorOf(without(names, site));
     expect(error.message).toMatch(message);
-    expect(error).toMatchObject({ code: 'bad-input', cure: expect.any(String) });
+    expect(error).toMatchObject({ code: 'bad-input', fix: expect.any(String) });
   });
 
   it('that only this laptop cannot reach, also where the cluster is removed', async () => {

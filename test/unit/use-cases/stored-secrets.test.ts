@@ -57,10 +57,10 @@ describe('a stored secret', () => {
     ['password', 'nobody', 'There is no credential "nobody".', 'Name one of: admin.'],
     ['registry', 'edge/other', 'Cluster edge has no registry "other".', 'registry.site:5000'],
     ['registry', 'nowhere/registry.site:5000', 'There is no cluster "nowhere".', 'Name one of: edge.'],
-  ] as const)('%s of %s is refused with what there is', (kind: StoredSecretKind, of, message, cure) => {
+  ] as const)('%s of %s is refused with what there is', (kind: StoredSecretKind, of, message, fix) => {
     const attempt = () => storeSecret(deps(), { kind, of }, 'hunter2');
     expect(attempt).toThrow(message);
-    expect(attempt).toThrow(expect.objectContaining({ cure: expect.stringContaining(cure) }));
+    expect(attempt).toThrow(expect.objectContaining({ fix: expect.stringContaining(fix) }));
     expect([...sealed]).toEqual([]);
   });
 

@@ -15,7 +15,7 @@ export function checkVariables(of: string, variables: Settings): Settings {
       'bad-input',
       `The variables of ${of} may not set ${JSON.stringify(key)}: ${problem}.`,
       {
-        cure: 'Correct the site file: variables are keys of the distribution’s own configuration file, such as "kubelet-arg".',
+        fix: 'Correct the site file: variables are keys of the distribution’s own configuration file, such as "kubelet-arg".',
       },
     );
   }

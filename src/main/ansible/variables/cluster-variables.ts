@@ -87,7 +87,7 @@ export function registrationAddress(cluster: Cluster, nodes: readonly Node[]): s
       'bad-input',
       `Cluster ${cluster.name} has no address that nodes could join through.`,
       {
-        cure: 'Set the API address of the cluster, or mark one server as the initial one.',
+        fix: 'Set the API address of the cluster, or mark one server as the initial one.',
       },
     );
   }

@@ -14,7 +14,7 @@ export function imageSettings(cluster: Pick<Cluster, 'name' | 'distribution' | '
       throw new MusterError(
         'bad-input',
         `Cluster ${cluster.name} overrides the image "${name}", which ${cluster.distribution} does not let a site replace.`,
-        { cure: `Replaceable are: ${replaceableImages[cluster.distribution].join(', ')}.` },
+        { fix: `Replaceable are: ${replaceableImages[cluster.distribution].join(', ')}.` },
       );
     }
     return [key, image] as const;

@@ -14,7 +14,7 @@ export async function exportSiteFile(
   if (only === undefined || second !== undefined) {
     const names = deps.stores.sites.list().map(({ name }) => name);
     throw new MusterError('not-found', 'Which site is meant?', {
-      cure:
+      fix:
         names.length === 0 ? 'There is none yet: muster up site.yaml' : `Name one of: ${names.join(', ')}.`,
     });
   }

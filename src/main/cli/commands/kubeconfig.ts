@@ -17,7 +17,7 @@ export async function kubeconfig(
   const sealed = app.deps.vault.open({ kind: 'cluster-kubeconfig', id: cluster.id });
   if (sealed === null) {
     throw new MusterError('not-found', `No kubeconfig of cluster ${cluster.name} is kept yet.`, {
-      cure: 'It is fetched at the end of an install: muster up site.yaml',
+      fix: 'It is fetched at the end of an install: muster up site.yaml',
     });
   }
   // Older versions sealed the file as the host had written it, with whatever was in it.
@@ -29,7 +29,7 @@ export async function kubeconfig(
   const path = resolve(args.out);
   const file = await open(path, 'wx', 0o600).catch((error: unknown) => {
     throw new MusterError('bad-input', `The kubeconfig cannot be written to ${path}.`, {
-      cure: 'Name a file that does not exist yet, in a directory that does.',
+      fix: 'Name a file that does not exist yet, in a directory that does.',
       cause: error,
     });
   });

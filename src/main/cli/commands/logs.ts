@@ -60,6 +60,6 @@ function checkNames({ app }: CommandContext, runId: RunId, { node, phase }: Logs
 function checkName(what: string, name: string | null, known: readonly string[]): void {
   if (name === null || known.length === 0 || known.includes(name)) return;
   throw new MusterError('not-found', `The run has no ${what} "${name}".`, {
-    cure: `Name one of: ${known.join(', ')}.`,
+    fix: `Name one of: ${known.join(', ')}.`,
   });
 }

@@ -5,7 +5,7 @@ const marks = { block: 'BLOCKS', warn: 'warns ', ok: 'ok    ' } as const;
 const order = { block: 0, warn: 1, ok: 2 } as const;
 
 /**
- * Findings for people: worst first, the cure under what needs one; the same finding on several subjects is told once.
+ * Findings for people: worst first, the fix under what needs one; the same finding on several subjects is told once.
  * `ok` findings are counted, not listed.
  */
 export function findingLines(findings: readonly Finding[]): string[] {
@@ -19,8 +19,8 @@ export function findingLines(findings: readonly Finding[]): string[] {
     if (finding === undefined) return [];
     const names = group.map(({ subject }) => subject.name).join(', ');
     return [
-      `  ${marks[finding.severity]} ${finding.rule} ${names}: ${oneLine(finding.seen)}. ${finding.why}`,
-      ...finding.cure.map((cure) => `         -> ${oneLine(cure)}`),
+      `  ${marks[finding.severity]} ${finding.rule} ${names}: ${oneLine(finding.fact)}. ${finding.why}`,
+      ...finding.fix.map((fix) => `         -> ${oneLine(fix)}`),
     ];
   });
   return held === 0 ? lines : [...lines, `  ${held} checks held.`];
@@ -28,8 +28,8 @@ export function findingLines(findings: readonly Finding[]): string[] {
 
 /** Findings that differ in nothing but their subject. */
 function groupAlike(findings: readonly Finding[]): ReadonlyMap<string, readonly Finding[]> {
-  return Map.groupBy(findings, ({ rule, severity, seen, cure }) =>
-    JSON.stringify([rule, severity, seen, cure]),
+  return Map.groupBy(findings, ({ rule, severity, fact, fix }) =>
+    JSON.stringify([rule, severity, fact, fix]),
   );
 }
 

@@ -34,13 +34,13 @@ interface Wait {
 }
 
 const words = {
-  held: 'already so',
+  unchanged: 'already so',
   done: 'done',
   failed: 'FAILED',
   interrupted: 'interrupted',
   skipped: 'left out',
-  undone: 'rolled back',
-  'undo-failed': 'NOT ROLLED BACK',
+  'rolled-back': 'rolled back',
+  'rollback-failed': 'NOT ROLLED BACK',
 } as const;
 
 export function createRunProgress(options: ProgressOptions): RunProgress {
@@ -113,13 +113,13 @@ function phaseTeller(
       shown = { phaseId, since: now() };
       line(`${head}${countOf(phase, isSettled)}`);
     }
-    if (status === 'undoing') {
+    if (status === 'rolling-back') {
       shown = { phaseId, since: now() };
       line(`[${index + 1}/${plan.phases.length}] Rolling back: ${phase.title}`);
     }
     if (status === 'skipped') line(`${head}  left out: ${phase.skip ?? ''}`);
     // A phase that a process before this one brought to its end is only written down as done.
-    const ends = status === 'done' || status === 'undone';
+    const ends = status === 'done' || status === 'rolled-back';
     if (ends && shown?.phaseId === phaseId) line(`      ${seconds(now() - shown.since)}`);
   };
 }
@@ -137,8 +137,8 @@ function isToldByPhase({ status, phaseId }: StepBody, leftOut: ReadonlySet<strin
 }
 
 /** Whether a step has begun and has no outcome yet, going forward or back. */
-function isUnderWay(status: StepStatus): status is 'running' | 'waiting' | 'undoing' {
-  return status === 'running' || status === 'waiting' || status === 'undoing';
+function isUnderWay(status: StepStatus): status is 'running' | 'waiting' | 'rolling-back' {
+  return status === 'running' || status === 'waiting' || status === 'rolling-back';
 }
 
 type StepBody = Extract<RunEvent['body'], { type: 'step' }>;

@@ -78,9 +78,9 @@ function noteOf({ error, waitingFor, lastReason }: TimelineStep): string {
   return waitingFor === null ? '' : oneLine(`waits for ${waitingFor}: ${lastReason ?? 'nothing seen yet'}`);
 }
 
-function errorLines({ message, cure }: WireError, indent: string): string[] {
+function errorLines({ message, fix }: WireError, indent: string): string[] {
   const told = [`${indent}${oneLine(message)}`];
-  return cure === undefined ? told : [...told, `${indent}-> ${oneLine(cure)}`];
+  return fix === undefined ? told : [...told, `${indent}-> ${oneLine(fix)}`];
 }
 
 function unreadableLines(run: string | null, rows: readonly string[]): string[] {

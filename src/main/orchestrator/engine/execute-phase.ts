@@ -5,7 +5,7 @@ import type { ClusterStore } from '../../ports/stores.ts';
 import { AskedToStop, Pause, throwIfAsked } from './pause.ts';
 import type { Phase, Step } from './phase.ts';
 import { type BatchDeps, runBatch } from './run-batch.ts';
-import type { Standing } from './standing.ts';
+import type { RunState } from './standing.ts';
 import { throwFirst } from './step-failure.ts';
 
 /** What a phase needs to be walked. */
@@ -94,7 +94,7 @@ function pauseAfter(
 /** Nothing of the phase is left to do. What a process that died did not get to write is made up for. */
 export function walkedAlready(
   { planned, phase }: Pick<PhaseWalk, 'planned' | 'phase'>,
-  { phases }: Standing,
+  { phases }: RunState,
   deps: PhaseDeps,
 ): void {
   const closed = planned.skip === null ? 'done' : 'skipped';

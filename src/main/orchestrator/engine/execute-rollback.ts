@@ -129,7 +129,7 @@ async function undoPhase(
     .filter((batch) => batch.length > 0);
   if (batches.length === 0) return madeUpFor(phase, work, deps);
   const way = wayBackOf(phase);
-  const groups = way.takeBack.asOne === true ? [batches.flat()] : batches;
+  const groups = way.rollback.asOne === true ? [batches.flat()] : batches;
   const rows = new Map(stepsOf(phase, deps).map((row) => [row.stepId, row]));
   journal.startPhaseUndo(tools.runId, phase.id);
   const limit = { ms: planned.deadlineMs, what: `Rolling back "${planned.title}"` };
@@ -159,17 +159,18 @@ async function undoPhase(
 function madeUpFor(phase: Phase, work: RollbackWork, deps: ExecuteDeps): void {
   const { journal, tools } = deps;
   const row = journal.phases(tools.runId).find(({ phaseId }) => phaseId === phase.id);
-  const undone = stepsOf(phase, deps).some(({ status }) => status === 'undone');
-  if (undone && row?.status !== 'undone') closePhaseUndo(phase, work, deps);
+  const undone = stepsOf(phase, deps).some(({ status }) => status === 'rolled-back');
+  if (undone && row?.status !== 'rolled-back') closePhaseUndo(phase, work, deps);
 }
 
 /** The stage goes back before the phase is closed. Where only some of its nodes are rolled back, the phase is not. */
 function closePhaseUndo(phase: Phase, { run, plan }: RollbackWork, deps: ExecuteDeps): void {
   const { journal, tools } = deps;
   const inPart = plan.limit.kind === 'only-failed';
-  const stays = inPart && stepsOf(phase, deps).some(({ status }) => status === 'done' || status === 'held');
+  const stays =
+    inPart && stepsOf(phase, deps).some(({ status }) => status === 'done' || status === 'unchanged');
   if (!stays) returnStage(phase, run, deps);
-  journal.settlePhaseUndo(tools.runId, phase.id, stays ? 'pending' : 'undone');
+  journal.settlePhaseUndo(tools.runId, phase.id, stays ? 'pending' : 'rolled-back');
 }
 
 function stepsOf(phase: Phase, { journal, tools }: ExecuteDeps) {
@@ -179,7 +180,7 @@ function stepsOf(phase: Phase, { journal, tools }: ExecuteDeps) {
 /** Never further than the stage that the run found: a cluster that was complete before an agent was added is complete without it. */
 function returnStage(phase: Phase, { plan }: Run, { clusters, journal, tools }: ExecuteDeps): void {
   const clusterId = tools.desired.cluster.id;
-  const left = phase.kind === 'change' ? phase.takeBack?.returnsTo : undefined;
+  const left = phase.kind === 'change' ? phase.rollback?.returnsTo : undefined;
   if (left === undefined) return;
   const installStage = laterStage(left, plan.stageBefore);
   if (!returnsStage(clusters.byId(clusterId)?.installStage ?? 'none', installStage)) return;
@@ -196,7 +197,7 @@ function reopenNodes({ run }: RollbackWork, deps: ExecuteDeps): void {
 }
 
 function wayBackOf(phase: Phase): ReversiblePhase {
-  if (phase.kind === 'change' && phase.takeBack !== undefined) return { phase, takeBack: phase.takeBack };
+  if (phase.kind === 'change' && phase.rollback !== undefined) return { phase, rollback: phase.rollback };
   throw new Error(`phase ${phase.id} has no way back`);
 }
 
@@ -206,7 +207,7 @@ function placeOf({ nodeId }: Pick<Step, 'nodeId'>, { tools }: ExecuteDeps): Pick
 
 function countUndone({ plan }: RollbackWork, { journal, tools }: ExecuteDeps): number {
   const rows = new Map(journal.steps(tools.runId).map((row) => [row.stepId, row.status]));
-  return stepsToUndo(plan).filter(({ stepId }) => rows.get(stepId) === 'undone').length;
+  return stepsToUndo(plan).filter(({ stepId }) => rows.get(stepId) === 'rolled-back').length;
 }
 
 /** What stopped the way back, with how far it came and how it goes on. */
@@ -220,11 +221,11 @@ function forPerson(
     const message = `Rollback stopped as requested: ${undone} of ${stepsToUndo(plan).length} steps are rolled back.`;
     return new MusterError('cancelled', message, {
       ...options,
-      cure: `${goOn[0]?.toUpperCase()}${goOn.slice(1)}`,
+      fix: `${goOn[0]?.toUpperCase()}${goOn.slice(1)}`,
     });
   }
-  const first = error.cure ?? 'Fix the problem on the host named above.';
-  return new MusterError(error.code, error.message, { ...options, cure: `${first} Then ${goOn}` });
+  const first = error.fix ?? 'Fix the problem on the host named above.';
+  return new MusterError(error.code, error.message, { ...options, fix: `${first} Then ${goOn}` });
 }
 
 /** The status a run goes back to when taking it back did not begin. */

@@ -8,7 +8,7 @@ import { isPauseWanted, Pause, pausesBefore } from './pause.ts';
 import type { Operation, Phase } from './phase.ts';
 import type { BatchDeps } from './run-batch.ts';
 import { abandonSkippedNodes, isSkipped, skipHosts } from './skip-hosts.ts';
-import { batchesLeft, begunSteps, changedSoFar, repeats, standingOf } from './standing.ts';
+import { batchesLeft, begunSteps, changedSoFar, readRunState, repeats } from './standing.ts';
 
 /** Everything an execution needs that is not in the run itself. */
 export interface ExecuteDeps extends Omit<BatchDeps, 'begun'> {
@@ -67,7 +67,7 @@ async function walk(ctx: CallContext, { run, operation }: Walk, deps: ExecuteDep
   const phases = run.plan.phases.map((planned) => ({ planned, phase: phaseOf(operation, planned) }));
   const { desired } = deps.tools;
   skipHosts(run.plan, deps);
-  const standing = standingOf(deps.journal, run);
+  const standing = readRunState(deps.journal, run);
   const here = new Set(desired.nodes.flatMap(({ id }) => (isSkipped(desired, id) ? [] : [id])));
   let changed = changedSoFar(run, operation, standing);
   for (const [index, both] of phases.entries()) {
@@ -107,8 +107,8 @@ function ended(error: unknown, { plan }: Run, standsStill: boolean): RunResult {
   if (error instanceof MusterError && error.code === 'cancelled') {
     if (standsStill) return { status: 'paused', error: null, pause: 'where somebody asked for it' };
     const { code, message, detail } = error;
-    const cure = `Go on with: muster resume ${plan.clusterName}`;
-    return { status: 'cancelled', error: new MusterError(code, message, { cure, detail, cause: error }) };
+    const fix = `Go on with: muster resume ${plan.clusterName}`;
+    return { status: 'cancelled', error: new MusterError(code, message, { fix, detail, cause: error }) };
   }
   if (error instanceof MusterError) return { status: 'stopped', error };
   const message = error instanceof Error ? error.message : String(error);
@@ -131,7 +131,7 @@ export function phaseOf(operation: Operation, planned: PlannedPhase): Phase {
     'run-mismatch',
     `The plan names a phase "${planned.id}" that this version of Muster does not have.`,
     {
-      cure: 'Make a new plan with this version; what is already done on the hosts is recognised and not repeated.',
+      fix: 'Make a new plan with this version; what is already done on the hosts is recognised and not repeated.',
     },
   );
 }

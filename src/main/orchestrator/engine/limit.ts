@@ -32,18 +32,18 @@ export function resolveLimit(
       'bad-input',
       `${operation.title} deletes the whole cluster and cannot be limited to some hosts.`,
       {
-        cure: 'Start it without a limit.',
+        fix: 'Start it without a limit.',
       },
     );
   }
   if (names.length === 0)
-    throw new MusterError('bad-input', 'No host is selected.', { cure: 'Select at least one host.' });
+    throw new MusterError('bad-input', 'No host is selected.', { fix: 'Select at least one host.' });
   const matching = (name: string) => {
     const host = nodes.find(({ hostname }) => hostname === name);
     const matches = host === undefined ? nodes.filter(({ role }) => `${role}s` === name) : [host];
     if (matches.length > 0) return matches;
     throw new MusterError('bad-input', `The limit "${name}" matches no host of cluster ${cluster.name}.`, {
-      cure: 'Use host names from the site file, "servers" or "agents", separated by commas.',
+      fix: 'Use host names from the site file, "servers" or "agents", separated by commas.',
     });
   };
   const selected = new Set(names.flatMap(matching));
@@ -53,7 +53,7 @@ export function resolveLimit(
       'bad-input',
       `The initial server ${initial.hostname} is not installed, so no host can join it.`,
       {
-        cure: `Add ${initial.hostname} to the selected hosts.`,
+        fix: `Add ${initial.hostname} to the selected hosts.`,
       },
     );
   }

@@ -5,7 +5,7 @@ import { appVersion } from '../../platform/version.ts';
 import { limitedBatches } from './limit.ts';
 import type { Desired, Operation, Phase } from './phase.ts';
 import { wantedOf } from './wanted.ts';
-import { noWishes, type RunWishes } from './wishes.ts';
+import { defaultRunOptions, type RunOptions } from './wishes.ts';
 
 /** How long each phase may take, by id, milliseconds. Data, so that a site can have other figures than the defaults. */
 export type Deadlines = (phaseId: string, stepCount: number) => number;
@@ -17,7 +17,7 @@ export interface PlanRequest {
   readonly deadlines: Deadlines;
   /** ISO 8601. */
   readonly madeAt: string;
-  readonly wishes?: RunWishes;
+  readonly wishes?: RunOptions;
 }
 
 /**
@@ -25,7 +25,7 @@ export interface PlanRequest {
  * @throws MusterError `bad-input` for a wish about a phase that does not exist or cannot be left out.
  */
 export function makePlan(request: PlanRequest): Plan {
-  const { operation, desired, findings, deadlines, madeAt, wishes = noWishes } = request;
+  const { operation, desired, findings, deadlines, madeAt, wishes = defaultRunOptions } = request;
   checkWishes(operation, wishes);
   const phases = operation.phases.flatMap((phase): PlannedPhase[] => {
     const batches = limitedBatches(phase, desired).map((batch) => batch.map((step) => ({ ...step })));
@@ -53,7 +53,7 @@ export function makePlan(request: PlanRequest): Plan {
     clusterName: desired.cluster.name,
     madeAt,
     madeWith: appVersion,
-    wanted: wantedOf(desired),
+    desired: wantedOf(desired),
     stageBefore: desired.cluster.installStage,
     pauseBetween: wishes.pauseBetween,
     mayCreateCluster: desired.mayCreateCluster === true,
@@ -66,15 +66,15 @@ export function makePlan(request: PlanRequest): Plan {
 /** What rollback has to do for a phase. */
 export function reversalOf(phase: Phase): PlannedPhase['reversal'] {
   if (phase.kind === 'observe' || phase.everyTime === true) return 'nothing';
-  return phase.takeBack === undefined ? 'no-way-back' : 'way-back';
+  return phase.rollback === undefined ? 'irreversible' : 'reversible';
 }
 
-function checkWishes(operation: Operation, { pauseBefore, skip }: RunWishes): void {
+function checkWishes(operation: Operation, { pauseBefore, skip }: RunOptions): void {
   const known = operation.phases.map(({ id }) => id);
   const unknown = [...pauseBefore, ...skip.keys()].find((id) => !known.includes(id));
   if (unknown !== undefined) {
     throw new MusterError('bad-input', `There is no phase "${unknown}" in ${operation.id}.`, {
-      cure: `Name one of: ${known.join(', ')}.`,
+      fix: `Name one of: ${known.join(', ')}.`,
     });
   }
   for (const [id, reason] of skip) {
@@ -82,7 +82,7 @@ function checkWishes(operation: Operation, { pauseBefore, skip }: RunWishes): vo
     if (phase?.skippable === undefined) {
       const may = operation.phases.filter(({ skippable }) => skippable !== undefined).map((one) => one.id);
       throw new MusterError('bad-input', `The phase "${id}" cannot be left out: what follows needs it.`, {
-        cure: `Phases that can be left out: ${may.join(', ') || 'none'}.`,
+        fix: `Phases that can be left out: ${may.join(', ') || 'none'}.`,
       });
     }
     if (reason.trim() !== '') continue;
@@ -90,7 +90,7 @@ function checkWishes(operation: Operation, { pauseBefore, skip }: RunWishes): vo
       'bad-input',
       `Leaving out "${id}" needs a reason; it is kept in the journal and the report.`,
       {
-        cure: `Say why: --skip ${id}="…"`,
+        fix: `Say why: --skip ${id}="…"`,
       },
     );
   }

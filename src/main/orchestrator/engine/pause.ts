@@ -1,7 +1,7 @@
 import { MusterError } from '../../../shared/model/error.ts';
 import type { PlannedPhase } from '../../../shared/model/plan.ts';
 import type { CallContext } from '../../platform/call-context.ts';
-import type { Standing } from './standing.ts';
+import type { RunState } from './standing.ts';
 
 /** Ends a walk where the plan asks for a person's word. No error: nothing is wrong. */
 export class Pause extends Error {
@@ -58,8 +58,8 @@ export function throwIfAsked({ signal, stopSoon }: CallContext): void {
 }
 
 /** Whether the plan asks to stand still before the phase. Once it has begun, its pause was answered; taken back, it is asked for anew. Pure. */
-export function pausesBefore(planned: PlannedPhase, { phases }: Standing): boolean {
+export function pausesBefore(planned: PlannedPhase, { phases }: RunState): boolean {
   const row = phases.get(planned.id);
-  const begun = row !== undefined && row.startedAt !== null && row.status !== 'undone';
+  const begun = row !== undefined && row.startedAt !== null && row.status !== 'rolled-back';
   return planned.pauseBefore && !begun;
 }

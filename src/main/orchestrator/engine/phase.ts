@@ -65,7 +65,7 @@ export type Verdict =
       readonly waitingFor: string;
       readonly reason: string;
       /** What a person can do where waiting alone does not help. */
-      readonly cure?: string;
+      readonly fix?: string;
     }
   /** Waiting longer cannot help. */
   | { readonly state: 'broken'; readonly error: MusterError };
@@ -142,7 +142,7 @@ export type UndoPlan =
 /**
  * The way back of a phase. Undoing is asked only for steps that this run changed, or may have, and goes through the groups in reverse.
  */
-export interface TakeBack {
+export interface PhaseRollback {
   /** Decides by what was there before this run. Pure. Absent where every step is restored as the phase's `undo` says. */
   planUndo?(before: StepBefore): UndoPlan;
   /** One look whether the state is the one before this run; asked before undoing (then there is nothing to do) and after it until it holds. */
@@ -208,7 +208,7 @@ export interface ChangingPhase extends PhaseBase {
   /** Status nodes have while this phase works on them, and after it. */
   readonly nodeStatus?: { readonly during: 'installing' | 'draining'; readonly after: 'active' | 'removed' };
   /** Absent where there is no way back; `undo` says why. */
-  readonly takeBack?: TakeBack;
+  readonly rollback?: PhaseRollback;
   /** Done again each time a run goes on, because what it made belongs to the run and not to the cluster; a look ahead passes it over. */
   readonly everyTime?: boolean;
   /**

@@ -55,7 +55,7 @@ export function hasChanges(plan: RollbackPlan): boolean {
 /** Whether the phase creates the cluster. */
 function bootstraps({ phases }: Operation, phaseId: string): boolean {
   return phases.some(
-    (phase) => phase.id === phaseId && phase.kind === 'change' && phase.takeBack?.returnsTo === 'none',
+    (phase) => phase.id === phaseId && phase.kind === 'change' && phase.rollback?.returnsTo === 'none',
   );
 }
 
@@ -79,14 +79,14 @@ function itemOf(phase: ChangingPhase, step: PlannedStep, row: SavedStep | undefi
 }
 
 function verdictOf(
-  { takeBack, undo }: ChangingPhase,
+  { rollback, undo }: ChangingPhase,
   { status, before }: SavedStep,
 ): Pick<RollbackItem, 'verdict' | 'words'> | null {
-  if (status === 'undone') return { verdict: 'nothing', words: 'Already rolled back.' };
+  if (status === 'rolled-back') return { verdict: 'nothing', words: 'Already rolled back.' };
   if (before === null)
-    return status === 'held' ? { verdict: 'nothing', words: 'This run did not change it.' } : null;
-  if (takeBack === undefined) return { verdict: 'no-way-back', words: undo };
-  const { does, words = undo } = takeBack.planUndo?.(before) ?? { does: 'restore' };
+    return status === 'unchanged' ? { verdict: 'nothing', words: 'This run did not change it.' } : null;
+  if (rollback === undefined) return { verdict: 'irreversible', words: undo };
+  const { does, words = undo } = rollback.planUndo?.(before) ?? { does: 'restore' };
   return { verdict: does === 'restore' ? 'undo' : 'nothing', words };
 }
 
@@ -128,8 +128,8 @@ function failedNodes({ run, steps }: PastRun): ReadonlySet<NodeId> {
   const wrong: readonly StepStatus[] = [
     'failed',
     'interrupted',
-    'undo-failed',
-    ...(goingBack ? ['undone' as const] : []),
+    'rollback-failed',
+    ...(goingBack ? ['rolled-back' as const] : []),
   ];
   return new Set(
     steps.flatMap(({ nodeId, status }) => (nodeId !== null && wrong.includes(status) ? [nodeId] : [])),
@@ -143,7 +143,7 @@ function checkReadable(past: PastRun): void {
       'run-mismatch',
       `Run ${id} has a plan of version ${plan.version}; this version of Muster reads version ${PLAN_VERSION}.`,
       {
-        cure: `Roll it back with the version that made it (${plan.madeWith}), or remove the cluster: muster down ${plan.clusterName}`,
+        fix: `Roll it back with the version that made it (${plan.madeWith}), or remove the cluster: muster down ${plan.clusterName}`,
       },
     );
   }
@@ -154,7 +154,7 @@ function checkReadable(past: PastRun): void {
     'database-corrupt',
     `The journal of run ${id} cannot be read whole: ${first}${more}.`,
     {
-      cure: `Run muster db verify to find the damage, then restore a backup; or remove the cluster: muster down ${plan.clusterName}`,
+      fix: `Run muster db verify to find the damage, then restore a backup; or remove the cluster: muster down ${plan.clusterName}`,
     },
   );
 }
@@ -166,7 +166,7 @@ function knownPhase(operation: Operation, planned: PlannedPhase, runId: RunId): 
     'run-mismatch',
     `Run ${runId} has a phase "${planned.id}" that this version of Muster does not have.`,
     {
-      cure: 'Roll it back with the version of Muster that made it, or remove the cluster: muster down',
+      fix: 'Roll it back with the version of Muster that made it, or remove the cluster: muster down',
     },
   );
 }
@@ -174,7 +174,7 @@ function knownPhase(operation: Operation, planned: PlannedPhase, runId: RunId): 
 function checkLimit(limit: RollbackLimit, phases: readonly PlannedPhase[]): void {
   if (limit.kind !== 'to' || phases.some(({ id }) => id === limit.phaseId)) return;
   throw new MusterError('bad-input', `The run has no phase "${limit.phaseId}".`, {
-    cure: `Name the phase that is to stay, one of: ${phases.map(({ id }) => id).join(', ')}.`,
+    fix: `Name the phase that is to stay, one of: ${phases.map(({ id }) => id).join(', ')}.`,
   });
 }
 
@@ -198,6 +198,6 @@ function checkFoundation(phases: readonly RollbackPhase[], request: RollbackRequ
   throw new MusterError(
     'bad-input',
     `The initial server is among the nodes that failed, and ${left.length} other nodes of ${past.run.plan.clusterName} joined it.`,
-    { cure: 'Roll back the whole run (without --only-failed), or fix the server and run: muster resume' },
+    { fix: 'Roll back the whole run (without --only-failed), or fix the server and run: muster resume' },
   );
 }

@@ -4,7 +4,7 @@ import { PLAN_VERSION, type Plan, type PlannedPhase, type PlannedStep } from '..
 import type { ResumeChangeName, Run } from '../../../shared/model/run.ts';
 import { upCommand } from '../../../shared/rules/limit-text.ts';
 import type { Desired, Operation } from './phase.ts';
-import { isSettled, repeats, type Standing, standsAt } from './standing.ts';
+import { isSettled, type RunState, repeats, standsAt } from './standing.ts';
 import { type WantedChange, wantedChanges, wantedOf } from './wanted.ts';
 
 /** One thing that is not as it was. */
@@ -20,7 +20,7 @@ export interface ResumeChange {
 export interface ResumeQuestion {
   readonly run: Run;
   readonly operation: Operation;
-  readonly standing: Standing;
+  readonly standing: RunState;
   readonly desired: Desired;
   /** Nodes that have left the cluster in this run, as uninstalled ones have: that they are not wanted any more is no change of mind. */
   readonly left: readonly Node[];
@@ -44,7 +44,7 @@ export interface ResumePoint {
 }
 
 /** The first step that is not settled; null where only the end was not written. Pure. */
-export function resumePoint(run: Pick<Run, 'plan'>, standing: Standing): ResumePoint | null {
+export function resumePoint(run: Pick<Run, 'plan'>, standing: RunState): ResumePoint | null {
   const phase = standsAt(run, standing);
   const step = phase?.batches.flat().find(({ id }) => !isSettled(standing, id));
   if (phase === null || step === undefined) return null;
@@ -87,7 +87,7 @@ export function checkAccepted(
     `Since this run was planned: ${open.map(({ what }) => what).join(' ')}`,
     {
       detail: open.flatMap(({ details }) => details).join('\n') || undefined,
-      cure: `${back} a new plan, ${newPlan(plan)} (what is done is recognised and not repeated); or go on with the old plan all the same: muster resume ${plan.clusterName} ${words}`,
+      fix: `${back} a new plan, ${newPlan(plan)} (what is done is recognised and not repeated); or go on with the old plan all the same: muster resume ${plan.clusterName} ${words}`,
     },
   );
 }
@@ -98,8 +98,8 @@ function newPlan(plan: Pick<Plan, 'clusterName' | 'operation' | 'limit'>): strin
 
 function mismatch(plan: Plan, message: string, wayOut?: string): MusterError {
   const fresh = `make a new plan: ${newPlan(plan)} (what is done is recognised and not repeated).`;
-  const cure = wayOut === undefined ? `M${fresh.slice(1)}` : `${wayOut}; or ${fresh}`;
-  return new MusterError('run-mismatch', message, { cure });
+  const fix = wayOut === undefined ? `M${fresh.slice(1)}` : `${wayOut}; or ${fresh}`;
+  return new MusterError('run-mismatch', message, { fix });
 }
 
 function checkPlanVersion(plan: Plan): void {
@@ -160,10 +160,10 @@ function checkSteps({ run: { plan }, operation, standing, desired }: ResumeQuest
 
 function siteFileChange({ run, desired, left, here }: ResumeQuestion): readonly ResumeChange[] {
   const now = wantedOf({ ...desired, nodes: [...desired.nodes, ...left] });
-  const changes = wantedChanges(run.plan.wanted, now);
+  const changes = wantedChanges(run.plan.desired, now);
   const edited = here.editedSiteFile;
   if (changes.length === 0 && edited === null) return [];
-  const details = changeLines(changes, run.plan.wanted, now);
+  const details = changeLines(changes, run.plan.desired, now);
   if (edited !== null)
     details.push(`${edited} was edited and not read in since; going on uses what was read then`);
   return [{ name: 'site-file', what: 'The site file says something else.', details }];
@@ -186,7 +186,7 @@ function laptopChange({ run, here }: ResumeQuestion): readonly ResumeChange[] {
 const VALUE_LENGTH = 120;
 
 /** A node that came or went is one line; every other setting has its own. */
-function changeLines(changes: readonly WantedChange[], was: Plan['wanted'], is: Plan['wanted']): string[] {
+function changeLines(changes: readonly WantedChange[], was: Plan['desired'], is: Plan['desired']): string[] {
   const lines = changes.map((change) => {
     const node = /^nodes\.(.+)\.[^.]+$/.exec(change.setting)?.[1];
     if (node !== undefined && !names(was, node)) return `node ${node} is new: this plan does nothing for it`;
@@ -196,7 +196,7 @@ function changeLines(changes: readonly WantedChange[], was: Plan['wanted'], is: 
   return [...new Set(lines)];
 }
 
-function names(wanted: Plan['wanted'], node: string): boolean {
+function names(wanted: Plan['desired'], node: string): boolean {
   return Object.keys(wanted).some((setting) => setting.startsWith(`nodes.${node}.`));
 }
 

@@ -105,7 +105,7 @@ async function observeBatch(
 
 /** A step that holds is recorded. Where this run had begun it before, it is its own doing, and rollback must know. */
 function holdStep(phase: ChangingPhase, step: Step, evidence: string, deps: BatchDeps): void {
-  const status = deps.begun.has(step.id) ? 'done' : 'held';
+  const status = deps.begun.has(step.id) ? 'done' : 'unchanged';
   proved(phase, step, { status, output: evidence }, deps);
 }
 
@@ -113,7 +113,7 @@ function holdStep(phase: ChangingPhase, step: Step, evidence: string, deps: Batc
 function proved(
   phase: Phase,
   step: Step,
-  outcome: { readonly status: 'done' | 'held'; readonly output: string },
+  outcome: { readonly status: 'done' | 'unchanged'; readonly output: string },
   { journal, tools, life, crash }: BatchDeps,
 ): void {
   crash('step-proved', { phaseId: phase.id, stepId: step.id });

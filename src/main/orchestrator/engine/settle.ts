@@ -6,7 +6,7 @@ import type { Verdict } from './phase.ts';
 interface Wait {
   readonly waitingFor: string;
   readonly lastReason: string;
-  readonly cure?: string | undefined;
+  readonly fix?: string | undefined;
 }
 
 /** What is polled, how often, and who hears of a wait that changed. */
@@ -36,7 +36,7 @@ export async function settle(ctx: CallContext, request: SettleRequest): Promise<
       if (verdict.state === 'broken') throw verdict.error;
       const next = { waitingFor: verdict.waitingFor, lastReason: verdict.reason };
       if (next.waitingFor !== wait.waitingFor || next.lastReason !== wait.lastReason) request.onWait(next);
-      wait = { ...next, cure: verdict.cure };
+      wait = { ...next, fix: verdict.fix };
       await ctx.clock.sleep(request.pollMs, ctx.signal);
     }
   } catch (error) {
@@ -67,7 +67,7 @@ function explainDeadline(error: unknown, wait: Wait): unknown {
   if (!(error instanceof MusterError) || error.code !== 'deadline') return error;
   const message = `${error.message} It was waiting for ${wait.waitingFor}; last seen: ${wait.lastReason}`;
   return new MusterError('deadline', message, {
-    cure: wait.cure ?? error.cure ?? 'Look at the reason above and mend it; then it can go on from here.',
+    fix: wait.fix ?? error.fix ?? 'Look at the reason above and mend it; then it can go on from here.',
     detail: error.detail,
     cause: error,
   });

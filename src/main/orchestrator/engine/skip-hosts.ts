@@ -3,7 +3,7 @@ import type { Plan, PlannedPhase, PlannedStep } from '../../../shared/model/plan
 import type { RunStep } from '../../../shared/model/run.ts';
 import type { Desired, Phase } from './phase.ts';
 import type { BatchDeps } from './run-batch.ts';
-import { isSettled, standingOf } from './standing.ts';
+import { isSettled, readRunState } from './standing.ts';
 
 /** Why a step was skipped. */
 export const HOST_SILENT = 'The host does not answer.';
@@ -31,7 +31,7 @@ export function skipHosts(
   { phases }: Pick<Plan, 'phases'>,
   { journal, tools }: Pick<BatchDeps, 'journal' | 'tools'>,
 ): void {
-  const standing = standingOf(journal, { id: tools.runId });
+  const standing = readRunState(journal, { id: tools.runId });
   const isOpen = ({ id, nodeId }: PlannedStep) =>
     isSkipped(tools.desired, nodeId) && !isSettled(standing, id);
   const steps = phases.flatMap(({ batches, skip }) => (skip === null ? batches.flat() : []));

@@ -26,6 +26,6 @@ export function throwFirst([first, ...others]: readonly StepFailure[]): void {
   const name = step.node?.hostname ?? '';
   const where = error.message.startsWith(name) ? '' : `${name}: `;
   const more = others.length === 0 ? '' : ` (and ${others.length} more in the same phase)`;
-  const { cure, detail } = error;
-  throw new MusterError(error.code, `${where}${error.message}${more}`, { cure, detail, cause: error });
+  const { fix, detail } = error;
+  throw new MusterError(error.code, `${where}${error.message}${more}`, { fix, detail, cause: error });
 }

@@ -4,7 +4,7 @@ import { withFields } from '../../platform/call-context.ts';
 import { mapLimited } from '../../platform/limited.ts';
 import { actOnGroup, resultOf, settleEach } from './act-on-group.ts';
 import { firstLook, outOfReach } from './first-look.ts';
-import type { ChangingPhase, Step, TakeBack, UndoStep } from './phase.ts';
+import type { ChangingPhase, PhaseRollback, Step, UndoStep } from './phase.ts';
 import { type BatchDeps, stepContext } from './run-batch.ts';
 import { settle } from './settle.ts';
 import { asMusterError, type StepFailure } from './step-failure.ts';
@@ -15,7 +15,7 @@ export type UndoDeps = Omit<BatchDeps, 'begun'>;
 /** A phase that has a way back. */
 export interface ReversiblePhase {
   readonly phase: ChangingPhase;
-  readonly takeBack: TakeBack;
+  readonly rollback: PhaseRollback;
 }
 
 /**
@@ -29,9 +29,9 @@ export async function undoBatch(
   batch: readonly UndoStep[],
   deps: UndoDeps,
 ): Promise<readonly StepFailure[]> {
-  const { phase, takeBack } = way;
+  const { phase, rollback } = way;
   const looks = await mapLimited(batch, deps.parallel, async (step) => {
-    const look = (looking: CallContext) => takeBack.isUndone(looking, step, deps.tools);
+    const look = (looking: CallContext) => rollback.isUndone(looking, step, deps.tools);
     return { step, verdict: await firstLook(stepContext(ctx, phase, step), look, deps.pollMs) };
   });
   const failures: StepFailure[] = [];
@@ -55,22 +55,25 @@ export async function undoWithoutHosts(
   steps: readonly UndoStep[],
   deps: UndoDeps,
 ): Promise<readonly StepFailure[]> {
-  const { phase, takeBack } = way;
+  const { phase, rollback } = way;
   for (const step of steps) {
     if (step.node === null) continue;
     const { id, hostname } = step.node;
     try {
-      await takeBack.leave?.(stepContext(ctx, phase, step), step, deps.tools);
+      await rollback.leave?.(stepContext(ctx, phase, step), step, deps.tools);
     } catch (error) {
       return [failUndo(way, step, asMusterError(error), deps)];
     }
-    if (takeBack.nodeStatus === undefined) deps.life.saveCleanup(id);
+    if (rollback.nodeStatus === undefined) deps.life.saveCleanup(id);
     else deps.life.abandon(id);
     const left = new MusterError(
       'host-unreachable',
       `${hostname} does not answer, so this is left to clean up.`,
     );
-    deps.journal.settleUndo(deps.tools.runId, step.id, { status: 'undo-failed', error: toWireError(left) });
+    deps.journal.settleUndo(deps.tools.runId, step.id, {
+      status: 'rollback-failed',
+      error: toWireError(left),
+    });
   }
   return [];
 }
@@ -82,18 +85,18 @@ async function actAndSettle(
   deps: UndoDeps,
 ): Promise<readonly StepFailure[]> {
   const { journal, tools, life, crash, pollMs } = deps;
-  const { phase, takeBack } = way;
+  const { phase, rollback } = way;
   for (const step of todo) {
     journal.startUndo(tools.runId, step.id);
-    if (step.node !== null && takeBack.nodeStatus !== undefined)
-      life.enter(step.node.id, takeBack.nodeStatus.during);
+    if (step.node !== null && rollback.nodeStatus !== undefined)
+      life.enter(step.node.id, rollback.nodeStatus.during);
     crash('undo-started', { phaseId: phase.id, stepId: step.id });
   }
   const acting = todo.map((step) => ({ ...step, actedAt: ctx.clock.now() }));
-  const gate = takeBack.gate?.bind(takeBack);
+  const gate = rollback.gate?.bind(rollback);
   const results = await actOnGroup(withFields(ctx, { phase: phase.id }), acting, {
     gate: gate && ((looking) => gate(looking, acting, tools)),
-    act: (working) => takeBack.undo(working, acting, tools),
+    act: (working) => rollback.undo(working, acting, tools),
     pollMs,
     onWait: (wait) => {
       for (const { id } of acting) journal.stepWaits(tools.runId, id, wait);
@@ -118,11 +121,11 @@ async function settleUndo(
   deps: UndoDeps,
 ): Promise<readonly StepFailure[]> {
   const { journal, tools, pollMs, crash } = deps;
-  const { phase, takeBack } = way;
+  const { phase, rollback } = way;
   let evidence: string;
   try {
     evidence = await settle(stepContext(ctx, phase, step), {
-      look: (looking) => takeBack.isUndone(looking, step, tools),
+      look: (looking) => rollback.isUndone(looking, step, tools),
       pollMs,
       onWait: (wait) => journal.stepWaits(tools.runId, step.id, wait),
     });
@@ -135,19 +138,22 @@ async function settleUndo(
 }
 
 /** The node moves before the step is settled: a step that says it is taken back has brought its node where it says. */
-function closeUndo({ takeBack }: ReversiblePhase, step: Step, evidence: string, deps: UndoDeps): void {
-  if (step.node !== null && takeBack.nodeStatus !== undefined)
-    deps.life.reach(step.node.id, takeBack.nodeStatus.after);
-  deps.journal.settleUndo(deps.tools.runId, step.id, { status: 'undone', output: evidence });
+function closeUndo({ rollback }: ReversiblePhase, step: Step, evidence: string, deps: UndoDeps): void {
+  if (step.node !== null && rollback.nodeStatus !== undefined)
+    deps.life.reach(step.node.id, rollback.nodeStatus.after);
+  deps.journal.settleUndo(deps.tools.runId, step.id, { status: 'rolled-back', output: evidence });
 }
 
 function failUndo(
-  { takeBack }: ReversiblePhase,
+  { rollback }: ReversiblePhase,
   step: Step,
   error: MusterError,
   deps: UndoDeps,
 ): StepFailure {
-  if (step.node !== null && takeBack.nodeStatus !== undefined) deps.life.fail(step.node.id, error.message);
-  deps.journal.settleUndo(deps.tools.runId, step.id, { status: 'undo-failed', error: toWireError(error) });
+  if (step.node !== null && rollback.nodeStatus !== undefined) deps.life.fail(step.node.id, error.message);
+  deps.journal.settleUndo(deps.tools.runId, step.id, {
+    status: 'rollback-failed',
+    error: toWireError(error),
+  });
   return { step, error };
 }

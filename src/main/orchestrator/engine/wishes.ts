@@ -1,5 +1,5 @@
 /** What a person wants of a run besides its operation. Frozen into the plan. */
-export interface RunWishes {
+export interface RunOptions {
   /** Stand still before these phases, by id. */
   readonly pauseBefore: readonly string[];
   /** Stand still after each group of steps that changed a host. */
@@ -9,4 +9,4 @@ export interface RunWishes {
 }
 
 /** Nothing special. */
-export const noWishes: RunWishes = { pauseBefore: [], pauseBetween: false, skip: new Map() };
+export const defaultRunOptions: RunOptions = { pauseBefore: [], pauseBetween: false, skip: new Map() };

@@ -2,7 +2,7 @@ import type { Operation } from '../engine/phase.ts';
 import { connect } from '../phases/connect.ts';
 import { forgetCluster } from '../phases/forget-cluster.ts';
 import { gatherFacts } from '../phases/gather-facts.ts';
-import { lockRemainingCluster } from '../phases/hold-cluster.ts';
+import { lockRemainingCluster } from '../phases/lock-cluster.ts';
 import { report } from '../phases/report.ts';
 import { uninstallAgents, uninstallServers } from '../phases/uninstall-nodes.ts';
 

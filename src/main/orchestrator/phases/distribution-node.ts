@@ -66,8 +66,8 @@ export async function serversAreVoting(
   );
   return firstUnmet(
     present.flatMap((server) => [
-      () => withCure(nodeReady(live, server, desired.cluster), server, desired),
-      () => withCure(etcdVoter(live, server), server, desired),
+      () => withFix(nodeReady(live, server, desired.cluster), server, desired),
+      () => withFix(etcdVoter(live, server), server, desired),
     ]),
   );
 }
@@ -124,24 +124,24 @@ function joinProblem(
     'cluster-api',
     `${server.hostname} cannot be installed now: ${names} is down and still counts as an etcd voter.`,
     {
-      cure: `Start ${names} again. If it is gone for good, remove it from the cluster first: kubectl delete node ${dead[0]?.name}`,
+      fix: `Start ${names} again. If it is gone for good, remove it from the cluster first: kubectl delete node ${dead[0]?.name}`,
     },
   );
 }
 
 /** What to do about a server that keeps others from joining. */
-function withCure(verdict: Verdict, server: Node, desired: Desired): Verdict {
+function withFix(verdict: Verdict, server: Node, desired: Desired): Verdict {
   if (verdict.state !== 'not-yet') return verdict;
   const { hostname } = server;
   if (!isSelected(desired, server))
     return {
       ...verdict,
-      cure: `No node can join while ${hostname} is down. Start it, or start a new run that includes it.`,
+      fix: `No node can join while ${hostname} is down. Start it, or start a new run that includes it.`,
     };
   const gone = `If it is gone for good, remove it from the cluster (kubectl delete node ${hostname}), then add: --without ${hostname}`;
   return {
     ...verdict,
-    cure: `Start ${hostname} again: no node can join while it is down. ${gone}`,
+    fix: `Start ${hostname} again: no node can join while it is down. ${gone}`,
   };
 }
 
@@ -238,7 +238,7 @@ export function playbookRequest(
 export function hostError(node: Node, error: WireError | null): MusterError {
   if (error !== null) return fromWireError(error);
   return new MusterError('ansible-failed', `Ansible reported nothing for ${node.hostname}.`, {
-    cure: 'Start again; what is already done is not repeated.',
+    fix: 'Start again; what is already done is not repeated.',
   });
 }
 

@@ -23,7 +23,7 @@ export const fetchKubeconfig: ChangingPhase = {
   before: async (_ctx, _step, tools) => ({
     sealed: tools.vault.has({ kind: 'cluster-kubeconfig', id: tools.desired.cluster.id }),
   }),
-  takeBack: {
+  rollback: {
     // An older kubeconfig would be no use: the server has replaced its credentials.
     planUndo: ({ sealed }) =>
       sealed === false

@@ -49,7 +49,7 @@ export const installInitialServer: ChangingPhase = {
     ...(await installedBefore(ctx, step, tools)),
     clusterExisted: (await tools.liveCluster(ctx)).answers || wasInstalled(tools.desired),
   }),
-  takeBack: { ...initialServerTakeBack, returnsTo: 'none' },
+  rollback: { ...initialServerTakeBack, returnsTo: 'none' },
 };
 
 /** With its name typed, the user has declared the earlier cluster gone. */

@@ -37,5 +37,5 @@ export const joinAgents: ChangingPhase = {
     });
   },
   before: installedBefore,
-  takeBack: { ...agentsTakeBack, returnsTo: 'agents' },
+  rollback: { ...agentsTakeBack, returnsTo: 'agents' },
 };

@@ -61,7 +61,7 @@ async function readToken(ctx: CallContext, server: Node, { desired, hosts }: Rea
   const token = stdout.trim();
   if (token.startsWith('K10')) return token;
   throw new MusterError('not-found', `${server.hostname} has no join token in ${path}.`, {
-    cure: `Check that ${traitsOf(distribution).units.server} on ${server.hostname} is running, then start again.`,
+    fix: `Check that ${traitsOf(distribution).units.server} on ${server.hostname} is running, then start again.`,
   });
 }
 
@@ -90,14 +90,14 @@ async function mustJoin(ctx: CallContext, tools: ReadTools): Promise<boolean> {
     'preflight-blocked',
     `Cluster ${name} exists on ${hosts}, but it does not answer, so ${initial.hostname} cannot join it: ${live.reason}`,
     {
-      cure: `Start ${unit} on ${found.servers.join(', ') || 'its servers'}, then run: muster resume ${name}. To give up the old cluster, run: muster down ${name}`,
+      fix: `Start ${unit} on ${found.servers.join(', ') || 'its servers'}, then run: muster resume ${name}. To give up the old cluster, run: muster down ${name}`,
     },
   );
 }
 
 function mayExistError(name: string, hosts: readonly string[]): MusterError {
-  const { seen, cure } = mayExist(name, hosts);
-  return new MusterError('preflight-blocked', `${seen}.`, { cure: cure.join(' ') });
+  const { seen, fix } = mayExist(name, hosts);
+  return new MusterError('preflight-blocked', `${seen}.`, { fix: fix.join(' ') });
 }
 
 /** Facts of the other hosts; null for those that the run continues without. */
@@ -190,7 +190,7 @@ async function replaceable(ctx: CallContext, node: Node, tools: ReadTools): Prom
       state: 'not-yet',
       waitingFor: `the old node ${node.hostname} to become NotReady`,
       reason: 'Kubernetes still reports it as Ready',
-      cure: `Another machine uses the name ${node.hostname} in this cluster. Switch that machine off, or correct the address in the site file.`,
+      fix: `Another machine uses the name ${node.hostname} in this cluster. Switch that machine off, or correct the address in the site file.`,
     };
   }
   return node.role === 'server'

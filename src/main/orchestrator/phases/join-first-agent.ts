@@ -38,5 +38,5 @@ export const joinFirstAgent: ChangingPhase = {
     });
   },
   before: installedBefore,
-  takeBack: { ...agentsTakeBack, returnsTo: 'agents' },
+  rollback: { ...agentsTakeBack, returnsTo: 'agents' },
 };

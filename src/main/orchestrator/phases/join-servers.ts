@@ -35,5 +35,5 @@ export const joinServers: ChangingPhase = {
     });
   },
   before: installedBefore,
-  takeBack: { ...joiningServersTakeBack, returnsTo: 'joining-servers' },
+  rollback: { ...joiningServersTakeBack, returnsTo: 'joining-servers' },
 };

@@ -89,7 +89,7 @@ async function takeOut(ctx: CallContext, node: Node, tools: WriteTools): Promise
     const message = `${node.hostname} cannot be taken out of etcd: ${live.reason}`;
     throw new MusterError('cluster-api', message, {
       retryable: true,
-      cure: 'Bring another server of the cluster up, then start the same command again. To give the whole cluster up: muster down.',
+      fix: 'Bring another server of the cluster up, then start the same command again. To give the whole cluster up: muster down.',
     });
   }
   if (isForgotten(live, node).state !== 'holds') {

@@ -15,12 +15,12 @@ export const holdCluster: ChangingPhase = {
   // The leases on the servers last no longer than the run: the hosts are left as they were.
   touches: 'laptop',
   everyTime: true,
-  id: 'hold-cluster',
+  id: 'lock-cluster',
   title: 'Lock the cluster',
   purpose: 'Make sure that no other laptop changes this cluster at the same time.',
   undo: 'The lock is released at the end of every run.',
   plan: ({ cluster, nodes }) =>
-    nodes.length === 0 ? [] : onCluster('hold-cluster', `Lock ${cluster.name} on a majority of its servers`),
+    nodes.length === 0 ? [] : onCluster('lock-cluster', `Lock ${cluster.name} on a majority of its servers`),
   verify: async (ctx, _step, tools) => {
     const evidence = await tools.lock.look(ctx);
     if (evidence !== null) return { state: 'holds', evidence };

@@ -60,7 +60,7 @@ export const preflight: ObservingPhase = {
 
 /**
  * Hosts that another run is changing look half installed, and the fix for that finding is to uninstall them. Report its lock instead.
- * @returns the error `cluster-leased`, or null if no other run is active.
+ * @returns the error `cluster-locked`, or null if no other run is active.
  */
 export function findOtherRun(
   ctx: CallContext,
@@ -105,8 +105,8 @@ export async function checkSpareHosts(
 function blockedError(blocking: readonly Finding[]): MusterError {
   const [first] = blocking;
   const count = blocking.length === 1 ? 'One finding blocks' : `${blocking.length} findings block`;
-  const example = first === undefined ? '' : `: ${first.rule} ${first.subject.name}: ${first.seen}`;
+  const example = first === undefined ? '' : `: ${first.rule} ${first.subject.name}: ${first.fact}`;
   return new MusterError('preflight-blocked', `${count} the install${example}`, {
-    cure: 'Mend what the findings name; nothing has been changed on any host.',
+    fix: 'Mend what the findings name; nothing has been changed on any host.',
   });
 }

@@ -54,7 +54,7 @@ export const prepareHosts: ChangingPhase = {
     const hosts = await runner.read(ctx, catCommand('/etc/hosts'));
     return { prepared: written.stdout.trim() !== '', names: namesIn(hosts.stdout) };
   },
-  takeBack: {
+  rollback: {
     planUndo: (before) =>
       hostBeforeSchema.parse(before).prepared
         ? { does: 'restore', words: 'Restores the node names in /etc/hosts. Kernel settings stay.' }

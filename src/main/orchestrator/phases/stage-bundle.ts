@@ -69,7 +69,7 @@ export const stageBundle: ChangingPhase = {
       'bundle-checksum',
       `After sending, ${node.hostname} still lacks ${reason}.`,
       {
-        cure: 'Check the disk of the host, then start again: only what is missing is sent.',
+        fix: 'Check the disk of the host, then start again: only what is missing is sent.',
       },
     );
     return { state: 'broken', error };
@@ -91,7 +91,7 @@ export const stageBundle: ChangingPhase = {
     const reader = await tools.hosts.reader(ctx, targetOf(tools.desired, nodeOf(step)));
     return { staged: (await reader.read(ctx, existsCommand(tools.bundles.stagingDirectory))).exitCode === 0 };
   },
-  takeBack: {
+  rollback: {
     planUndo: ({ staged }) =>
       staged === false
         ? { does: 'restore' }

@@ -51,7 +51,7 @@ export function initialServerOf(desired: Pick<Desired, 'cluster' | 'nodes'>): No
   const initial = desired.nodes.find((node) => node.isInitial);
   if (initial !== undefined) return initial;
   throw new MusterError('bad-input', `Cluster ${desired.cluster.name} has no initial server.`, {
-    cure: 'Mark one of its servers in the site file (initial: true), and read the file in: muster up site.yaml',
+    fix: 'Mark one of its servers in the site file (initial: true), and read the file in: muster up site.yaml',
   });
 }
 
@@ -108,6 +108,6 @@ export async function actOnEach(
 export function bundleOf(desired: Desired): Bundle {
   if (desired.bundle !== null) return desired.bundle;
   throw new MusterError('bundle-incomplete', `Cluster ${desired.cluster.name} names no artifact directory.`, {
-    cure: 'Set cluster.bundle in the site file to the directory with the artifacts.',
+    fix: 'Set cluster.bundle in the site file to the directory with the artifacts.',
   });
 }

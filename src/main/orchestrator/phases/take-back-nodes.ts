@@ -3,9 +3,9 @@ import type { CallContext } from '../../platform/call-context.ts';
 import type {
   ActResult,
   LiveCluster,
+  PhaseRollback,
   ReadTools,
   Step,
-  TakeBack,
   UndoStep,
   Verdict,
   WriteTools,
@@ -26,11 +26,11 @@ const PARALLEL_AGENTS = 10;
 
 const nodeStatus = { during: 'draining', after: 'removed' } as const;
 
-const leaveCluster: NonNullable<TakeBack['leave']> = (ctx, step, tools) =>
+const leaveCluster: NonNullable<PhaseRollback['leave']> = (ctx, step, tools) =>
   leaveWithoutHost(ctx, nodeOf(step), tools);
 
 /** The way back of agents: off their hosts, then out of the cluster where there still is one. */
-export const agentsTakeBack: TakeBack = {
+export const agentsTakeBack: PhaseRollback = {
   nodeStatus,
   planUndo: planNodeUndo,
   asOne: true,
@@ -73,13 +73,13 @@ export const joiningServersTakeBack = {
     // Between leaving and stopping, its service may have registered it again.
     return furtherOnEach(going, results, 1, (step) => leaveForGood(ctx, nodeOf(step), tools));
   },
-} satisfies TakeBack;
+} satisfies PhaseRollback;
 
 /**
  * Rollback of the initial server. If the run created the cluster and no other server is left, the cluster ends with it, and its token is of
  * no use. Otherwise it leaves like any other server, which is refused for the last one.
  */
-export const initialServerTakeBack: TakeBack = {
+export const initialServerTakeBack: PhaseRollback = {
   nodeStatus,
   planUndo: planNodeUndo,
   leave: leaveCluster,

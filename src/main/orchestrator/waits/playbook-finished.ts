@@ -18,7 +18,7 @@ export async function playbookFinished(ctx: CallContext, runner: ReadRunner): Pr
     reason: unit.has('ActiveState')
       ? `${unit.get('Description')} is still running`
       : 'systemd does not answer',
-    cure: stuckPlaybookFix(name),
+    fix: stuckPlaybookFix(name),
   };
 }
 

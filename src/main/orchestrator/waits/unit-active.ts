@@ -18,7 +18,7 @@ export interface UnitRequest {
 }
 
 /**
- * Whether a unit is up. While it is not, the journal says why: a text that waiting cannot cure ends the wait at once.
+ * Whether a unit is up. While it is not, the journal says why: a text that waiting cannot fix ends the wait at once.
  * `systemctl start` is never trusted: a unit that its ExecCondition passed over starts "successfully" (systemd.service(5)).
  */
 export async function unitActive(ctx: CallContext, request: UnitRequest): Promise<Verdict> {
@@ -53,7 +53,7 @@ async function journalVerdict(
     return { state: 'not-yet', waitingFor: words.waitingFor, reason };
   }
   const error = new MusterError('node-failed', `${node.hostname}: ${fatal.meaning}`, {
-    cure: fatal.cure,
+    fix: fatal.fix,
     detail: `${unit} wrote: ${fatal.line}`,
   });
   return { state: 'broken', error };

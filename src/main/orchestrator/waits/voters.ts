@@ -58,7 +58,7 @@ export function mayLeave(live: LiveCluster, server: Node, members: readonly Etcd
     return { state: 'holds', evidence: `${voters.healthy} of ${voters.voting} voters answer` };
   const silent = silentVoters(live.nodes, members, server);
   const who = silent.length === 0 ? '' : ` (without an answer: ${silent.join(', ')})`;
-  return { state: 'not-yet', waitingFor, reason: `${problem}${who}`, cure: cureFor(silent) };
+  return { state: 'not-yet', waitingFor, reason: `${problem}${who}`, fix: fixFor(silent) };
 }
 
 /** Names of the voters besides a server that do not answer. */
@@ -73,7 +73,7 @@ function silentVoters(
 }
 
 /** What to do about servers that others have to wait for. */
-export function cureFor(silent: readonly string[]): string {
+export function fixFor(silent: readonly string[]): string {
   const [first] = silent;
   if (first === undefined) return 'To give the whole cluster up: muster down';
   return `Bring ${silent.join(' and ')} up again. A server that is gone for good has to leave the cluster first, on one that answers: kubectl delete node ${first}.`;
@@ -109,6 +109,6 @@ export function isLast(live: LiveCluster, server: Node): Verdict {
     state: 'not-yet',
     waitingFor: `${server.hostname} to be the last node`,
     reason: `${other.name}${more} would be left without a cluster`,
-    cure: `Take the other nodes out first; to give the cluster up with all of them: muster down.`,
+    fix: `Take the other nodes out first; to give the cluster up with all of them: muster down.`,
   };
 }

@@ -21,7 +21,7 @@ export function checkExit(result: ExecResult, judged: Judged): ExecResult {
   const name = judged.redact(commandName(judged.argv));
   const evidence = judged.redact(lastLines(stderr.trim() === '' ? stdout : stderr));
   throw new MusterError('remote-command', `\`${name}\` on ${spot(judged.target)} ${ending(exitCode)}.`, {
-    cure: 'Read what it wrote below; the same command can be tried at the host.',
+    fix: 'Read what it wrote below; the same command can be tried at the host.',
     detail: evidence === '' ? undefined : evidence,
   });
 }

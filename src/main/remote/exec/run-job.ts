@@ -236,7 +236,7 @@ function endlessLogin({ target }: SshConnection): MusterError {
     `The login shell on ${spot(target)} prints too much before it runs a command.`,
     {
       host: target.name,
-      cure: `Check the shell startup files of ${target.credential.user} on that host.`,
+      fix: `Check the shell startup files of ${target.credential.user} on that host.`,
     },
   );
 }
@@ -248,7 +248,7 @@ function noShell({ target }: SshConnection, talk: string): MusterError {
     `${user} can log in to ${spot(target)} but cannot run commands there.`,
     {
       host: target.name,
-      cure: `Give ${user} a login shell (\`usermod -s /bin/sh ${user}\`) and no ForceCommand, or use another login.`,
+      fix: `Give ${user} a login shell (\`usermod -s /bin/sh ${user}\`) and no ForceCommand, or use another login.`,
       detail: talk,
     },
   );

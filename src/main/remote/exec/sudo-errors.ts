@@ -9,8 +9,8 @@ export type SudoRefusal = 'wrong-password' | 'refused';
 export class SudoError extends MusterError {
   readonly refusal: SudoRefusal;
 
-  constructor(refusal: SudoRefusal, sentence: { message: string; cure: string; detail: string }) {
-    super('sudo', sentence.message, { cure: sentence.cure, detail: sentence.detail });
+  constructor(refusal: SudoRefusal, sentence: { message: string; fix: string; detail: string }) {
+    super('sudo', sentence.message, { fix: sentence.fix, detail: sentence.detail });
     this.refusal = refusal;
   }
 }
@@ -21,11 +21,11 @@ export function sudoError(target: HostTarget, talk: string, wrongPassword: boole
   const at = spot(target);
   if (wrongPassword || /sorry, try again|incorrect password/i.test(talk)) {
     const message = `The sudo password of ${user} on ${at} is wrong (credential ${name}).`;
-    const cure = 'Correct the sudo password of the credential; try it at the host with `sudo -k -v`.';
-    return new SudoError('wrong-password', { message, cure, detail: talk });
+    const fix = 'Correct the sudo password of the credential; try it at the host with `sudo -k -v`.';
+    return new SudoError('wrong-password', { message, fix, detail: talk });
   }
-  const [message, cure] = refusal(talk, { user, at, credential: name });
-  return new SudoError('refused', { message, cure, detail: talk });
+  const [message, fix] = refusal(talk, { user, at, credential: name });
+  return new SudoError('refused', { message, fix, detail: talk });
 }
 
 function refusal(

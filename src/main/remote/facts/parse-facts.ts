@@ -42,7 +42,7 @@ export function parseFacts(stdout: string, circumstances: ProbeCircumstances): H
   const sections = new Sections(stdout, circumstances.marker);
   if (!sections.has('begin') || !sections.has('done')) {
     throw new MusterError('remote-command', `The look at ${circumstances.host} was cut off.`, {
-      cure: 'Start again; if it stays so, check that /bin/sh of the host is a POSIX shell.',
+      fix: 'Start again; if it stays so, check that /bin/sh of the host is a POSIX shell.',
       detail: stdout.slice(-500),
       retryable: true,
     });

@@ -36,7 +36,7 @@ export function checkTransfer(remote: Remote, outcome: Outcome, transfer: Transf
     case fileExit.short:
       throw new MusterError('host-unreachable', `Not all of ${remotePath} arrived on ${spot(target)}.`, {
         host: target.name,
-        cure: 'Start again: what has arrived is not sent twice.',
+        fix: 'Start again: what has arrived is not sent twice.',
         retryable: true,
       });
     case fileExit.wrongSum:
@@ -44,14 +44,14 @@ export function checkTransfer(remote: Remote, outcome: Outcome, transfer: Transf
         'bundle-checksum',
         `${remotePath} arrived on ${spot(target)} with a wrong sha256 sum.`,
         {
-          cure: 'Verify the file on this machine, and the disk and memory of the host; the wrong copy is removed.',
+          fix: 'Verify the file on this machine, and the disk and memory of the host; the wrong copy is removed.',
           detail: lastLines(outcome.stdout),
           retryable: true,
         },
       );
     case fileExit.isDirectory:
       throw new MusterError('bad-input', `${remotePath} on ${spot(target)} is a directory, not a file.`, {
-        cure: 'Move the directory away, or choose another path.',
+        fix: 'Move the directory away, or choose another path.',
       });
     case fileExit.diskFull:
       // Writing also fails on a read-only file system; then the words of the program say so.
@@ -64,7 +64,7 @@ export function checkTransfer(remote: Remote, outcome: Outcome, transfer: Transf
 
 function notWritten({ target, redact }: Remote, { stderr }: Outcome, remotePath: string): MusterError {
   return new MusterError('remote-command', `${remotePath} could not be written on ${spot(target)}.`, {
-    cure: 'Read what the host said below; check the file system and the permissions there.',
+    fix: 'Read what the host said below; check the file system and the permissions there.',
     detail: redact(lastLines(stderr)),
   });
 }
@@ -76,7 +76,7 @@ function diskFull(target: HostTarget, evidence: string, transfer: Transfer): Mus
   const where = mount === undefined ? '' : `: ${mount} has ${mebibytes(Number(free) * 1024)} free`;
   const message = `The disk of ${spot(target)} is full${where}, ${transfer.remotePath} needs ${mebibytes(transfer.sizeBytes)}.`;
   return new MusterError('disk-full', message, {
-    cure: `Free space on ${mount ?? 'the host'} or give it a larger disk, then start again.`,
+    fix: `Free space on ${mount ?? 'the host'} or give it a larger disk, then start again.`,
     detail: lastLines(evidence),
   });
 }

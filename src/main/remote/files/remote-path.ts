@@ -10,6 +10,6 @@ export function requireFilePath(path: string): string {
     parts[0] === '' && parts.length > 1 && parts.slice(1).every((part) => part !== '' && part !== '..');
   if (good && !path.includes('\0')) return path;
   throw new MusterError('bad-input', `"${path}" is not an absolute path of a file on a host.`, {
-    cure: 'Give a path such as /var/lib/muster/bundle/images.tar.zst.',
+    fix: 'Give a path such as /var/lib/muster/bundle/images.tar.zst.',
   });
 }

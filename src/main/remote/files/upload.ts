@@ -52,7 +52,7 @@ async function requireLocal({ localPath, sizeBytes }: UploadRequest): Promise<vo
   });
   if (size === sizeBytes) return;
   throw new MusterError('bad-input', `${localPath} has ${size} bytes and should have ${sizeBytes}.`, {
-    cure: 'Verify the bundle again: the file has changed since.',
+    fix: 'Verify the bundle again: the file has changed since.',
   });
 }
 
@@ -67,7 +67,7 @@ async function* piecesOf(localPath: string, range: Omit<Pieces, 'pieceBytes'>): 
 
 function unreadable(localPath: string, error: unknown): MusterError {
   return new MusterError('bad-input', `${localPath} cannot be read on this machine.`, {
-    cure: 'Check that the medium with the bundle is in and not damaged, then start again: what has arrived is not sent twice.',
+    fix: 'Check that the medium with the bundle is in and not damaged, then start again: what has arrived is not sent twice.',
     detail: messageOf(error),
     retryable: true,
     cause: error,

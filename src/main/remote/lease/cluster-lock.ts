@@ -98,7 +98,7 @@ export class MajorityLock implements ClusterLock {
       await this.#lockServers(ctx, request, owner);
       return true;
     } catch (error) {
-      const isContested = error instanceof MusterError && error.code === 'cluster-leased' && error.retryable;
+      const isContested = error instanceof MusterError && error.code === 'cluster-locked' && error.retryable;
       if (!isContested || attempt === ATTEMPTS) throw error;
       await this.#unlockServers(ctx);
       return false;
@@ -307,15 +307,15 @@ function messageOf(error: unknown): string {
 /** Only the host's own word makes a lease: an answer that says neither yes nor no is a no. */
 function notTaken(server: HostTarget, answer: string): MusterError {
   const message = `${server.name} could not be locked: its answer was "${answer}".`;
-  return new MusterError('remote-command', message, { cure: 'Start again.', retryable: true });
+  return new MusterError('remote-command', message, { fix: 'Start again.', retryable: true });
 }
 
 export function lockedError(clusterName: string, found: FoundLease): MusterError {
   const message = `Cluster ${clusterName} is locked by ${leaseHolder(found)}.`;
-  const cure = found.stale
+  const fix = found.stale
     ? `Its owner has not renewed it for ${ageWords(found.ageSeconds)}. Make sure that no run is active there, then run: muster unlock ${clusterName}`
     : `Wait until that run has ended. Only if you know that it will not end, run: muster unlock ${clusterName}`;
-  return new MusterError('cluster-leased', message, { cure, retryable: !found.stale });
+  return new MusterError('cluster-locked', message, { fix, retryable: !found.stale });
 }
 
 interface Obstacles {
@@ -331,18 +331,18 @@ function tooFew(owner: LockOwner, request: LockRequest, { stale, silent }: Obsta
   const unnamed = request.members.filter((name) => !request.servers.includes(name));
   if (unnamed.length > 0) {
     return new MusterError('bad-input', `${problem} The site file does not name ${unnamed.join(', ')}.`, {
-      cure: 'Add all servers of the cluster to the site file, then start again.',
+      fix: 'Add all servers of the cluster to the site file, then start again.',
     });
   }
   const [cause] = silent;
   const message = `${problem} ${cause?.message ?? ''}`.trim();
-  return new MusterError('host-unreachable', message, { cure: cause?.cure, retryable: true, cause });
+  return new MusterError('host-unreachable', message, { fix: cause?.fix, retryable: true, cause });
 }
 
 function outOfReach({ clusterName }: LockOwner, silent: readonly string[]): MusterError {
   const message = `This run cannot renew its lock on cluster ${clusterName}: ${silent.join(', ')} did not answer in time.`;
-  return new MusterError('lease-lost', message, {
-    cure: `The run was stopped, because another laptop may lock the cluster now. Check the network, then run: muster resume ${clusterName}`,
+  return new MusterError('lock-lost', message, {
+    fix: `The run was stopped, because another laptop may lock the cluster now. Check the network, then run: muster resume ${clusterName}`,
   });
 }
 
@@ -350,7 +350,7 @@ function broken({ clusterName }: LockOwner, losses: readonly LeaseAnswer[]): Mus
   const other = losses.find((answer) => answer.is === 'held');
   const now =
     other === undefined ? 'It is not locked now.' : `It is now locked by ${leaseHolder(other.found)}.`;
-  return new MusterError('lease-lost', `This run lost its lock on cluster ${clusterName}. ${now}`, {
-    cure: 'The run was stopped. Find out who unlocked the cluster before you start again.',
+  return new MusterError('lock-lost', `This run lost its lock on cluster ${clusterName}. ${now}`, {
+    fix: 'The run was stopped. Find out who unlocked the cluster before you start again.',
   });
 }

@@ -43,7 +43,7 @@ export function createClusterLocks(options: ClusterLocksOptions): ClusterLocks {
       'remote-command',
       `The lock on ${server.name} is busy: another process keeps changing it.`,
       {
-        cure: `Find the process that has ${directory} open on that host, then start again.`,
+        fix: `Find the process that has ${directory} open on that host, then start again.`,
         retryable: true,
       },
     );

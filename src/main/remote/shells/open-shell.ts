@@ -32,7 +32,7 @@ export async function openShell(
     if (!isWithheld(error)) throw error;
     throw new MusterError('host-unreachable', `sshd on ${spot(target)} gives no terminal.`, {
       host: target.name,
-      cure: `Check PermitTTY and ForceCommand in sshd_config of the host, and the login shell of ${target.credential.user}.`,
+      fix: `Check PermitTTY and ForceCommand in sshd_config of the host, and the login shell of ${target.credential.user}.`,
       detail: error.message,
       cause: error,
     });

@@ -114,7 +114,7 @@ async function openFiles(ctx: CallContext, pool: ConnectionPool, target: HostTar
     if (error instanceof LostBeforeStart) return attempt();
     if (!isWithheld(error)) throw error;
     throw new MusterError('unsupported', `sshd on ${spot(target)} takes no files: it has no SFTP.`, {
-      cure: 'Add "Subsystem sftp internal-sftp" to sshd_config of the host.',
+      fix: 'Add "Subsystem sftp internal-sftp" to sshd_config of the host.',
       detail: error.message,
       cause: error,
     });
@@ -137,7 +137,7 @@ async function directoryOf(files: SFTPWrapper, { directory, target }: ReceiveReq
     throw refused(target, directory, error);
   }
   throw new MusterError('bad-input', `${directory} on ${spot(target)} is no directory.`, {
-    cure: 'Name a directory that is there; an empty field means the home directory.',
+    fix: 'Name a directory that is there; an empty field means the home directory.',
   });
 }
 
@@ -145,13 +145,13 @@ function fileName({ name, target }: ReceiveRequest): string {
   const odd = name === '.' || name === '..' || /[/\p{Cc}]/u.test(name) || Buffer.byteLength(name) > 255;
   if (!odd) return name;
   throw new MusterError('bad-input', `A file of that name cannot lie on ${spot(target)}.`, {
-    cure: 'Give it a name without slashes and control characters.',
+    fix: 'Give it a name without slashes and control characters.',
   });
 }
 
 function taken(target: HostTarget, path: string): MusterError {
   return new MusterError('bad-input', `${path} is on ${spot(target)} already.`, {
-    cure: 'Choose to replace it, or another directory.',
+    fix: 'Choose to replace it, or another directory.',
   });
 }
 
@@ -165,7 +165,7 @@ function refused(target: HostTarget, path: string, error: unknown): MusterError 
     'remote-command',
     `${path || 'The home directory'} on ${spot(target)} takes no file: ${why}.`,
     {
-      cure: 'Choose another directory, check its free space and its owner, and send the file again.',
+      fix: 'Choose another directory, check its free space and its owner, and send the file again.',
       cause: error,
     },
   );

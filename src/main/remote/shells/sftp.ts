@@ -1,6 +1,6 @@
 import type { SFTPWrapper } from 'ssh2';
 
-/** SFTP's words for ends that have a cure of their own (draft-ietf-secsh-filexfer-02, 7). */
+/** SFTP's words for ends that have a fix of their own (draft-ietf-secsh-filexfer-02, 7). */
 export const sftpCode = { noSuchFile: 2, permissionDenied: 3 } as const;
 
 /** The code of an answer of SFTP, or undefined. */

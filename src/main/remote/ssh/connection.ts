@@ -166,8 +166,8 @@ export class SshConnection {
   }
 
   #lostBeforeStart(): LostBeforeStart {
-    const { code, message, cure, detail, retryable } = this.lossOf('opening a channel');
-    return new LostBeforeStart(code, message, { cure, detail, retryable });
+    const { code, message, fix, detail, retryable } = this.lossOf('opening a channel');
+    return new LostBeforeStart(code, message, { fix, detail, retryable });
   }
 
   /** Opens a channel. One that comes through in spite of a stop is handed out all the same: its command may have begun. */
@@ -231,7 +231,7 @@ function noChannel(target: HostTarget, error: unknown): MusterError {
     `sshd on ${spot(target)} opens no session on an open connection.`,
     {
       host: target.name,
-      cure: 'Set MaxSessions in sshd_config of the host to 10 or more, and check that the login may run commands.',
+      fix: 'Set MaxSessions in sshd_config of the host to 10 or more, and check that the login may run commands.',
       detail: messageOf(error),
       retryable: true,
       cause: error,

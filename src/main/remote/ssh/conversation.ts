@@ -96,25 +96,25 @@ function explain(target: HostTarget, outcome: Outcome): MusterError {
   const { user } = target.credential;
   const detail = [`the server takes: ${offered.join(', ') || 'nothing known'}`, ...notes].join('\n');
   if (partial) {
-    const cure = 'Use a login for which sshd asks for one proof only (AuthenticationMethods in sshd_config).';
-    return loginFailed(target, 'the server wants a second proof after this one', { cure, detail });
+    const fix = 'Use a login for which sshd asks for one proof only (AuthenticationMethods in sshd_config).';
+    return loginFailed(target, 'the server wants a second proof after this one', { fix, detail });
   }
   if (tried.length === 0 && offered.length > 0) {
-    const cure = `Use another kind of login in the site file, or allow this one in sshd_config of ${target.name}.`;
+    const fix = `Use another kind of login in the site file, or allow this one in sshd_config of ${target.name}.`;
     return loginFailed(target, `the server takes no ${nouns[proof.kind]} (it takes ${offered.join(', ')})`, {
-      cure,
+      fix,
       detail,
     });
   }
   if (proof.kind === 'agent' && notes.length > 0) {
-    const cure =
+    const fix =
       process.platform === 'win32'
         ? 'Start the service "OpenSSH Authentication Agent". For PuTTY, set SSH_AUTH_SOCK to pageant.'
         : 'Check the agent with `ssh-add -l`.';
-    return loginFailed(target, `the ssh-agent does not answer`, { cure, detail });
+    return loginFailed(target, `the ssh-agent does not answer`, { fix, detail });
   }
-  const [why, cure] = rejections(user, target.name)[proof.kind];
-  return loginFailed(target, why, { cure, detail });
+  const [why, fix] = rejections(user, target.name)[proof.kind];
+  return loginFailed(target, why, { fix, detail });
 }
 
 const nouns: Readonly<Record<Proof['kind'], string>> = {

@@ -20,7 +20,7 @@ export function hasNoSuchKey(error: unknown): boolean {
 
 interface Reason {
   readonly text: string;
-  readonly cure: string;
+  readonly fix: string;
 }
 
 const isItUp =
@@ -29,35 +29,35 @@ const isItUp =
 const dialReasons: Readonly<Record<string, Reason>> = {
   ECONNREFUSED: {
     text: 'refused the connection: nothing listens on that port',
-    cure: 'Check the SSH port in the site file and that sshd runs on the host.',
+    fix: 'Check the SSH port in the site file and that sshd runs on the host.',
   },
   ECONNRESET: {
     text: 'closed the connection before SSH began',
-    cure: 'Check sshd and the firewall of the host.',
+    fix: 'Check sshd and the firewall of the host.',
   },
-  EHOSTUNREACH: { text: 'cannot be reached: no host answers at that address', cure: isItUp },
+  EHOSTUNREACH: { text: 'cannot be reached: no host answers at that address', fix: isItUp },
   ENETUNREACH: {
     text: 'cannot be reached: this machine has no route to that network',
-    cure: 'Check the network settings of this machine, a VPN for instance, and the address in the site file.',
+    fix: 'Check the network settings of this machine, a VPN for instance, and the address in the site file.',
   },
-  ETIMEDOUT: { text: 'did not answer', cure: isItUp },
+  ETIMEDOUT: { text: 'did not answer', fix: isItUp },
   ENOTFOUND: {
     text: 'has an address that no name server knows',
-    cure: 'Write the IP address in the site file.',
+    fix: 'Write the IP address in the site file.',
   },
   EAI_AGAIN: {
     text: 'has a name for an address and no name server answers',
-    cure: 'Write the IP address in the site file.',
+    fix: 'Write the IP address in the site file.',
   },
 };
 
 /** Nothing could be reached at the address. */
 export function unreachable(target: HostTarget, error: unknown): MusterError {
   const code = systemCode(error) ?? '';
-  const reason = dialReasons[code] ?? { text: `cannot be reached: ${messageOf(error)}`, cure: isItUp };
+  const reason = dialReasons[code] ?? { text: `cannot be reached: ${messageOf(error)}`, fix: isItUp };
   return new MusterError('host-unreachable', `${spot(target)} ${reason.text}.`, {
     host: target.name,
-    cure: reason.cure,
+    fix: reason.fix,
     retryable: code !== 'ENOTFOUND',
     cause: error,
   });
@@ -72,7 +72,7 @@ export function stopped(signal: AbortSignal, target: HostTarget, doing: string):
   if (!(reason instanceof MusterError) || reason.code !== 'deadline') return reason;
   return new MusterError('host-unreachable', `${spot(target)} did not answer in time while ${doing}.`, {
     host: target.name,
-    cure: isItUp,
+    fix: isItUp,
     detail: reason.message,
     retryable: true,
     cause: reason,
@@ -83,7 +83,7 @@ export function stopped(signal: AbortSignal, target: HostTarget, doing: string):
 export function connectionLost(target: HostTarget, doing: string, cause?: unknown): MusterError {
   return new MusterError('host-unreachable', `The connection to ${spot(target)} was lost while ${doing}.`, {
     host: target.name,
-    cure: 'Check the network and start again; what was finished is not repeated.',
+    fix: 'Check the network and start again; what was finished is not repeated.',
     retryable: true,
     ...(cause === undefined ? {} : { cause, detail: messageOf(cause) }),
   });
@@ -93,7 +93,7 @@ export function connectionLost(target: HostTarget, doing: string, cause?: unknow
 export function closedEarly(target: HostTarget, when: string, cause: unknown): MusterError {
   return new MusterError('host-unreachable', `${spot(target)} closed the connection ${when}.`, {
     host: target.name,
-    cure: 'Check that the port belongs to sshd, and that sshd is not refusing new logins (MaxStartups, a firewall, fail2ban).',
+    fix: 'Check that the port belongs to sshd, and that sshd is not refusing new logins (MaxStartups, a firewall, fail2ban).',
     detail: messageOf(cause),
     retryable: true,
     cause,
@@ -113,7 +113,7 @@ export function behindJump(target: HostTarget, jump: HostTarget, error: unknown)
   if (!(error instanceof MusterError) || untouched.has(error.code)) return error;
   const message = `${target.name} cannot be reached because its jump host ${jump.name} fails: ${error.message}`;
   return new MusterError('jump-host', message, {
-    cure: error.cure,
+    fix: error.fix,
     detail: error.detail,
     retryable: error.retryable,
     cause: error,
@@ -133,7 +133,7 @@ export function forwardRefused(target: HostTarget, jump: HostTarget, error: unkn
       'jump-host',
       `Jump host ${jump.name} does not allow connections on to ${target.name}.`,
       {
-        cure: `Set AllowTcpForwarding yes in sshd_config of ${jump.name}.`,
+        fix: `Set AllowTcpForwarding yes in sshd_config of ${jump.name}.`,
         detail: text,
         cause: error,
       },
@@ -142,7 +142,7 @@ export function forwardRefused(target: HostTarget, jump: HostTarget, error: unkn
   const message = `${spot(target)} cannot be reached from its jump host ${jump.name}: ${text.toLowerCase()}.`;
   return new MusterError('host-unreachable', message, {
     host: target.name,
-    cure: isItUp,
+    fix: isItUp,
     retryable: true,
     cause: error,
   });
@@ -152,7 +152,7 @@ export function forwardRefused(target: HostTarget, jump: HostTarget, error: unkn
 export function loginFailed(
   target: HostTarget,
   why: string,
-  options: { readonly cure: string; readonly detail?: string | undefined; readonly cause?: unknown },
+  options: { readonly fix: string; readonly detail?: string | undefined; readonly cause?: unknown },
 ): MusterError {
   const { user, name } = target.credential;
   const message = `Login to ${spot(target)} as ${user} (credential ${name}) failed: ${why}.`;

@@ -143,7 +143,7 @@ function brokenStart(target: HostTarget, error: unknown): MusterError {
     const message = `${spot(target)} and Muster have no SSH algorithm in common.`;
     return new MusterError('host-unreachable', message, {
       host: target.name,
-      cure: 'Update OpenSSH on the host, or allow curve25519-sha256, aes128-gcm and an ed25519 host key there.',
+      fix: 'Update OpenSSH on the host, or allow curve25519-sha256, aes128-gcm and an ed25519 host key there.',
       detail: messageOf(error),
       cause: error,
     });
@@ -154,16 +154,16 @@ function brokenStart(target: HostTarget, error: unknown): MusterError {
 function brokenLogin(target: HostTarget, error: unknown): MusterError {
   const text = messageOf(error);
   if (/too many authentication failures/i.test(text)) {
-    const cure = 'Take keys out of the agent (`ssh-add -d`), or name one key in the site file.';
+    const fix = 'Take keys out of the agent (`ssh-add -d`), or name one key in the site file.';
     return loginFailed(target, 'the server closed the connection after too many attempts', {
-      cure,
+      fix,
       detail: text,
     });
   }
   if (systemCode(error) !== undefined) return unreachable(target, error);
-  const cure = 'Look into the journal of sshd on the host (`journalctl -u ssh -u sshd`).';
+  const fix = 'Look into the journal of sshd on the host (`journalctl -u ssh -u sshd`).';
   return loginFailed(target, 'the server closed the connection during the login', {
-    cure,
+    fix,
     detail: text,
     cause: error,
   });

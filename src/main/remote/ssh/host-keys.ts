@@ -55,7 +55,7 @@ export function keyChanged(target: HostTarget, pinned: readonly HostKey[], offer
   const message = `The host key of ${spot(target)} has changed: known is ${known}, shown is ${inError(offered)}.`;
   return new MusterError('host-key-changed', message, {
     host: target.name,
-    cure:
+    fix:
       'Find out why on the host itself: it was reinstalled, or the connection is intercepted. Compare `ssh-keygen -lf` of its ' +
       `public host key before you replace the pinned key. If another machine has the address now, add: --without ${target.name}`,
     detail: `endpoint ${endpointOf(target)}, algorithm ${offered.algorithm}`,
@@ -108,7 +108,7 @@ export class HostKeys {
       const message = `Nobody has confirmed the host key of ${spot(target)}: ${inError(offered)}.`;
       throw new MusterError('host-key-unknown', message, {
         host: target.name,
-        cure: 'Compare the fingerprint at the host itself and confirm it, or give it in the site file.',
+        fix: 'Compare the fingerprint at the host itself and confirm it, or give it in the site file.',
         detail: `endpoint ${key.endpoint}, algorithm ${offered.algorithm}`,
       });
     }

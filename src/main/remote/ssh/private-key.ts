@@ -48,7 +48,7 @@ function explain(target: HostTarget, message: string, passphrase: string | undef
     /integrity check failed|bad passphrase|bad decrypt|decryption failed|mac verification|mac mismatch/i;
   if (passphrase === undefined && (asked.test(message) || wrong.test(message))) {
     return loginFailed(target, 'its private key is encrypted and no passphrase is given', {
-      cure: 'Give the passphrase with the credential in the site file.',
+      fix: 'Give the passphrase with the credential in the site file.',
       detail: message,
     });
   }
@@ -60,11 +60,11 @@ function explain(target: HostTarget, message: string, passphrase: string | undef
 
 function wrongPassphrase(target: HostTarget, detail: string): Error {
   return loginFailed(target, 'the passphrase of its private key is wrong', {
-    cure: 'Check the passphrase: `ssh-keygen -y -f FILE` asks for it and prints the public key when it fits.',
+    fix: 'Check the passphrase: `ssh-keygen -y -f FILE` asks for it and prints the public key when it fits.',
     detail,
   });
 }
 
 function notAKey(target: HostTarget, why: string): Error {
-  return loginFailed(target, 'its private key cannot be used', { cure: howToConvert, detail: why });
+  return loginFailed(target, 'its private key cannot be used', { fix: howToConvert, detail: why });
 }

@@ -80,7 +80,7 @@ async function secret(
     if (error instanceof MusterError || wanted.source.from !== 'file') throw error;
     const why = systemCode(error) === 'ENOENT' ? 'does not exist' : 'cannot be read';
     throw loginFailed(target, `the file with its ${nouns[wanted.kind]}, ${wanted.source.path}, ${why}`, {
-      cure: 'Check the path in the site file and the permissions of the file.',
+      fix: 'Check the path in the site file and the permissions of the file.',
       detail: messageOf(error),
       cause: error,
     });
@@ -98,14 +98,14 @@ const WINDOWS_AGENT = String.raw`\\.\pipe\openssh-ssh-agent`;
 async function agentSocketOf(target: HostTarget, socket: string | undefined): Promise<string> {
   // A named pipe, which cannot be checked without connecting to it.
   if (process.platform === 'win32') return socket || WINDOWS_AGENT;
-  const cure = 'Start an ssh-agent, add the key with `ssh-add`, and start Muster in that session.';
+  const fix = 'Start an ssh-agent, add the key with `ssh-add`, and start Muster in that session.';
   if (socket === undefined || socket === '') {
-    throw loginFailed(target, 'it wants an ssh-agent and SSH_AUTH_SOCK is not set', { cure });
+    throw loginFailed(target, 'it wants an ssh-agent and SSH_AUTH_SOCK is not set', { fix });
   }
   try {
     await lstat(socket);
   } catch (error) {
-    throw loginFailed(target, `there is no ssh-agent at ${socket}`, { cure, detail: messageOf(error) });
+    throw loginFailed(target, `there is no ssh-agent at ${socket}`, { fix, detail: messageOf(error) });
   }
   return socket;
 }

@@ -27,7 +27,7 @@ export async function openTunnel(ctx: CallContext, pool: ConnectionPool, end: Tu
     const why = messageOf(error).replace(/^.*Channel open failure: /, '');
     const message = `Port ${end.port} of ${spot(end.target)} cannot be reached through SSH: ${why.toLowerCase()}.`;
     throw new MusterError('host-unreachable', message, {
-      cure: 'Check that the service runs there, and that sshd_config does not forbid AllowTcpForwarding.',
+      fix: 'Check that the service runs there, and that sshd_config does not forbid AllowTcpForwarding.',
       retryable: true,
       cause: error,
     });

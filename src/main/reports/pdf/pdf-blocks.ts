@@ -7,7 +7,7 @@ import type { FaceRun, Faces, Voice } from './faces.ts';
 /** Inks of paper: dark enough for a bad printer. */
 const inks: Readonly<Record<Tone, string>> = {
   good: '#00491d',
-  held: '#00346f',
+  unchanged: '#00346f',
   moving: '#00346f',
   waits: '#573600',
   bad: '#860008',
@@ -25,7 +25,7 @@ const MOST_ROWS = 200;
 /** A shape for each tone in a box of 8 points, so that a state is not said by colour alone. */
 const shapes: Readonly<Record<Tone, (ink: string) => CanvasElement>> = {
   good: (color) => ({ type: 'ellipse', x: 4, y: 6, r1: 3, r2: 3, color }),
-  held: (lineColor) => ({ type: 'ellipse', x: 4, y: 6, r1: 2.6, r2: 2.6, lineColor, lineWidth: 0.9 }),
+  unchanged: (lineColor) => ({ type: 'ellipse', x: 4, y: 6, r1: 2.6, r2: 2.6, lineColor, lineWidth: 0.9 }),
   moving: (color) => polygon([1, 3], [7, 6], [1, 9])(color),
   waits: (color) => polygon([4, 2.4], [7.6, 6], [4, 9.6], [0.4, 6])(color),
   bad: (color) => ({ type: 'rect', x: 1, y: 3, w: 6, h: 6, color }),

@@ -63,13 +63,13 @@ export function keyFileStorage(path: string): KeyFile {
       const fileKey = readKey(path);
       if (fileKey === null) {
         throw new MusterError('secret-sealed', `The key file ${path} is missing.`, {
-          cure: 'Copy it from the computer this database comes from. Without it, enter the secrets again.',
+          fix: 'Copy it from the computer this database comes from. Without it, enter the secrets again.',
         });
       }
       const key = openBox(fileKey, LABEL, Buffer.from(wrapped, 'base64'));
       if (key !== null) return key;
       throw new MusterError('secret-sealed', `The key file ${path} belongs to another database.`, {
-        cure: 'Restore the key file of this database.',
+        fix: 'Restore the key file of this database.',
       });
     },
     fingerprint,
@@ -105,7 +105,7 @@ function unwrapWithCopies(copies: readonly string[], wrapped: string, lock: KeyS
   }
   if (failure !== null) throw failure;
   throw new MusterError('secret-sealed', 'The passphrase is right, but opens another database.', {
-    cure: 'Restore the key file of this database.',
+    fix: 'Restore the key file of this database.',
   });
 }
 
@@ -168,7 +168,7 @@ function readKey(path: string): Buffer | null {
   if (stat === undefined) return null;
   if (process.platform !== 'win32' && (stat.mode & OTHERS_MASK) !== 0) {
     throw new MusterError('secret-sealed', `Other users can read the key file ${path}, so it is not used.`, {
-      cure: `Run: chmod 600 "${path}"`,
+      fix: `Run: chmod 600 "${path}"`,
     });
   }
   return parseKey(path, readFileSync(path, 'utf8'));
@@ -178,7 +178,7 @@ function parseKey(path: string, text: string): Buffer {
   const key = keyIn(text);
   if (key !== null) return key;
   throw new MusterError('secret-sealed', `${path} is not a key file of Muster.`, {
-    cure: 'Restore the key file of this database.',
+    fix: 'Restore the key file of this database.',
   });
 }
 

@@ -17,7 +17,7 @@ export function keychainStorage(keychain: Keychain): KeyStorage {
         return Buffer.from(keychain.decrypt(Buffer.from(wrapped, 'base64')), 'base64');
       } catch (cause) {
         throw new MusterError('secret-sealed', 'The system keychain does not open the stored secrets.', {
-          cure: 'Unlock the keychain and start Muster again.',
+          fix: 'Unlock the keychain and start Muster again.',
           cause,
         });
       }

@@ -55,7 +55,7 @@ export function passphraseStorage(passphrase: string, cost: ScryptCost = SCRYPT_
       const key = openBox(derive(saved), LABEL, Buffer.from(saved.box, 'base64'));
       if (key !== null) return key;
       throw new MusterError('secret-sealed', 'Wrong passphrase for the stored secrets.', {
-        cure: 'Try again. A restored backup opens with the passphrase it had when it was made.',
+        fix: 'Try again. A restored backup opens with the passphrase it had when it was made.',
       });
     },
   };

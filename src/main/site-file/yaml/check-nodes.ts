@@ -19,7 +19,10 @@ function textProblem(text: string): Words | null {
     return { message: 'There is a private key in the site file.', fix };
   }
   if (text.includes('\ufffd')) {
-    return { message: 'There is a character that could not be decoded.', fix: 'Save the file as UTF-8.' };
+    return {
+      message: 'There is a character that could not be decoded.',
+      fix: 'Save the file as UTF-8.',
+    };
   }
   const odd = hidden.exec(text)?.[0];
   if (odd === undefined) return null;
@@ -47,7 +50,10 @@ function nodeProblem(node: Node): Words | null {
     };
   }
   if (node.anchor !== undefined) {
-    return { message: `There is an anchor ("&") here.`, fix: 'Remove it: a site file has no references.' };
+    return {
+      message: `There is an anchor ("&") here.`,
+      fix: 'Remove it: a site file has no references.',
+    };
   }
   if (node.tag !== undefined) {
     return {
@@ -61,7 +67,10 @@ function nodeProblem(node: Node): Words | null {
 
 function keyProblem(key: unknown): Words | null {
   if (!isScalar(key) || key.value === null || key.value === '') {
-    return { message: 'There is a key that is no plain word.', fix: 'Write a name, a colon and a blank.' };
+    return {
+      message: 'There is a key that is no plain word.',
+      fix: 'Write a name, a colon and a blank.',
+    };
   }
   return key.value === '__proto__' || key.value === '<<'
     ? { message: `${quoted(String(key.value))} is no key of a site file.`, fix: 'Remove it.' }
@@ -110,5 +119,8 @@ export function checkNodes(file: ReadFile): readonly SiteFileProblem[] {
 
 function notAMap(file: ReadFile): SiteFileProblem {
   const message = 'The file is not a map of keys and values.';
-  return problemAt(file, 0, { message, fix: 'Begin with "muster: 1"; resources/examples has whole files.' });
+  return problemAt(file, 0, {
+    message,
+    fix: 'Begin with "muster: 1"; resources/examples has whole files.',
+  });
 }

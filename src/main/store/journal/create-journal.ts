@@ -56,7 +56,7 @@ export function createJournal(db: MusterDatabase, clock: Clock, options: Journal
     settlePhase: (runId, phaseId, status) =>
       change('settlePhase', runId, (deps) => movePhase(deps, { runId, phaseId, status })),
     startPhaseUndo: (runId, phaseId) =>
-      change('startPhaseUndo', runId, (deps) => movePhase(deps, { runId, phaseId, status: 'undoing' })),
+      change('startPhaseUndo', runId, (deps) => movePhase(deps, { runId, phaseId, status: 'rolling-back' })),
     settlePhaseUndo: (runId, phaseId, status) =>
       change('settlePhaseUndo', runId, (deps) => movePhase(deps, { runId, phaseId, status })),
     settleRun: (runId, status, error) =>

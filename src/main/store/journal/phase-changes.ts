@@ -20,7 +20,7 @@ export function movePhase(deps: ChangeDeps, move: PhaseMove): readonly RunEventB
   requireRunning(deps, move.runId);
   const begins = move.status === 'running';
   if (begins) return [writePhase(db, { ...move, startedAt: at, finishedAt: null })];
-  const goesOn = move.status === 'undoing' || move.status === 'pending';
+  const goesOn = move.status === 'rolling-back' || move.status === 'pending';
   return [writePhase(db, { ...move, finishedAt: goesOn ? null : at })];
 }
 
@@ -33,7 +33,7 @@ export function writePhase(
   const named = and(eq(runPhases.runId, runId), eq(runPhases.phaseId, phaseId));
   if (db.orm.update(runPhases).set(changes).where(named).run().changes === 0) {
     throw new MusterError('run-mismatch', `The plan of run ${runId} has no phase "${phaseId}".`, {
-      cure: 'Make a new plan with this version; what is already done on the hosts is recognised and not repeated.',
+      fix: 'Make a new plan with this version; what is already done on the hosts is recognised and not repeated.',
     });
   }
   return { type: 'phase', phaseId, status: phase.status };

@@ -85,7 +85,7 @@ export function adoptRun(
   const run = runById(deps.db, runId);
   if (closed.includes(run.status)) {
     throw new MusterError('run-mismatch', `Run ${runId} is ${run.status}: there is nothing to go on with.`, {
-      cure:
+      fix:
         run.status === 'needs-attention'
           ? `Continue the rollback, with --only-failed or --to if you used it: muster rollback ${runId}`
           : 'A new run makes a new plan: muster up site.yaml, or muster down.',
@@ -111,10 +111,10 @@ function hasStep({ orm }: MusterDatabase, runId: RunId, status: StepStatus): boo
 export function beginRollback(deps: ChangeDeps, runId: RunId, owner: Run['owner']): readonly RunEventBody[] {
   const run = runById(deps.db, runId);
   // Hosts that did not answer are left to clean up.
-  const isComplete = !hasStep(deps.db, runId, 'undo-failed');
+  const isComplete = !hasStep(deps.db, runId, 'rollback-failed');
   if (run.status === 'rolled-back' && isComplete) {
     throw new MusterError('run-mismatch', `Run ${runId} is rolled back already.`, {
-      cure: 'Nothing is left to do. To begin anew: muster up site.yaml',
+      fix: 'Nothing is left to do. To begin anew: muster up site.yaml',
     });
   }
   return takeRun(deps, run, { status: 'rolling-back', owner });
@@ -152,8 +152,8 @@ export function reapRun(deps: ChangeDeps, runId: RunId, lastSign: string | null)
   const steps = stepsUnderWay(db, runId).map((stepId) => {
     const step = stepById(deps, runId, stepId);
     const cut =
-      step.status === 'undoing'
-        ? { status: 'undo-failed' as const, undoFinishedAt: finishedAt }
+      step.status === 'rolling-back'
+        ? { status: 'rollback-failed' as const, undoFinishedAt: finishedAt }
         : { status: 'interrupted' as const, finishedAt };
     return writeStep(deps, { ...step, ...cut, waitingFor: null, error });
   });
@@ -181,7 +181,7 @@ function interruption(goOn: string): WireError {
   return {
     code: 'cancelled',
     message: 'The process that did this ended before the outcome was known.',
-    cure: `${goOn} (it looks at the hosts first, and goes on from what they show)`,
+    fix: `${goOn} (it looks at the hosts first, and goes on from what they show)`,
     retryable: true,
   };
 }
@@ -190,13 +190,13 @@ function locked(db: ChangeDeps['db'], wanted: Run): MusterError {
   const busy = and(eq(runs.clusterId, wanted.clusterId), inArray(runs.status, [...busyRunStatuses]));
   const row = db.orm.select({ id: runs.id }).from(runs).where(busy).get();
   const cluster = `cluster ${wanted.plan.clusterName}`;
-  const cure = 'Wait until it has ended, or cancel it.';
+  const fix = 'Wait until it has ended, or cancel it.';
   if (row === undefined)
-    return new MusterError('run-locked', `Another run has ${cluster}.`, { cure, retryable: true });
+    return new MusterError('run-locked', `Another run has ${cluster}.`, { fix, retryable: true });
   const { id, operation, startedAt, owner } = runById(db, runIdSchema.parse(row.id));
   return new MusterError(
     'run-locked',
     `Run ${id} (${operation}) has ${cluster} since ${startedAt}, in process ${owner.pid} on ${owner.host}.`,
-    { cure, retryable: true },
+    { fix, retryable: true },
   );
 }

@@ -28,7 +28,7 @@ export function requireRunning(deps: ChangeDeps, runId: RunId): void {
   if (status === undefined) throw new MusterError('not-found', `There is no run ${runId} in the database.`);
   if (isBusy({ status })) return;
   throw new MusterError('run-locked', `Run ${runId} is ${status}; its journal is closed.`, {
-    cure: `See what became of it: muster show ${runId}`,
+    fix: `See what became of it: muster show ${runId}`,
   });
 }
 
@@ -37,7 +37,7 @@ export function stepById({ db, rows }: ChangeDeps, runId: RunId, stepId: StepId)
   const step = readOne(db, runStepReader, rows.step.get({ runId, stepId }));
   if (step !== null) return step;
   throw new MusterError('run-mismatch', `The plan of run ${runId} has no step "${stepId}".`, {
-    cure: 'Make a new plan with this version; what is already done on the hosts is recognised and not repeated.',
+    fix: 'Make a new plan with this version; what is already done on the hosts is recognised and not repeated.',
   });
 }
 
@@ -106,7 +106,7 @@ export function busyRuns(db: MusterDatabase): readonly BusyRun[] {
 export function stepsUnderWay(db: MusterDatabase, runId: RunId): readonly StepId[] {
   const underWay = and(
     eq(runSteps.runId, runId),
-    inArray(runSteps.status, ['running', 'waiting', 'undoing']),
+    inArray(runSteps.status, ['running', 'waiting', 'rolling-back']),
   );
   const rows = db.orm.select().from(runSteps).where(underWay).orderBy(runSteps.position).all();
   return rows.flatMap((row) => {
@@ -117,7 +117,7 @@ export function stepsUnderWay(db: MusterDatabase, runId: RunId): readonly StepId
 
 /** Phases of a run that were under way, by id. */
 export function phasesUnderWay(db: MusterDatabase, runId: RunId): readonly string[] {
-  const underWay = and(eq(runPhases.runId, runId), inArray(runPhases.status, ['running', 'undoing']));
+  const underWay = and(eq(runPhases.runId, runId), inArray(runPhases.status, ['running', 'rolling-back']));
   return db.orm
     .select({ phaseId: runPhases.phaseId })
     .from(runPhases)

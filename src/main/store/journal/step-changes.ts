@@ -34,7 +34,7 @@ export function startStep(
 export function startUndo(deps: ChangeDeps, runId: RunId, stepId: StepId): readonly RunEventBody[] {
   const step = openStep(deps, runId, stepId);
   const times = { undoStartedAt: deps.at, undoFinishedAt: null };
-  return [writeStep(deps, { ...step, ...begins, ...times, status: 'undoing' })];
+  return [writeStep(deps, { ...step, ...begins, ...times, status: 'rolling-back' })];
 }
 
 /** A step has acted and waits. */
@@ -49,7 +49,7 @@ export function stepWaits(
 ): readonly RunEventBody[] {
   const step = openStep(deps, wait.runId, wait.stepId);
   const waitingFor = deps.redact(wait.waitingFor);
-  const status = step.status === 'undoing' ? 'undoing' : 'waiting';
+  const status = step.status === 'rolling-back' ? 'rolling-back' : 'waiting';
   return [writeStep(deps, { ...step, status, waitingFor, lastReason: deps.redact(wait.lastReason) })];
 }
 
@@ -69,7 +69,7 @@ export function settleUndo(
   settled: { readonly runId: RunId; readonly stepId: StepId; readonly outcome: UndoOutcome },
 ): readonly RunEventBody[] {
   const step = openStep(deps, settled.runId, settled.stepId);
-  const undoStartedAt = step.status === 'undoing' ? step.undoStartedAt : deps.at;
+  const undoStartedAt = step.status === 'rolling-back' ? step.undoStartedAt : deps.at;
   return [writeOutcome(deps, { ...step, undoStartedAt, undoFinishedAt: deps.at }, settled.outcome)];
 }
 
@@ -83,7 +83,7 @@ function writeOutcome(deps: ChangeDeps, step: SavedStep, outcome: StepOutcome | 
 }
 
 /** What is known of a step that was taken back, or could not be, is not changed by a look that failed. */
-const known: readonly StepStatus[] = ['undone', 'undo-failed'];
+const known: readonly StepStatus[] = ['rolled-back', 'rollback-failed'];
 
 /** A step could not be looked at, and nothing was done to it. */
 export function failLook(

@@ -5,6 +5,7 @@ import { bundleChecksums } from './0003-bundle-checksums.ts';
 import { stepBefore } from './0004-step-before.ts';
 import { auditResults } from './0005-audit-results.ts';
 import { cleanups } from './0006-cleanups.ts';
+import { standardTerms } from './0007-standard-terms.ts';
 
 /** All migrations, in order. */
 export const migrations: readonly Migration[] = [
@@ -14,4 +15,5 @@ export const migrations: readonly Migration[] = [
   stepBefore,
   auditResults,
   cleanups,
+  standardTerms,
 ];

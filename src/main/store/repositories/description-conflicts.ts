@@ -65,7 +65,7 @@ export function checkClusterEdit(existing: ExistingCluster, wanted: Cluster): vo
     'bad-input',
     `Cluster ${existing.name} runs ${existing.distribution}, the site file says ${wanted.distribution}. Muster cannot convert a cluster.`,
     {
-      cure: `To keep the cluster, set "distribution: ${existing.distribution}" in the site file. To replace it, run muster down ${existing.name} first.`,
+      fix: `To keep the cluster, set "distribution: ${existing.distribution}" in the site file. To replace it, run muster down ${existing.name} first.`,
     },
   );
 }
@@ -76,13 +76,13 @@ export function duplicateNode(node: Node): MusterError {
     'bad-input',
     `${node.hostname} (${node.internalIp}) clashes with another host of its cluster: same name, same address, or a second initial server.`,
     {
-      cure: 'Give each host of a cluster its own name and internal address, and mark one server as initial.',
+      fix: 'Give each host of a cluster its own name and internal address, and mark one server as initial.',
     },
   );
 }
 
 function refusal(message: string, hostname: string): MusterError {
   return new MusterError('bad-input', message, {
-    cure: `Put the old entry of ${hostname} back, or take the host out of its cluster first.`,
+    fix: `Put the old entry of ${hostname} back, or take the host out of its cluster first.`,
   });
 }

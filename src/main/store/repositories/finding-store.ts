@@ -17,16 +17,16 @@ export function createFindingStore(db: MusterDatabase, options: FindingStoreOpti
       transact(db, 'findings.replace', () => {
         db.orm.delete(findings).where(eq(findings.runId, runId)).run();
         list.forEach((finding, position) => {
-          const { subject, seen, cure, ...columns } = findingSchema.parse(finding);
+          const { subject, fact, fix, ...columns } = findingSchema.parse(finding);
           db.orm
             .insert(findings)
             .values({
               ...columns,
               runId,
               position,
-              seen: options.redact(seen),
+              fact: options.redact(fact),
               subject: JSON.stringify(subject),
-              cure: JSON.stringify(cure.map(options.redact)),
+              fix: JSON.stringify(fix.map(options.redact)),
             })
             .run();
         });

@@ -27,7 +27,7 @@ export function readOne<T>(db: MusterDatabase, reader: RowReader<T>, row: RawRow
     'database-corrupt',
     `A row of the database cannot be read: ${where}, ${reading.reason}.`,
     {
-      cure: 'Run muster db verify for the whole list; put back a backup, or read the site file again to rewrite the row.',
+      fix: 'Run muster db verify for the whole list; put back a backup, or read the site file again to rewrite the row.',
     },
   );
 }

@@ -90,7 +90,7 @@ export const findingReader = rowReader({
   table: findings,
   schema: findingSchema,
   key: ['runId', 'position'],
-  json: ['subject', 'cure'],
+  json: ['subject', 'fix'],
 });
 
 /** Every table that holds things of the model; what `db verify` reads in full. */

@@ -69,9 +69,9 @@ export const findings = sqliteTable(
     rule: text('rule').notNull(),
     severity: text('severity').notNull(),
     subject: text('subject').notNull(),
-    seen: text('seen').notNull(),
+    fact: text('fact').notNull(),
     why: text('why').notNull(),
-    cure: text('cure').notNull(),
+    fix: text('fix').notNull(),
   },
   (table) => [primaryKey({ columns: [table.runId, table.position] })],
 );

@@ -50,7 +50,7 @@ export async function requireNewest(deps: FileDeps, runId: RunId): Promise<void>
   if (ahead === null) return;
   const path = eventFile(deps, runId);
   throw new MusterError('database-corrupt', `Of run ${runId}, ${words(ahead)}.`, {
-    cure: `Put the whole database back: muster.db with its muster.db-wal, or a newer backup (muster db backup). To go on from the older one all the same, move ${path} away.`,
+    fix: `Put the whole database back: muster.db with its muster.db-wal, or a newer backup (muster db backup). To go on from the older one all the same, move ${path} away.`,
   });
 }
 

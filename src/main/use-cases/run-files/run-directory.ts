@@ -11,6 +11,6 @@ import type { AppDeps } from '../deps.ts';
 export function runDirectory({ runsDirectory }: Pick<AppDeps, 'runsDirectory'>, runId: RunId): string {
   if (/^[A-Za-z0-9][\w-]*$/.test(runId)) return join(runsDirectory, runId);
   throw new MusterError('database-corrupt', `"${runId}" is no id of a run.`, {
-    cure: 'Run muster db verify; put back a backup of the database.',
+    fix: 'Run muster db verify; put back a backup of the database.',
   });
 }

@@ -137,6 +137,6 @@ function cellActions({ nodes, steps, phases, run }: RunSnapshot, view: ViewStore
 
 /** The step a node failed at, else the one it began last. */
 function standsAt(steps: readonly RunStep[]): RunStep | undefined {
-  const failed = steps.find(({ status }) => status === 'failed' || status === 'undo-failed');
+  const failed = steps.find(({ status }) => status === 'failed' || status === 'rollback-failed');
   return failed ?? steps.findLast(({ startedAt }) => startedAt !== null);
 }

@@ -1,7 +1,7 @@
 import type { ReactNode } from 'react';
 import { Fresh } from '../../ui/fresh.tsx';
 import { Mark, type MarkName, markNames, Pennant, type Tone } from '../../ui/mark.tsx';
-import { Cure, DoThis, Note, Stamp } from '../../ui/parts.tsx';
+import { DoThis, Fix, Note, Stamp } from '../../ui/parts.tsx';
 import { text } from '../../ui/text.ts';
 
 /** A component and a drawing of all its states. */
@@ -111,7 +111,7 @@ export const samples: readonly Sample[] = [
           <Note key={tone} tone={tone} mark={mark} title={words.noteTitle} tag="F-0412">
             <p className="say">{words.noteSay}</p>
             <DoThis steps={words.steps} />
-            <Cure of={{ cure: words.cure }} />
+            <Fix of={{ fix: words.fix }} />
           </Note>
         ))}
         <Note tone="ochre" mark="warns" title={words.noteTitle} folded onFold={noop} />

@@ -78,7 +78,7 @@ function clusterMark(glance: Glance, nodes: readonly FleetNode[], run: FleetRun 
   const status = run?.run.status;
   if (status === 'running')
     return run?.steps.some((step) => step.status === 'waiting') ? 'waiting' : 'running';
-  if (status === 'rolling-back') return 'undoing';
+  if (status === 'rolling-back') return 'rolling-back';
   if (status === 'stopped' || status === 'needs-attention') return 'failed';
   if (status === 'paused') return 'waiting';
   if (status === 'interrupted') return 'interrupted';

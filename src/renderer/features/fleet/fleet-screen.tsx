@@ -8,7 +8,7 @@ import type { Site } from '../../../shared/model/site.ts';
 import type { Live } from '../../stores/projections/live.ts';
 import { toggleMark, type ViewStore } from '../../stores/view/view-store.ts';
 import { Fresh } from '../../ui/fresh.tsx';
-import { Cure, Legend, Note } from '../../ui/parts.tsx';
+import { Fix, Legend, Note } from '../../ui/parts.tsx';
 import { text } from '../../ui/text.ts';
 import { useNow } from '../../ui/time.ts';
 import { EmptySheet } from './empty-sheet.tsx';
@@ -152,7 +152,7 @@ function Refusal({ error }: { error: WireError }) {
   return (
     <div className="fleet-error">
       <Note tone="red" mark="blocks" title={error.message} tag={error.code}>
-        <Cure of={error} />
+        <Fix of={error} />
       </Note>
     </div>
   );

@@ -29,7 +29,7 @@ export interface Need {
   readonly runId: RunId | null;
   /** The hosts whose keys are to be compared. */
   readonly nodes: readonly FleetNode[];
-  readonly error: Pick<WireError, 'message' | 'cure'> | null;
+  readonly error: Pick<WireError, 'message' | 'fix'> | null;
 }
 
 /** What needs a person now, worst first: runs that stand still for one, failed nodes that no such run speaks of, hosts with another key. Pure. */
@@ -64,8 +64,8 @@ function keyNeed(nodes: readonly FleetNode[], siteName: string): Need {
 
 function cleanupNeed(cleanup: Cleanup): Need {
   const { nodeId, hostname, clusterName, runId } = cleanup;
-  const [message, cure] = cleanupWords(cleanup);
-  const error = { message, cure };
+  const [message, fix] = cleanupWords(cleanup);
+  const error = { message, fix };
   return { id: `cleanup ${nodeId}`, kind: 'cleanup', clusterName, hostname, runId, nodes: [], error };
 }
 

@@ -72,14 +72,14 @@ function only(run: RunSnapshot, other: RunSnapshot, which: 'older' | 'newer'): C
   const said = ({ findings }: RunSnapshot) =>
     findings
       .filter(({ severity }) => severity !== 'ok')
-      .map(({ rule, subject, seen }) => `${rule} ${subject.name}: ${seen}`);
+      .map(({ rule, subject, fact }) => `${rule} ${subject.name}: ${fact}`);
   const there = new Set(said(other));
   return said(run).flatMap((line) => (there.has(line) ? [] : [{ said: line, only: which }]));
 }
 
 function wantedOf(older: RunSnapshot, newer: RunSnapshot): Comparison['wanted'] {
   const all = ({ run: { plan } }: RunSnapshot): ReadonlyMap<string, string> =>
-    new Map([['madeWith', plan.madeWith], ...Object.entries(plan.wanted)]);
+    new Map([['madeWith', plan.madeWith], ...Object.entries(plan.desired)]);
   const [before, now] = [all(older), all(newer)];
   return [...new Set([...before.keys(), ...now.keys()])].flatMap((name) => {
     const value = { older: before.get(name) ?? null, newer: now.get(name) ?? null };

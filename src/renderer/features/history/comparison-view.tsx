@@ -69,8 +69,8 @@ const phaseMarks: Readonly<Record<PhaseStatus, MarkName>> = {
   done: 'verified',
   failed: 'failed',
   skipped: 'skipped',
-  undoing: 'undoing',
-  undone: 'undone',
+  'rolling-back': 'rolling-back',
+  'rolled-back': 'rolled-back',
 };
 
 function PhaseCell({ status, ms }: { readonly status: PhaseStatus | null; readonly ms: number | null }) {

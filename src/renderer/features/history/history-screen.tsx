@@ -46,11 +46,11 @@ const marks: Readonly<Record<RunStatus, MarkName>> = {
   cancelled: 'skipped',
   stopped: 'failed',
   done: 'verified',
-  unchanged: 'held',
+  unchanged: 'unchanged',
   paused: 'waiting',
-  'rolling-back': 'undoing',
+  'rolling-back': 'rolling-back',
   'needs-attention': 'blocks',
-  'rolled-back': 'undone',
+  'rolled-back': 'rolled-back',
 };
 
 /** Every run of this laptop, and two of them beside each other. */

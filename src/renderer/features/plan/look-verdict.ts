@@ -45,7 +45,7 @@ export function spokenFindings(...said: readonly (readonly Finding[])[]): readon
       .flat()
       .filter(({ severity }) => severity !== 'ok')
       .map((finding) => [
-        `${finding.rule}/${finding.subject.kind}/${finding.subject.name}/${finding.seen}`,
+        `${finding.rule}/${finding.subject.kind}/${finding.subject.name}/${finding.fact}`,
         finding,
       ]),
   );

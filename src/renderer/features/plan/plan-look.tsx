@@ -18,7 +18,7 @@ export interface PlanLookProps {
 
 const marks: Readonly<Record<Foreseen, MarkName>> = {
   seen: 'verified',
-  'already-so': 'held',
+  'already-so': 'unchanged',
   'would-change': 'running',
   unknown: 'unseen',
   'left-out': 'skipped',

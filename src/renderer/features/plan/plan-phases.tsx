@@ -42,7 +42,7 @@ function PhaseRow(props: PhaseRowProps) {
   const { row, isOpen, onToggle } = props;
   const { phase, number, where, time, isNoReturn } = row;
   const words = text.plan;
-  const isFinal = phase.reversal === 'no-way-back' && phase.skip === null;
+  const isFinal = phase.reversal === 'irreversible' && phase.skip === null;
   return (
     <li className={`${isFinal ? 'final' : ''} ${isNoReturn ? 'no-return' : ''}`} data-phase={phase.id}>
       {isNoReturn ? (
@@ -57,7 +57,7 @@ function PhaseRow(props: PhaseRowProps) {
         <span className="mono plan-time">{time ?? ''}</span>
         <span className="small quiet plan-where">{where}</span>
         <span className={`small plan-back ${isFinal ? 'tone-red' : 'quiet'}`}>
-          {phase.reversal === 'way-back' ? '↩ ' : ''}
+          {phase.reversal === 'reversible' ? '↩ ' : ''}
           {phase.skip === null ? words.back[phase.reversal] : words.leftOut}
         </span>
       </button>

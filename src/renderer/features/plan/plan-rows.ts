@@ -22,7 +22,7 @@ export interface PlanRow {
 /** A plan as rows. Pure. */
 export function planRows({ phases }: Plan, spans: RunSpans | null): readonly PlanRow[] {
   const times = new Map(spans?.phases.map((range) => [range.phaseId, range]));
-  const first = phases.find(({ reversal, skip }) => reversal === 'no-way-back' && skip === null);
+  const first = phases.find(({ reversal, skip }) => reversal === 'irreversible' && skip === null);
   return phases.map((phase, index) => ({
     phase,
     number: index + 1,
@@ -85,8 +85,8 @@ export function planAsText(plan: Plan, { rows, wishes, hostOf }: TextOfPlan): st
   );
   const findings = plan.findings
     .filter(({ severity }) => severity !== 'ok')
-    .map(({ rule, subject, seen, why, cure }) =>
-      [`${rule} ${subject.name}: ${seen} ${why}`, ...cure].join('\n   '),
+    .map(({ rule, subject, fact, why, fix }) =>
+      [`${rule} ${subject.name}: ${fact} ${why}`, ...fix].join('\n   '),
     );
   // What hosts wrote may stand in findings and reasons: in the file nothing of it can hide or turn the text.
   return visible(`${[head, ...limit, ...phases, '', ...findings].join('\n')}\n`);

@@ -2,7 +2,7 @@ import type { RunSpans, RunWishesInput } from '../../../shared/contract/runs.ts'
 import type { WireError } from '../../../shared/model/error.ts';
 import type { NodeId } from '../../../shared/model/ids.ts';
 import type { OperationId, Plan } from '../../../shared/model/plan.ts';
-import type { Fix } from '../../../shared/rules/fix.ts';
+import type { QuickFix } from '../../../shared/rules/fix.ts';
 import type { VotesRow } from '../../../shared/rules/votes.ts';
 import { Stamp } from '../../ui/parts.tsx';
 import { text } from '../../ui/text.ts';
@@ -41,8 +41,8 @@ export interface PlanScreenProps {
   readonly starting: boolean;
   /** Whether a run has the cluster now. */
   readonly busy: boolean;
-  /** Opens the form that cures a finding. */
-  readonly onFix: (fix: Fix) => void;
+  /** Opens the form that fixes a finding. */
+  readonly onFix: (quickFix: QuickFix) => void;
   readonly onStart: (typedName: string) => void;
   readonly onSave: (text: string) => void;
   readonly onLeave: () => void;

@@ -1,7 +1,7 @@
 import type { RunSpans, RunWishesInput } from '../../../shared/contract/runs.ts';
 import type { WireError } from '../../../shared/model/error.ts';
 import type { Plan } from '../../../shared/model/plan.ts';
-import { type Fix, fixOfFinding } from '../../../shared/rules/fix.ts';
+import { type QuickFix, quickFixForFinding } from '../../../shared/rules/fix.ts';
 import type { VotesRow } from '../../../shared/rules/votes.ts';
 import { ErrorNote } from '../../ui/error-note.tsx';
 import { FindingNote } from '../../ui/finding-note.tsx';
@@ -22,10 +22,10 @@ export interface PlanSideProps {
   readonly spans: RunSpans | null;
   readonly votes: readonly VotesRow[];
   readonly look: Look | null;
-  readonly onFix: (fix: Fix) => void;
+  readonly onFix: (quickFix: QuickFix) => void;
 }
 
-/** What speaks for and against the plan: findings with cures, votes on the way, time. */
+/** What speaks for and against the plan: findings with fixes, votes on the way, time. */
 export function PlanSide({ plan, error, spans, votes, look, onFix }: PlanSideProps) {
   const looked = look?.end ?? null;
   const spoken = spokenFindings(plan?.findings ?? [], looked?.findings ?? []);
@@ -45,15 +45,15 @@ export function PlanSide({ plan, error, spans, votes, look, onFix }: PlanSidePro
           {sameFindings(spoken).map((same) => {
             const [finding] = same;
             const subjects = same.map(({ subject }) => subject.name);
-            const fix = fixOfFinding(finding, subjects);
+            const quickFix = quickFixForFinding(finding, subjects);
             return (
               <FindingNote
-                key={`${finding.rule}/${finding.subject.name}/${finding.seen}`}
+                key={`${finding.rule}/${finding.subject.name}/${finding.fact}`}
                 finding={finding}
                 subjects={subjects}
               >
                 {/* A new cluster is confirmed when the blocked run is resumed. */}
-                <FixIt fix={fix?.kind === 'new-cluster' ? null : fix} onFix={onFix} />
+                <FixIt quickFix={quickFix?.kind === 'new-cluster' ? null : quickFix} onFix={onFix} />
               </FindingNote>
             );
           })}

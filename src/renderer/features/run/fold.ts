@@ -9,7 +9,7 @@ export const MOST_COLUMNS = 12;
 export const MOST_ROWS = 24;
 
 /** Nothing more is to come of a cell with one of these. What failed, waits or is under way is never folded. */
-const settled: ReadonlySet<MarkName> = new Set(['verified', 'held', 'skipped']);
+const settled: ReadonlySet<MarkName> = new Set(['verified', 'unchanged', 'skipped']);
 
 export interface FoldRequest {
   /** Phases that stay, because somebody has chosen a cell of them or the focus is there. */

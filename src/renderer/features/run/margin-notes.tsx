@@ -1,5 +1,5 @@
 import type { Run, RunStep } from '../../../shared/model/run.ts';
-import { type Fix, fixOfError, fixOfFinding } from '../../../shared/rules/fix.ts';
+import { type QuickFix, quickFixForError, quickFixForFinding } from '../../../shared/rules/fix.ts';
 import { visible } from '../../../shared/rules/plain-text.ts';
 import type { RunView } from '../../stores/projections/run-projection.ts';
 import { ErrorBody } from '../../ui/error-note.tsx';
@@ -20,8 +20,8 @@ export interface MarginNotesProps {
   /** The note a person has opened besides the first ones. */
   readonly open: string | null;
   readonly onOpen: (id: string | null) => void;
-  /** Opens the form that cures what a note says. */
-  readonly onFix: (fix: Fix) => void;
+  /** Opens the form that fixes what a note says. */
+  readonly onFix: (quickFix: QuickFix) => void;
 }
 
 /** Notes beside what they concern, worst first. */
@@ -46,7 +46,7 @@ export function MarginNotes({ run, margin, open, onOpen, onFix }: MarginNotesPro
       })}
       {held === 0 ? null : (
         <p className="row small quiet">
-          <Mark name="held" size={16} label="" /> {text.run.checksHeld(held)}
+          <Mark name="unchanged" size={16} label="" /> {text.run.checksHeld(held)}
         </p>
       )}
     </>
@@ -68,7 +68,7 @@ function OneNote({ note, run, fold, onFix }: OneNoteProps) {
     const { finding, subjects, id } = note;
     return (
       <FindingNote finding={finding} subjects={subjects} anchor={id} {...fold}>
-        <FixIt fix={fixOfFinding(finding, subjects)} onFix={onFix} />
+        <FixIt quickFix={quickFixForFinding(finding, subjects)} onFix={onFix} />
       </FindingNote>
     );
   }
@@ -79,7 +79,7 @@ interface StepNoteProps {
   readonly step: RunStep;
   readonly run: RunView;
   readonly fold: Fold;
-  readonly onFix: (fix: Fix) => void;
+  readonly onFix: (quickFix: QuickFix) => void;
 }
 
 function StepNote({ step, run, fold, onFix }: StepNoteProps) {
@@ -87,8 +87,8 @@ function StepNote({ step, run, fold, onFix }: StepNoteProps) {
   const host = snapshot.nodes.find(({ id }) => id === step.nodeId)?.hostname ?? snapshot.clusterName;
   const phase = snapshot.run.plan.phases.find(({ id }) => id === step.phaseId)?.title ?? step.phaseId;
   const rest = { anchor: step.stepId, ...fold };
-  const fixIt = fixesOfStep(step, host, snapshot.run).map((fix) => (
-    <FixIt key={fix.kind} fix={fix} onFix={onFix} />
+  const fixIt = fixesOfStep(step, host, snapshot.run).map((quickFix) => (
+    <FixIt key={quickFix.kind} quickFix={quickFix} onFix={onFix} />
   ));
   if (step.status === 'waiting') {
     return (
@@ -109,7 +109,9 @@ function StepNote({ step, run, fold, onFix }: StepNoteProps) {
     );
   }
   const title =
-    step.status === 'undo-failed' ? text.run.undoFailedTitle(host, phase) : text.run.failedTitle(host, phase);
+    step.status === 'rollback-failed'
+      ? text.run.undoFailedTitle(host, phase)
+      : text.run.failedTitle(host, phase);
   return (
     <Note tone="red" mark="failed" title={title} tag={step.error?.code} {...rest}>
       <ErrorBody error={step.error} />
@@ -123,12 +125,14 @@ function fixesOfStep(
   { error, nodeId }: RunStep,
   host: string,
   { status }: Pick<Run, 'status'>,
-): readonly Fix[] {
-  const fix = error === null ? null : fixOfError(error, nodeId === null ? null : host);
-  if (fix === null) return [];
+): readonly QuickFix[] {
+  const quickFix = error === null ? null : quickFixForError(error, nodeId === null ? null : host);
+  if (quickFix === null) return [];
   // Another machine may have got the address of a dead host.
-  const mayBeDead = fix.kind === 'contact' && error?.code === 'host-key-changed';
-  const fixes: readonly Fix[] = mayBeDead ? [fix, { kind: 'without', hosts: fix.hosts }] : [fix];
+  const mayBeDead = quickFix.kind === 'contact' && error?.code === 'host-key-changed';
+  const fixes: readonly QuickFix[] = mayBeDead
+    ? [quickFix, { kind: 'without', hosts: quickFix.hosts }]
+    : [quickFix];
   // Only a run that stopped can continue without the host.
   const isStopped = isResumable(status) || status === 'needs-attention';
   return fixes.filter(({ kind }) => kind !== 'without' || isStopped);

@@ -15,7 +15,7 @@ export type MarginNote =
     };
 
 /** Steps the margin speaks of. */
-const speaking: ReadonlySet<StepStatus> = new Set(['failed', 'undo-failed', 'waiting', 'interrupted']);
+const speaking: ReadonlySet<StepStatus> = new Set(['failed', 'rollback-failed', 'waiting', 'interrupted']);
 
 export interface Margin {
   readonly notes: readonly MarginNote[];

@@ -121,11 +121,11 @@ function RowName({
           </span>
         ) : null}
         {worst === undefined ? null : (
-          <span title={oneLine(worst.seen)}>
+          <span title={oneLine(worst.fact)}>
             <Mark
               name={worst.severity === 'block' ? 'blocks' : 'warns'}
               size={16}
-              label={`${worst.rule}: ${oneLine(worst.seen)}`}
+              label={`${worst.rule}: ${oneLine(worst.fact)}`}
             />
           </span>
         )}

@@ -83,7 +83,7 @@ function columnOf(snapshot: RunSnapshot, { phase, number, steps }: ColumnRequest
 
 /** Whether a step's post-condition has been seen to hold. */
 export function isProved({ status }: Pick<RunStep, 'status'>): boolean {
-  return status === 'done' || status === 'held';
+  return status === 'done' || status === 'unchanged';
 }
 
 function cellOf(step: RunStep | undefined, column: Column): Cell | null {
@@ -94,7 +94,7 @@ function cellOf(step: RunStep | undefined, column: Column): Cell | null {
 export function stepMark({ status }: Pick<RunStep, 'status'>, phase: PhaseStatus): MarkName {
   if (status === 'pending') return phase === 'running' ? 'queued' : 'pending';
   if (status === 'done') return 'verified';
-  return status === 'undo-failed' ? 'failed' : status;
+  return status === 'rollback-failed' ? 'failed' : status;
 }
 
 /** The mark of a node's recorded status. */
@@ -106,7 +106,7 @@ export function nodeMark(status: NodeStatus): MarkName {
 export function markCounts({ groups }: Matrix): ReadonlyMap<MarkName, number> {
   const usual: MarkName[] = [
     'verified',
-    'held',
+    'unchanged',
     'running',
     'waiting',
     'failed',

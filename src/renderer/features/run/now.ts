@@ -3,18 +3,18 @@ import type { RunView } from '../../stores/projections/run-projection.ts';
 import { isProved } from './matrix.ts';
 
 /** Where a run stands, for the band above the matrix. */
-export type Standing =
+export type RunState =
   | { readonly kind: 'waiting'; readonly step: RunStep; readonly since: string; readonly others: number }
   | { readonly kind: 'working'; readonly steps: readonly RunStep[]; readonly since: string }
-  | { readonly kind: 'undoing'; readonly steps: readonly RunStep[] }
+  | { readonly kind: 'rolling-back'; readonly steps: readonly RunStep[] }
   | { readonly kind: 'between' }
   | { readonly kind: 'ended' };
 
 /** What is spoken of: the longest wait, else the work under way, else the end. Pure. */
-export function standingOf({ snapshot, waitingSince }: RunView): Standing {
+export function readRunState({ snapshot, waitingSince }: RunView): RunState {
   if (!isBusy(snapshot.run)) return { kind: 'ended' };
   if (snapshot.run.status === 'rolling-back') {
-    return { kind: 'undoing', steps: snapshot.steps.filter(({ status }) => status === 'undoing') };
+    return { kind: 'rolling-back', steps: snapshot.steps.filter(({ status }) => status === 'rolling-back') };
   }
   const waits = snapshot.steps
     .filter(({ status }) => status === 'waiting')

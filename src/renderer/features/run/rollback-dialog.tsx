@@ -50,7 +50,7 @@ export function RollbackDialog(props: RollbackDialogProps) {
       onClose={props.onClose}
       head={
         <>
-          <Mark name="undone" size={22} label="" />
+          <Mark name="rolled-back" size={22} label="" />
           <h1>{title}</h1>
           <span className="push" />
           <span className="quiet">{words.nothingYet}</span>

@@ -4,9 +4,9 @@ import { text } from '../../ui/text.ts';
 import type { BackRow } from './way-back.ts';
 
 const marks: Readonly<Record<BackRow['verdict'], MarkName>> = {
-  undo: 'undone',
-  nothing: 'held',
-  'no-way-back': 'blocks',
+  undo: 'rolled-back',
+  nothing: 'unchanged',
+  irreversible: 'blocks',
 };
 
 /** What is rolled back, and what stays and why, in the order it is done. */

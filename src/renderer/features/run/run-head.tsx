@@ -18,7 +18,7 @@ const stampTone = {
 /** What can still become something else. */
 const marks: Readonly<Record<Exclude<RunStatus, keyof typeof stampTone>, MarkName>> = {
   running: 'running',
-  'rolling-back': 'undoing',
+  'rolling-back': 'rolling-back',
   interrupted: 'interrupted',
   cancelled: 'removed',
   stopped: 'failed',
@@ -52,7 +52,7 @@ export interface RunHeadProps {
 /** Which run this is, how it stands, and what can be done with it as a whole. */
 export function RunHead({ run, appNow, spans, ...actions }: RunHeadProps) {
   const { run: row, clusterName, steps } = run.snapshot;
-  const failed = steps.filter(({ status }) => status === 'failed' || status === 'undo-failed').length;
+  const failed = steps.filter(({ status }) => status === 'failed' || status === 'rollback-failed').length;
   const started = text.run.started(timeOfDay(row.startedAt));
   return (
     <header className="run-head" data-region="head">

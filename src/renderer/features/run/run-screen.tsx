@@ -1,13 +1,13 @@
 import { useMemo, useState } from 'react';
 import { useStore } from 'zustand';
 import type { RunSpans } from '../../../shared/contract/runs.ts';
-import type { Fix } from '../../../shared/rules/fix.ts';
+import type { QuickFix } from '../../../shared/rules/fix.ts';
 import type { Live } from '../../stores/projections/live.ts';
 import type { RunView } from '../../stores/projections/run-projection.ts';
 import { toggleMark, type ViewStore } from '../../stores/view/view-store.ts';
 import { Fresh } from '../../ui/fresh.tsx';
 import type { MarkName } from '../../ui/mark.tsx';
-import { Cure, Legend, Note } from '../../ui/parts.tsx';
+import { Fix, Legend, Note } from '../../ui/parts.tsx';
 import { text } from '../../ui/text.ts';
 import { useNow } from '../../ui/time.ts';
 import { LeaderLines } from './leader-lines.tsx';
@@ -35,8 +35,8 @@ export interface RunScreenProps {
   readonly onReport: () => void;
   readonly onResume: () => void;
   readonly onRollBack: () => void;
-  /** Opens the form that cures what a note says. */
-  readonly onFix: (fix: Fix) => void;
+  /** Opens the form that fixes what a note says. */
+  readonly onFix: (quickFix: QuickFix) => void;
   readonly onLeave: () => void;
 }
 
@@ -77,7 +77,7 @@ export function RunScreen(props: RunScreenProps) {
         <aside className="margin" data-region="margin" aria-label={text.run.notes}>
           {live.error === null ? null : (
             <Note tone="red" mark="blocks" title={live.error.message} tag={live.error.code}>
-              <Cure of={live.error} />
+              <Fix of={live.error} />
             </Note>
           )}
           <MarginNotes run={run} margin={margin} open={open} onOpen={setOpen} onFix={props.onFix} />
@@ -118,7 +118,7 @@ function RunUnknown({ live, now, onLeave }: RunScreenProps & { readonly now: num
       <main className="run-unknown">
         {live.error === null ? null : (
           <Note tone="red" mark="blocks" title={live.error.message}>
-            <Cure of={live.error} />
+            <Fix of={live.error} />
             <button type="button" className="btn" onClick={onLeave}>
               {text.run.notFound}
             </button>

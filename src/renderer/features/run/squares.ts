@@ -71,11 +71,11 @@ const worstFirst: readonly MarkName[] = [
   'failed',
   'interrupted',
   'waiting',
-  'undoing',
+  'rolling-back',
   'running',
   'queued',
   'pending',
-  'undone',
+  'rolled-back',
   'skipped',
   'verified',
 ];

@@ -11,7 +11,7 @@ import { Mark, type MarkName, type Tone } from '../../ui/mark.tsx';
 import { text } from '../../ui/text.ts';
 import { wordSpan } from '../../ui/time.ts';
 import type { Column } from './matrix.ts';
-import { runSpanMs, standingOf } from './now.ts';
+import { readRunState, runSpanMs } from './now.ts';
 import { gaugeTimes, WaitGauge } from './wait-gauge.tsx';
 
 export interface WaitBandProps {
@@ -24,10 +24,11 @@ export interface WaitBandProps {
 
 /** Where the run stands now, in one sentence: what it waits for and since when, or what it does, or how it ended. */
 export function WaitBand({ run, columns, spans, appNow }: WaitBandProps) {
-  const standing = standingOf(run);
+  const standing = readRunState(run);
   if (standing.kind === 'ended') return <EndedBand run={run} appNow={appNow} />;
   if (standing.kind === 'between') return <Band tone="blue" mark="running" sentence={text.run.between} />;
-  if (standing.kind === 'undoing') return <UndoingBand run={run} columns={columns} steps={standing.steps} />;
+  if (standing.kind === 'rolling-back')
+    return <UndoingBand run={run} columns={columns} steps={standing.steps} />;
   const spanMs = appNow - Date.parse(standing.since);
   if (standing.kind === 'working') {
     return <WorkingBand {...{ run, columns, spans, appNow, spanMs }} steps={standing.steps} />;
@@ -144,7 +145,7 @@ function UndoingBand({
     );
   const [reason] = steps.flatMap(({ lastReason }) => lastReason ?? []);
   const foot = reason === undefined ? column?.phase.undo : text.run.lastSeen(visible(reason));
-  return <Band tone="blue" mark="undoing" sentence={sentence} foot={foot} />;
+  return <Band tone="blue" mark="rolling-back" sentence={sentence} foot={foot} />;
 }
 
 function SuccessBand({ run, appNow }: { run: RunView; appNow: number }) {
@@ -154,7 +155,7 @@ function SuccessBand({ run, appNow }: { run: RunView; appNow: number }) {
   if (status === 'done')
     return <Band tone="green" mark="verified" sentence={text.run.doneIn(span)} foot={limit} />;
   const sentence = limit === undefined ? text.run.unchangedIn(span) : NO_CHANGES_IN_LIMIT;
-  return <Band tone="green" mark="held" sentence={sentence} foot={limit} />;
+  return <Band tone="green" mark="unchanged" sentence={sentence} foot={limit} />;
 }
 
 function EndedBand({ run, appNow }: { run: RunView; appNow: number }) {
@@ -162,7 +163,7 @@ function EndedBand({ run, appNow }: { run: RunView; appNow: number }) {
   if (status === 'done' || status === 'unchanged') return <SuccessBand run={run} appNow={appNow} />;
   if (status === 'cancelled') return <Band tone="ink" mark="removed" sentence={text.run.cancelled} />;
   if (status === 'paused') return <Band tone="ochre" mark="waiting" sentence={text.run.paused} />;
-  if (status === 'rolled-back') return <Band tone="ink" mark="undone" sentence={text.run.rolledBack} />;
+  if (status === 'rolled-back') return <Band tone="ink" mark="rolled-back" sentence={text.run.rolledBack} />;
   if (status === 'interrupted')
     return <Band tone="ochre" mark="interrupted" sentence={text.run.interrupted} />;
   return (
@@ -174,7 +175,7 @@ function EndedBand({ run, appNow }: { run: RunView; appNow: number }) {
           <b>{status === 'needs-attention' ? text.run.needsAttention : text.run.stoppedAt}</b> {saidOf(error)}
         </>
       }
-      foot={error?.cure === undefined ? undefined : visible(cureInWindow(error.cure))}
+      foot={error?.fix === undefined ? undefined : visible(cureInWindow(error.fix))}
     />
   );
 }

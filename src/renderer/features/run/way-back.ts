@@ -2,7 +2,7 @@ import type { RunSnapshot } from '../../../shared/contract/runs.ts';
 import type { NodeId } from '../../../shared/model/ids.ts';
 import type { RollbackItem, RollbackPhase, RollbackPlan } from '../../../shared/model/rollback.ts';
 import { isBusy, type StepStatus } from '../../../shared/model/run.ts';
-import type { Fix } from '../../../shared/rules/fix.ts';
+import type { QuickFix } from '../../../shared/rules/fix.ts';
 import { unreachableHosts } from '../../../shared/rules/unreachable.ts';
 
 /** Steps of a phase that are taken back, or stay, for the same reason. */
@@ -46,12 +46,12 @@ function keyOf({ verdict, words }: RollbackItem): string {
 
 /** Whether a rollback is offered: the run is at rest, changed something, is not rolled back on every host yet, and some phase of its plan can be. */
 export function mayGoBack({ run, steps }: Pick<RunSnapshot, 'run' | 'steps'>): boolean {
-  if (run.status === 'rolled-back') return steps.some(({ status }) => status === 'undo-failed');
+  if (run.status === 'rolled-back') return steps.some(({ status }) => status === 'rollback-failed');
   if (isBusy(run) || run.status === 'unchanged') return false;
-  return run.plan.phases.some(({ reversal }) => reversal === 'way-back');
+  return run.plan.phases.some(({ reversal }) => reversal === 'reversible');
 }
 
-const wrong: ReadonlySet<StepStatus> = new Set(['failed', 'interrupted', 'undo-failed']);
+const wrong: ReadonlySet<StepStatus> = new Set(['failed', 'interrupted', 'rollback-failed']);
 
 /** Hosts on which something went wrong, in the order of rows; these can be taken back alone. */
 export function failedHosts({ steps, nodes }: Pick<RunSnapshot, 'steps' | 'nodes'>): readonly string[] {
@@ -62,12 +62,12 @@ export function failedHosts({ steps, nodes }: Pick<RunSnapshot, 'steps' | 'nodes
 /** The chosen host, and those that the rollback could not reach before: it remembers no earlier choice, and would stop at each in turn. */
 export function hostsToSkip(
   { steps, nodes }: Pick<RunSnapshot, 'steps' | 'nodes'>,
-  fix: Fix | null,
+  quickFix: QuickFix | null,
 ): readonly string[] {
-  if (fix?.kind !== 'without') return [];
+  if (quickFix?.kind !== 'without') return [];
   const unreached = unreachableHosts(
-    steps.filter(({ status }) => status === 'undo-failed'),
+    steps.filter(({ status }) => status === 'rollback-failed'),
     (id) => nodes.find((node) => node.id === id)?.hostname,
   );
-  return [...new Set([...unreached, ...fix.hosts])];
+  return [...new Set([...unreached, ...quickFix.hosts])];
 }

@@ -12,7 +12,7 @@ const marks: Readonly<Record<SiteChange['kind'], MarkName>> = {
   adds: 'adds',
   changes: 'warns',
   leaves: 'leaves',
-  stays: 'held',
+  stays: 'unchanged',
   trusts: 'blocks',
 };
 

@@ -7,7 +7,7 @@ import { text } from '../../ui/text.ts';
 export function Problems({ fileName, problems }: { fileName: string; problems: readonly SiteProblem[] }) {
   return (
     <Note tone="red" mark="blocks" title={text.siteFile.problems(fileName, problems.length)}>
-      <p className="say">{text.siteFile.problemsCure}</p>
+      <p className="say">{text.siteFile.problemsFix}</p>
       <ProblemList problems={problems} />
     </Note>
   );

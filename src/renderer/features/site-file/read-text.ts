@@ -6,7 +6,7 @@ import { text } from '../../ui/text.ts';
 /** A file as the window has it: its text, or why it is none, in one sentence and what to do. */
 export type ReadText =
   | { readonly ok: true; readonly fileName: string; readonly text: string }
-  | { readonly ok: false; readonly message: string; readonly cure: string };
+  | { readonly ok: false; readonly message: string; readonly fix: string };
 
 /** What of a file is looked at; the browser's own `File` is one. */
 export interface ReadableFile {
@@ -20,22 +20,22 @@ export async function readText(files: readonly ReadableFile[]): Promise<ReadText
   const words = text.siteFile.refused;
   const [file, ...others] = files;
   if (file === undefined || others.length > 0)
-    return { ok: false, message: words.several(files.length), cure: words.severalCure };
+    return { ok: false, message: words.several(files.length), fix: words.severalFix };
   // Names of files are anybody's text; the contract takes 255 characters.
   const fileName = oneLine(file.name).slice(0, 255) || 'site.yaml';
   if (file.size > SITE_FILE_LIMIT_BYTES)
-    return { ok: false, message: words.large(fileName), cure: words.largeCure };
+    return { ok: false, message: words.large(fileName), fix: words.largeFix };
   try {
     const read = decodeText(new Uint8Array(await file.arrayBuffer()));
     return read.includes('\u0000')
-      ? { ok: false, message: words.binary(fileName), cure: words.binaryCure }
+      ? { ok: false, message: words.binary(fileName), fix: words.binaryFix }
       : { ok: true, fileName, text: read };
   } catch (error) {
     // A decoder that is fatal throws a TypeError for bytes that are no UTF-8; anything else is the file itself, a folder for one.
-    const [message, cure] =
+    const [message, fix] =
       error instanceof TypeError
-        ? [words.binary(fileName), words.binaryCure]
-        : [words.unreadable(fileName), words.unreadableCure];
-    return { ok: false, message, cure };
+        ? [words.binary(fileName), words.binaryFix]
+        : [words.unreadable(fileName), words.unreadableFix];
+    return { ok: false, message, fix };
   }
 }

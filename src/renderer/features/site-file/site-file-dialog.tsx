@@ -16,7 +16,7 @@ export interface SiteFileDialogProps {
   /** Null while it is being read. */
   readonly preview: SitePreview | null;
   /** Why the file is refused or could not be recorded. */
-  readonly error: Pick<WireError, 'message' | 'cure'> | null;
+  readonly error: Pick<WireError, 'message' | 'fix'> | null;
   readonly recording: boolean;
   /** @param directory where the file lies, or null where nothing in it is beside it. */
   readonly onRecord: (directory: string | null) => void;

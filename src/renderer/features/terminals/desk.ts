@@ -162,8 +162,8 @@ export class Desk {
   }
 
   /** Says why something is not done. */
-  refuse({ message, cure }: { readonly message: string; readonly cure: string }): void {
-    this.state.setState({ error: { code: 'bad-input', message, cure, retryable: false } });
+  refuse({ message, fix }: { readonly message: string; readonly fix: string }): void {
+    this.state.setState({ error: { code: 'bad-input', message, fix, retryable: false } });
   }
 
   /** Does what a person asked for; a click that reaches nobody is answered too. */

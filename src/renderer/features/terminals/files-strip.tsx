@@ -87,7 +87,7 @@ function Asking({ one, files }: RowProps) {
 const marks = {
   sending: 'running',
   whole: 'verified',
-  off: 'undone',
+  off: 'rolled-back',
   failed: 'failed',
   asking: 'pending',
 } as const;
@@ -120,8 +120,8 @@ function OnItsWay({ one, files }: RowProps) {
   );
 }
 
-function errorText({ message, cure }: WireError): string {
-  return visible(`${message} ${cure ?? ''}`);
+function errorText({ message, fix }: WireError): string {
+  return visible(`${message} ${fix ?? ''}`);
 }
 
 function sayOf({ status, done, file, beganMs, nowMs }: FileOnItsWay): string {

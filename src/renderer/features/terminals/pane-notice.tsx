@@ -40,7 +40,7 @@ function Lost({ terminal: { id, hostname, state }, desk }: PaneNoticeProps) {
         <span className="push" />
         {inSeconds === null ? null : <span className="mono">{words.tryIn(attempt, inSeconds)}</span>}
       </div>
-      <p className="say">{visible(`${error.message} ${error.cure ?? ''}`)}</p>
+      <p className="say">{visible(`${error.message} ${error.fix ?? ''}`)}</p>
       {error.retryable ? <p className="small quiet">{words.shellGone}</p> : null}
       <div className="row">
         <button type="button" className="btn slim" onClick={() => desk.reconnect(id)}>

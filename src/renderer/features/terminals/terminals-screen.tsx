@@ -9,7 +9,7 @@ import { shownTab, type TerminalsStore } from '../../stores/view/terminals-store
 import { toggleMark, type ViewStore } from '../../stores/view/view-store.ts';
 import { Fresh } from '../../ui/fresh.tsx';
 import type { MarkName } from '../../ui/mark.tsx';
-import { Cure, Legend, Note } from '../../ui/parts.tsx';
+import { Fix, Legend, Note } from '../../ui/parts.tsx';
 import { text } from '../../ui/text.ts';
 import { useNow } from '../../ui/time.ts';
 import { isDialogOpen } from '../../ui/typing.ts';
@@ -83,7 +83,7 @@ export function TerminalsScreen(props: TerminalsScreenProps) {
         {error === null ? null : (
           <div className="terminals-error">
             <Note tone="red" mark="blocks" title={error.message} tag={error.code}>
-              <Cure of={error} />
+              <Fix of={error} />
               <button type="button" className="btn slim" onClick={() => desk.state.setState({ error: null })}>
                 {words.dismiss}
               </button>
@@ -175,7 +175,7 @@ function Desktop({ live, place, known, actions, only, desk, files, layout, onCho
             box={boxes.get(terminal.id)}
             desk={desk}
             isFocused={terminal.id === laid.focused}
-            broadcast={standingOf(terminal.id, receivers, laid.broadcast !== null)}
+            broadcast={readRunState(terminal.id, receivers, laid.broadcast !== null)}
             isSearched={terminal.id === searching}
             onDrop={(dropped) => files.ask(terminal, dropped)}
             onOpenAgain={() => void actions.openAgain(terminal)}
@@ -188,7 +188,11 @@ function Desktop({ live, place, known, actions, only, desk, files, layout, onCho
   );
 }
 
-function standingOf(id: TerminalId, receivers: readonly TerminalId[], isOn: boolean): PaneProps['broadcast'] {
+function readRunState(
+  id: TerminalId,
+  receivers: readonly TerminalId[],
+  isOn: boolean,
+): PaneProps['broadcast'] {
   if (!isOn) return null;
   return receivers.includes(id) ? 'receives' : 'excluded';
 }

@@ -2,7 +2,7 @@ import { useEffect, useRef } from 'react';
 import { useStore } from 'zustand';
 import { clusterRefusal, saveRefusal } from '../../../shared/rules/placing/refusal.ts';
 import { draw, nothingDrawn, type TopologyStore } from '../../stores/view/topology-store.ts';
-import { Cure, Note } from '../../ui/parts.tsx';
+import { Fix, Note } from '../../ui/parts.tsx';
 import { text } from '../../ui/text.ts';
 import { changesOf, type Host, laidOverAgain, overtaken, type Sheet, whoOf } from './sheet.ts';
 
@@ -40,12 +40,12 @@ export function DraftBox({ sheet, store, onSave, onPlan }: DraftBoxProps) {
       <Overtaken sheet={sheet} store={store} stale={stale} />
       {refusal === null ? null : (
         <p className="say" role="status">
-          <b>{refusal.says}</b> {refusal.cure}
+          <b>{refusal.says}</b> {refusal.fix}
         </p>
       )}
       {error === null ? null : (
         <Note tone="red" mark="blocks" title={error.message} tag={error.code}>
-          <Cure of={error} />
+          <Fix of={error} />
         </Note>
       )}
       {count === 0 ? (

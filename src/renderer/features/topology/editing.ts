@@ -125,10 +125,10 @@ export function tellJoin(store: TopologyStore, sheet: Sheet, id: NodeId): void {
 function joinWords(sheet: Sheet, { node, wanted }: Host): Refusal {
   const words = text.topology.joinsFixed;
   const { why } = words;
-  if (wanted.role === null) return { says: words.spare(node.hostname), why, cure: words.cureSpare };
-  const cure = sheet.cluster.apiAddress === null ? words.cureInitial : words.cureAddress;
-  if (wanted.isInitial) return { says: words.bootstraps(node.hostname), why, cure };
-  return { says: words.through(node.hostname, joinThrough(sheet)), why, cure };
+  if (wanted.role === null) return { says: words.spare(node.hostname), why, fix: words.fixSpare };
+  const fix = sheet.cluster.apiAddress === null ? words.fixInitial : words.fixAddress;
+  if (wanted.isInitial) return { says: words.bootstraps(node.hostname), why, fix };
+  return { says: words.through(node.hostname, joinThrough(sheet)), why, fix };
 }
 
 /** Lets go of the pennant where it is held. */

@@ -85,7 +85,7 @@ function systemFacts(details: HostDetails | null): readonly (readonly [string, s
 /** What the newest run found about a host. */
 export function Findings({ details }: { details: HostDetails | null }) {
   return (details?.findings ?? []).map((finding) => (
-    <div className="prop-part" key={`${finding.rule} ${finding.seen}`}>
+    <div className="prop-part" key={`${finding.rule} ${finding.fact}`}>
       <FindingNote finding={finding} subjects={null} />
     </div>
   ));

@@ -29,7 +29,7 @@ export function HostForm({ node, recorded, variables, onDraw, onCancel }: HostFo
     const read = readForm(typed);
     if (!read.ok) return read.problem;
     const refusal = settingRefusal(recorded, read.value);
-    if (refusal !== null) return `${refusal.says} ${refusal.cure}`;
+    if (refusal !== null) return `${refusal.says} ${refusal.fix}`;
     onDraw(read.value);
     return null;
   };

@@ -95,7 +95,7 @@ function Stamped({ refused, store }: { refused: Refused; store: TopologyStore })
         </span>
       </div>
       <Why refusal={refusal} />
-      <p className="say">{refusal.cure}</p>
+      <p className="say">{refusal.fix}</p>
       <button type="button" className="btn slim" onClick={() => store.setState({ refused: null })}>
         {text.topology.dismiss}
       </button>

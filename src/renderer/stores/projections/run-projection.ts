@@ -92,7 +92,7 @@ type StepBody = Extract<RunEventBody, { type: 'step' }>;
 /** A step row after an event about it. `startedAt` is when its newest attempt began; taking back leaves it and has times of its own. */
 export function stepAfter<S extends Omit<RunStep, 'output'>>(step: S, body: StepBody, at: string): S {
   const { status, attempt, waitingFor, lastReason, error } = body;
-  const back = status === 'undoing' || status === 'undone' || status === 'undo-failed';
+  const back = status === 'rolling-back' || status === 'rolled-back' || status === 'rollback-failed';
   const times = back ? timesBack(step, status, at) : timesThere(step, body, at);
   return { ...step, status, attempt, waitingFor, lastReason, error, ...times };
 }
@@ -111,8 +111,8 @@ function timesThere(step: StepTimes, { status, attempt }: StepBody, at: string) 
 /** A way back that waits tells of each reason, and stays the same way back. */
 function timesBack(step: StepTimes, status: StepStatus, at: string) {
   return {
-    undoStartedAt: step.status === 'undoing' ? step.undoStartedAt : at,
-    undoFinishedAt: status === 'undoing' ? null : at,
+    undoStartedAt: step.status === 'rolling-back' ? step.undoStartedAt : at,
+    undoFinishedAt: status === 'rolling-back' ? null : at,
   };
 }
 

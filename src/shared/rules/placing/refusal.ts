@@ -10,7 +10,7 @@ export interface Refusal {
   readonly says: string;
   readonly why: string;
   /** What to do instead. */
-  readonly cure: string;
+  readonly fix: string;
 }
 
 /** Why nothing at all may be moved in a cluster now, or null. */
@@ -19,7 +19,7 @@ export function clusterRefusal(cluster: PlacingCluster): Refusal | null {
     return {
       says: `A run is under way on ${cluster.name}.`,
       why: 'It walks the plan that was read before; hosts must not change places under it.',
-      cure: 'Wait for its end, or cancel it.',
+      fix: 'Wait for its end, or cancel it.',
     };
   }
   return cluster.origin === 'created'
@@ -27,7 +27,7 @@ export function clusterRefusal(cluster: PlacingCluster): Refusal | null {
     : {
         says: `${cluster.name} was built by others.`,
         why: 'Muster has no operation yet that changes the members of a cluster it took over.',
-        cure: 'Change it with the tools it was built with.',
+        fix: 'Change it with the tools it was built with.',
       };
 }
 
@@ -41,14 +41,14 @@ export function hostRefusal(cluster: PlacingCluster, host: Placed): Refusal | nu
         ? `${node.hostname} is the initial server of ${cluster.name} and ${node.status}.`
         : `${node.hostname} is ${node.status} in ${cluster.name} already.`,
       why: 'The initial server bootstraps the cluster; a second bootstrap beside the first would make two clusters.',
-      cure: 'Leave the pennant where it is.',
+      fix: 'Leave the pennant where it is.',
     };
   }
   const move = wanted.role === null ? 'takes a member out' : `makes ${article(wanted.role)} of a member`;
   return {
     says: `${node.hostname} is ${node.status} as ${recorded.role ?? 'a host'} of ${cluster.name}.`,
     why: `Muster has no operation yet that ${move}.`,
-    cure: 'Leave it there, or take the whole cluster down first (Uninstall on its plan, or muster down).',
+    fix: 'Leave it there, or take the whole cluster down first (Uninstall on its plan, or muster down).',
   };
 }
 
@@ -65,7 +65,7 @@ export function quorumRefusal(cluster: PlacingCluster, hosts: readonly Placed[])
   return {
     says: `The drop would leave ${staying} of ${voters.length} voters of ${cluster.name}.`,
     why: `${needed} of ${voters.length} must agree before etcd changes anything.`,
-    cure: 'Take servers away one at a time, and not below that number.',
+    fix: 'Take servers away one at a time, and not below that number.',
   };
 }
 
@@ -82,7 +82,7 @@ export function addressRefusal(hosts: readonly Placed[]): Refusal | null {
   return {
     says: `${names.join(' and ')} have the address ${address}.`,
     why: 'Two nodes of a cluster cannot share an address.',
-    cure: 'Correct the address of one of them in the site file.',
+    fix: 'Correct the address of one of them in the site file.',
   };
 }
 
@@ -119,6 +119,6 @@ export function saveRefusal(cluster: PlacingCluster, hosts: readonly Placed[]): 
   return {
     says: none ? `${cluster.name} has no server.` : `${cluster.name} has no initial server.`,
     why: 'One server bootstraps the cluster and the others join it.',
-    cure: none ? 'Give a host the role of a server.' : 'Choose a server and give it the pennant.',
+    fix: none ? 'Give a host the role of a server.' : 'Choose a server and give it the pennant.',
   };
 }

@@ -62,6 +62,6 @@ export function settingRefusal(
   return {
     says: `${node.hostname} is ${node.status}, and the others know it as ${node.internalIp}.`,
     why: 'A member with another address would be a stranger to etcd and to the nodes that joined through it.',
-    cure: 'Leave its address; the one that SSH uses can be set apart from it.',
+    fix: 'Leave its address; the one that SSH uses can be set apart from it.',
   };
 }

@@ -94,7 +94,7 @@ function tooFew(cluster: PlacingCluster, { servers }: Template, free: number): R
   return {
     says: `${servers} ${servers === 1 ? 'server is' : 'servers are'} wanted for ${cluster.name}; there ${free === 1 ? 'is' : 'are'} ${has}.`,
     why: 'A host that others go through, or of a foreign architecture, is not taken.',
-    cure: 'Add hosts to the site, or start from a smaller shape.',
+    fix: 'Add hosts to the site, or start from a smaller shape.',
   };
 }
 

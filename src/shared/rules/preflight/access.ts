@@ -11,8 +11,8 @@ const reachable: Rule = {
     input.nodes.flatMap(({ node, facts, error }) => {
       if (facts !== null) return [];
       const seen = error === null ? 'no facts of this host' : error.message;
-      const cure = error?.cure ?? 'Check address, port, credential and jump host in the site file.';
-      return [{ ...block(seen, cure), subject: nodeSubject(node) }];
+      const fix = error?.fix ?? 'Check address, port, credential and jump host in the site file.';
+      return [{ ...block(seen, fix), subject: nodeSubject(node) }];
     }),
 };
 
@@ -63,8 +63,8 @@ const commands = hostRule({
     const missing = facts.missingCommands;
     if (missing.length === 0) return null;
     const seen = `missing: ${missing.join(', ')}`;
-    const cure = `Install the packages that have ${missing.join(', ')}.`;
-    return missing.some((name) => needed.includes(name)) ? block(seen, cure) : warn(seen, cure);
+    const fix = `Install the packages that have ${missing.join(', ')}.`;
+    return missing.some((name) => needed.includes(name)) ? block(seen, fix) : warn(seen, fix);
   },
 });
 

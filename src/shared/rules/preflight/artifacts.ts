@@ -12,9 +12,9 @@ const present: Rule = {
     if (input.bundle !== null) return [];
     const { bundlePath } = input.cluster;
     const seen = bundlePath === null ? 'no bundle is named' : `no usable bundle in ${bundlePath}`;
-    const cure =
+    const fix =
       'Name the directory with the artifacts as "bundle" in the site file and check it with: muster bundle verify DIRECTORY';
-    return [{ ...block(seen, cure), subject: clusterSubject(input) }];
+    return [{ ...block(seen, fix), subject: clusterSubject(input) }];
   },
 };
 

@@ -25,8 +25,8 @@ const amongHosts: Rule = {
       const skew = facts.clockSkewMs - first.facts.clockSkewMs;
       if (Math.abs(skew) < warningSkewMs) return [];
       const seen = `${seconds(skew)} ${skew > 0 ? 'ahead of' : 'behind'} ${first.node.hostname}`;
-      const cure = 'Let chrony or another time service run on all hosts, with one source they all reach.';
-      const verdict = Math.abs(skew) >= blockingSkewMs ? block(seen, cure) : warn(seen, cure);
+      const fix = 'Let chrony or another time service run on all hosts, with one source they all reach.';
+      const verdict = Math.abs(skew) >= blockingSkewMs ? block(seen, fix) : warn(seen, fix);
       return [{ ...verdict, subject: nodeSubject(node) }];
     });
   },

@@ -52,7 +52,16 @@ function judgeRule(rule: Rule, input: PreflightInput): readonly Finding[] {
   const seen = whatHeld(rule, input);
   return seen === null
     ? []
-    : [{ rule: rule.number, severity: 'ok', subject: clusterSubject(input), seen, why: rule.why, cure: [] }];
+    : [
+        {
+          rule: rule.number,
+          severity: 'ok',
+          subject: clusterSubject(input),
+          fact: seen,
+          why: rule.why,
+          fix: [],
+        },
+      ];
 }
 
 /** The clause of an `ok`, or null where the rule had nothing to look at. */

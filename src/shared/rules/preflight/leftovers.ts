@@ -16,7 +16,7 @@ function describe(found: InstalledDistribution): string {
   return evidence === '' ? nameOf(found) : `${nameOf(found)} (${evidence})`;
 }
 
-function cureFor({ distribution, version, paths }: InstalledDistribution): string {
+function fixFor({ distribution, version, paths }: InstalledDistribution): string {
   if (distribution !== 'rke2' && distribution !== 'k3s') {
     return 'Remove the other Kubernetes from the host (kubeadm reset, then its packages), or take another host.';
   }
@@ -39,10 +39,10 @@ function judgeLeftovers(seen: SeenNode, input: PreflightInput): Verdict | null {
     return block(
       `${grave.map(describe).join(', ')} was installed by Muster, but not from this database`,
       'If the cluster is in use, work from the laptop that installed it, or restore its backup here (muster db backup).',
-      ...grave.map(cureFor),
+      ...grave.map(fixFor),
     );
   }
-  if (grave.length > 0) return block(grave.map(describe).join(', '), ...grave.map(cureFor));
+  if (grave.length > 0) return block(grave.map(describe).join(', '), ...grave.map(fixFor));
   const paths = found.flatMap((entry) => entry.paths);
   return paths.length === 0
     ? null

@@ -70,8 +70,8 @@ const disk = hostRule({
       );
     }
     if (mount.freeBytes >= minimumFreeDiskBytes) return null;
-    const cure = `Give ${input.cluster.dataDir} at least ${gib(minimumFreeDiskBytes)}; ${gib(wishedDiskBytes)} is a good size.`;
-    return warn(free, cure);
+    const fix = `Give ${input.cluster.dataDir} at least ${gib(minimumFreeDiskBytes)}; ${gib(wishedDiskBytes)} is a good size.`;
+    return warn(free, fix);
   },
 });
 

@@ -33,7 +33,7 @@ export interface Verdict {
   /** What was seen, one clause with the value. */
   readonly seen: string;
   /** What to do, in order. */
-  readonly cure: readonly string[];
+  readonly fix: readonly string[];
 }
 
 /** A verdict and whom it concerns. */
@@ -89,12 +89,12 @@ export function clusterSubject(input: PreflightInput): FindingSubject {
   return { kind: 'cluster', name: input.cluster.name };
 }
 
-export function block(seen: string, ...cure: readonly string[]): Verdict {
-  return { severity: 'block', seen, cure };
+export function block(seen: string, ...fix: readonly string[]): Verdict {
+  return { severity: 'block', seen, fix };
 }
 
-export function warn(seen: string, ...cure: readonly string[]): Verdict {
-  return { severity: 'warn', seen, cure };
+export function warn(seen: string, ...fix: readonly string[]): Verdict {
+  return { severity: 'warn', seen, fix };
 }
 
 /**
@@ -124,6 +124,6 @@ export function isResidue({ version, units, paths }: InstalledDistribution): boo
 
 /** Turns a judgement of a rule into a finding. */
 export function findingOf(rule: Pick<Rule, 'number' | 'why'>, judgement: Judgement): Finding {
-  const { severity, subject, seen, cure } = judgement;
-  return { rule: rule.number, severity, subject, seen, why: rule.why, cure: [...cure] };
+  const { severity, subject, seen, fix } = judgement;
+  return { rule: rule.number, severity, subject, fact: seen, why: rule.why, fix: [...fix] };
 }

@@ -39,8 +39,8 @@ const initialServer = clusterRule(
   },
   (input) => {
     const problem = initialServerProblem(nodesOf(input));
-    const cure = 'Write "initial: true" at exactly one server in the site file; 1 is required.';
-    return problem === null ? [] : [block(problem, cure)];
+    const fix = 'Write "initial: true" at exactly one server in the site file; 1 is required.';
+    return problem === null ? [] : [block(problem, fix)];
   },
 );
 
@@ -101,7 +101,7 @@ const separateNetworks = clusterRule(
     const { clusterCidr, serviceCidr } = input.cluster;
     const pods = parseNetworks(clusterCidr) ?? [];
     const services = parseNetworks(serviceCidr) ?? [];
-    const cure = 'Choose other networks for clusterCidr and serviceCidr in the site file.';
+    const fix = 'Choose other networks for clusterCidr and serviceCidr in the site file.';
     const both = pods.some((pod) => services.some((service) => overlap(pod, service)));
     const nodes = nodesOf(input).flatMap((node) => {
       const address = parseAddress(node.internalIp);
@@ -109,10 +109,10 @@ const separateNetworks = clusterRule(
         (parseNetworks(text) ?? []).some((network) => address !== null && contains(network, address)),
       );
       return inside.map(([key, text]) =>
-        block(`${node.hostname} (${node.internalIp}) lies in ${key} ${text}`, cure),
+        block(`${node.hostname} (${node.internalIp}) lies in ${key} ${text}`, fix),
       );
     });
-    return both ? [block(`${clusterCidr} and ${serviceCidr} overlap`, cure), ...nodes] : nodes;
+    return both ? [block(`${clusterCidr} and ${serviceCidr} overlap`, fix), ...nodes] : nodes;
   },
 );
 
@@ -128,8 +128,8 @@ const clusterDns = clusterRule(
       const address = parseAddress(text.trim());
       return address === null || !services.some((network) => contains(network, address));
     });
-    const cure = 'Set clusterDns to an address in serviceCidr; the tenth one is usual.';
-    return outside.map((text) => block(`${text} is not in ${input.cluster.serviceCidr}`, cure));
+    const fix = 'Set clusterDns to an address in serviceCidr; the tenth one is usual.';
+    return outside.map((text) => block(`${text} is not in ${input.cluster.serviceCidr}`, fix));
   },
 );
 
@@ -142,9 +142,9 @@ const registrationAddress = clusterRule(
   (input) => {
     const several = topologyOf(nodesOf(input)).servers.length > 1;
     if (!several || input.cluster.apiAddress !== null) return [];
-    const cure =
+    const fix =
       'Set apiAddress to a virtual address, a load balancer or a DNS name that leads to all servers.';
-    return [warn('apiAddress is not set, so nodes join through the initial server', cure)];
+    return [warn('apiAddress is not set, so nodes join through the initial server', fix)];
   },
 );
 
@@ -174,8 +174,8 @@ const labels: Rule = {
     nodesOf(input).flatMap((node) => {
       const refused = Object.keys(node.labels).filter(isRefusedByKubelet);
       if (refused.length === 0) return [];
-      const cure = 'Remove them from the site file and set them with kubectl label after the installation.';
-      return [{ ...block(refused.join(', '), cure), subject: nodeSubject(node) }];
+      const fix = 'Remove them from the site file and set them with kubectl label after the installation.';
+      return [{ ...block(refused.join(', '), fix), subject: nodeSubject(node) }];
     }),
 };
 

@@ -22,7 +22,7 @@ describe('a move', () => {
     expect(moveRefusal(cluster(), { before, after })).toEqual({
       says: 'a1 is active as agent of edge.',
       why: 'Muster has no operation yet that takes a member out.',
-      cure: 'Leave it there, or take the whole cluster down first (Uninstall on its plan, or muster down).',
+      fix: 'Leave it there, or take the whole cluster down first (Uninstall on its plan, or muster down).',
     });
     const asServer = movedTo(before, ids('a1'), 'server');
     expect(moveRefusal(cluster(), { before, after: asServer })?.why).toContain('makes a server of a member');
@@ -68,7 +68,7 @@ describe('saving', () => {
     const another = movedTo(movedTo(before, ids('s1'), 'agent'), ids('h1'), 'server');
     expect(saveRefusal(cluster(), another)).toMatchObject({
       says: 'edge has no initial server.',
-      cure: 'Choose a server and give it the pennant.',
+      fix: 'Choose a server and give it the pennant.',
     });
     expect(saveRefusal(cluster(), withInitial(another, nodeIdSchema.parse('h1')))).toBeNull();
   });

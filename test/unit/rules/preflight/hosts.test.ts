@@ -143,7 +143,7 @@ describe('disks', () => {
       withFirst({ facts: { mounts: [{ ...goodMount, freeBytes: 1.25 * gib }] } }),
       'F122',
     );
-    expect(finding?.seen).toBe('1.3 GiB free on /, the bundle alone has 2 GiB');
+    expect(finding?.fact).toBe('1.3 GiB free on /, the bundle alone has 2 GiB');
   });
 });
 
@@ -180,7 +180,7 @@ describe('ports', () => {
       listener(2380, null),
     ];
     const [finding] = findingsOf(withFirst({ facts: { listeners } }), 'F130');
-    expect(finding?.seen).toBe('taken: 6443/tcp (haproxy), 2380/tcp (unknown process)');
+    expect(finding?.fact).toBe('taken: 6443/tcp (haproxy), 2380/tcp (unknown process)');
   });
 
   it("asks an agent for an agent's ports only", () => {
@@ -258,10 +258,10 @@ describe('leftovers', () => {
       withFirst({ facts: { installed: [running({ distribution: 'k3s', version: 'v1.30.0+k3s1' })] } }),
       'F143',
     );
-    expect(finding?.seen).toBe(
+    expect(finding?.fact).toBe(
       'K3s v1.30.0+k3s1 (/usr/local/bin/rke2; /var/lib/rancher/rke2; rke2-server active)',
     );
-    expect(finding?.cure[0]).toContain('k3s-uninstall.sh or k3s-agent-uninstall.sh');
+    expect(finding?.fix[0]).toContain('k3s-uninstall.sh or k3s-agent-uninstall.sh');
   });
 });
 
@@ -273,7 +273,7 @@ describe('identity', () => {
       goodHost(3),
     ];
     expect(complaints(goodInput({ nodes }))).toEqual(['F140 block lab']);
-    expect(findingsOf(goodInput({ nodes }), 'F140')[0]?.seen).toContain('server-1 and server-2');
+    expect(findingsOf(goodInput({ nodes }), 'F140')[0]?.fact).toContain('server-1 and server-2');
   });
 
   it('does not take missing machine ids for equal ones', () => {
@@ -312,9 +312,9 @@ describe('clocks', () => {
 
   it('says which way', () => {
     const nodes = [goodHost(1), goodHost(4, { facts: { clockSkewMs: -4200 + 3 } })];
-    expect(findingsOf(goodInput({ nodes }), 'F136')[0]?.seen).toBe('4.2 s behind server-1');
+    expect(findingsOf(goodInput({ nodes }), 'F136')[0]?.fact).toBe('4.2 s behind server-1');
     const far = [goodHost(1, { facts: { clockSkewMs: 200_000 } })];
-    expect(findingsOf(goodInput({ nodes: far }), 'F137')[0]?.seen).toBe(
+    expect(findingsOf(goodInput({ nodes: far }), 'F137')[0]?.fact).toBe(
       'the laptop is 3 min 20 s behind server-1',
     );
   });
@@ -322,7 +322,7 @@ describe('clocks', () => {
   it('compares with another host while the initial server is silent', () => {
     const silent = { ...goodHost(1), facts: null };
     const nodes = [silent, goodHost(2), goodHost(3, { facts: { clockSkewMs: 5000 } })];
-    expect(findingsOf(goodInput({ nodes }), 'F136')[0]?.seen).toBe('5 s ahead of server-2');
+    expect(findingsOf(goodInput({ nodes }), 'F136')[0]?.fact).toBe('5 s ahead of server-2');
   });
 });
 
@@ -347,7 +347,7 @@ describe('the bundle', () => {
   it('is judged for the architectures that were seen, once each', () => {
     const arm = { facts: { architecture: 'arm64' } };
     const nodes = [goodHost(1), goodHost(2, arm), goodHost(4, arm)];
-    const seen = findingsOf(goodInput({ nodes }), 'F352').map((finding) => finding.seen);
+    const seen = findingsOf(goodInput({ nodes }), 'F352').map((finding) => finding.fact);
     expect(seen).toHaveLength(4);
     expect(seen.every((text) => text.startsWith('arm64: no '))).toBe(true);
   });

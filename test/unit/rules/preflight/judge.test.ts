@@ -91,7 +91,7 @@ describe('judgePreflight', () => {
     const findings = judgePreflight(goodInput());
     expect(findings).toHaveLength(preflightRules.length);
     expect(findings.every(({ severity }) => severity === 'ok')).toBe(true);
-    expect(findings.find(({ rule }) => rule === 'F101')?.seen).toBe('Hosts can be logged in to: 4 hosts');
+    expect(findings.find(({ rule }) => rule === 'F101')?.fact).toBe('Hosts can be logged in to: 4 hosts');
     expect(isBlocked(findings)).toBe(false);
   });
 
@@ -99,7 +99,7 @@ describe('judgePreflight', () => {
     const broken = goodHost(2, { facts: { cpus: 1, defaultRoute: null, python: null } });
     for (const finding of judgePreflight(goodInput({ nodes: [goodHost(1), broken], bundle: null }))) {
       expect(findingSchema.safeParse(finding).success).toBe(true);
-      expect(finding.cure.length > 0).toBe(finding.severity !== 'ok');
+      expect(finding.fix.length > 0).toBe(finding.severity !== 'ok');
     }
   });
 
@@ -107,22 +107,22 @@ describe('judgePreflight', () => {
     const error = {
       code: 'host-unreachable' as const,
       message: 'server-2 does not answer.',
-      cure: 'Switch it on.',
+      fix: 'Switch it on.',
       retryable: true,
     };
     const silent = { ...goodHost(2), facts: null, error };
     const input = goodInput({ nodes: [goodHost(1), silent, goodHost(3), goodHost(4)] });
     expect(complaints(input)).toEqual(['F101 block server-2']);
     const finding = judgePreflight(input).find(({ rule }) => rule === 'F101');
-    expect(finding).toMatchObject({ seen: 'server-2 does not answer.', cure: ['Switch it on.'] });
+    expect(finding).toMatchObject({ fact: 'server-2 does not answer.', fix: ['Switch it on.'] });
   });
 
-  it('has a cure even for an unreachable host without a reason', () => {
+  it('has a fix even for an unreachable host without a reason', () => {
     const silent = { ...goodHost(2), facts: null };
     const finding = judgePreflight(goodInput({ nodes: [goodHost(1), silent] })).find(
       ({ rule }) => rule === 'F101',
     );
-    expect(finding?.cure).toHaveLength(1);
+    expect(finding?.fix).toHaveLength(1);
   });
 
   it('does not praise what it has not seen', () => {

@@ -34,7 +34,7 @@ function hosts(facts: readonly Partial<HostFacts>[], installStage: 'none' | 'age
   return goodInput({ cluster, nodes: facts.map((each, at) => goodHost(at + 1, { facts: each })) });
 }
 const seen = (...of: Parameters<typeof hosts>) =>
-  findingsOf(hosts(...of), 'F144').map(({ severity, seen: text }) => `${severity}: ${text}`);
+  findingsOf(hosts(...of), 'F144').map(({ severity, fact: text }) => `${severity}: ${text}`);
 
 describe('a new cluster while a host is skipped', () => {
   const withSkipped = (facts: readonly Partial<HostFacts>[]) => {
@@ -47,7 +47,7 @@ describe('a new cluster while a host is skipped', () => {
     expect(withSkipped([{}, {}])).toMatchObject({
       rule: 'F147',
       severity: 'block',
-      seen: expect.stringMatching(/^\S+ would be created, but \S+ cannot be asked and may run it already$/),
+      fact: expect.stringMatching(/^\S+ would be created, but \S+ cannot be asked and may run it already$/),
     });
   });
 

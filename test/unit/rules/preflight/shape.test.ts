@@ -8,7 +8,7 @@ import { goodCluster } from './world.ts';
 function complaints(cluster: Cluster, nodes: readonly Node[]): readonly string[] {
   return judgeTopology(cluster, nodes)
     .filter(({ severity }) => severity !== 'ok')
-    .map(({ rule, severity, subject, seen }) => `${rule} ${severity} ${subject.name}: ${seen}`);
+    .map(({ rule, severity, subject, fact }) => `${rule} ${severity} ${subject.name}: ${fact}`);
 }
 
 /** So many servers, the first one initial. */

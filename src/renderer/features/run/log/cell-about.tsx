@@ -41,7 +41,7 @@ export function CellAbout({ snapshot, step, phase, appNow }: CellAboutProps) {
       <section>
         <h2 className="cap">{words.back}</h2>
         <p className="say">
-          <b className={phase.reversal === 'no-way-back' ? 'tone-red' : ''}>
+          <b className={phase.reversal === 'irreversible' ? 'tone-red' : ''}>
             {words.reversal[phase.reversal]}
           </b>{' '}
           {phase.undo}
@@ -53,7 +53,7 @@ export function CellAbout({ snapshot, step, phase, appNow }: CellAboutProps) {
           {found.map((finding) => (
             <p className="say" key={finding.rule}>
               <Mark name={finding.severity === 'block' ? 'blocks' : 'warns'} size={16} label="" />{' '}
-              <b>{visible(finding.seen)}</b> {visible(finding.why)}
+              <b>{visible(finding.fact)}</b> {visible(finding.why)}
             </p>
           ))}
         </section>
