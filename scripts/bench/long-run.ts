@@ -1,7 +1,7 @@
 import { hostname } from 'node:os';
 import { makePlan } from '../../src/main/orchestrator/engine/make-plan.ts';
 import type { Desired } from '../../src/main/orchestrator/engine/phase.ts';
-import { install } from '../../src/main/orchestrator/operations/install.ts';
+import { install } from '../../src/main/orchestrator/operations/install/index.ts';
 import { systemClock } from '../../src/main/platform/clock.ts';
 import { newId } from '../../src/main/platform/ids.ts';
 import { createStores } from '../../src/main/store/create-stores.ts';
@@ -39,7 +39,7 @@ export function beginLongRun(
     clusterId: cluster.id,
     operation: 'install',
     status: 'running',
-    plan: makePlan({ operation: install, desired, findings: [], deadlines: () => 60_000, madeAt: now }),
+    plan: makePlan({ operation: install, desired, findings: [], deadlineMs: 60_000, madeAt: now }),
     owner: { pid: 999_999_999, startedAt: now, host: hostname() },
     startedAt: now,
     finishedAt: null,

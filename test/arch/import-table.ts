@@ -12,9 +12,18 @@ const mainBase = ['src/shared', 'src/main/platform'];
 const adapterBase = [...mainBase, 'src/main/ports'];
 
 export const importTable: readonly ImportRule[] = [
-  { folder: 'src/shared/model', imports: [], packages: ['zod'] },
-  { folder: 'src/shared/rules', imports: ['src/shared/model'], packages: ['yaml', 'zod'] },
-  { folder: 'src/shared/contract', imports: ['src/shared/model'], packages: ['zod'] },
+  { folder: 'src/shared/operations', imports: [], packages: [] },
+  { folder: 'src/shared/model', imports: ['src/shared/operations'], packages: ['zod'] },
+  {
+    folder: 'src/shared/rules',
+    imports: ['src/shared/operations', 'src/shared/model'],
+    packages: ['yaml', 'zod'],
+  },
+  {
+    folder: 'src/shared/contract',
+    imports: ['src/shared/operations', 'src/shared/model'],
+    packages: ['zod'],
+  },
 
   { folder: 'src/main/platform', imports: ['src/shared', 'package.json'], packages: ['node:'] },
   { folder: 'src/main/ports', imports: mainBase, packages: ['node:'] },
@@ -31,8 +40,8 @@ export const importTable: readonly ImportRule[] = [
   },
   {
     folder: 'src/main/orchestrator/operations',
-    imports: [...adapterBase, 'src/main/orchestrator/engine', 'src/main/orchestrator/phases'],
-    packages: [],
+    imports: [...adapterBase, 'src/main/orchestrator'],
+    packages: ['node:'],
   },
   { folder: 'src/main/use-cases', imports: [...adapterBase, 'src/main/orchestrator'], packages: ['node:'] },
 

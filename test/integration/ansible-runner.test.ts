@@ -148,13 +148,13 @@ describe.skipIf(process.getuid?.() !== 0)(
       const { result, stop } = await startInstall();
       stop.abort(new MusterError('deadline', 'Too late.'));
       await expect(result).rejects.toMatchObject({ code: 'deadline' });
-      expect(await playbookState()).toBe('not-yet');
+      expect(await playbookState()).toBe('pending');
       // Without D-Bus, only root can ask systemd.
       await sh('rm /run/dbus/system_bus_socket');
-      expect(await playbookState()).toBe('not-yet');
+      expect(await playbookState()).toBe('pending');
       expect(await play('uninstall')).toMatchObject({ changed: 0, error: { code: 'run-locked' } });
       await sh('touch /srv/continue');
-      await expect.poll(playbookState).toBe('holds');
+      await expect.poll(playbookState).toBe('met');
       await expect.poll(() => sh('systemctl is-active rke2-server || true')).toBe('active\n');
     });
 

@@ -3,7 +3,7 @@ import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import Database from 'better-sqlite3';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
-import type { LookLine } from '../../src/shared/model/look.ts';
+import type { DryRunLine } from '../../src/shared/model/look.ts';
 import { createLab, type Lab, removeLab } from '../lab/lab.ts';
 import { cliFor, processesOf, siteFor, stackOf } from '../support/cli-lab.ts';
 import { snapshotDiff } from '../support/host-snapshot.ts';
@@ -76,9 +76,9 @@ describe.skipIf(!isRoot)('a dry run (skipped without root: hosts need it)', () =
     expect(result.code, result.stdout.slice(-2000)).toBe(0);
     const steps = stepsOf(result);
     expect(foreseenOf(steps)).toMatchObject({
-      'connect/server-1': 'seen',
-      'gather-facts/agent-1': 'seen',
-      preflight: 'seen',
+      'connect/server-1': 'passed',
+      'gather-facts/agent-1': 'passed',
+      preflight: 'passed',
       'stage-bundle/server-1': 'would-change',
       'prepare-hosts/server-1': 'would-change',
       'prepare-hosts/agent-1': 'would-change',
@@ -128,7 +128,7 @@ describe.skipIf(!isRoot)('a dry run (skipped without root: hosts need it)', () =
     expect(result.code, result.stdout.slice(-2000) + result.stderr).toBe(0);
     const dry = linesOf(result.stdout).find((line) => line.type === 'dry-run');
     expect(dry).toMatchObject({ summary: { wouldChange: 0, unknown: 0 } });
-    expect(new Set(stepsOf(result).map(({ foreseen }) => foreseen))).toEqual(new Set(['seen', 'already-so']));
+    expect(new Set(stepsOf(result).map(({ status }) => status))).toEqual(new Set(['passed', 'unchanged']));
   });
 
   /** A running cluster writes on its hosts, so of those only what Muster could have written is compared. */
@@ -178,7 +178,7 @@ describe.skipIf(!isRoot)('a dry run (skipped without root: hosts need it)', () =
   });
 });
 
-type StepLine = Extract<LookLine, { type: 'step' }>;
+type StepLine = Extract<DryRunLine, { type: 'step' }>;
 
 function stepsOf({ stdout }: CliResult): readonly StepLine[] {
   return linesOf(stdout).flatMap((line) =>
@@ -187,7 +187,7 @@ function stepsOf({ stdout }: CliResult): readonly StepLine[] {
 }
 
 function foreseenOf(steps: readonly StepLine[]): Readonly<Record<string, string>> {
-  return Object.fromEntries(steps.map(({ stepId, foreseen }) => [stepId, foreseen]));
+  return Object.fromEntries(steps.map(({ stepId, status }) => [stepId, status]));
 }
 
 /** What a data directory holds: its files, and every row of every table. */

@@ -63,7 +63,7 @@ describe.skipIf(!isRoot)('a site file edited after the install (skipped without 
     const before = await stateOf(lab);
     const again = await cli.run(['up', await siteWith()]);
     expect(again.code, textOf(again)).toBe(0);
-    expect(again.stdout).toContain('Nothing changed');
+    expect(again.stdout).toContain('No changes');
     const checked = await cli.run(['check', await siteWith()]);
     expect(textOf(checked)).not.toMatch(/F14[56]/);
     expect(await stateOf(lab)).toBe(before);
@@ -187,7 +187,7 @@ describe.skipIf(!isRoot)('a site file edited after the install (skipped without 
     expect(await lab.sh('server-1', 'k3s kubectl get nodes --no-headers | grep -cw Ready')).toBe('3\n');
     const again = await cli.run(['up', site]);
     expect(again.code, textOf(again)).toBe(0);
-    expect(again.stdout).toContain('Nothing changed');
+    expect(again.stdout).toContain('No changes');
     expect(serviceOf(await stateOf(lab))).toBe(serviceOf(before));
   });
 

@@ -188,7 +188,7 @@ describe.skipIf(!isRoot)('an RKE2 cluster of five hosts (skipped without root: h
     const before = await histories();
     const again = await cli.run(['up', site]);
     expect(again.code, again.stderr).toBe(0);
-    expect(again.stdout).toContain('Nothing changed: cluster edge is as the site file says.');
+    expect(again.stdout).toContain('No changes: cluster edge matches the site file.');
     expect(await histories()).toEqual(before);
     const command = up();
     const result = await command.ended;
@@ -221,7 +221,7 @@ describe.skipIf(!isRoot)('an RKE2 cluster of five hosts (skipped without root: h
   test('goes without a trace', async () => {
     const result = await cli.run(['down', '--yes', 'edge']);
     expect(result.code, result.stderr).toBe(0);
-    expect(result.stdout).toContain('Cluster edge is gone from its hosts.');
+    expect(result.stdout).toContain('Cluster edge is uninstalled.');
     const after = await states();
     for (const [index, state] of after.entries()) {
       expect(missingAndExtra(bare[index] ?? '', state), hosts[index]).toEqual([]);

@@ -117,7 +117,7 @@ describe.skipIf(!isRoot)('rolling back on a running cluster (skipped without roo
   });
 
   test('removes the agent of a run that was killed and resumed', async () => {
-    const options = { entry: crashingEntry, env: { MUSTER_TEST_CRASH: 'step-acted@join-agents/agent-2' } };
+    const options = { entry: crashingEntry, env: { MUSTER_TEST_CRASH: 'step-applied@join-agents/agent-2' } };
     expect((await cli.run(['up', site], options)).code).toBe(137);
     const resumed = await cli.run(['resume', 'edge']);
     expect(resumed.code, resumed.stdout.slice(-2000) + resumed.stderr).toBe(0);

@@ -45,7 +45,7 @@ describe.skipIf(!isRoot)('taking a K3s cluster back (skipped without root: hosts
     expect(result.code, result.stdout.slice(-800) + result.stderr).toBe(0);
     const lines = linesOf(result.stdout);
     const items = lines.flatMap((line) => (line.type === 'rollback-plan' ? rollbackItems(line.plan) : []));
-    const undo = items.filter(({ verdict }) => verdict === 'undo').map(({ stepId }) => String(stepId));
+    const undo = items.filter(({ action }) => action === 'undo').map(({ stepId }) => String(stepId));
     expect(undo.indexOf('join-first-agent/agent-1')).toBeLessThan(
       undo.indexOf('install-initial-server/server-1'),
     );

@@ -23,18 +23,18 @@ const budgetMs = 300_000;
 
 /** One way back is killed at all of these, one after the other. What was done when it died is found so, and has no more places of its own. */
 const undoPlaces: readonly CrashPlace[] = [
-  'rollback-begun',
-  'undo-settled@fetch-kubeconfig',
+  'rollback-started',
+  'undo-finished@fetch-kubeconfig',
   'undo-started@join-agents/agent-2',
-  'undo-acted@join-first-agent',
+  'undo-applied@join-first-agent',
   'undo-started@join-servers/server-3',
   'undo-started@join-servers/server-2',
-  'undo-acted@join-servers/server-3',
+  'undo-applied@join-servers/server-3',
   'undo-started@install-initial-server',
-  'undo-proved@install-initial-server',
-  'undo-acted@prepare-hosts/server-2',
-  'undo-settled@stage-bundle',
-  'run-settled',
+  'undo-verified@install-initial-server',
+  'undo-applied@prepare-hosts/server-2',
+  'undo-finished@stage-bundle',
+  'run-finished',
 ];
 
 /** One cluster: each test goes on where the last one ended. */

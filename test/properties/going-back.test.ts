@@ -23,7 +23,7 @@ describe('a run that is taken back', () => {
       commands: [up, { ...up, do: 'back', trouble: { kind: 'kill', at } }],
       ending: 'back',
     }));
-    const backward = crashPoints.filter((point) => /undo|rollback|run-settled/.test(point));
+    const backward = crashPoints.filter((point) => /undo|rollback|run-finished/.test(point));
     expect(new Set(deaths)).toEqual(new Set([...backward, 'world']));
   });
 });

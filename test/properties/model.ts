@@ -1,10 +1,10 @@
-import { executeRollback } from '../../src/main/orchestrator/engine/execute-rollback.ts';
-import { type ExecuteDeps, executeRun } from '../../src/main/orchestrator/engine/execute-run.ts';
-import { createNodeLife } from '../../src/main/orchestrator/engine/node-life.ts';
+import { executeRollback, executeRun } from '../../src/main/orchestrator/engine/execute.ts';
+import { createNodeStatuses } from '../../src/main/orchestrator/engine/node-statuses.ts';
 import type { Operation } from '../../src/main/orchestrator/engine/phase.ts';
 import { planRollback } from '../../src/main/orchestrator/engine/plan-rollback.ts';
 import { resumeChanges } from '../../src/main/orchestrator/engine/resume-check.ts';
-import { pauseAnswered, readRunState } from '../../src/main/orchestrator/engine/standing.ts';
+import type { EngineDeps } from '../../src/main/orchestrator/engine/run-batch.ts';
+import { pausedBefore, readRunState } from '../../src/main/orchestrator/engine/run-state.ts';
 import { appVersion } from '../../src/main/platform/version.ts';
 import { rolledBackSince } from '../../src/main/use-cases/choose-run.ts';
 import { MusterError } from '../../src/shared/model/error.ts';
@@ -46,7 +46,7 @@ interface How {
 /** What a process does with a run. */
 type Work = (
   process: Process,
-  deps: ExecuteDeps,
+  deps: EngineDeps,
 ) => Promise<{ readonly status: RunStatus; readonly error: MusterError | null }>;
 
 const onward: How = { goesPast: null, goesBack: false, inPart: false };
@@ -86,7 +86,7 @@ export async function live(story: Story, ground: Ground): Promise<Lived> {
     watch.enter({ process, runId: run.id, answered: answered.get(run.id) ?? new Set(), ...how });
     world.enter(process, run.id);
     const journal = mortal(opened.journal, process);
-    const deps: ExecuteDeps = {
+    const deps: EngineDeps = {
       journal,
       clusters: opened.stores.clusters,
       tools: toolsOf(
@@ -94,7 +94,7 @@ export async function live(story: Story, ground: Ground): Promise<Lived> {
         how.goesBack ? wanted : { ...wanted, nodes: all.filter(({ id }) => isHere(id)) },
         opened,
       ),
-      life: createNodeLife({
+      nodeStatuses: createNodeStatuses({
         nodes: opened.stores.nodes,
         cleanups: noCleanups,
         journal,
@@ -102,7 +102,7 @@ export async function live(story: Story, ground: Ground): Promise<Lived> {
         clock,
       }),
       crash: process.crash,
-      goesPast: how.goesPast,
+      resumesAfterPause: how.goesPast,
       pollMs: POLL_MS,
       parallel: 10,
     };
@@ -185,8 +185,8 @@ export async function live(story: Story, ground: Ground): Promise<Lived> {
     chronicle.say(`resume of a run that is ${run.status}`);
     if (rolledBackSince(opened.journal, run) !== null) return false;
     if (canGoOn(run.status) && !isStillWanted(run)) return false;
-    const goesPast = pauseAnswered(run, readRunState(opened.journal, run));
-    if (!accepts(() => opened.journal.adopt(run.id, owner), canGoOn(run.status))) return false;
+    const goesPast = pausedBefore(run, readRunState(opened.journal, run));
+    if (!accepts(() => opened.journal.claim(run.id, 'running', owner), canGoOn(run.status))) return false;
     await work(run, trouble, ({ ctx }, deps) => executeRun(ctx, run, operation, deps), {
       ...onward,
       goesPast,
@@ -201,7 +201,7 @@ export async function live(story: Story, ground: Ground): Promise<Lived> {
     const desired = { ...wanted, nodes: all.filter(({ id }) => isHere(id)) };
     const here = { version: appVersion, host: owner.host, editedSiteFile: null };
     const ask = () => {
-      const changes = resumeChanges({ run, operation, standing, desired, left, here });
+      const changes = resumeChanges({ run, operation, state: standing, desired, removedNodes: left, here });
       for (const { what } of changes) chronicle.blame('way-out', `going on is not accepted: ${what}`);
     };
     return accepts(ask, left.length > 0 ? 'perhaps' : true);
@@ -239,7 +239,7 @@ export async function live(story: Story, ground: Ground): Promise<Lived> {
       if (!named || limit.kind === 'all') chronicle.blame('way-out', `refused with ${String(error)}`);
       return chronicle.say(`  refused: ${String(error)}`);
     }
-    opened.journal.beginRollback(runId, owner);
+    opened.journal.claim(runId, 'rolling-back', owner);
     const how = { ...onward, goesBack: true, inPart: limit.kind !== 'all' };
     await work(run, trouble, ({ ctx }, deps) => executeRollback(ctx, { run, plan, operation }, deps), how);
   }

@@ -54,9 +54,9 @@ export function runOf(story: Story, operation: Operation, desired: Desired, now:
     operation,
     desired,
     findings: [],
-    deadlines: () => DEADLINE_MS,
+    deadlineMs: DEADLINE_MS,
     madeAt,
-    wishes: {
+    options: {
       pauseBefore: story.phases.filter(({ pauseBefore }) => pauseBefore).map(({ id }) => id),
       pauseBetween: story.pauseBetween,
       skip: new Map(story.phases.filter(({ skip }) => skip).map(({ id }) => [id, 'not now'])),

@@ -1,4 +1,5 @@
 import type { Desired, Operation, Phase, PhaseRollback } from '../../src/main/orchestrator/engine/phase.ts';
+import { install as installInfo } from '../../src/shared/operations/install.ts';
 import { stepsOf } from './layout.ts';
 import type { PhaseSpec, Story } from './story.ts';
 import type { World } from './world.ts';
@@ -8,7 +9,7 @@ const leaves = { during: 'draining', after: 'removed' } as const;
 
 /** The operation of a story: real phases over a made-up world. */
 export function operationOf({ phases }: Pick<Story, 'phases'>, world: World): Operation {
-  return { id: 'install', title: 'Install', phases: phases.map((spec) => phaseOf(spec, world)) };
+  return { ...installInfo, phases: phases.map((spec) => phaseOf(spec, world)) };
 }
 
 /** Why a phase of a story may be left out. */
@@ -24,17 +25,17 @@ function phaseOf(spec: PhaseSpec, world: World): Phase {
     purpose: 'Be tried.',
     undo: 'Take it back.',
     plan: (desired: Desired) => stepsOf(spec, desired),
-    ...(isSkippable(spec) && { skippable: 'Sure?' }),
+    ...(isSkippable(spec) && { skipWarning: 'Sure?' }),
   };
   const verify: Phase['verify'] = (ctx, step) => world.look(ctx, spec, step);
   if (kind === 'look') return { ...base, kind: 'observe', verify };
   return {
     ...base,
     kind: 'change',
-    touches: spec.touches,
+    changes: spec.touches,
     verify,
-    ...(kind === 'hold' && { everyTime: true }),
-    ...(kind === 'start' && { reaches: 'joining-servers' as const }),
+    ...(kind === 'hold' && { alwaysRuns: true }),
+    ...(kind === 'start' && { installStage: 'joining-servers' as const }),
     ...(isMaking(kind) && { nodeStatus: joins }),
     ...(spec.rollback && { rollback: takeBackOf(spec, world) }),
     before: async (_ctx, step) => world.before(step),
@@ -46,11 +47,11 @@ function phaseOf(spec: PhaseSpec, world: World): Phase {
 function takeBackOf(spec: PhaseSpec, world: World): PhaseRollback {
   return {
     planUndo: ({ there }) =>
-      there === false ? { does: 'restore' } : { does: 'keep', words: 'It was there before.' },
+      there === false ? { action: 'restore' } : { action: 'keep', description: 'It was there before.' },
     isUndone: (ctx, step) => world.lookBack(ctx, spec, step),
     undo: (ctx, batch) => world.undo(ctx, spec, batch),
     ...(isMaking(spec.kind) && { nodeStatus: leaves }),
-    ...(spec.kind === 'start' && { returnsTo: 'none' as const }),
+    ...(spec.kind === 'start' && { installStage: 'none' as const }),
   };
 }
 

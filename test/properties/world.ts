@@ -1,4 +1,4 @@
-import type { ActResult, Step, Verdict } from '../../src/main/orchestrator/engine/phase.ts';
+import type { ApplyResult, CheckResult, Step } from '../../src/main/orchestrator/engine/phase.ts';
 import type { CallContext } from '../../src/main/platform/call-context.ts';
 import { MusterError } from '../../src/shared/model/error.ts';
 import type { RunId, StepId } from '../../src/shared/model/ids.ts';
@@ -18,7 +18,7 @@ export interface Effect {
   looksLeft: number;
 }
 
-type Results = ReadonlyMap<StepId, ActResult>;
+type Results = ReadonlyMap<StepId, ApplyResult>;
 
 /** Hosts and cluster, as the phases of a story meet them. */
 export interface World {
@@ -30,9 +30,9 @@ export interface World {
   enter(process: Process, runId: RunId): void;
   /** What a run finds before it changes a step. */
   before(step: Step): StepBefore;
-  look(ctx: CallContext, spec: PhaseSpec, step: Step): Promise<Verdict>;
-  lookBack(ctx: CallContext, spec: PhaseSpec, step: Step): Promise<Verdict>;
-  gate(ctx: CallContext, spec: PhaseSpec, batch: readonly Step[]): Promise<Verdict>;
+  look(ctx: CallContext, spec: PhaseSpec, step: Step): Promise<CheckResult>;
+  lookBack(ctx: CallContext, spec: PhaseSpec, step: Step): Promise<CheckResult>;
+  gate(ctx: CallContext, spec: PhaseSpec, batch: readonly Step[]): Promise<CheckResult>;
   act(ctx: CallContext, spec: PhaseSpec, batch: readonly Step[]): Promise<Results>;
   undo(ctx: CallContext, spec: PhaseSpec, batch: readonly Step[]): Promise<Results>;
   /** From now on nothing goes wrong, and what was never seen is. */
@@ -58,7 +58,7 @@ export function createWorld({ story, layout, faults, watch, chronicle }: WorldPa
     if (layout.place(stepId).spec.kind === 'change') effects.set(stepId, { by: 'before', looksLeft: 0 });
   }
 
-  async function see(call: 'look' | 'look-back', step: Step, isSo: () => boolean): Promise<Verdict> {
+  async function see(call: 'look' | 'look-back', step: Step, isSo: () => boolean): Promise<CheckResult> {
     await process.pass(`${call} ${step.id}`);
     const fault = faults.meet(call, step.id);
     const so = isSo();
@@ -71,7 +71,7 @@ export function createWorld({ story, layout, faults, watch, chronicle }: WorldPa
     ctx: CallContext,
     step: Step,
     deed: { readonly call: 'act' | 'undo'; readonly make: (fault: FaultKind | null) => void },
-  ): Promise<ActResult | undefined> {
+  ): Promise<ApplyResult | undefined> {
     await process.pass(`${deed.call} ${step.id}`);
     ctx.signal.throwIfAborted();
     const fault = faults.meet(deed.call, step.id);
@@ -88,9 +88,9 @@ export function createWorld({ story, layout, faults, watch, chronicle }: WorldPa
 
   async function doAll(
     batch: readonly Step[],
-    one: (step: Step) => Promise<ActResult | undefined>,
+    one: (step: Step) => Promise<ApplyResult | undefined>,
   ): Promise<Results> {
-    const results = new Map<StepId, ActResult>();
+    const results = new Map<StepId, ApplyResult>();
     for (const step of batch) {
       const result = await one(step);
       if (result !== undefined) results.set(step.id, result);
@@ -176,20 +176,20 @@ function isLie(fault: FaultKind): boolean {
   return fault === 'works-but-reports-failure' || fault === 'is-never-seen';
 }
 
-function verdictOf(fault: FaultKind | null, step: Step, isSo: boolean, what: string = step.id): Verdict {
+function verdictOf(fault: FaultKind | null, step: Step, isSo: boolean, what: string = step.id): CheckResult {
   if (fault === 'works-but-reports-failure') {
     return {
-      state: 'broken',
+      state: 'failed',
       error: new MusterError('node-failed', `${what} is broken.`, { fix: 'Mend it.' }),
     };
   }
   if (fault !== null && !isLie(fault)) throw errorOf(fault, step.id);
-  if (isSo && fault === null) return { state: 'holds', evidence: `${what} is so` };
-  return { state: 'not-yet', waitingFor: what, reason: 'not so yet' };
+  if (isSo && fault === null) return { state: 'met', evidence: `${what} is so` };
+  return { state: 'pending', waitingFor: what, reason: 'not so yet' };
 }
 
-function resultOf(fault: FaultKind | null, step: Step): ActResult {
-  if (fault !== 'fails' && fault !== 'works-but-reports-failure') return { acted: true };
+function resultOf(fault: FaultKind | null, step: Step): ApplyResult {
+  if (fault !== 'fails' && fault !== 'works-but-reports-failure') return { ok: true };
   const message = `${step.id}: the work failed.`;
-  return { acted: false, error: new MusterError('ansible-failed', message, { fix: 'Mend it.' }) };
+  return { ok: false, error: new MusterError('ansible-failed', message, { fix: 'Mend it.' }) };
 }

@@ -1,6 +1,6 @@
 import { type CrashHook, crashPoints } from '../../src/main/orchestrator/engine/crash-points.ts';
 
-/** Where a command dies: a crash point, or one at a place, such as `step-acted` or `step-acted@join-first-agent/agent-1`. */
+/** Where a command dies: a crash point, or one at a place, such as `step-applied` or `step-applied@join-first-agent/agent-1`. */
 export type CrashPlace = `${(typeof crashPoints)[number]}${'' | `@${string}`}`;
 
 /** Says of each passed crash point whether the process dies there. */

@@ -2,12 +2,15 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type CrashHook, noCrash } from '../../src/main/orchestrator/engine/crash-points.ts';
-import { executeRun, type RunResult } from '../../src/main/orchestrator/engine/execute-run.ts';
-import { makePlan } from '../../src/main/orchestrator/engine/make-plan.ts';
-import { type Cleanups, createNodeLife } from '../../src/main/orchestrator/engine/node-life.ts';
+import { executeRun, type RunResult } from '../../src/main/orchestrator/engine/execute.ts';
+import {
+  defaultRunOptions,
+  makePlan,
+  type RunOptions,
+} from '../../src/main/orchestrator/engine/make-plan.ts';
+import { type Cleanups, createNodeStatuses } from '../../src/main/orchestrator/engine/node-statuses.ts';
 import type { Desired, Operation, WriteTools } from '../../src/main/orchestrator/engine/phase.ts';
-import { pauseAnswered, readRunState } from '../../src/main/orchestrator/engine/standing.ts';
-import { defaultRunOptions, type RunOptions } from '../../src/main/orchestrator/engine/wishes.ts';
+import { pausedBefore, readRunState } from '../../src/main/orchestrator/engine/run-state.ts';
 import { type CallContext, rootContext } from '../../src/main/platform/call-context.ts';
 import { systemClock } from '../../src/main/platform/clock.ts';
 import { newId } from '../../src/main/platform/ids.ts';
@@ -18,6 +21,7 @@ import { openDatabase } from '../../src/main/store/open-database.ts';
 import { type NodeId, type RunId, runIdSchema } from '../../src/shared/model/ids.ts';
 import type { Node } from '../../src/shared/model/node.ts';
 import type { Run } from '../../src/shared/model/run.ts';
+import { install as installInfo } from '../../src/shared/operations/install.ts';
 import { siteWith } from './descriptions.ts';
 
 /** For runs that remove no node without its host. */
@@ -56,8 +60,7 @@ export function engineWorld(shape: { readonly servers: number; readonly agents: 
 
   const owner = { pid: process.pid, startedAt: new Date().toISOString(), host: 'test' };
   const whole = ({ phases }: Pick<Operation, 'phases'>): Operation => ({
-    id: 'install',
-    title: 'Install',
+    ...installInfo,
     phases,
   });
 
@@ -66,9 +69,9 @@ export function engineWorld(shape: { readonly servers: number; readonly agents: 
       operation: whole(operation),
       desired,
       findings: [],
-      deadlines: () => options.deadlineMs ?? 5000,
+      deadlineMs: options.deadlineMs ?? 5000,
       madeAt: new Date().toISOString(),
-      wishes: { ...defaultRunOptions, ...options.wishes },
+      options: { ...defaultRunOptions, ...options.wishes },
     });
     const row: Run = {
       id: runIdSchema.parse(newId('run')),
@@ -91,7 +94,7 @@ export function engineWorld(shape: { readonly servers: number; readonly agents: 
       journal: written,
       clusters: stores.clusters,
       tools: toolsFor(row, options.skippedHosts),
-      life: createNodeLife({
+      nodeStatuses: createNodeStatuses({
         nodes: stores.nodes,
         cleanups: options.cleanups ?? noCleanups,
         journal: written,
@@ -99,8 +102,8 @@ export function engineWorld(shape: { readonly servers: number; readonly agents: 
         clock: systemClock,
       }),
       crash: options.crash ?? noCrash,
-      ...(options.letGo && { letGo: options.letGo }),
-      goesPast: options.goesPast ?? null,
+      ...(options.letGo && { releaseLock: options.letGo }),
+      resumesAfterPause: options.goesPast ?? null,
       pollMs: 5,
       parallel: 10,
     });
@@ -119,8 +122,8 @@ export function engineWorld(shape: { readonly servers: number; readonly agents: 
   ): Promise<WalkedRun> {
     const row = journal.run(id);
     if (row === null) throw new Error(`no run ${id}`);
-    const goesPast = pauseAnswered(row, readRunState(journal, row));
-    journal.adopt(id, owner);
+    const goesPast = pausedBefore(row, readRunState(journal, row));
+    journal.claim(id, 'running', owner);
     return execute(row, operation, { ...options, goesPast });
   }
 
@@ -146,7 +149,7 @@ export function engineWorld(shape: { readonly servers: number; readonly agents: 
     };
     const row = options.goOn === undefined ? begin(operation, options) : journal.run(options.goOn);
     if (row === null) throw new Error('no such run');
-    if (options.goOn !== undefined) journal.adopt(row.id, owner);
+    if (options.goOn !== undefined) journal.claim(row.id, 'running', owner);
     await execute(row, operation, { ...options, crash, journal: mortal }).catch(() => undefined);
     if (!dead) throw new Error('it lived through it');
     journal.reap(() => false);

@@ -1,6 +1,6 @@
 import { type CrashHook, noCrash } from '../../src/main/orchestrator/engine/crash-points.ts';
-import { executeRollback, type RollbackResult } from '../../src/main/orchestrator/engine/execute-rollback.ts';
-import { type Cleanups, createNodeLife } from '../../src/main/orchestrator/engine/node-life.ts';
+import { executeRollback, type RollbackResult } from '../../src/main/orchestrator/engine/execute.ts';
+import { type Cleanups, createNodeStatuses } from '../../src/main/orchestrator/engine/node-statuses.ts';
 import type { Operation, Phase } from '../../src/main/orchestrator/engine/phase.ts';
 import { planRollback } from '../../src/main/orchestrator/engine/plan-rollback.ts';
 import { type CallContext, rootContext } from '../../src/main/platform/call-context.ts';
@@ -8,6 +8,7 @@ import { systemClock } from '../../src/main/platform/clock.ts';
 import type { Journal } from '../../src/main/ports/journal.ts';
 import type { NodeId, RunId } from '../../src/shared/model/ids.ts';
 import type { RollbackLimit, RollbackPlan } from '../../src/shared/model/rollback.ts';
+import { install as installInfo } from '../../src/shared/operations/install.ts';
 import { type EngineWorld, noCleanups } from './engine-world.ts';
 
 export interface BackOptions {
@@ -23,7 +24,7 @@ export interface BackOptions {
 
 /** Made-up phases as an operation. */
 export function operationOf(phases: readonly Phase[]): Operation {
-  return { id: 'install', title: 'Install', phases };
+  return { ...installInfo, phases };
 }
 
 /** What taking a run of a made-up world back comes to. */
@@ -53,7 +54,7 @@ export async function rollback(
   const plan = planBack(world, runId, operation, options.limit);
   const run = world.journal.run(runId);
   if (run === null) throw new Error(`no run ${runId}`);
-  journal.beginRollback(runId, run.owner);
+  journal.claim(runId, 'rolling-back', run.owner);
   return executeRollback(
     options.ctx ?? rootContext(),
     { run, plan, operation, ...(options.before && { before: options.before }) },
@@ -61,7 +62,7 @@ export async function rollback(
       journal,
       clusters: stores.clusters,
       tools: world.toolsFor(run, options.skippedHosts),
-      life: createNodeLife({
+      nodeStatuses: createNodeStatuses({
         nodes: stores.nodes,
         cleanups: options.cleanups ?? noCleanups,
         journal,
@@ -69,7 +70,7 @@ export async function rollback(
         clock: systemClock,
       }),
       crash: options.crash ?? noCrash,
-      ...(options.letGo && { letGo: options.letGo }),
+      ...(options.letGo && { releaseLock: options.letGo }),
       pollMs: 5,
       parallel: 10,
     },

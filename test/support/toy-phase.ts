@@ -30,7 +30,7 @@ export function toyPhase(world: ToyWorld, options: ToyOptions = {}): ChangingPha
   const key = (step: Step) => `${id}/${nodeOf(step).hostname}`;
   return {
     kind: 'change',
-    touches: 'hosts',
+    changes: 'hosts',
     id,
     title: `Toy ${id}`,
     purpose: 'Play.',
@@ -45,11 +45,11 @@ export function toyPhase(world: ToyWorld, options: ToyOptions = {}): ChangingPha
     verify: async (_ctx, step) => {
       const { hostname } = nodeOf(step);
       const count = seen.get(key(step)) ?? 0;
-      if (step.actedAt !== null) seen.set(key(step), count + 1);
+      if (step.appliedAt !== null) seen.set(key(step), count + 1);
       const ready = world.done.has(key(step)) && count >= looks && !options.stuck?.has(hostname);
       return ready
-        ? { state: 'holds', evidence: `${hostname} plays` }
-        : { state: 'not-yet', waitingFor: `${hostname} to play`, reason: `look ${count}` };
+        ? { state: 'met', evidence: `${hostname} plays` }
+        : { state: 'pending', waitingFor: `${hostname} to play`, reason: `look ${count}` };
     },
     run: async (_ctx, batch) => {
       world.log.push(`${id}: ${batch.map((step) => nodeOf(step).hostname).join(' ')}`);
@@ -60,7 +60,7 @@ export function toyPhase(world: ToyWorld, options: ToyOptions = {}): ChangingPha
       for (const step of batch) {
         if (options.fails?.has(nodeOf(step).hostname)) {
           const error = new MusterError('ansible-failed', 'the toy broke', { fix: 'Get another.' });
-          results.set(step.id, { acted: false, error });
+          results.set(step.id, { ok: false, error });
         }
       }
       return results;

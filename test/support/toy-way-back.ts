@@ -4,7 +4,7 @@ import { MusterError } from '../../src/shared/model/error.ts';
 import type { ToyWorld } from './toy-phase.ts';
 
 export interface ToyWayBackOptions
-  extends Pick<PhaseRollback, 'asOne' | 'gate' | 'leave' | 'nodeStatus' | 'returnsTo'> {
+  extends Pick<PhaseRollback, 'singleBatch' | 'gate' | 'removeFromCluster' | 'nodeStatus' | 'installStage'> {
   /** Taking back fails, by hostname; whoever holds the set can heal it. */
   readonly fails?: ReadonlySet<string>;
   /** Hosts that cannot be looked at. */
@@ -19,24 +19,33 @@ export function withWayBack(
   world: ToyWorld,
   options: ToyWayBackOptions = {},
 ): ChangingPhase {
-  const { fails, lost, looks = 0, asOne = false, gate, leave, nodeStatus, returnsTo } = options;
+  const {
+    fails,
+    lost,
+    looks = 0,
+    singleBatch = false,
+    gate,
+    removeFromCluster,
+    nodeStatus,
+    installStage,
+  } = options;
   const seen = new Map<string, number>();
   const key = (step: Step) => `${phase.id}/${nodeOf(step).hostname}`;
   const rollback: PhaseRollback = {
-    asOne,
+    singleBatch,
     ...(gate && { gate }),
-    ...(leave && { leave }),
+    ...(removeFromCluster && { removeFromCluster }),
     ...(nodeStatus && { nodeStatus }),
-    ...(returnsTo && { returnsTo }),
+    ...(installStage && { installStage }),
     isUndone: async (_ctx, step) => {
       const { hostname } = nodeOf(step);
       if (lost?.has(hostname)) throw new MusterError('host-unreachable', `${hostname} does not answer.`);
       const count = seen.get(key(step)) ?? 0;
-      if (step.actedAt !== null) seen.set(key(step), count + 1);
-      const gone = !world.done.has(key(step)) && (step.actedAt === null || count >= looks);
+      if (step.appliedAt !== null) seen.set(key(step), count + 1);
+      const gone = !world.done.has(key(step)) && (step.appliedAt === null || count >= looks);
       return gone
-        ? { state: 'holds', evidence: `${hostname} is quiet` }
-        : { state: 'not-yet', waitingFor: `${hostname} to be quiet`, reason: `look ${count}` };
+        ? { state: 'met', evidence: `${hostname} is quiet` }
+        : { state: 'pending', waitingFor: `${hostname} to be quiet`, reason: `look ${count}` };
     },
     undo: async (_ctx, batch) => {
       world.log.push(`undo ${phase.id}: ${batch.map((step) => nodeOf(step).hostname).join(' ')}`);
@@ -45,7 +54,7 @@ export function withWayBack(
         if (!fails?.has(nodeOf(step).hostname)) world.done.delete(key(step));
         else {
           const error = new MusterError('ansible-failed', 'the toy is stuck', { fix: 'Pull harder.' });
-          results.set(step.id, { acted: false, error });
+          results.set(step.id, { ok: false, error });
         }
       }
       return results;

@@ -33,8 +33,7 @@ export const fleet: Section = {
 /** @throws Error when it changed something: then it is not what is to be measured. */
 async function unchangedUp(ctx: CallContext, muster: Muster): Promise<number> {
   const { seconds, output } = await muster.run(ctx, ['up', muster.site, ...muster.accept]);
-  if (!output.includes('Nothing changed'))
-    throw new Error(`A second muster up changed something:\n${output}`);
+  if (!output.includes('No changes')) throw new Error(`A second muster up changed something:\n${output}`);
   ctx.progress({ text: `second muster up: ${seconds.toFixed(1)} s` });
   return seconds;
 }

@@ -64,9 +64,13 @@ async function stepCost(directory: string): Promise<number> {
   const steps = run.plan.phases.flatMap(({ batches }) => batches.flat());
   const startedAt = performance.now();
   for (const { id } of steps) {
-    kept.startStep(run.id, id);
-    kept.stepWaits(run.id, id, { waitingFor: 'the node to be Ready', lastReason: 'KubeletNotReady' });
-    kept.settleStep(run.id, id, { status: 'done', output: 'Ready and voting in etcd' });
+    kept.setStep(run.id, id, { status: 'running' });
+    kept.setStep(run.id, id, {
+      status: 'waiting',
+      waitingFor: 'the node to be Ready',
+      lastReason: 'KubeletNotReady',
+    });
+    kept.setStep(run.id, id, { status: 'done', output: 'Ready and voting in etcd' });
   }
   const microseconds = ((performance.now() - startedAt) * 1000) / steps.length;
   long.close();
@@ -123,16 +127,16 @@ async function startsAfterKill(ctx: CallContext, home: string, times: number): P
   const { journal: kept, run } = long;
   const [connect, ...rest] = run.plan.phases;
   if (connect === undefined) throw new Error('the plan has no phases');
-  kept.startPhase(run.id, connect.id);
+  kept.setPhase(run.id, connect.id, 'running');
   for (const { id } of connect.batches.flat()) {
-    kept.startStep(run.id, id);
-    kept.settleStep(run.id, id, { status: 'done', output: 'logged in' });
+    kept.setStep(run.id, id, { status: 'running' });
+    kept.setStep(run.id, id, { status: 'done', output: 'logged in' });
   }
-  kept.settlePhase(run.id, connect.id, 'done');
+  kept.setPhase(run.id, connect.id, 'done');
   const [next] = rest;
   if (next !== undefined) {
-    kept.startPhase(run.id, next.id);
-    for (const { id } of next.batches.flat().slice(0, 50)) kept.startStep(run.id, id);
+    kept.setPhase(run.id, next.id, 'running');
+    for (const { id } of next.batches.flat().slice(0, 50)) kept.setStep(run.id, id, { status: 'running' });
   }
   const lines = logLines(run, EVENTS);
   for (let at = 0; at < lines.length; at += 1000) kept.append(run.id, lines.slice(at, at + 1000));

@@ -1,6 +1,6 @@
 import type { LookNews, PlanRequest } from '../../shared/contract/runs.ts';
 import { MusterError } from '../../shared/model/error.ts';
-import type { LookLine } from '../../shared/model/look.ts';
+import type { DryRunLine } from '../../shared/model/look.ts';
 import type { CallContext } from '../platform/call-context.ts';
 import { createBell } from './bell.ts';
 import type { AppServices } from './services.ts';
@@ -15,7 +15,7 @@ export async function* followLook(
   request: PlanRequest,
 ): AsyncGenerator<LookNews> {
   const bell = createBell(ctx.signal);
-  let lines: LookLine[] = [];
+  let lines: DryRunLine[] = [];
   let end: LookNews['end'] = null;
   let failure: unknown = null;
   const looking = dryRun(ctx, request, (line) => {

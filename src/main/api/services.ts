@@ -10,12 +10,12 @@ import type {
 } from '../../shared/contract/runs.ts';
 import type { TopologyDraft } from '../../shared/contract/topology.ts';
 import type { ClusterId, NodeId, RunId, SiteId, StepId } from '../../shared/model/ids.ts';
-import type { LookLine } from '../../shared/model/look.ts';
-import type { OperationId } from '../../shared/model/plan.ts';
+import type { DryRunLine } from '../../shared/model/look.ts';
 import type { ReportFormat } from '../../shared/model/report.ts';
 import type { RollbackLimit } from '../../shared/model/rollback.ts';
 import type { CancelMode, ResumeChangeName } from '../../shared/model/run.ts';
 import type { Template } from '../../shared/model/template.ts';
+import type { OperationId } from '../../shared/operations/index.ts';
 import type { CallContext } from '../platform/call-context.ts';
 import type { Clock } from '../platform/clock.ts';
 import type { Journal } from '../ports/journal.ts';
@@ -112,7 +112,7 @@ export interface AppServices {
   dryRun(
     ctx: CallContext,
     request: PlanRequest,
-    onLine: (line: LookLine) => void,
+    onLine: (line: DryRunLine) => void,
   ): Promise<NonNullable<LookNews['end']>>;
   /** Where a run would go on, and what has changed since its plan; changes nothing. @throws MusterError `run-mismatch` where it cannot go on, `not-found`. */
   planResume(ctx: CallContext, runId: RunId): Promise<ResumePreview>;

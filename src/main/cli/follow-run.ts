@@ -23,7 +23,7 @@ export function followRun(command: CommandContext, request: StartRequest): Promi
 export async function follow(
   command: CommandContext,
   begin: (ctx: CommandContext['ctx']) => Promise<StartedRun>,
-  standing?: ResumeOffer['standing'],
+  standing?: ResumeOffer['state'],
 ): Promise<FollowedRun> {
   const { app, ctx, options } = command;
   let progress: RunProgress | undefined;
@@ -53,7 +53,7 @@ export async function follow(
 function progressFor(
   { app, terminal, options }: CommandContext,
   plan: Plan,
-  standing: ResumeOffer['standing'] | undefined,
+  standing: ResumeOffer['state'] | undefined,
 ): RunProgress {
   return createRunProgress({
     plan,

@@ -20,5 +20,5 @@ export async function offerNewCluster(command: CommandContext, run: FollowedRun)
   );
   if (newCluster.trim() !== plan.clusterName) return run;
   const offer = await readResume(ctx, app.deps, { what: runId, accept: [], newCluster, seen: null });
-  return follow(command, (working) => resumeRun(working, app.deps, offer), offer.standing);
+  return follow(command, (working) => resumeRun(working, app.deps, offer), offer.state);
 }

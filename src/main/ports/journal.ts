@@ -1,8 +1,9 @@
 import type { WireError } from '../../shared/model/error.ts';
 import type { RunEvent, RunEventBody } from '../../shared/model/event.ts';
 import type { ClusterId, RunId, StepId } from '../../shared/model/ids.ts';
-import type { OperationId } from '../../shared/model/plan.ts';
 import type {
+  BusyRunStatus,
+  PhaseStatus,
   RestingRunStatus,
   Run,
   RunPhase,
@@ -10,16 +11,17 @@ import type {
   SavedStep,
   StepBefore,
 } from '../../shared/model/run.ts';
+import type { OperationId } from '../../shared/operations/index.ts';
 
-/** How a step ended; an error is an outcome like any other and is stored. */
-export type StepOutcome =
-  | { readonly status: 'unchanged' | 'done' | 'skipped'; readonly output: string | null }
-  | { readonly status: 'failed' | 'interrupted'; readonly error: WireError };
-
-/** How taking a step back ended. */
-export type UndoOutcome =
-  | { readonly status: 'rolled-back'; readonly output: string | null }
-  | { readonly status: 'rollback-failed'; readonly error: WireError };
+/** The next status of a step, with the data that belongs to it. */
+export type StepChange =
+  /** `before` is the state before the first attempt. When it is null or absent, the saved one stays. */
+  | { readonly status: 'running' | 'rolling-back'; readonly before?: StepBefore | null }
+  /** During a rollback the status stays `rolling-back`. */
+  | { readonly status: 'waiting'; readonly waitingFor: string; readonly lastReason: string }
+  | { readonly status: 'done' | 'unchanged' | 'skipped' | 'rolled-back'; readonly output: string | null }
+  /** `failed` does not replace the result of a rollback; the error becomes a log line then. */
+  | { readonly status: 'failed' | 'interrupted' | 'rollback-failed'; readonly error: WireError };
 
 /** A run as far as its row can be read. */
 export interface RecordedRun {
@@ -71,54 +73,25 @@ export interface RunStanding {
 export type OwnerState = 'alive' | 'gone' | 'elsewhere';
 
 /**
- * The journal of runs. Each method is one transaction that is on disk when it returns; rows and the event that tells of
- * them are written together, so no follower can see one without the other.
+ * The journal of runs. Each write is one transaction that is on disk when it returns. A row and its event are saved together, so a reader
+ * never sees one without the other. Only a run in progress can be changed; otherwise writes throw MusterError `run-locked`.
  */
 export interface Journal {
-  /** Writes the run, its phases and all its steps as `pending`. @throws MusterError `run-locked` while another run has the cluster. */
+  /** Saves a new run with all phases and steps as `pending`. @throws MusterError `run-locked` while another run has the cluster. */
   begin(run: Run): void;
   /**
-   * The step is about to act: `running`, attempt counted up.
-   * @param before what was there before this run changed anything; absent for a step that only looks, and for another attempt: the state
-   * saved with the first one stays.
+   * Makes this process the owner of a run, to resume it (`running`) or to roll it back.
+   * @param mayCreateCluster whether the user has typed the cluster's name to create it; saved in the plan.
+   * @throws MusterError `run-mismatch` if there is nothing left to do; `run-locked` while another run has the cluster.
    */
-  startStep(runId: RunId, stepId: StepId, before?: StepBefore | null): void;
-  /** It acted, and waits for its post-condition. */
-  stepWaits(
-    runId: RunId,
-    stepId: StepId,
-    wait: { readonly waitingFor: string; readonly lastReason: string },
-  ): void;
-  settleStep(runId: RunId, stepId: StepId, outcome: StepOutcome): void;
-  /**
-   * The step could not be looked at, and nothing was done to it: `failed`, with as many attempts as before. What is known of one that was taken
-   * back, or could not be, stays; the reason is a line of the log then.
-   */
-  failLook(runId: RunId, stepId: StepId, error: WireError): void;
-  startPhase(runId: RunId, phaseId: string): void;
-  /** `pending` for one that stands still between two groups: it goes on with the run. */
-  settlePhase(runId: RunId, phaseId: string, status: 'done' | 'failed' | 'skipped' | 'pending'): void;
-  settleRun(runId: RunId, status: RestingRunStatus, error: WireError | null): void;
-  /**
-   * Takes a run over after its process died or it was stopped: `running` again, with this owner.
-   * @param mayCreateCluster whether the cluster's name was typed to create it; saved in the plan.
-   * @throws MusterError `run-mismatch` for a run that has nothing to go on with; `run-locked` while another run has the cluster.
-   */
-  adopt(runId: RunId, owner: Run['owner'], mayCreateCluster?: boolean): void;
-  /** Taking back begins, or goes on: `rolling-back`, with this owner. @throws MusterError `run-locked`; `run-mismatch` for one rolled back already. */
-  beginRollback(runId: RunId, owner: Run['owner']): void;
-  /** The steps of the phase are about to be taken back. */
-  startPhaseUndo(runId: RunId, phaseId: string): void;
-  startUndo(runId: RunId, stepId: StepId): void;
-  settleUndo(runId: RunId, stepId: StepId, outcome: UndoOutcome): void;
-  /** `pending`: taking back ended in good order with some of its steps still done. */
-  settlePhaseUndo(runId: RunId, phaseId: string, status: 'rolled-back' | 'failed' | 'pending'): void;
-  /**
-   * Runs that are under way but not alive, as when their owner is dead: `running` becomes `interrupted`, `rolling-back` becomes `needs-attention`, with their
-   * running steps. @returns them.
-   */
+  claim(runId: RunId, status: BusyRunStatus, owner: Run['owner'], mayCreateCluster?: boolean): void;
+  /** `running` counts an attempt. */
+  setStep(runId: RunId, stepId: StepId, change: StepChange): void;
+  setPhase(runId: RunId, phaseId: string, status: PhaseStatus): void;
+  finishRun(runId: RunId, status: RestingRunStatus, error: WireError | null): void;
+  /** Ends the runs whose process has died: `running` becomes `interrupted`, and `rolling-back` becomes `needs-attention`. @returns those runs. */
   reap(isAlive: (owner: Run['owner'], runId: RunId) => boolean): readonly Run[];
-  /** Events that belong to no row change: log lines, findings, node moves. */
+  /** For events without a row of their own: log lines, findings, node statuses. */
   append(runId: RunId, bodies: readonly RunEventBody[]): void;
 
   run(runId: RunId): Run | null;

@@ -1,5 +1,6 @@
 import type { RunStatus } from '../../shared/model/run.ts';
-import { AFTER_LIMIT, upCommand } from '../../shared/rules/limit-text.ts';
+import { operationInfo } from '../../shared/operations/index.ts';
+import { AFTER_LIMIT, restartCommand } from '../../shared/rules/limit-text.ts';
 import type { RunReportInput } from '../ports/reports.ts';
 import { count } from './format.ts';
 
@@ -10,23 +11,9 @@ export function nextSteps(input: RunReportInput): readonly string[] {
   const warnings = findings.filter(({ severity }) => severity === 'warn').length;
   const look = warnings === 0 ? [] : [`Look at ${count(warnings, 'warning')} under Findings.`];
   if (!['done', 'unchanged'].includes(run.status))
-    return [...unfinished(run.status, anew(input), takenBack), ...look];
-  if (run.operation === 'uninstall') {
-    return ['The hosts are bare again: they can be installed anew or handed back.', ...look];
-  }
-  return [
-    ...look,
-    ...(run.plan.limit === undefined ? [] : [AFTER_LIMIT]),
-    'Take the admin kubeconfig with muster kubeconfig, and keep it as the secret it is.',
-    'Ask the cluster at any time with muster status.',
-    'Back up what Muster knows with muster db backup, and keep the copy away from this laptop.',
-    'Keep this report with the papers of the site.',
-  ];
-}
-
-function anew({ run }: RunReportInput): string {
-  if (run.plan.limit !== undefined) return upCommand(run.plan);
-  return run.operation === 'install' ? 'muster up' : 'muster down';
+    return [...unfinished(run.status, restartCommand(run.plan), takenBack), ...look];
+  const afterLimit = run.plan.limit === undefined ? [] : [AFTER_LIMIT];
+  return [...look, ...afterLimit, ...operationInfo(run.operation).words.nextSteps];
 }
 
 function unfinished(status: RunStatus, anewWith: string, takenBack: boolean): readonly string[] {

@@ -1,6 +1,6 @@
 import type { WireError } from '../../shared/model/error.ts';
-import type { OperationId } from '../../shared/model/plan.ts';
 import type { RunStatus } from '../../shared/model/run.ts';
+import { operationInfo } from '../../shared/operations/index.ts';
 import { traitsOf } from '../../shared/rules/distributions.ts';
 import { limitText, NO_CHANGES_IN_LIMIT } from '../../shared/rules/limit-text.ts';
 import type { RunReportInput } from '../ports/reports.ts';
@@ -12,8 +12,6 @@ import { heading } from './page.ts';
 import { phasesSection } from './phases-section.ts';
 import { takenBackSection } from './taken-back-section.ts';
 import { clusterSection, topologySection } from './topology.ts';
-
-const operationWords: Readonly<Record<OperationId, string>> = { install: 'Install', uninstall: 'Uninstall' };
 
 const outcomes: Readonly<Record<RunStatus, { readonly title: string; readonly tone: Tone }>> = {
   running: { title: 'Still running when this was written', tone: 'moving' },
@@ -32,7 +30,7 @@ const outcomes: Readonly<Record<RunStatus, { readonly title: string; readonly to
 export function runPage(input: RunReportInput): Page {
   const { site, cluster, nodes, run, phases, steps, findings } = input;
   return {
-    title: `${operationWords[run.operation]} of ${cluster.name}`,
+    title: `${operationInfo(run.operation).title} of ${cluster.name}`,
     lead: `${leadOf(input)} Site ${site.name}.`,
     blocks: [
       outcomeNote(input),

@@ -1,7 +1,7 @@
 import { MusterError } from '../../shared/model/error.ts';
 import type { RunId, StepId } from '../../shared/model/ids.ts';
 import type { CancelMode } from '../../shared/model/run.ts';
-import { PauseWanted } from '../orchestrator/engine/pause.ts';
+import { PauseRequest } from '../orchestrator/engine/pause.ts';
 import { type CallContext, cancelledError, rootContext, ShutdownError } from '../platform/call-context.ts';
 import type { AppDeps } from './deps.ts';
 import { type ResumeRequest, readResume, resumeRun } from './resume.ts';
@@ -96,8 +96,8 @@ export function createActiveRuns(deps: AppDeps): ActiveRuns {
         );
       }
       const { reason } = run.soon.signal;
-      if (mode !== 'pause' && reason instanceof PauseWanted) reason.recall();
-      run.soon.abort(mode === 'pause' ? new PauseWanted() : cancelledError());
+      if (mode !== 'pause' && reason instanceof PauseRequest) reason.withdraw();
+      run.soon.abort(mode === 'pause' ? new PauseRequest() : cancelledError());
       if (mode === 'now') run.now.abort(cancelledError());
     },
     close,

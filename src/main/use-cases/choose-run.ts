@@ -1,7 +1,7 @@
 import { MusterError } from '../../shared/model/error.ts';
 import { type RunId, runIdSchema } from '../../shared/model/ids.ts';
 import type { Run, RunStatus, SavedStep } from '../../shared/model/run.ts';
-import { upCommand } from '../../shared/rules/limit-text.ts';
+import { restartCommand } from '../../shared/rules/limit-text.ts';
 import type { AppDeps } from './deps.ts';
 import { clusterNamed } from './sites.ts';
 
@@ -27,7 +27,7 @@ export function chooseRun(deps: ChooseDeps, what: string | null): Run {
   const undone = rolledBackSince(deps.journal, run);
   if (undone !== null) {
     throw new MusterError('run-mismatch', `Run ${undone} was rolled back after run ${run.id} started.`, {
-      fix: `Its completed steps may no longer be valid. Start a new run: ${upCommand(run.plan)}`,
+      fix: `Its completed steps may no longer be valid. Start a new run: ${restartCommand(run.plan)}`,
     });
   }
   if (canGoOn.includes(run.status)) return run;
@@ -80,5 +80,5 @@ function instead({ status, plan }: Run): string {
   if (status === 'needs-attention')
     return `Continue the rollback, with --only-failed or --to if you used it: muster rollback ${plan.clusterName}`;
   if (canGoOn.includes(status)) return `Go on with that one: muster resume ${plan.clusterName}`;
-  return `Start a new run: ${upCommand(plan)}`;
+  return `Start a new run: ${restartCommand(plan)}`;
 }

@@ -4,7 +4,7 @@ import type { Run } from '../../shared/model/run.ts';
 import { withCommand } from '../../shared/rules/cleanup-text.ts';
 import { traitsOf } from '../../shared/rules/distributions.ts';
 import { hasOtherKey, isUnreachable } from '../../shared/rules/unreachable.ts';
-import type { Cleanups } from '../orchestrator/engine/node-life.ts';
+import type { Cleanups } from '../orchestrator/engine/node-statuses.ts';
 import type { Desired } from '../orchestrator/engine/phase.ts';
 import type { CallContext } from '../platform/call-context.ts';
 import { isoNow } from '../platform/clock.ts';
@@ -66,7 +66,7 @@ export async function nodesToClean(
 /** Saves what a run leaves on hosts that it continues without. */
 export function cleanupsOf(
   { stores, clock }: Pick<AppDeps, 'stores' | 'clock'>,
-  { run, rollsBack }: { readonly run: Pick<Run, 'id'>; readonly rollsBack: boolean },
+  { run, rollsBack }: { readonly run: Pick<Run, 'id' | 'operation'>; readonly rollsBack: boolean },
   { cluster }: Desired,
 ): Cleanups {
   return {
@@ -79,7 +79,7 @@ export function cleanupsOf(
         hostname: node.hostname,
         clusterName: cluster.name,
         runId: run.id,
-        operation: rollsBack ? 'rollback' : 'uninstall',
+        operation: rollsBack ? 'rollback' : run.operation,
         remains: rollsBack
           ? `the changes of run ${run.id}`
           : `${title} (${node.role ?? 'node'}) with its data in ${cluster.dataDir}`,

@@ -1,9 +1,9 @@
 import type { HostFacts } from '../../shared/model/facts.ts';
 import type { Finding } from '../../shared/model/finding.ts';
 import { type NodeId, runIdSchema } from '../../shared/model/ids.ts';
-import type { LookLine } from '../../shared/model/look.ts';
+import type { DryRunLine } from '../../shared/model/look.ts';
 import type { Plan } from '../../shared/model/plan.ts';
-import { type LookResult, lookAhead } from '../orchestrator/engine/look-ahead.ts';
+import { type DryRunOutcome, executeDryRun } from '../orchestrator/engine/dry-run.ts';
 import type { PreviewTools } from '../orchestrator/engine/phase.ts';
 import { createLiveCluster } from '../orchestrator/waits/live-cluster.ts';
 import type { CallContext } from '../platform/call-context.ts';
@@ -16,7 +16,7 @@ import { nodeKnown, PARALLEL_HOSTS, POLL_MS, settingsComparer } from './run-tool
 import { planRun, requireSecrets, type StartRequest } from './runs.ts';
 
 /** What a dry run came to. */
-export interface DryRunResult extends LookResult {
+export interface DryRunResult extends DryRunOutcome {
   readonly plan: Plan;
   /** What the preflight found, where it got that far. */
   readonly findings: readonly Finding[];
@@ -31,7 +31,7 @@ export async function dryRun(
   ctx: CallContext,
   deps: AppDeps,
   request: StartRequest,
-  onLine: (line: LookLine) => void,
+  onLine: (line: DryRunLine) => void,
 ): Promise<DryRunResult> {
   await deps.playbooks.check();
   const reading = await planRun(ctx, deps, request);
@@ -44,7 +44,7 @@ export async function dryRun(
     return tools.checkPlaybook(checking, playbook, onTask);
   };
   try {
-    const looked = await lookAhead(ctx, plan, operation, {
+    const looked = await executeDryRun(ctx, plan, operation, {
       tools: { ...tools, checkPlaybook },
       pollMs: POLL_MS,
       parallel: PARALLEL_HOSTS,
@@ -91,7 +91,7 @@ export function previewTools(
     clusterAccess,
     liveCluster: createLiveCluster({ desired, clusterAccess, nodeById }),
     nodeById,
-    recordFacts: (id, seen) => void facts.set(id, seen),
+    saveFacts: (id, seen) => void facts.set(id, seen),
     reportFindings: (found) => {
       findings = found;
     },

@@ -4,7 +4,8 @@ import { MusterError } from '../../shared/model/error.ts';
 import type { NodeId } from '../../shared/model/ids.ts';
 import type { Node } from '../../shared/model/node.ts';
 import type { ResumeChangeName, Run } from '../../shared/model/run.ts';
-import { restingStatus } from '../orchestrator/engine/execute-rollback.ts';
+import { statusBeforeRollback } from '../orchestrator/engine/execute.ts';
+import { repeats } from '../orchestrator/engine/phase.ts';
 import {
   checkAccepted,
   type ResumeChange,
@@ -12,14 +13,13 @@ import {
   resumeChanges,
   resumePoint,
 } from '../orchestrator/engine/resume-check.ts';
-import { hostsSkippedBefore } from '../orchestrator/engine/skip-hosts.ts';
 import {
-  isSettled,
-  pauseAnswered,
+  hostsSkippedBefore,
+  isComplete,
+  pausedBefore,
   type RunState,
   readRunState,
-  repeats,
-} from '../orchestrator/engine/standing.ts';
+} from '../orchestrator/engine/run-state.ts';
 import { operations } from '../orchestrator/operations/index.ts';
 import type { CallContext } from '../platform/call-context.ts';
 import { appVersion } from '../platform/version.ts';
@@ -33,7 +33,7 @@ import { editedSiteFile, siteFileReadAt } from './site-file-read.ts';
 import { clusterById } from './sites.ts';
 import { withoutHosts } from './skipped-hosts.ts';
 
-export { isSettled } from '../orchestrator/engine/standing.ts';
+export { isComplete as isSettled } from '../orchestrator/engine/run-state.ts';
 
 export interface ResumeRequest {
   /** Id of a run or name of a cluster; null for the only run that can go on. */
@@ -57,7 +57,7 @@ export interface ResumeOffer {
   /** What is not as it was when the plan was made; from {@link readResume} all of it is accepted. */
   readonly changes: readonly ResumeChange[];
   readonly reading: DesiredReading;
-  readonly standing: RunState;
+  readonly state: RunState;
   /** Nodes that were taken back and come back in. */
   readonly returning: readonly NodeId[];
   /** Hosts that it will still uninstall; null for a run that deletes no cluster. */
@@ -76,12 +76,12 @@ export async function readResume(
 ): Promise<ResumeOffer> {
   const offer = await lookAtResume(ctx, deps, what);
   if (seen !== null) requireSeenOffer(offer, seen);
-  const { run, changes, standing, reading } = offer;
+  const { run, changes, state, reading } = offer;
   checkAccepted(run.plan, changes, accept);
   const desired = await withoutHosts(ctx, deps, reading.desired, {
     names: without,
-    before: hostsSkippedBefore(run.plan, standing.steps.values()),
-    removesCluster: operations[run.operation].deletesCluster === true,
+    before: hostsSkippedBefore(run.plan, state.steps.values()),
+    removesCluster: operations[run.operation].deletesCluster,
   });
   if (newCluster !== undefined) checkTypedName(run.plan.clusterName, newCluster);
   const mayCreateCluster = newCluster !== undefined || run.plan.mayCreateCluster;
@@ -103,16 +103,16 @@ export async function lookAtResume(
   const { siteId } = clusterById(deps, run.clusterId);
   const returning = returningNodes(deps, run, siteFileReadAt(deps, siteId));
   const read = await readDesired(ctx, deps, run.clusterId, {
-    withoutBundle: run.operation === 'uninstall',
+    withoutBundle: !operations[run.operation].needsBundle,
     returning,
   });
   const reading = { ...read, desired: { ...read.desired, limit: run.plan.limit } };
   const changes = resumeChanges({
     run,
     operation: operations[run.operation],
-    standing,
+    state: standing,
     desired: reading.desired,
-    left: removedNodes(deps, run).filter(({ id }) => !returning.includes(id)),
+    removedNodes: removedNodes(deps, run).filter(({ id }) => !returning.includes(id)),
     here: {
       version: appVersion,
       host: deps.owner.host,
@@ -120,7 +120,7 @@ export async function lookAtResume(
     },
   });
   const uninstalls = hostsToUninstall(deps, run, standing);
-  return { run, point: resumePoint(run, standing), changes, reading, standing, returning, uninstalls };
+  return { run, point: resumePoint(run, standing), changes, reading, state: standing, returning, uninstalls };
 }
 
 function hostsToUninstall(
@@ -129,12 +129,12 @@ function hostsToUninstall(
   standing: RunState,
 ): ResumeOffer['uninstalls'] {
   const { deletesCluster, phases } = operations[operation];
-  if (deletesCluster !== true) return null;
+  if (!deletesCluster) return null;
   const changing = new Set(phases.filter((phase) => !repeats(phase)).map(({ id }) => id));
   const left = plan.phases
     .filter(({ id }) => changing.has(id))
     .flatMap(({ batches }) => batches.flat())
-    .filter(({ id }) => !isSettled(standing, id));
+    .filter(({ id }) => !isComplete(standing, id));
   return left.flatMap(({ nodeId }) =>
     nodeId === null ? [] : [stores.nodes.byId(nodeId)?.hostname ?? nodeId],
   );
@@ -148,9 +148,16 @@ export function resumePreview(offer: ResumeOffer): ResumePreview {
   const phases = run.plan.phases.length;
   const told = changes.map(({ name, what, details }) => ({ name, what, details: [...details] }));
   if (point === null) return { point, changes: told, uninstalls, seen };
-  const { phase, number, step, settledSteps, allSteps } = point;
+  const { phase, number, step, completedSteps, totalSteps } = point;
   return {
-    point: { phase: phase.title, number, phases, step: step.title, settledSteps, allSteps },
+    point: {
+      phase: phase.title,
+      number,
+      phases,
+      step: step.title,
+      completedSteps: completedSteps,
+      totalSteps: totalSteps,
+    },
     changes: told,
     uninstalls,
     seen,
@@ -178,20 +185,24 @@ function requireSeenOffer(offer: ResumeOffer, seen: string): void {
  * @throws MusterError `run-locked` while another run has the cluster, `ansible-missing`, `secret-sealed`. Nothing has been changed then.
  */
 export async function resumeRun(ctx: CallContext, deps: AppDeps, offer: ResumeOffer): Promise<StartedRun> {
-  const { run, standing, returning, changes } = offer;
+  const { run, state, returning, changes } = offer;
   await deps.playbooks.check();
   await requireSecrets(ctx, deps, run.operation);
-  deps.journal.adopt(run.id, deps.owner, offer.reading.desired.mayCreateCluster);
+  deps.journal.claim(run.id, 'running', deps.owner, offer.reading.desired.mayCreateCluster);
   try {
     recordResume(deps, run, changes);
     reopenNodes(deps, run, returning);
   } catch (error) {
-    deps.journal.settleRun(run.id, restingStatus(run), run.error);
+    deps.journal.finishRun(run.id, statusBeforeRollback(run), run.error);
     throw error;
   }
   const reading = { ...offer.reading, operation: operations[run.operation] };
-  const goesPast = pauseAnswered(run, standing);
-  return { runId: run.id, plan: run.plan, finished: walkRun(ctx, deps, { run, reading, goesPast }) };
+  const goesPast = pausedBefore(run, state);
+  return {
+    runId: run.id,
+    plan: run.plan,
+    finished: walkRun(ctx, deps, { run, reading, resumesAfterPause: goesPast }),
+  };
 }
 
 /** What was accepted is kept with the run: whoever reads its log later sees on what it went on. */

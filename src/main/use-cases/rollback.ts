@@ -9,16 +9,11 @@ import {
 import type { Run, StepBefore } from '../../shared/model/run.ts';
 import { severalClusters } from '../../shared/rules/preflight/membership.ts';
 import { isUnreachable } from '../../shared/rules/unreachable.ts';
-import {
-  executeRollback,
-  type RollbackWork,
-  restingStatus,
-} from '../orchestrator/engine/execute-rollback.ts';
-import { type FirstVerdict, firstLook } from '../orchestrator/engine/first-look.ts';
+import { type PrecheckResult, precheck, waitUntilMet } from '../orchestrator/engine/checks.ts';
+import { executeRollback, type Rollback, statusBeforeRollback } from '../orchestrator/engine/execute.ts';
 import { isSelected } from '../orchestrator/engine/limit.ts';
 import type { ChangingPhase, Desired, Phase, ReadTools, UndoStep } from '../orchestrator/engine/phase.ts';
-import { settle } from '../orchestrator/engine/settle.ts';
-import { isSkipped } from '../orchestrator/engine/skip-hosts.ts';
+import { isSkipped } from '../orchestrator/engine/run-state.ts';
 import { operations } from '../orchestrator/operations/index.ts';
 import { serversOf, targetOf } from '../orchestrator/phases/steps.ts';
 import { playbookFinished } from '../orchestrator/waits/playbook-finished.ts';
@@ -67,7 +62,7 @@ export function readRollback(
   const undo = stepsToUndo(chosen.plan);
   const touchesHosts = undo.some(({ phaseId }) => {
     const phase = phaseNamed(chosen.run, phaseId);
-    return phase?.kind === 'change' && phase.touches === 'hosts';
+    return phase?.kind === 'change' && phase.changes === 'hosts';
   });
   return { ...chosen, touchesHosts, isOpen: undo.length > 0 || chosen.run.status === 'needs-attention' };
 }
@@ -97,13 +92,13 @@ export async function startRollback(
   const reading = await readWithout(ctx, deps, offer, without);
   if (touchesHosts) await requireOneCluster(ctx, deps, reading.desired);
   await requireNewest(deps, run.id);
-  deps.journal.beginRollback(run.id, deps.owner);
+  deps.journal.claim(run.id, 'rolling-back', deps.owner);
   const at = isoNow(deps.clock);
   try {
     checkStillSo(deps, offer);
     recordAct(deps, { what: 'roll back run', ...auditedRun(run), at });
   } catch (error) {
-    deps.journal.settleRun(run.id, restingStatus(run), run.error);
+    deps.journal.finishRun(run.id, statusBeforeRollback(run), run.error);
     throw error;
   }
   const evidence = evidenceDirectory(deps, run.id, at);
@@ -114,7 +109,7 @@ export async function startRollback(
   const selected = reached
     .filter((node) => isSelected(run.plan, node))
     .map((node) => targetOf(desired, node));
-  const work: RollbackWork = {
+  const work: Rollback = {
     run,
     plan,
     operation: operations[run.operation],
@@ -159,8 +154,8 @@ async function waitForPlaybooks(
         throw error;
       });
       if (runner === null) return;
-      await settle(limited, {
-        look: (looking) => playbookFinished(looking, runner),
+      await waitUntilMet(limited, {
+        check: (looking) => playbookFinished(looking, runner),
         pollMs: POLL_MS,
         onWait: ({ waitingFor, lastReason }) => ctx.log.warn(`Waiting for ${waitingFor}: ${lastReason}`),
       });
@@ -219,11 +214,11 @@ export async function lookBack(
     const before = rows.get(item.stepId)?.before ?? {};
     const verdict = await oneLook(ctx, phase, item, { tools, before });
     switch (verdict.state) {
-      case 'holds':
+      case 'met':
         return { item, look: 'already-gone', text: verdict.evidence };
-      case 'not-yet':
+      case 'pending':
         return { item, look: 'would-be-taken-back', text: verdict.reason };
-      case 'broken':
+      case 'failed':
       case 'unknown':
         return { item, look: 'cannot-tell', text: verdict.error.message };
     }
@@ -235,7 +230,7 @@ async function oneLook(
   { rollback }: ChangingPhase,
   item: RollbackItem,
   { tools, before }: { readonly tools: ReadTools; readonly before: StepBefore },
-): Promise<FirstVerdict> {
+): Promise<PrecheckResult> {
   if (rollback === undefined) throw new Error(`phase ${item.phaseId} has no way back`);
   const { stepId: id, nodeId, title } = item;
   const step: UndoStep = {
@@ -243,10 +238,10 @@ async function oneLook(
     nodeId,
     title,
     node: nodeId === null ? null : tools.nodeById(nodeId),
-    actedAt: null,
+    appliedAt: null,
     before,
   };
-  return firstLook(ctx, (looking) => rollback.isUndone(looking, step, tools), POLL_MS);
+  return precheck(ctx, (looking) => rollback.isUndone(looking, step, tools), POLL_MS);
 }
 
 /** Nodes that were taken out half-way are still part of the way back, and of how the others are reached. */

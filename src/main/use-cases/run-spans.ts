@@ -1,6 +1,6 @@
 import type { RunSpans } from '../../shared/contract/runs.ts';
 import type { ClusterId } from '../../shared/model/ids.ts';
-import type { OperationId } from '../../shared/model/plan.ts';
+import type { OperationId } from '../../shared/operations/index.ts';
 import type { PastRun } from '../ports/journal.ts';
 import type { AppDeps } from './deps.ts';
 import { span } from './run-history.ts';

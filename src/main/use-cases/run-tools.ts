@@ -3,9 +3,9 @@ import type { NodeId } from '../../shared/model/ids.ts';
 import type { Node } from '../../shared/model/node.ts';
 import type { Plan } from '../../shared/model/plan.ts';
 import type { Run } from '../../shared/model/run.ts';
-import type { ExecuteDeps } from '../orchestrator/engine/execute-run.ts';
-import { createNodeLife } from '../orchestrator/engine/node-life.ts';
+import { createNodeStatuses } from '../orchestrator/engine/node-statuses.ts';
 import type { Desired, WriteTools } from '../orchestrator/engine/phase.ts';
+import type { EngineDeps } from '../orchestrator/engine/run-batch.ts';
 import { createLiveCluster } from '../orchestrator/waits/live-cluster.ts';
 import type { CallContext } from '../platform/call-context.ts';
 import { isoNow } from '../platform/clock.ts';
@@ -40,7 +40,7 @@ export async function withRunTools<T>(
   ctx: CallContext,
   deps: AppDeps,
   { run, reading, rollsBack = false }: RunReading,
-  work: (ctx: CallContext, execution: ExecuteDeps) => Promise<T>,
+  work: (ctx: CallContext, execution: EngineDeps) => Promise<T>,
 ): Promise<T> {
   const { journal, stores, clock, vault } = deps;
   const unwritable = new AbortController();
@@ -76,7 +76,7 @@ export async function withRunTools<T>(
         journal,
         clusters: stores.clusters,
         tools: toolsFor(deps, run, reading, lock),
-        life: createNodeLife({
+        nodeStatuses: createNodeStatuses({
           nodes: stores.nodes,
           cleanups: cleanupsOf(deps, { run, rollsBack }, reading.desired),
           journal,
@@ -84,7 +84,7 @@ export async function withRunTools<T>(
           clock,
         }),
         crash: deps.crash,
-        letGo: (working) => lock.release(working),
+        releaseLock: (working) => lock.release(working),
         pollMs: POLL_MS,
         parallel: PARALLEL_HOSTS,
       },
@@ -121,7 +121,7 @@ export function toolsFor(
     vault: deps.vault,
     stores,
     nodeById: (id) => nodeKnown(deps, id),
-    recordFacts: (id, facts) => stores.nodes.setFacts(id, facts),
+    saveFacts: (id, facts) => stores.nodes.setFacts(id, facts),
     reportFindings: (findings) => {
       stores.findings.replace(run.id, findings);
       journal.append(

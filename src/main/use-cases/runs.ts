@@ -2,17 +2,16 @@ import type { PlanRequest } from '../../shared/contract/runs.ts';
 import { MusterError } from '../../shared/model/error.ts';
 import type { Finding } from '../../shared/model/finding.ts';
 import { type ClusterId, type NodeId, type RunId, runIdSchema } from '../../shared/model/ids.ts';
-import type { OperationId, Plan } from '../../shared/model/plan.ts';
+import type { Plan } from '../../shared/model/plan.ts';
 import type { Run } from '../../shared/model/run.ts';
+import type { OperationId } from '../../shared/operations/index.ts';
 import { judgePreflight } from '../../shared/rules/preflight/judge.ts';
 import { judgeLimit } from '../../shared/rules/preflight/limit.ts';
-import { executeRun, type RunResult } from '../orchestrator/engine/execute-run.ts';
+import { executeRun, type RunResult } from '../orchestrator/engine/execute.ts';
 import { resolveLimit } from '../orchestrator/engine/limit.ts';
-import { makePlan } from '../orchestrator/engine/make-plan.ts';
+import { defaultRunOptions, makePlan, type RunOptions } from '../orchestrator/engine/make-plan.ts';
 import type { Operation } from '../orchestrator/engine/phase.ts';
-import { defaultRunOptions, type RunOptions } from '../orchestrator/engine/wishes.ts';
 import { operations } from '../orchestrator/operations/index.ts';
-import { defaultDeadlines } from '../orchestrator/phases/deadlines.ts';
 import type { CallContext } from '../platform/call-context.ts';
 import { isoNow } from '../platform/clock.ts';
 import { newId } from '../platform/ids.ts';
@@ -63,7 +62,8 @@ export function requireTypedName(
   { clusterId, operation }: Pick<StartRequest, 'clusterId' | 'operation'>,
   typed: string,
 ): void {
-  if (operations[operation].deletesCluster === true) checkTypedName(clusterById(deps, clusterId).name, typed);
+  if (operations[operation].confirmation === 'cluster-name')
+    checkTypedName(clusterById(deps, clusterId).name, typed);
 }
 
 /** @throws MusterError `bad-input` unless what was typed is the name of the cluster. */
@@ -82,8 +82,8 @@ export function checkTypedName(clusterName: string, typed: string): void {
 export function skippablePhases(
   operation: OperationId,
 ): readonly { readonly phaseId: string; readonly question: string }[] {
-  return operations[operation].phases.flatMap(({ id, skippable }) =>
-    skippable === undefined ? [] : [{ phaseId: id, question: skippable }],
+  return operations[operation].phases.flatMap(({ id, skipWarning }) =>
+    skipWarning === undefined ? [] : [{ phaseId: id, question: skipWarning }],
   );
 }
 
@@ -101,15 +101,15 @@ export async function planRun(
   deps: AppDeps,
   request: StartRequest,
 ): Promise<PlannedReading> {
-  const withoutBundle = request.operation === 'uninstall';
-  const returning = withoutBundle ? await nodesToClean(ctx, deps, request.clusterId) : [];
-  const read = await readDesired(ctx, deps, request.clusterId, { withoutBundle, returning });
   const operation = operations[request.operation];
+  const withoutBundle = !operation.needsBundle;
+  const returning = operation.deletesCluster ? await nodesToClean(ctx, deps, request.clusterId) : [];
+  const read = await readDesired(ctx, deps, request.clusterId, { withoutBundle, returning });
   const limit = request.limit && resolveLimit(operation, read.desired, request.limit);
   const desired = await withoutHosts(ctx, deps, read.desired, {
     names: request.without ?? [],
     before: new Set(),
-    removesCluster: operation.deletesCluster === true,
+    removesCluster: operation.deletesCluster,
   });
   const { newCluster } = request;
   if (newCluster !== undefined) checkTypedName(desired.cluster.name, newCluster);
@@ -123,9 +123,8 @@ export async function planRun(
       ...missingBundle(reading, withoutBundle),
       ...judgeLimit({ ...desired, nodes: unchecked }, limit),
     ],
-    deadlines: defaultDeadlines,
     madeAt: isoNow(deps.clock),
-    wishes: request.wishes ?? defaultRunOptions,
+    options: request.wishes ?? defaultRunOptions,
   });
   return { ...reading, plan, operation, returning };
 }
@@ -177,7 +176,7 @@ export async function requireSecrets(
   { vault }: { readonly vault: Pick<AppDeps['vault'], 'requireKey'> },
   operation: OperationId,
 ): Promise<void> {
-  if (operation === 'install') await vault.requireKey(ctx);
+  if (operations[operation].needsSecrets) await vault.requireKey(ctx);
 }
 
 /** Removed nodes that a run works on again wait for it. */
@@ -197,16 +196,16 @@ export interface RunToWalk {
   readonly run: Run;
   readonly reading: DesiredReading & { readonly operation: Operation };
   /** Id of the phase whose pause was answered. */
-  readonly goesPast?: string | null;
+  readonly resumesAfterPause?: string | null;
 }
 
 /** Walks a run from where it stands. Never rejects for a failed step. */
 export async function walkRun(
   ctx: CallContext,
   deps: AppDeps,
-  { run, reading, goesPast = null }: RunToWalk,
+  { run, reading, resumesAfterPause = null }: RunToWalk,
 ): Promise<RunResult> {
   return withRunTools(ctx, deps, { run, reading }, (working, execution) =>
-    executeRun(working, run, reading.operation, { ...execution, goesPast }),
+    executeRun(working, run, reading.operation, { ...execution, resumesAfterPause }),
   );
 }

@@ -5,7 +5,7 @@ import type { Node } from '../../shared/model/node.ts';
 import { quorumOf } from '../../shared/rules/quorum.ts';
 import { hasOtherKey, isUnreachable, unreachableHosts } from '../../shared/rules/unreachable.ts';
 import type { Desired, LiveCluster } from '../orchestrator/engine/phase.ts';
-import { hostsSkippedBefore } from '../orchestrator/engine/skip-hosts.ts';
+import { hostsSkippedBefore } from '../orchestrator/engine/run-state.ts';
 import { countsForMajority } from '../orchestrator/phases/lock-cluster.ts';
 import { serversOf } from '../orchestrator/phases/steps.ts';
 import { createLiveCluster } from '../orchestrator/waits/live-cluster.ts';
@@ -47,9 +47,9 @@ export async function withoutHosts(
   );
   // Only the cluster can tell that a host with another key is gone.
   const doubt = doubts.find((error) => error !== null);
-  if (doubt !== undefined && !live.answers && !removesCluster) throw doubt;
+  if (doubt !== undefined && !live.isReachable && !removesCluster) throw doubt;
   if (!removesCluster) requireMajority(reduced, live);
-  if (live.answers) requireNotReady(live, cluster, named);
+  if (live.isReachable) requireNotReady(live, cluster, named);
   else if (!removesCluster) requireInitialServer(reduced, live.reason);
   return reduced;
 }
@@ -114,7 +114,7 @@ async function requireSilent(
 
 /** A host behind a broken cable runs on: the cluster still hears from it. */
 function requireNotReady(
-  live: Extract<LiveCluster, { answers: true }>,
+  live: Extract<LiveCluster, { isReachable: true }>,
   { name }: Cluster,
   named: readonly Node[],
 ): void {

@@ -3,8 +3,10 @@ import type { FleetSnapshot } from '../../shared/contract/fleet.ts';
 import type { PlanRequest, RunWishesInput } from '../../shared/contract/runs.ts';
 import type { WireError } from '../../shared/model/error.ts';
 import type { ClusterId, NodeId, RunId } from '../../shared/model/ids.ts';
-import type { OperationId, Plan } from '../../shared/model/plan.ts';
+import type { Plan } from '../../shared/model/plan.ts';
 import { isBusy as isBusyRun } from '../../shared/model/run.ts';
+import type { OperationId } from '../../shared/operations/index.ts';
+import { operationInfo } from '../../shared/operations/index.ts';
 import type { QuickFix } from '../../shared/rules/fix.ts';
 import { type VotesRow, votesOnTheWay } from '../../shared/rules/votes.ts';
 import type { Connection } from '../api/connection.ts';
@@ -57,7 +59,7 @@ export function PlanPage({
 }: PlanPageProps) {
   const state = useConnection(connection);
   const client = state.status === 'open' ? state.client : null;
-  const canLimit = operation === 'install';
+  const canLimit = operationInfo(operation).options.includes('limit');
   const [wishes, setWishes] = useState<RunWishesInput>(
     canLimit ? { ...defaultRunOptions, limit } : defaultRunOptions,
   );
@@ -178,5 +180,5 @@ function clusterOn(fleet: FleetSnapshot | null, clusterId: ClusterId, plan: Plan
 }
 
 function fileNameOf(name: string, operation: OperationId): string {
-  return `${name}-${text.operation[operation]}-plan.txt`.toLowerCase().replace(/[^\w.-]+/g, '-');
+  return `${name}-${operationInfo(operation).title}-plan.txt`.toLowerCase().replace(/[^\w.-]+/g, '-');
 }

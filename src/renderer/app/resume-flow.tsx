@@ -1,6 +1,6 @@
 import type { WireError } from '../../shared/model/error.ts';
 import type { RunId } from '../../shared/model/ids.ts';
-import type { OperationId } from '../../shared/model/plan.ts';
+import type { OperationId } from '../../shared/operations/index.ts';
 import type { QuickFix } from '../../shared/rules/fix.ts';
 import type { Connection } from '../api/connection.ts';
 import { ResumeDialog } from '../features/run/resume-dialog.tsx';

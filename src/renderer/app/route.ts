@@ -8,7 +8,9 @@ import {
   runIdSchema,
   type SiteId,
 } from '../../shared/model/ids.ts';
-import type { OperationId } from '../../shared/model/plan.ts';
+import { operationIdSchema } from '../../shared/model/plan.ts';
+import type { OperationId } from '../../shared/operations/index.ts';
+import { defaultOperation } from '../../shared/operations/index.ts';
 import { fromPercent } from '../../shared/rules/percent.ts';
 
 /** Where the window is; kept in the address, so that a reload comes back to it. */
@@ -16,7 +18,7 @@ export type Route =
   | { readonly screen: 'fleet' | 'history' | 'audit' | 'about' | 'components' | 'open' }
   | { readonly screen: 'topology'; readonly clusterId: ClusterId }
   /** An install, where nothing else is said. */
-  | { readonly screen: 'plan'; readonly clusterId: ClusterId; readonly operation?: 'uninstall' }
+  | { readonly screen: 'plan'; readonly clusterId: ClusterId; readonly operation?: OperationId }
   | { readonly screen: 'run'; readonly runId: RunId }
   /** A cluster or a site; with a node, a terminal is opened on it. */
   | { readonly screen: 'terminals'; readonly placeId: string; readonly nodeId: NodeId | null };
@@ -28,7 +30,7 @@ const sheets = ['history', 'audit', 'about', 'components', 'open'] as const;
 export function routeOf(hash: string): Route {
   const sheet = sheets.find((name) => hash === `#/${name}`);
   if (sheet !== undefined) return { screen: sheet };
-  return terminalsRoute(hash) ?? uninstallRoute(hash) ?? sheetRoute(hash);
+  return terminalsRoute(hash) ?? operationRoute(hash) ?? sheetRoute(hash);
 }
 
 function terminalsRoute(hash: string): Route | null {
@@ -40,10 +42,11 @@ function terminalsRoute(hash: string): Route | null {
     : { screen: 'terminals', placeId, nodeId: nodeId.success ? nodeId.data : null };
 }
 
-function uninstallRoute(hash: string): Route | null {
-  const [, name = ''] = /^#\/plan\/([^/]+)\/uninstall$/.exec(hash) ?? [];
+function operationRoute(hash: string): Route | null {
+  const [, name = '', id] = /^#\/plan\/([^/]+)\/([^/]+)$/.exec(hash) ?? [];
+  const operation = operationIdSchema.safeParse(id);
   const clusterId = clusterIdSchema.safeParse(fromPercent(name) ?? '');
-  return clusterId.success ? { screen: 'plan', clusterId: clusterId.data, operation: 'uninstall' } : null;
+  return clusterId.success && operation.success ? planRoute(clusterId.data, operation.data) : null;
 }
 
 function sheetRoute(hash: string): Route {
@@ -59,7 +62,7 @@ function sheetRoute(hash: string): Route {
 
 /** Where the plan of an operation is. */
 export function planRoute(clusterId: ClusterId, operation: OperationId): Route {
-  return { screen: 'plan', clusterId, ...(operation === 'uninstall' && { operation }) };
+  return { screen: 'plan', clusterId, ...(operation !== defaultOperation && { operation }) };
 }
 
 /** The address of a route. */

@@ -2,6 +2,7 @@ import { lazy, Suspense, useState } from 'react';
 import { useStore } from 'zustand';
 import type { WireError } from '../../shared/model/error.ts';
 import type { ClusterId } from '../../shared/model/ids.ts';
+import { defaultOperation } from '../../shared/operations/index.ts';
 import type { QuickFix } from '../../shared/rules/fix.ts';
 import type { Connection } from '../api/connection.ts';
 import type { ReadableFile } from '../features/site-file/read-text.ts';
@@ -89,7 +90,7 @@ export function ScreenOfRoute({
         <PlanPage
           key={`${route.clusterId} ${route.operation ?? ''}`}
           clusterId={route.clusterId}
-          operation={route.operation ?? 'install'}
+          operation={route.operation ?? defaultOperation}
           onOperation={(operation) => go(planRoute(route.clusterId, operation))}
           fleet={live.known}
           connection={connection}

@@ -2,7 +2,7 @@ import { useCallback, useEffect, useRef, useState } from 'react';
 import type { LookNews, PlanRequest, RunSpans, ShownPlan } from '../../shared/contract/runs.ts';
 import { toWireError, type WireError } from '../../shared/model/error.ts';
 import type { ClusterId } from '../../shared/model/ids.ts';
-import type { OperationId } from '../../shared/model/plan.ts';
+import type { OperationId } from '../../shared/operations/index.ts';
 import type { Client, OpenStream } from '../api/client.ts';
 import type { Look } from '../features/plan/look-verdict.ts';
 import { notConnected } from './use-connection.ts';

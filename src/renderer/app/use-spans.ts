@@ -11,9 +11,9 @@ export function useSpans(connection: Connection, run: RunSnapshot | undefined): 
   const clusterId = run?.run.clusterId;
   const operation = run?.run.operation;
   useEffect(() => {
-    if (client === null || clusterId === undefined) return;
+    if (client === null || clusterId === undefined || operation === undefined) return;
     let gone = false;
-    client.call('runs.spans', { clusterId, operation: operation ?? 'install' }).then(
+    client.call('runs.spans', { clusterId, operation }).then(
       (told) => gone || setSpans(told),
       () => undefined,
     );

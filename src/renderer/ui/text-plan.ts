@@ -4,7 +4,6 @@ import { count } from './count.ts';
 export const planText = {
   title: 'Plan',
   heading: (operation: string, cluster: string) => `${operation} ${cluster}`,
-  operations: { install: 'Install', uninstall: 'Uninstall' },
   operationList: 'What is planned',
   frozen: (at: string) => `frozen ${at}`,
   making: 'Reading what is wanted and checking every file of the bundle.',
@@ -73,14 +72,14 @@ export const planText = {
         ? `${count(findings, 'finding blocks', 'findings block')}`
         : `${count(steps, 'step would stop it', 'steps would stop it')}`,
     looking: (span: string) => `looking, ${span}`,
-    summary: (n: { alreadySo: number; wouldChange: number; unknown: number }) =>
-      `${n.wouldChange} would change · ${n.alreadySo} already so · ${n.unknown} cannot be told yet`,
+    summary: (n: { unchanged: number; wouldChange: number; unknown: number }) =>
+      `${n.wouldChange} would change · ${n.unchanged} already so · ${n.unknown} cannot be told yet`,
     foreseen: {
-      seen: 'seen',
-      'already-so': 'already so',
+      passed: 'passed',
+      unchanged: 'already so',
       'would-change': 'would change',
       unknown: 'cannot be told yet',
-      'left-out': 'left out',
+      skipped: 'left out',
       failed: 'would stop here',
     },
     cluster: 'cluster',

@@ -78,7 +78,6 @@ export const text = {
   nodeStatus: node,
   runStatus: run,
   distribution: { rke2: 'RKE2', k3s: 'K3s' },
-  operation: { install: 'Install', uninstall: 'Uninstall' },
   origin: { created: 'created', registered: 'adopted' },
 
   fresh: {
@@ -284,10 +283,6 @@ export const text = {
   },
 
   resume: {
-    title: {
-      install: (cluster: string) => `Resume installing ${cluster}`,
-      uninstall: (cluster: string) => `Resume UNINSTALLING ${cluster}`,
-    },
     making: 'Comparing the plan with the current settings…',
     at: (phase: string, n: number, of: number) => `Continues in phase ${n} of ${of}, ${phase}.`,
     step: (step: string) => `First step: ${step}.`,

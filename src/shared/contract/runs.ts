@@ -3,7 +3,7 @@ import { wireErrorSchema } from '../model/error.ts';
 import { runEventSchema } from '../model/event.ts';
 import { findingSchema } from '../model/finding.ts';
 import { clusterIdSchema, runIdSchema, stepIdSchema } from '../model/ids.ts';
-import { lookLineSchema, lookSummarySchema } from '../model/look.ts';
+import { dryRunLineSchema, dryRunSummarySchema } from '../model/look.ts';
 import { nodeSchema } from '../model/node.ts';
 import { operationIdSchema, planSchema } from '../model/plan.ts';
 import { reportFormatSchema } from '../model/report.ts';
@@ -15,6 +15,7 @@ import {
   runSchema,
   runStepSchema,
 } from '../model/run.ts';
+import { defaultOperation } from '../operations/index.ts';
 import { command, query, stream } from './entry.ts';
 
 /** A run without its plan and without the process that owns it. */
@@ -67,8 +68,8 @@ export const resumePreviewSchema = z.object({
       number: z.number().int(),
       phases: z.number().int(),
       step: z.string(),
-      settledSteps: z.number().int(),
-      allSteps: z.number().int(),
+      completedSteps: z.number().int(),
+      totalSteps: z.number().int(),
     })
     .nullable(),
   /** Each has to be accepted by name. */
@@ -120,7 +121,7 @@ export type RunWishesInput = z.infer<typeof runWishesSchema>;
 /** Which run is planned. */
 export const planRequestSchema = z.object({
   clusterId: clusterIdSchema,
-  operation: operationIdSchema.default('install'),
+  operation: operationIdSchema.default(defaultOperation),
   wishes: runWishesSchema.prefault({}),
 });
 export type PlanRequest = z.infer<typeof planRequestSchema>;
@@ -144,11 +145,11 @@ export type RunSpans = z.infer<typeof runSpansSchema>;
 
 /** What a look ahead has said since the item before. */
 export const lookNewsSchema = z.object({
-  lines: z.array(lookLineSchema),
+  lines: z.array(dryRunLineSchema),
   /** How it ended; null while it goes on. */
   end: z
     .object({
-      summary: lookSummarySchema,
+      summary: dryRunSummarySchema,
       findings: z.array(findingSchema),
       error: wireErrorSchema.nullable(),
     })

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { nodeIdSchema, runIdSchema } from './ids.ts';
+import { operationIdSchema } from './plan.ts';
 
 /** What is left to clean up on a host that a run continued without, as it is saved. */
 export const savedCleanupSchema = z.object({
@@ -11,7 +12,7 @@ export const savedCleanupSchema = z.object({
   /** What is still on the host, as a noun phrase. */
   remains: z.string(),
   /** What the run did without the host. */
-  operation: z.enum(['uninstall', 'rollback']),
+  operation: z.union([operationIdSchema, z.literal('rollback')]),
   /** ISO 8601 */
   since: z.string(),
 });

@@ -5,11 +5,18 @@ import { nodeIdSchema, stepIdSchema } from './ids.ts';
  * What a look ahead says of a step. `seen`: it only looks, and what it looks for is so. `unknown`: cannot be told before something earlier is
  * changed. `failed`: an observation that would end a run here.
  */
-export const foreseenSchema = z.enum(['seen', 'already-so', 'would-change', 'unknown', 'left-out', 'failed']);
-export type Foreseen = z.infer<typeof foreseenSchema>;
+export const dryRunStatusSchema = z.enum([
+  'passed',
+  'unchanged',
+  'would-change',
+  'unknown',
+  'skipped',
+  'failed',
+]);
+export type DryRunStatus = z.infer<typeof dryRunStatusSchema>;
 
 /** One line of a look ahead, in the order of the plan. */
-export const lookLineSchema = z.discriminatedUnion('type', [
+export const dryRunLineSchema = z.discriminatedUnion('type', [
   z.object({
     type: z.literal('phase'),
     phaseId: z.string(),
@@ -26,24 +33,24 @@ export const lookLineSchema = z.discriminatedUnion('type', [
     /** Host name; null for a step on the cluster. */
     host: z.string().nullable(),
     title: z.string(),
-    foreseen: foreseenSchema,
+    status: dryRunStatusSchema,
     /** What was seen, what would change, or why it cannot be told: `until …`, `because …`. */
     text: z.string(),
     /** Unified diffs, secrets masked; null where there are none. */
     diff: z.string().nullable(),
   }),
 ]);
-export type LookLine = z.infer<typeof lookLineSchema>;
+export type DryRunLine = z.infer<typeof dryRunLineSchema>;
 
 /** Steps that would have an effect, counted by what is foreseen. */
-export const lookSummarySchema = z.object({
-  alreadySo: z.number().int(),
+export const dryRunSummarySchema = z.object({
+  unchanged: z.number().int(),
   wouldChange: z.number().int(),
   unknown: z.number().int(),
 });
-export type LookSummary = z.infer<typeof lookSummarySchema>;
+export type DryRunSummary = z.infer<typeof dryRunSummarySchema>;
 
 /** Whether a run would find all its work done. */
-export function nothingToDo({ wouldChange, unknown }: LookSummary): boolean {
+export function nothingToDo({ wouldChange, unknown }: DryRunSummary): boolean {
   return wouldChange === 0 && unknown === 0;
 }

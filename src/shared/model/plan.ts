@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { operationList } from '../operations/index.ts';
 import { installStageSchema } from './cluster.ts';
 import { findingSchema } from './finding.ts';
 import { clusterIdSchema, nodeIdSchema, stepIdSchema } from './ids.ts';
@@ -6,8 +7,7 @@ import { clusterIdSchema, nodeIdSchema, stepIdSchema } from './ids.ts';
 /** Raised whenever the meaning of a stored plan changes; a run with another number is not resumed by guessing. */
 export const PLAN_VERSION = 3;
 
-export const operationIdSchema = z.enum(['install', 'uninstall']);
-export type OperationId = z.infer<typeof operationIdSchema>;
+export const operationIdSchema = z.enum(operationList.map(({ id }) => id));
 
 /** The smallest journalled unit: one effect on one node, or on the cluster as a whole. */
 export const plannedStepSchema = z.object({

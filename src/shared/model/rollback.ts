@@ -11,8 +11,8 @@ export const rollbackItemSchema = z.object({
   /** Null for a step on the cluster. */
   nodeId: nodeIdSchema.nullable(),
   title: z.string(),
-  verdict: z.enum(['undo', 'nothing', 'irreversible']),
-  words: z.string(),
+  action: z.enum(['undo', 'nothing', 'irreversible']),
+  description: z.string(),
 });
 export type RollbackItem = z.infer<typeof rollbackItemSchema>;
 
@@ -51,7 +51,7 @@ export function rollbackItems({ phases }: RollbackPlan): readonly RollbackItem[]
 
 /** What is really taken back. */
 export function stepsToUndo(plan: RollbackPlan): readonly RollbackItem[] {
-  return rollbackItems(plan).filter(({ verdict }) => verdict === 'undo');
+  return rollbackItems(plan).filter(({ action }) => action === 'undo');
 }
 
 /** The command that continues a rollback. It keeps the limit: without one, the whole run is rolled back. */

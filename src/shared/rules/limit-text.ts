@@ -1,4 +1,5 @@
 import type { Plan } from '../model/plan.ts';
+import { operationInfo } from '../operations/index.ts';
 
 const MAX_NAMES = 8;
 
@@ -11,7 +12,7 @@ export function limitText(limit: readonly string[]): string {
 export const NO_CHANGES_IN_LIMIT = 'No changes on the selected hosts.';
 export const AFTER_LIMIT = 'To include all hosts, run: muster up site.yaml';
 
-/** The command for a new install run on the same hosts. */
-export function upCommand({ limit }: Pick<Plan, 'limit'>): string {
-  return `muster up site.yaml${limit === undefined ? '' : ` --limit ${limit.join(',')}`}`;
+/** The command that starts a new run like this one. */
+export function restartCommand(plan: Pick<Plan, 'operation' | 'clusterName' | 'limit'>): string {
+  return `muster ${operationInfo(plan.operation).command(plan).join(' ')}`;
 }

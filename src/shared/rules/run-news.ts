@@ -1,5 +1,6 @@
-import type { OperationId } from '../model/plan.ts';
 import type { RunStatus } from '../model/run.ts';
+import type { OperationId } from '../operations/index.ts';
+import { operationInfo } from '../operations/index.ts';
 import { oneLine } from './plain-text.ts';
 
 /** What is told of a run outside Muster's own window. Plain text on one line each, whatever hosts have said. */
@@ -16,8 +17,6 @@ export interface RestingRun {
   /** Why it stopped; null where nothing went wrong. */
   readonly reason: string | null;
 }
-
-const operations: Readonly<Record<OperationId, string>> = { install: 'Install', uninstall: 'Uninstall' };
 
 /** The end of the title, and what is said where there is no reason; null for what goes on by itself. */
 const words: Readonly<Record<RunStatus, readonly [string, string] | null>> = {
@@ -42,7 +41,7 @@ export function runNews({ operation, status, clusterName, reason }: RestingRun):
   if (said === null) return null;
   const [end, body] = said;
   return {
-    title: short(`${operations[operation]} of ${clusterName} ${end}`),
+    title: short(`${operationInfo(operation).title} of ${clusterName} ${end}`),
     body: short(reason ?? body),
   };
 }

@@ -30,7 +30,7 @@ export async function playRollback(play: PlayedWayBack): Promise<void> {
   const say = (...bodies: RunEventBody[]) => journal.append(run.id, bodies);
   say({ type: 'run', status: 'rolling-back', error: null });
   for (const phase of plan.phases) {
-    const items = phase.batches.flat().filter(({ verdict }) => verdict === 'undo');
+    const items = phase.batches.flat().filter(({ action }) => action === 'undo');
     if (items.length === 0) continue;
     say({ type: 'phase', phaseId: phase.id, status: 'rolling-back' });
     for (const item of items) {

@@ -1,6 +1,5 @@
 import { makePlan } from '../../../src/main/orchestrator/engine/make-plan.ts';
 import { operations } from '../../../src/main/orchestrator/operations/index.ts';
-import { defaultDeadlines } from '../../../src/main/orchestrator/phases/deadlines.ts';
 import type { PlanRequest } from '../../../src/shared/contract/runs.ts';
 import type { Cluster, InstallStage } from '../../../src/shared/model/cluster.ts';
 import type { Finding } from '../../../src/shared/model/finding.ts';
@@ -11,7 +10,7 @@ import {
   siteIdSchema,
   stepIdSchema,
 } from '../../../src/shared/model/ids.ts';
-import type { LookLine } from '../../../src/shared/model/look.ts';
+import type { DryRunLine } from '../../../src/shared/model/look.ts';
 import type { Node, NodeRole, NodeStatus } from '../../../src/shared/model/node.ts';
 import type { Plan } from '../../../src/shared/model/plan.ts';
 import { clusterRow, nodeRow, sampleFacts } from '../descriptions.ts';
@@ -117,16 +116,15 @@ export function samplePlan(
     operation: operations[operation],
     desired,
     findings: [],
-    deadlines: defaultDeadlines,
     madeAt: new Date().toISOString(),
-    wishes: { ...wishes, skip },
+    options: { ...wishes, skip },
   });
 }
 
 const defaultRunOptions = { pauseBefore: [], pauseBetween: false, skip: [] };
 
 /** What a look ahead says of the first hosts. */
-export function sampleLook(nodes: readonly Node[]): readonly LookLine[] {
+export function sampleLook(nodes: readonly Node[]): readonly DryRunLine[] {
   const diff = [
     '--- before: /etc/rancher/rke2/config.yaml',
     '+++ after: /etc/rancher/rke2/config.yaml',
@@ -134,7 +132,7 @@ export function sampleLook(nodes: readonly Node[]): readonly LookLine[] {
     '-cni: canal',
     '+cni: <b>cilium</b>',
   ].join('\n');
-  const foreseen = ['would-change', 'already-so', 'unknown'] as const;
+  const foreseen = ['would-change', 'unchanged', 'unknown'] as const;
   const steps = nodes.slice(0, 3).map((node, index) => ({
     type: 'step' as const,
     phaseId: 'prepare-hosts',
@@ -142,7 +140,7 @@ export function sampleLook(nodes: readonly Node[]): readonly LookLine[] {
     nodeId: node.id,
     host: node.hostname,
     title: `Prepare ${node.hostname}`,
-    foreseen: foreseen[index] ?? 'unknown',
+    status: foreseen[index] ?? 'unknown',
     text: index === 2 ? 'until "Stage bundle" is done' : '',
     diff: index === 0 ? diff : null,
   }));

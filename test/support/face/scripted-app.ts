@@ -160,8 +160,8 @@ export function scriptedApp(options: ScriptedAppOptions): ScriptedApp {
       return start(clusterId);
     },
     skippable: (operation) =>
-      operations[operation].phases.flatMap(({ id, skippable }) =>
-        skippable === undefined ? [] : [{ phaseId: id, question: skippable }],
+      operations[operation].phases.flatMap(({ id, skipWarning }) =>
+        skipWarning === undefined ? [] : [{ phaseId: id, question: skipWarning }],
       ),
     runSpans: () => ({
       runs: 3,
@@ -174,7 +174,7 @@ export function scriptedApp(options: ScriptedAppOptions): ScriptedApp {
     dryRun: async (_ctx, { clusterId }, onLine) => {
       for (const line of sampleLook(nodes.ofCluster(clusterId))) onLine(line);
       const findings = options.script === 'fails' ? sampleFindings : [];
-      return { summary: { alreadySo: 1, wouldChange: 1, unknown: 1 }, findings, error: null };
+      return { summary: { unchanged: 1, wouldChange: 1, unknown: 1 }, findings, error: null };
     },
     planResume: async () => ({
       point: {
@@ -182,8 +182,8 @@ export function scriptedApp(options: ScriptedAppOptions): ScriptedApp {
         number: 9,
         phases: 13,
         step: 'Join agent km7-a1',
-        settledSteps: 37,
-        allSteps: 45,
+        completedSteps: 37,
+        totalSteps: 45,
       },
       changes:
         options.script === 'pauses'

@@ -5,7 +5,7 @@ import { compareSettings } from '../../../src/main/ansible/variables/compare-set
 import type { Settings } from '../../../src/main/ansible/variables/json-value.ts';
 import { buildNodeConfig } from '../../../src/main/ansible/variables/node-config.ts';
 import { buildRegistries } from '../../../src/main/ansible/variables/registries.ts';
-import { wantedOf } from '../../../src/main/orchestrator/engine/wanted.ts';
+import { desiredSettings } from '../../../src/main/orchestrator/engine/desired-settings.ts';
 import type { InstalledNode } from '../../../src/main/ports/installed-settings.ts';
 import type { Cluster } from '../../../src/shared/model/cluster.ts';
 import type { Node } from '../../../src/shared/model/node.ts';
@@ -81,7 +81,7 @@ function differences(given: Case): readonly string[] {
   const now = { ...node, ...given.nodeAfter };
   const nodes = given.nodesAfter ?? was.nodes.map((each) => (each.id === now.id ? now : each));
   const { config, registries, live } = host(installed(node, was));
-  const said = wantedOf({
+  const said = desiredSettings({
     ...was,
     site: { id: cluster.siteId, name: 'x', notes: '' },
     bundle: null,

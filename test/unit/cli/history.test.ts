@@ -28,14 +28,14 @@ function stoppedRun() {
     retryable: false,
   };
   journal.begin(sampleRun('run-1', { owner: currentHolder() }));
-  journal.startPhase(runId, 'prepare');
-  journal.startStep(runId, one);
-  journal.startStep(runId, two);
+  journal.setPhase(runId, 'prepare', 'running');
+  journal.setStep(runId, one, { status: 'running' });
+  journal.setStep(runId, two, { status: 'running' });
   clock.advance(400);
-  journal.settleStep(runId, one, { status: 'done', output: 'seen' });
+  journal.setStep(runId, one, { status: 'done', output: 'seen' });
   clock.advance(1000);
-  journal.stepWaits(runId, two, { waitingFor: 'the unit', lastReason: 'starting' });
-  journal.startStep(runId, two);
+  journal.setStep(runId, two, { status: 'waiting', waitingFor: 'the unit', lastReason: 'starting' });
+  journal.setStep(runId, two, { status: 'running' });
   clock.advance(12_000);
   journal.append(runId, [
     {
@@ -46,9 +46,9 @@ function stoppedRun() {
       text: 'unit says no',
     },
   ]);
-  journal.settleStep(runId, two, { status: 'failed', error });
-  journal.settlePhase(runId, 'prepare', 'failed');
-  journal.settleRun(runId, 'stopped', error);
+  journal.setStep(runId, two, { status: 'failed', error });
+  journal.setPhase(runId, 'prepare', 'failed');
+  journal.finishRun(runId, 'stopped', error);
 }
 
 function sampleNodeId(hostname: string) {
@@ -126,7 +126,7 @@ describe('muster runs', () => {
     database.clock.advance(60_000);
     const again = { startedAt: new Date(database.clock.now()).toISOString() };
     database.journal.begin(sampleRun('run-2', { ...again, owner: currentHolder() }));
-    database.journal.startPhase(sampleRunId('run-2'), 'prepare');
+    database.journal.setPhase(sampleRunId('run-2'), 'prepare', 'running');
     expect((await muster('runs')).out.split('\n')).toEqual([
       'run    cluster  operation  status   started                   took  where it stopped',
       'run-2  lab      install    running  2026-03-01T08:01:13.400Z  -     Do prepare',
@@ -191,15 +191,15 @@ describe('muster show', () => {
   it('shows what was taken back, and what could not be', async () => {
     stoppedRun();
     const { journal, clock } = database;
-    journal.beginRollback(runId, currentHolder());
-    journal.startPhaseUndo(runId, 'prepare');
-    journal.startUndo(runId, two);
-    journal.startUndo(runId, one);
+    journal.claim(runId, 'rolling-back', currentHolder());
+    journal.setPhase(runId, 'prepare', 'rolling-back');
+    journal.setStep(runId, two, { status: 'rolling-back' });
+    journal.setStep(runId, one, { status: 'rolling-back' });
     clock.advance(2000);
-    journal.settleUndo(runId, one, { status: 'rolled-back', output: 'gone' });
+    journal.setStep(runId, one, { status: 'rolled-back', output: 'gone' });
     const error = { code: 'sudo' as const, message: 'sudo refused', retryable: false };
-    journal.settleUndo(runId, two, { status: 'rollback-failed', error });
-    journal.settleRun(runId, 'needs-attention', error);
+    journal.setStep(runId, two, { status: 'rollback-failed', error });
+    journal.finishRun(runId, 'needs-attention', error);
     const { out } = await muster('show');
     expect(out).toMatch(/server-1 +rolled back +0\.4 s \+ 2\.0 s back/);
     expect(out).toMatch(/server-2 +not rolled back +12 s \+ 2\.0 s back +2 +sudo refused/);
@@ -261,9 +261,9 @@ describe('muster logs', () => {
       seen += text;
     });
     await expect.poll(() => seen).toContain('run begins');
-    journal.startPhase(runId, 'prepare');
+    journal.setPhase(runId, 'prepare', 'running');
     await expect.poll(() => seen).toContain('phase begins');
-    journal.settleRun(runId, 'cancelled', null);
+    journal.finishRun(runId, 'cancelled', null);
     journal.append(runId, [{ type: 'log', level: 'info', phaseId: null, nodeId: null, text: 'a last word' }]);
     const { code, out } = await following;
     expect(code).toBe(0);

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { createLookWriter, summaryLine } from '../../../src/main/cli/output/look.ts';
 import { nodeIdSchema, stepIdSchema } from '../../../src/shared/model/ids.ts';
-import type { LookLine } from '../../../src/shared/model/look.ts';
+import type { DryRunLine } from '../../../src/shared/model/look.ts';
 
-type StepLine = Extract<LookLine, { type: 'step' }>;
+type StepLine = Extract<DryRunLine, { type: 'step' }>;
 
 function step(host: string | null, changes: Partial<StepLine> = {}): StepLine {
   return {
@@ -13,14 +13,20 @@ function step(host: string | null, changes: Partial<StepLine> = {}): StepLine {
     nodeId: host === null ? null : nodeIdSchema.parse(`node-${host}`),
     host,
     title: 'Prepare',
-    foreseen: 'would-change',
+    status: 'would-change',
     text: 'Keep kernel modules',
     diff: null,
     ...changes,
   };
 }
 
-const phase: LookLine = { type: 'phase', phaseId: 'prepare-hosts', title: 'Prepare hosts', number: 2, of: 5 };
+const phase: DryRunLine = {
+  type: 'phase',
+  phaseId: 'prepare-hosts',
+  title: 'Prepare hosts',
+  number: 2,
+  of: 5,
+};
 
 describe('a look ahead in words', () => {
   it('groups steps under their phase, each with what is foreseen', () => {
@@ -28,8 +34,8 @@ describe('a look ahead in words', () => {
     const lines = [
       phase,
       step('s1'),
-      step('s2', { foreseen: 'already-so', text: 'in place' }),
-      step(null, { foreseen: 'unknown', text: 'until "Stage bundle" is done' }),
+      step('s2', { status: 'unchanged', text: 'in place' }),
+      step(null, { status: 'unknown', text: 'until "Stage bundle" is done' }),
     ].flatMap(inWords);
     expect(lines).toEqual([
       '',
@@ -61,10 +67,10 @@ describe('a look ahead in words', () => {
   });
 
   it('counts, or says that there is nothing to do', () => {
-    expect(summaryLine({ alreadySo: 4, wouldChange: 0, unknown: 0 })).toBe(
+    expect(summaryLine({ unchanged: 4, wouldChange: 0, unknown: 0 })).toBe(
       'Nothing to do: 4 steps are so already.',
     );
-    expect(summaryLine({ alreadySo: 0, wouldChange: 3, unknown: 2 })).toBe(
+    expect(summaryLine({ unchanged: 0, wouldChange: 3, unknown: 2 })).toBe(
       'Of 5 steps 3 would change something, 2 cannot be told yet.',
     );
   });

@@ -72,13 +72,17 @@ it('no secret is in any file or any word about a run', async () => {
     const nodeId = nodeIdSchema.parse('node-server-1');
     const level = 'info' as const;
     journal.begin({ ...sampleRun(), startedAt: new Date().toISOString() });
-    journal.startPhase(runId, 'prepare');
-    journal.startStep(runId, step);
+    journal.setPhase(runId, 'prepare', 'running');
+    journal.setStep(runId, step, { status: 'running' });
     journal.append(
       runId,
       lines.map((text) => ({ type: 'log' as const, level, phaseId: 'prepare', nodeId, text })),
     );
-    journal.stepWaits(runId, step, { waitingFor: `join with ${token}`, lastReason: `refused ${password}` });
+    journal.setStep(runId, step, {
+      status: 'waiting',
+      waitingFor: `join with ${token}`,
+      lastReason: `refused ${password}`,
+    });
     const finding = {
       rule: 'F101',
       severity: 'warn' as const,
@@ -101,9 +105,9 @@ it('no secret is in any file or any word about a run', async () => {
       detail: output.text(),
       retryable: false,
     };
-    journal.settleStep(runId, step, { status: 'failed', error });
-    journal.settlePhase(runId, 'prepare', 'failed');
-    journal.settleRun(runId, 'stopped', error);
+    journal.setStep(runId, step, { status: 'failed', error });
+    journal.setPhase(runId, 'prepare', 'failed');
+    journal.finishRun(runId, 'stopped', error);
     await writeRunReport(app.deps, runId);
     await app.close();
 

@@ -33,8 +33,8 @@ function phasesWith(join: ToyWayBackOptions = {}, prepare: ToyWayBackOptions = {
   const agents = toyPhase(toys, { id: 'agents', nodes: of('agent'), nodeStatus: joins });
   return [
     withWayBack(toyPhase(toys, { id: 'prepare' }), toys, prepare),
-    withWayBack({ ...servers, reaches: 'agents' }, toys, { ...way, returnsTo: 'none' }),
-    withWayBack({ ...agents, reaches: 'completed' }, toys, { ...way, returnsTo: 'agents' }),
+    withWayBack({ ...servers, installStage: 'agents' }, toys, { ...way, installStage: 'none' }),
+    withWayBack({ ...agents, installStage: 'completed' }, toys, { ...way, installStage: 'agents' }),
   ];
 }
 
@@ -58,7 +58,7 @@ describe('taking a run back', () => {
     const phases = phasesWith({ looks: 2 });
     const id = await installed(phases);
     const result = await rollback(world, id, operationOf(phases));
-    expect(result).toEqual({ status: 'rolled-back', error: null, undone: 8 });
+    expect(result).toEqual({ status: 'rolled-back', error: null, rolledBack: 8 });
     expect(toys.log).toEqual(reverse);
     expect(toys.done.size).toBe(0);
     expect(new Set(Object.values(statuses(id)))).toEqual(new Set(['rolled-back']));
@@ -69,11 +69,11 @@ describe('taking a run back', () => {
   });
 
   it('hands a phase all its groups at once where that keeps its own order', async () => {
-    const phases = phasesWith({ asOne: true });
+    const phases = phasesWith({ singleBatch: true });
     const id = await installed(phases);
     expect(await rollback(world, id, operationOf(phases))).toMatchObject({
       status: 'rolled-back',
-      undone: 8,
+      rolledBack: 8,
     });
     expect(toys.log).toEqual(['undo agents: a2 a1', 'undo servers: s2 s1', 'undo prepare: a2 a1 s2 s1']);
   });
@@ -128,8 +128,8 @@ describe('taking a run back', () => {
     const gate: ToyWayBackOptions['gate'] = async () => {
       looks += 1;
       return looks > 2
-        ? { state: 'holds', evidence: 'open' }
-        : { state: 'not-yet', waitingFor: 'the gate', reason: `look ${looks}` };
+        ? { state: 'met', evidence: 'open' }
+        : { state: 'pending', waitingFor: 'the gate', reason: `look ${looks}` };
     };
     const phases = phasesWith({}, { gate });
     const id = await installed(phases);
@@ -149,9 +149,9 @@ describe('a step that cannot be taken back', () => {
     const phases = phasesWith({ fails });
     const id = await installed(phases);
     const result = await rollback(world, id, operationOf(phases));
-    expect(result).toMatchObject({ status: 'needs-attention', undone: 1 });
+    expect(result).toMatchObject({ status: 'needs-attention', rolledBack: 1 });
     expect(result.error?.message).toBe('a1: the toy is stuck');
-    expect(result.error?.fix).toBe(`Pull harder. Then continue the rollback: muster rollback ${id}`);
+    expect(result.error?.fix).toBe(`Pull harder. To continue the rollback, run: muster rollback ${id}`);
     expect(statuses(id)).toMatchObject({
       'agents/a1': 'rollback-failed',
       'agents/a2': 'rolled-back',
@@ -186,7 +186,7 @@ describe('a step that cannot be taken back', () => {
     const full = new MusterError('disk-full', "The laptop's disk is full.");
     const result = await rollback(world, id, operationOf(phases), {
       crash: (point, { stepId }) => {
-        if (point === 'undo-acted' && stepId === 'prepare/s1') throw full;
+        if (point === 'undo-applied' && stepId === 'prepare/s1') throw full;
       },
     });
     expect(result).toMatchObject({ status: 'needs-attention', error: { code: 'disk-full' } });
@@ -212,7 +212,7 @@ describe('somebody who stops it', () => {
     const result = await rollback(world, id, operationOf(phases), {
       ctx: rootContext({ stopSoon: stop.signal }),
       crash: (point, { stepId }) => {
-        if (point === 'undo-settled' && stepId === 'servers/s2') stop.abort(cancelledError());
+        if (point === 'undo-finished' && stepId === 'servers/s2') stop.abort(cancelledError());
       },
     });
     expect(result).toMatchObject({ status: 'needs-attention', error: { code: 'cancelled' } });
@@ -227,7 +227,7 @@ describe('somebody who stops it', () => {
     const stop = new AbortController();
     const gate: ToyWayBackOptions['gate'] = async () => {
       stop.abort(cancelledError());
-      return { state: 'not-yet', waitingFor: 'the gate', reason: 'shut' };
+      return { state: 'pending', waitingFor: 'the gate', reason: 'shut' };
     };
     const phases = phasesWith({ gate });
     const id = await installed(phases);
@@ -243,7 +243,7 @@ describe('somebody who stops it', () => {
     const id = await installed(phases);
     const result = await rollback(world, id, operationOf(phases), {
       ctx: rootContext({ signal: stop.signal }),
-      crash: (point) => point === 'undo-acted' && stop.abort(cancelledError()),
+      crash: (point) => point === 'undo-applied' && stop.abort(cancelledError()),
     });
     expect(result).toMatchObject({ status: 'needs-attention', error: { code: 'cancelled' } });
     expect(statuses(id)).toMatchObject({ 'agents/a1': 'rollback-failed', 'servers/s1': 'done' });
@@ -262,13 +262,13 @@ describe('a part of a run', () => {
     });
     const failing = [
       ...phases.slice(0, 2),
-      withWayBack(breaking, toys, { nodeStatus: leaves, returnsTo: 'agents' }),
+      withWayBack(breaking, toys, { nodeStatus: leaves, installStage: 'agents' }),
     ];
     const { run, status } = await world.run({ phases: failing });
     expect(status).toBe('stopped');
     toys.log.length = 0;
     const result = await rollback(world, run.id, operationOf(failing), { limit: { kind: 'only-failed' } });
-    expect(result).toMatchObject({ status: 'stopped', error: null, undone: 2 });
+    expect(result).toMatchObject({ status: 'stopped', error: null, rolledBack: 2 });
     expect(toys.log).toEqual(['undo prepare: a1']);
     expect(statuses(run.id)).toMatchObject({
       'agents/a1': 'rolled-back',
@@ -291,7 +291,7 @@ describe('a part of a run', () => {
     const id = await installed(phases);
     const limit = { kind: 'to', phaseId: 'servers' } as const;
     const result = await rollback(world, id, operationOf(phases), { limit });
-    expect(result).toMatchObject({ status: 'stopped', error: null, undone: 2 });
+    expect(result).toMatchObject({ status: 'stopped', error: null, rolledBack: 2 });
     expect(toys.log).toEqual(['undo agents: a2 a1']);
     expect(stage()).toBe('agents');
     expect(nodeStatuses()).toEqual(['active', 'active', 'pending', 'pending']);
@@ -324,7 +324,7 @@ describe('what has to be before it begins', () => {
 
   it('is not waited for without a limit', async () => {
     const hold = toyPhase(toys, { id: 'hold', nodes: ({ nodes }) => nodes.slice(0, 1) });
-    const going = [{ ...hold, everyTime: true }, ...phasesWith()];
+    const going = [{ ...hold, alwaysRuns: true }, ...phasesWith()];
     const { run } = await world.run({ phases: going }, { deadlineMs: 300 });
     toys.done.delete('hold/s1');
     const never = toyPhase(toys, {
@@ -332,14 +332,14 @@ describe('what has to be before it begins', () => {
       nodes: ({ nodes }) => nodes.slice(0, 1),
       stuck: new Set(['s1']),
     });
-    const phases = [{ ...never, everyTime: true }, ...phasesWith()];
+    const phases = [{ ...never, alwaysRuns: true }, ...phasesWith()];
     await expect(rollback(world, run.id, operationOf(phases))).rejects.toMatchObject({ code: 'deadline' });
     expect(world.journal.run(run.id)).toMatchObject({ status: 'done', error: null });
   });
 
   it('takes up anew what does not outlive a process, before anything else', async () => {
     const hold = toyPhase(toys, { id: 'hold', nodes: ({ nodes }) => nodes.slice(0, 1) });
-    const phases = [{ ...hold, everyTime: true }, ...phasesWith()];
+    const phases = [{ ...hold, alwaysRuns: true }, ...phasesWith()];
     const id = await installed(phases);
     const before = async () => void toys.log.push('evidence');
     expect((await rollback(world, id, operationOf(phases), { before })).status).toBe('rolled-back');
@@ -352,7 +352,7 @@ describe('a run of which another one has taken a part away since', () => {
   it('is rolled back whole: no phase of it still counts as to be done', async () => {
     const phases = [withWayBack(toyPhase(toys, { id: 'one', size: 1 }), toys)];
     const first = await installed(phases);
-    await dieTakingBack(world, first, operationOf(phases), { dies: (point) => point === 'undo-settled' });
+    await dieTakingBack(world, first, operationOf(phases), { dies: (point) => point === 'undo-finished' });
     const second = await installed(phases);
     expect((await rollback(world, second, operationOf(phases))).status).toBe('rolled-back');
     expect((await rollback(world, first, operationOf(phases))).status).toBe('rolled-back');
@@ -361,7 +361,7 @@ describe('a run of which another one has taken a part away since', () => {
 });
 
 describe('a process that dies while taking back', () => {
-  const points = crashPoints.filter((point) => point.startsWith('undo-') || point === 'rollback-begun');
+  const points = crashPoints.filter((point) => point.startsWith('undo-') || point === 'rollback-started');
   it('has places to die at', () => expect(points.length).toBe(5));
 
   it.each(points)('at %s: the run needs attention, and the same command ends it', async (point) => {
@@ -371,7 +371,7 @@ describe('a process that dies while taking back', () => {
       let passed = 0;
       const dies = (at: string) => {
         if (at === point) passed += 1;
-        return passed === (point === 'rollback-begun' ? 1 : nth);
+        return passed === (point === 'rollback-started' ? 1 : nth);
       };
       await dieTakingBack(world, id, operationOf(phases), { dies });
       expect(world.journal.run(id)?.status).toBe('needs-attention');
@@ -391,7 +391,7 @@ describe('a process that dies while taking back', () => {
   it('leaves rows that another database handle reads the same', async () => {
     const phases = phasesWith();
     const id = await installed(phases);
-    await dieTakingBack(world, id, operationOf(phases), { dies: (point) => point === 'undo-acted' });
+    await dieTakingBack(world, id, operationOf(phases), { dies: (point) => point === 'undo-applied' });
     const reader = openDatabase({ directory: world.directory, readOnly: true });
     try {
       const journal = createJournal(reader, systemClock);

@@ -109,7 +109,7 @@ describe('a run', () => {
       { phases: [toyPhase(toys, { looks: 5 })] },
       {
         crash: (point, { stepId }) => {
-          if (point === 'step-acted' && stepId === 'toy/s1') throw full;
+          if (point === 'step-applied' && stepId === 'toy/s1') throw full;
         },
       },
     );
@@ -137,7 +137,7 @@ describe('a run', () => {
     expect(result.status).toBe('stopped');
     expect(result.error?.code).toBe('deadline');
     expect(result.error?.message).toMatch(
-      /^a2: The phase "Toy toy" took longer than 1 s\. It was waiting for a2 to play; last seen: look \d+$/,
+      /^a2: The phase "Toy toy" took longer than 1 s\. It was waiting for a2 to play; last status: look \d+$/,
     );
     expect(statuses(world.journal.steps(result.run.id))['toy/a2']).toBe('failed');
   });
@@ -150,7 +150,10 @@ describe('a run', () => {
     });
     const phases = [toyPhase(toys, { stuck: new Set(['s1']) }), toyPhase(toys, { id: 'later' })];
     const result = await world.run({ phases }, { ctx: rootContext({ signal: stop.signal }) });
-    expect(result).toMatchObject({ status: 'cancelled', error: { fix: 'Go on with: muster resume edge' } });
+    expect(result).toMatchObject({
+      status: 'cancelled',
+      error: { fix: 'To continue, run: muster resume edge' },
+    });
     expect(statuses(world.journal.steps(result.run.id))).toMatchObject({
       'toy/s1': 'interrupted',
       'later/s1': 'pending',
@@ -163,8 +166,8 @@ describe('a run', () => {
     const gate = async () => {
       looks += 1;
       return looks > 2
-        ? ({ state: 'holds', evidence: 'open' } as const)
-        : ({ state: 'not-yet', waitingFor: 'the gate', reason: `shut ${looks}` } as const);
+        ? ({ state: 'met', evidence: 'open' } as const)
+        : ({ state: 'pending', waitingFor: 'the gate', reason: `shut ${looks}` } as const);
     };
     const result = await world.run({ phases: [toyPhase(toys, { gate })] });
     expect(result.status).toBe('done');
@@ -174,8 +177,8 @@ describe('a run', () => {
 
 describe('a cluster', () => {
   const phases = () => [
-    { ...toyPhase(toys, { id: 'first' }), reaches: 'joining-servers' as const },
-    { ...toyPhase(toys, { id: 'last' }), reaches: 'completed' as const },
+    { ...toyPhase(toys, { id: 'first' }), installStage: 'joining-servers' as const },
+    { ...toyPhase(toys, { id: 'last' }), installStage: 'completed' as const },
   ];
   const stages = (runId: RunId) =>
     world.journal

@@ -36,9 +36,9 @@ async function judge(world: World): Promise<readonly string[]> {
   const { node, running = version, ready = true, installStage = 'completed' } = world;
   const live: LiveCluster =
     running === null
-      ? { answers: false, reason: 'connection refused' }
+      ? { isReachable: false, reason: 'connection refused' }
       : {
-          answers: true,
+          isReachable: true,
           via: node,
           nodes: [
             {

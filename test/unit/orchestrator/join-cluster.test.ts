@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Desired, LiveCluster, Step, WriteTools } from '../../../src/main/orchestrator/engine/phase.ts';
-import { installInitialServer } from '../../../src/main/orchestrator/phases/install-initial-server.ts';
+import { installInitialServer } from '../../../src/main/orchestrator/operations/install/install-nodes.ts';
 import {
   initialServerUse,
   joinAccess,
@@ -83,9 +83,9 @@ function toolsFor(
   } as unknown as WriteTools;
 }
 
-const silent: LiveCluster = { answers: false, reason: 'connection refused' };
+const silent: LiveCluster = { isReachable: false, reason: 'connection refused' };
 const running: LiveCluster = {
-  answers: true,
+  isReachable: true,
   via: s2,
   nodes: [shown(s1, false), shown(s2, true), shown(s3, true)],
 };
@@ -94,7 +94,7 @@ const stepOf = (node: Node): Step => ({
   nodeId: node.id,
   title: '',
   node,
-  actedAt: null,
+  appliedAt: null,
 });
 const useOf = (tools: WriteTools) => initialServerUse(ctx, [stepOf(s1)], tools);
 
@@ -171,7 +171,7 @@ it('a server joins through another one that is Ready, not through itself', async
 
 it('keeps the node of a host that has joined since the facts were gathered', async () => {
   const agent = { ...s2, role: 'agent', facts: sampleFacts() } as const;
-  const live: LiveCluster = { answers: true, via: s1, nodes: [shown(s1, true), shown(s2, false)] };
+  const live: LiveCluster = { isReachable: true, via: s1, nodes: [shown(s1, true), shown(s2, false)] };
   // These tools cannot reach the cluster's API, so deleting the node would throw.
   const tools = (now: HostFacts) => ({ ...toolsFor(new Map([[s2, now]]), live), nodeById: () => agent });
   await expect(removeReplacedNodes(ctx, [stepOf(agent)], tools(member))).resolves.toBeUndefined();

@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import { limitedBatches, resolveLimit } from '../../../src/main/orchestrator/engine/limit.ts';
 import type { Desired, ReadTools, Step } from '../../../src/main/orchestrator/engine/phase.ts';
-import { install } from '../../../src/main/orchestrator/operations/install.ts';
-import { uninstall } from '../../../src/main/orchestrator/operations/uninstall.ts';
+import { install } from '../../../src/main/orchestrator/operations/install/index.ts';
+import { verifyCluster } from '../../../src/main/orchestrator/operations/install/verify-cluster.ts';
+import { uninstall } from '../../../src/main/orchestrator/operations/uninstall/index.ts';
 import {
   otherEmptyServers,
   serversAreVoting,
 } from '../../../src/main/orchestrator/phases/distribution-node.ts';
-import { verifyCluster } from '../../../src/main/orchestrator/phases/verify-cluster.ts';
 import { rootContext } from '../../../src/main/platform/call-context.ts';
 import type { HostFacts } from '../../../src/shared/model/facts.ts';
 import { judgeLimit } from '../../../src/shared/rules/preflight/limit.ts';
@@ -71,7 +71,7 @@ describe('a broken server outside the limit', () => {
       nodeById: (id: string) => nodes.find((node) => node.id === id),
       hosts: { reader: async () => ({ read: async () => ({ exitCode: 1 }) }) },
       liveCluster: async () => ({
-        answers: true,
+        isReachable: true,
         via: s1,
         nodes: [{ name: 's2', labels: {}, annotations: {}, conditions: [] }],
       }),
@@ -90,7 +90,7 @@ describe('a broken server outside the limit', () => {
 
   it('keeps another server from joining', async () => {
     expect(await serversAreVoting(rootContext(), joining, toolsWith(['s3']))).toMatchObject({
-      state: 'not-yet',
+      state: 'pending',
       fix: expect.stringContaining('while s2 is down'),
     });
   });

@@ -5,9 +5,9 @@ import type {
   Step,
   WriteTools,
 } from '../../../src/main/orchestrator/engine/phase.ts';
+import { forgetCluster } from '../../../src/main/orchestrator/operations/uninstall/phases.ts';
 import { connect } from '../../../src/main/orchestrator/phases/connect.ts';
 import { serversAreVoting } from '../../../src/main/orchestrator/phases/distribution-node.ts';
-import { forgetCluster } from '../../../src/main/orchestrator/phases/forget-cluster.ts';
 import { gatherFacts } from '../../../src/main/orchestrator/phases/gather-facts.ts';
 import { stageBundle } from '../../../src/main/orchestrator/phases/stage-bundle.ts';
 import { rootContext } from '../../../src/main/platform/call-context.ts';
@@ -21,7 +21,7 @@ import { sampleCredential, sampleFacts } from '../../support/site-samples.ts';
 const nodes = [nodeRow('a1', 'agent'), nodeRow('a2', 'agent')];
 
 function stepOn(node: Node): Step {
-  return { id: stepIdSchema.parse(`x/${node.hostname}`), nodeId: node.id, title: 'x', node, actedAt: null };
+  return { id: stepIdSchema.parse(`x/${node.hostname}`), nodeId: node.id, title: 'x', node, appliedAt: null };
 }
 
 function targetOf(node: Node): HostTarget {
@@ -48,14 +48,14 @@ describe('connecting', () => {
 
   it('tries a host that does not answer again, and says for whom it waits', async () => {
     expect(await look(silent, 1000)).toEqual({
-      state: 'not-yet',
+      state: 'pending',
       waitingFor: 'a1 to answer',
       reason: 'a1 did not answer.',
     });
   });
 
   it('gives up soon, with the reason itself rather than a deadline', async () => {
-    expect(await look(silent, 6000)).toEqual({ state: 'broken', error: silent });
+    expect(await look(silent, 6000)).toEqual({ state: 'failed', error: silent });
   });
 
   it('does not try a refused login again', async () => {
@@ -73,14 +73,14 @@ describe('gathering facts', () => {
         facts: (_ctx: unknown, { name }: HostTarget) =>
           name === 'a1' ? Promise.reject(fault) : Promise.resolve(sampleFacts()),
       },
-      recordFacts: (id: string) => void kept.push(id),
+      saveFacts: (id: string) => void kept.push(id),
     });
   const look = (node: Node) => gatherFacts.verify(rootContext(), stepOn(node), tools());
 
   it('hands on what it saw, and tells at once of a host that it lost', async () => {
     const [lost, there] = await Promise.all(nodes.map(look));
-    expect(lost).toEqual({ state: 'broken', error: fault });
-    expect(there).toMatchObject({ state: 'holds', evidence: expect.stringMatching(/ CPU, .* GiB$/) });
+    expect(lost).toEqual({ state: 'failed', error: fault });
+    expect(there).toMatchObject({ state: 'met', evidence: expect.stringMatching(/ CPU, .* GiB$/) });
     expect(kept).toEqual(['node-a2']);
   });
 });
@@ -92,7 +92,7 @@ describe('staging a bundle', () => {
     kubeletVersion: clusterRow().version,
     conditions: [{ type: 'Ready', status: 'True' }],
   };
-  const look = async ({ installed, actedAt = null }: { installed: string; actedAt?: number | null }) => {
+  const look = async ({ installed, appliedAt = null }: { installed: string; appliedAt?: number | null }) => {
     const asked: string[] = [];
     const read = (_ctx: unknown, { argv }: { readonly argv: readonly string[] }) => {
       asked.push(argv.join(' '));
@@ -105,7 +105,7 @@ describe('staging a bundle', () => {
     const { desired, ...rest } = toolsWith({
       hosts: { reader: () => Promise.resolve({ read }) },
       nodeById: () => node,
-      liveCluster: () => Promise.resolve({ answers: true, via: node, nodes: [kubelet] }),
+      liveCluster: () => Promise.resolve({ isReachable: true, via: node, nodes: [kubelet] }),
       bundles: {
         filesFor: () => [],
         gaps: () => {
@@ -116,24 +116,24 @@ describe('staging a bundle', () => {
     });
     const bundle = { path: '/media/usb', files: [] };
     const tools = { ...rest, desired: { ...desired, cluster: clusterRow(), bundle } } as unknown as ReadTools;
-    const verdict = await stageBundle.verify(rootContext(), { ...stepOn(node), actedAt }, tools);
+    const verdict = await stageBundle.verify(rootContext(), { ...stepOn(node), appliedAt: appliedAt }, tools);
     return { verdict, summed, asked };
   };
 
   it('sums nothing on a node that is in already', async () => {
     const { verdict, summed } = await look({ installed: clusterRow().version });
-    expect(verdict).toMatchObject({ state: 'holds', evidence: expect.stringContaining('none needed') });
+    expect(verdict).toMatchObject({ state: 'met', evidence: expect.stringContaining('none needed') });
     expect(summed).toBe(0);
   });
 
   it('sums on a node that has another version', async () => {
     const { verdict, summed } = await look({ installed: 'v1.1.1+rke2r1' });
-    expect(verdict).toMatchObject({ state: 'holds', evidence: expect.stringContaining('sums right') });
+    expect(verdict).toMatchObject({ state: 'met', evidence: expect.stringContaining('sums right') });
     expect(summed).toBe(1);
   });
 
   it('sums what it has sent, whatever the node says of itself', async () => {
-    const { summed, asked } = await look({ installed: clusterRow().version, actedAt: 1 });
+    const { summed, asked } = await look({ installed: clusterRow().version, appliedAt: 1 });
     expect(summed).toBe(1);
     expect(asked).toEqual([]);
   });
@@ -186,11 +186,11 @@ describe('a gate that keeps nodes from joining', () => {
   it('says which server it is, and what to do where it is gone for good', async () => {
     const initial = nodeRow('s1', 'server', { isInitial: true });
     const desired = { cluster: clusterRow(), nodes: [initial], targets: new Map() };
-    const live = { answers: true, via: initial, nodes: [] };
+    const live = { isReachable: true, via: initial, nodes: [] };
     const tools = toolsWith({ desired, liveCluster: () => Promise.resolve(live), nodeById: () => initial });
     const verdict = await serversAreVoting(rootContext(), [stepOn(nodeRow('a1', 'agent'))], tools);
     expect(verdict).toMatchObject({
-      state: 'not-yet',
+      state: 'pending',
       waitingFor: 'node s1 to be Ready',
       fix: expect.stringMatching(/^Start s1 again.*kubectl delete node s1/),
     });
@@ -208,9 +208,9 @@ describe('forgetting the secrets of a cluster', () => {
       forget: ({ kind }: { kind: string }) => kept.delete(kind),
     };
     const tools = toolsWith({ vault, desired: { cluster: clusterRow() } });
-    const step = { id: stepIdSchema.parse('x'), nodeId: null, title: 'x', node: null, actedAt: null };
-    expect((await forgetCluster.verify(rootContext(), step, tools)).state).toBe('not-yet');
+    const step = { id: stepIdSchema.parse('x'), nodeId: null, title: 'x', node: null, appliedAt: null };
+    expect((await forgetCluster.verify(rootContext(), step, tools)).state).toBe('pending');
     await forgetCluster.run(rootContext(), [step], tools);
-    expect((await forgetCluster.verify(rootContext(), step, tools)).state).toBe('holds');
+    expect((await forgetCluster.verify(rootContext(), step, tools)).state).toBe('met');
   });
 });

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import type { ChangingPhase, ObservingPhase } from '../../../src/main/orchestrator/engine/phase.ts';
+import type { ChangingPhase, ReadOnlyPhase } from '../../../src/main/orchestrator/engine/phase.ts';
 import { hasChanges, planRollback } from '../../../src/main/orchestrator/engine/plan-rollback.ts';
 import { MusterError } from '../../../src/shared/model/error.ts';
 import type { RunId } from '../../../src/shared/model/ids.ts';
@@ -27,20 +27,20 @@ function prepareAnd(size: number, fails?: ReadonlySet<string>): readonly Changin
   return [withWayBack(toyPhase(toys, { id: 'prepare' }), toys), withWayBack(join, toys)];
 }
 
-const looking: ObservingPhase = {
+const looking: ReadOnlyPhase = {
   kind: 'observe',
   id: 'look',
   title: 'Look',
   purpose: 'See.',
   undo: 'Nothing to take back.',
   plan: (desired) => toyPhase({ done: new Set(), log: [] }, { id: 'look' }).plan(desired),
-  verify: async () => ({ state: 'holds', evidence: 'seen' }),
+  verify: async () => ({ state: 'met', evidence: 'seen' }),
 };
 
-async function ran(phases: readonly (ChangingPhase | ObservingPhase)[]): Promise<RunId> {
+async function ran(phases: readonly (ChangingPhase | ReadOnlyPhase)[]): Promise<RunId> {
   return (await world.run({ phases })).run.id;
 }
-const told = (plan: RollbackPlan) => rollbackItems(plan).map(({ stepId, verdict }) => `${stepId} ${verdict}`);
+const told = (plan: RollbackPlan) => rollbackItems(plan).map(({ stepId, action }) => `${stepId} ${action}`);
 const undone = (plan: RollbackPlan) => stepsToUndo(plan).map(({ stepId }) => stepId);
 
 describe('the list of what is taken back', () => {
@@ -55,7 +55,7 @@ describe('the list of what is taken back', () => {
     ]);
     expect(stepsToUndo(plan)[0]).toMatchObject({
       title: 'Play on a2',
-      words: 'Forget it.',
+      description: 'Forget it.',
     });
   });
 
@@ -81,7 +81,10 @@ describe('the list of what is taken back', () => {
     const { rollback: _none, ...oneWay } = withWayBack(toyPhase(toys, { id: 'one-way' }), toys);
     const phases = [...prepareAnd(2), { ...oneWay, undo: 'The letter is sent.' }];
     const plan = planBack(world, await ran(phases), operationOf(phases));
-    expect(rollbackItems(plan)[0]).toMatchObject({ verdict: 'irreversible', words: 'The letter is sent.' });
+    expect(rollbackItems(plan)[0]).toMatchObject({
+      action: 'irreversible',
+      description: 'The letter is sent.',
+    });
     expect(undone(plan)).toHaveLength(6);
   });
 });
@@ -94,7 +97,7 @@ describe('what was there before this run', () => {
     const plan = planBack(world, await ran(phases), operationOf(phases));
     expect(undone(plan)).toEqual(['join/a2', 'prepare/a2']);
     expect(told(plan)).toContain('join/s1 nothing');
-    expect(rollbackItems(plan).at(-1)?.words).toBe('This run did not change it.');
+    expect(rollbackItems(plan).at(-1)?.description).toBe('This run did not change it.');
     expect(plan.removesCluster).toBe(false);
   });
 
@@ -112,7 +115,7 @@ describe('what was there before this run', () => {
     const state = { names: ['old'] };
     const before: ChangingPhase['before'] = async () => structuredClone(state);
     const phases = [{ ...prepare, before }, join];
-    const id = await world.runUntilDeath({ phases }, (point) => point === 'step-acted');
+    const id = await world.runUntilDeath({ phases }, (point) => point === 'step-applied');
     state.names = ['new'];
     toys.done.delete('prepare/s1');
     await world.resume(id, { phases });
@@ -146,12 +149,14 @@ describe('what was there before this run', () => {
       ...prepare.rollback,
       planUndo: ({ was }) =>
         was === 's1'
-          ? { does: 'keep', words: 'It was there.' }
-          : { does: 'restore', ...(was === 'a1' && { words: 'Restores the names.' }) },
+          ? { action: 'keep', description: 'It was there.' }
+          : { action: 'restore', ...(was === 'a1' && { description: 'Restores the names.' }) },
     };
     const phases = [{ ...prepare, before, rollback: takeBackHere }, join];
     const plan = planBack(world, await ran(phases), operationOf(phases));
-    const words = rollbackItems(plan).flatMap((item) => (item.phaseId === 'prepare' ? [item.words] : []));
+    const words = rollbackItems(plan).flatMap((item) =>
+      item.phaseId === 'prepare' ? [item.description] : [],
+    );
     expect(words).toEqual(['Forget it.', 'Restores the names.', 'It was there.']);
     expect(undone(plan)).not.toContain('prepare/s1');
   });
@@ -182,10 +187,10 @@ describe('a part of the list', () => {
     const { journal } = world;
     const run = journal.run(id);
     if (run === null) throw new Error('no run');
-    journal.beginRollback(id, run.owner);
+    journal.claim(id, 'rolling-back', run.owner);
     const joined = journal.steps(id).find(({ stepId }) => stepId === 'join/a2');
     if (joined === undefined) throw new Error('no step');
-    journal.settleUndo(id, joined.stepId, { status: 'rolled-back', output: null });
+    journal.setStep(id, joined.stepId, { status: 'rolled-back', output: null });
     journal.reap(() => false);
     const plan = planBack(world, id, operationOf(phases), { kind: 'only-failed' });
     expect(undone(plan)).toEqual(['prepare/a2']);

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { PreviewTools, Step } from '../../../src/main/orchestrator/engine/phase.ts';
-import { prepareHosts } from '../../../src/main/orchestrator/phases/prepare-hosts.ts';
+import { prepareHosts } from '../../../src/main/orchestrator/operations/install/prepare-hosts.ts';
 import { previewPlaybook } from '../../../src/main/orchestrator/phases/preview-playbook.ts';
 import { rootContext } from '../../../src/main/platform/call-context.ts';
 import type {
@@ -14,7 +14,7 @@ import type { Node } from '../../../src/shared/model/node.ts';
 import { clusterRow, nodeRow } from '../../support/descriptions.ts';
 
 const node = nodeRow('s1', 'server');
-const step: Step = { id: stepIdSchema.parse('x/s1'), nodeId: node.id, title: 'x', node, actedAt: null };
+const step: Step = { id: stepIdSchema.parse('x/s1'), nodeId: node.id, title: 'x', node, appliedAt: null };
 
 /** Tools whose playbooks say these tasks and end so; of the rest a preview uses nothing. */
 function toolsOf(

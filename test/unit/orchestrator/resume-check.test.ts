@@ -1,12 +1,13 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import {
   checkAccepted,
-  type ResumeQuestion,
+  type ResumeContext,
   resumeChanges,
   resumePoint,
 } from '../../../src/main/orchestrator/engine/resume-check.ts';
-import { readRunState } from '../../../src/main/orchestrator/engine/standing.ts';
+import { readRunState } from '../../../src/main/orchestrator/engine/run-state.ts';
 import type { Run } from '../../../src/shared/model/run.ts';
+import { install as installInfo } from '../../../src/shared/operations/install.ts';
 import { type EngineWorld, engineWorld } from '../../support/engine-world.ts';
 import { type ToyWorld, toyPhase } from '../../support/toy-phase.ts';
 
@@ -19,13 +20,12 @@ beforeEach(() => {
 afterEach(() => world.close());
 
 const operation = () => ({
-  id: 'install' as const,
-  title: 'Install',
+  ...installInfo,
   phases: [toyPhase(toys, { id: 'one' }), toyPhase(toys, { id: 'two', size: 1 })],
 });
 
 /** A run that stopped at a1, and the same world asked whether it may go on. */
-async function question(changes: Partial<ResumeQuestion> = {}): Promise<ResumeQuestion> {
+async function question(changes: Partial<ResumeContext> = {}): Promise<ResumeContext> {
   const [one] = operation().phases;
   if (one === undefined) throw new Error('no phase');
   const broken = toyPhase(toys, { id: 'two', size: 1, fails: new Set(['a1']) });
@@ -34,9 +34,9 @@ async function question(changes: Partial<ResumeQuestion> = {}): Promise<ResumeQu
   return {
     run: stored,
     operation: operation(),
-    standing: readRunState(world.journal, run),
+    state: readRunState(world.journal, run),
     desired: world.desired,
-    left: [],
+    removedNodes: [],
     here: { version: stored.plan.madeWith, host: stored.owner.host, editedSiteFile: null },
     ...changes,
   };
@@ -46,20 +46,20 @@ const withPlan = (run: Run, plan: Partial<Run['plan']>): Run => ({ ...run, plan:
 
 describe('the point where a run goes on', () => {
   it('is the first step that is not settled', async () => {
-    const { run, standing } = await question();
-    expect(resumePoint(run, standing)).toMatchObject({
+    const { run, state } = await question();
+    expect(resumePoint(run, state)).toMatchObject({
       phase: { id: 'two' },
       number: 2,
       step: { title: 'Play on a1' },
-      settledSteps: 6,
-      allSteps: 8,
+      completedSteps: 6,
+      totalSteps: 8,
     });
   });
 
   it('is nowhere where only the end was not written', async () => {
     const id = await world.runUntilDeath(
       operation(),
-      (point, at) => point === 'phase-settled' && at.phaseId === 'two',
+      (point, at) => point === 'phase-finished' && at.phaseId === 'two',
     );
     const run = world.journal.run(id);
     if (run === null) throw new Error('no run');
@@ -116,7 +116,7 @@ describe('going on', () => {
     const asked = await question();
     const gone = world.desired.nodes.filter(({ hostname }) => hostname === 's2');
     const desired = { ...world.desired, nodes: world.desired.nodes.filter((node) => !gone.includes(node)) };
-    expect(resumeChanges({ ...asked, desired, left: gone })).toEqual([]);
+    expect(resumeChanges({ ...asked, desired, removedNodes: gone })).toEqual([]);
     expect(resumeChanges({ ...asked, desired })[0]?.details).toEqual([
       'node s2 is gone; nothing is left to do for it',
     ]);
@@ -124,7 +124,7 @@ describe('going on', () => {
 });
 
 describe('what nobody can accept', () => {
-  const refusal = (asked: ResumeQuestion) => {
+  const refusal = (asked: ResumeContext) => {
     try {
       resumeChanges(asked);
     } catch (error) {

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import type { ChangingPhase, ObservingPhase } from '../../../src/main/orchestrator/engine/phase.ts';
-import { hostsSkippedBefore } from '../../../src/main/orchestrator/engine/skip-hosts.ts';
+import type { ChangingPhase, ReadOnlyPhase } from '../../../src/main/orchestrator/engine/phase.ts';
+import { hostsSkippedBefore } from '../../../src/main/orchestrator/engine/run-state.ts';
 import { nodeOf, together } from '../../../src/main/orchestrator/phases/steps.ts';
 import { MusterError } from '../../../src/shared/model/error.ts';
 import type { NodeId, RunId } from '../../../src/shared/model/ids.ts';
@@ -28,7 +28,7 @@ const statusOf = (runId: RunId, stepId: string) =>
   world.journal.steps(runId).find((step) => step.stepId === stepId)?.status;
 
 /** Looks at every host, and fails at those that are dead. */
-function connecting(dead: ReadonlySet<string>, asked: string[]): ObservingPhase {
+function connecting(dead: ReadonlySet<string>, asked: string[]): ReadOnlyPhase {
   return {
     kind: 'observe',
     id: 'connect',
@@ -39,8 +39,8 @@ function connecting(dead: ReadonlySet<string>, asked: string[]): ObservingPhase 
     verify: async (_ctx, step) => {
       const { hostname } = nodeOf(step);
       asked.push(hostname);
-      if (!dead.has(hostname)) return { state: 'holds', evidence: 'logged in' };
-      return { state: 'broken', error: new MusterError('host-unreachable', `${hostname} does not answer.`) };
+      if (!dead.has(hostname)) return { state: 'met', evidence: 'logged in' };
+      return { state: 'failed', error: new MusterError('host-unreachable', `${hostname} does not answer.`) };
     },
   };
 }
@@ -70,7 +70,7 @@ describe('a run without a host', () => {
   });
 
   it('is not confused with one that skipped a phase', async () => {
-    const phases: ChangingPhase[] = [{ ...toyPhase(toys), skippable: 'Sure?' }];
+    const phases: ChangingPhase[] = [{ ...toyPhase(toys), skipWarning: 'Sure?' }];
     const { run } = await world.run({ phases }, { wishes: { skip: new Map([['toy', 'not needed']]) } });
     expect(hostsSkippedBefore(run.plan, world.journal.steps(run.id))).toEqual(new Set());
   });
@@ -104,9 +104,9 @@ describe('a rollback without a host', () => {
   const phases = (leave: (hostname: string) => void) => [
     withWayBack(toyPhase(toys, { id: 'prepare' }), toys),
     withWayBack(toyPhase(toys, { id: 'join' }), toys, {
-      asOne: true,
+      singleBatch: true,
       nodeStatus: leaves,
-      leave: async (_ctx, step) => leave(nodeOf(step).hostname),
+      removeFromCluster: async (_ctx, step) => leave(nodeOf(step).hostname),
     }),
   ];
   beforeEach(() => saved.clear());

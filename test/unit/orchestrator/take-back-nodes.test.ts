@@ -58,12 +58,12 @@ function shown(name: string, health: Health): ClusterNode {
 
 function live(nodes: Readonly<Record<string, Health>>): LiveCluster {
   return {
-    answers: true,
+    isReachable: true,
     via: s1,
     nodes: Object.entries(nodes).map(([name, health]) => shown(name, health)),
   };
 }
-const silent: LiveCluster = { answers: false, reason: 'connection refused' };
+const silent: LiveCluster = { isReachable: false, reason: 'connection refused' };
 
 /** A member of etcd, named after its node as K3s and RKE2 do. */
 function member(host: string, isLearner = false): EtcdMember {
@@ -72,7 +72,7 @@ function member(host: string, isLearner = false): EtcdMember {
 
 /** Why a condition does not hold yet; null when it does. */
 function reason(verdict: ReturnType<typeof mayLeave>): string | null {
-  return verdict.state === 'not-yet' ? verdict.reason : null;
+  return verdict.state === 'pending' ? verdict.reason : null;
 }
 
 describe('a server may leave etcd', () => {
@@ -110,7 +110,7 @@ describe('a server may leave etcd', () => {
   it('with a word on what to do about the server that stands in the way', () => {
     const verdict = mayLeave(live({ s1: 'up', s2: 'silent', s3: 'up' }), s3, []);
     expect(verdict).toMatchObject({
-      state: 'not-yet',
+      state: 'pending',
       fix: expect.stringMatching(/^Bring s2 up again\. .*kubectl delete node s2\.$/),
     });
   });
@@ -173,7 +173,7 @@ function world(start: LiveCluster, secrets: readonly string[] = [], strays: read
   const done: string[] = [];
   let state = start;
   const members = new Map(
-    [...(start.answers ? start.nodes.map(({ name }) => member(name)) : []), ...strays].map((one) => [
+    [...(start.isReachable ? start.nodes.map(({ name }) => member(name)) : []), ...strays].map((one) => [
       one.id,
       one,
     ]),
@@ -196,7 +196,8 @@ function world(start: LiveCluster, secrets: readonly string[] = [], strays: read
           deleteNode: (_ctx: unknown, name: string) => {
             done.push(`delete ${name}`);
             members.delete(name);
-            if (state.answers) state = { ...state, nodes: state.nodes.filter((node) => node.name !== name) };
+            if (state.isReachable)
+              state = { ...state, nodes: state.nodes.filter((node) => node.name !== name) };
             return Promise.resolve();
           },
         }),
@@ -242,7 +243,7 @@ function stepsOf(...nodes: readonly Node[]): readonly UndoStep[] {
     nodeId: node.id,
     title: '',
     node,
-    actedAt: 1,
+    appliedAt: 1,
     before: { installed: false },
   }));
 }
@@ -257,7 +258,7 @@ describe('taking nodes back', () => {
   it('begins with the server that does not answer: as long as it counts, no other may go', async () => {
     const { tools, done } = world(live({ s1: 'up', s2: 'silent', s3: 'up' }));
     expect(await joiningServersTakeBack.gate?.(ctx, stepsOf(s3, s2), tools)).toMatchObject({
-      state: 'holds',
+      state: 'met',
     });
     await joiningServersTakeBack.undo(ctx, stepsOf(s3, s2), tools);
     expect(done.slice(0, 3)).toEqual(['delete s2', stopped('s2'), 'delete s3']);
@@ -311,8 +312,8 @@ describe('taking nodes back', () => {
       tools,
     );
     const resultOf = (node: Node) => results.get(stepIdSchema.parse(`x/${node.hostname}`));
-    expect(resultOf(s3)).toEqual({ acted: true });
-    expect(resultOf(s2)).toMatchObject({ acted: false, error: { code: 'cancelled' } });
+    expect(resultOf(s3)).toEqual({ ok: true });
+    expect(resultOf(s2)).toMatchObject({ ok: false, error: { code: 'cancelled' } });
     expect(done).toEqual(['delete s3', stopped('s3'), 'take_back_nodes s3']);
   });
 
@@ -324,7 +325,7 @@ describe('taking nodes back', () => {
     const results = await joiningServersTakeBack.undo(limited, stepsOf(s3), tools);
     expect([...results.values()]).toMatchObject([
       {
-        acted: false,
+        ok: false,
         error: {
           code: 'deadline',
           message: expect.stringContaining('who votes cannot be asked: connection refused'),
@@ -339,9 +340,7 @@ describe('taking nodes back', () => {
     await agentsTakeBack.undo(ctx, stepsOf(a1), there.tools);
     expect(there.done).toEqual(['take_back_nodes a1', 'delete a1']);
     const alone = world(silent);
-    expect([...(await agentsTakeBack.undo(ctx, stepsOf(a1), alone.tools)).values()]).toEqual([
-      { acted: true },
-    ]);
+    expect([...(await agentsTakeBack.undo(ctx, stepsOf(a1), alone.tools)).values()]).toEqual([{ ok: true }]);
     expect(alone.done).toEqual(['take_back_nodes a1']);
   });
 
@@ -366,8 +365,8 @@ describe('taking nodes back', () => {
       ...step,
       before: { installed: false, clusterExisted: true },
     }));
-    expect(await initialServerTakeBack.gate?.(ctx, stepsOf(s1), tools)).toMatchObject({ state: 'holds' });
-    expect(await initialServerTakeBack.gate?.(ctx, rejoined, tools)).toMatchObject({ state: 'not-yet' });
+    expect(await initialServerTakeBack.gate?.(ctx, stepsOf(s1), tools)).toMatchObject({ state: 'met' });
+    expect(await initialServerTakeBack.gate?.(ctx, rejoined, tools)).toMatchObject({ state: 'pending' });
   });
   it('never takes the initial server off while other servers run the cluster and its API does not answer', async () => {
     const { tools } = world(silent, ['cluster-token']);
@@ -377,6 +376,6 @@ describe('taking nodes back', () => {
     });
     const others = { ...tools, nodeById };
     const verdict = await initialServerTakeBack.gate?.(ctx, stepsOf(s1), others);
-    expect(verdict).toMatchObject({ state: 'not-yet' });
+    expect(verdict).toMatchObject({ state: 'pending' });
   });
 });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { LiveCluster, ReadTools, Verdict } from '../../../src/main/orchestrator/engine/phase.ts';
-import { verifyCluster } from '../../../src/main/orchestrator/phases/verify-cluster.ts';
+import type { CheckResult, LiveCluster, ReadTools } from '../../../src/main/orchestrator/engine/phase.ts';
+import { verifyCluster } from '../../../src/main/orchestrator/operations/install/verify-cluster.ts';
 import { distributionAbsent } from '../../../src/main/orchestrator/waits/distribution-absent.ts';
 import { firstUnmet } from '../../../src/main/orchestrator/waits/first-unmet.ts';
 import { installedVersion, versionIn } from '../../../src/main/orchestrator/waits/installed-version.ts';
@@ -43,7 +43,7 @@ function live(changes: Partial<ClusterNode> = {}): LiveCluster {
     internalIp: server.internalIp,
     ...changes,
   };
-  return { answers: true, via: server, nodes: [node] };
+  return { isReachable: true, via: server, nodes: [node] };
 }
 
 describe('a node counts as Ready', () => {
@@ -67,23 +67,23 @@ describe('a node counts as Ready', () => {
       live({ kubeletVersion: 'v1.19.0' }),
       'its kubelet is v1.19.0, wanted is v1.20.2+rke2r1',
     ],
-    ['not when the API does not answer', { answers: false, reason: 'refused' }, 'refused'],
+    ['not when the API does not answer', { isReachable: false, reason: 'refused' }, 'refused'],
   ];
   it.each(cases)('%s', (_name, state, reason) => {
     const verdict = nodeReady(state, server, cluster);
-    expect(verdict.state).toBe(reason === null ? 'holds' : 'not-yet');
-    expect(verdict.state === 'not-yet' ? verdict.reason : null).toBe(reason);
+    expect(verdict.state).toBe(reason === null ? 'met' : 'pending');
+    expect(verdict.state === 'pending' ? verdict.reason : null).toBe(reason);
   });
 });
 
 describe('a server votes', () => {
   it('when the condition says so, and not as a learner', () => {
-    expect(etcdVoter(live(), server).state).toBe('holds');
+    expect(etcdVoter(live(), server).state).toBe('met');
     const learner = live({
       conditions: [condition('EtcdIsVoter', 'False', 'MemberIsLearner', 'Node has not been promoted')],
     });
     expect(etcdVoter(learner, server)).toMatchObject({
-      state: 'not-yet',
+      state: 'pending',
       waitingFor: 's2 to vote in etcd',
       reason: 'EtcdIsVoter is False (MemberIsLearner: Node has not been promoted)',
     });
@@ -93,14 +93,14 @@ describe('a server votes', () => {
 describe('conditions in a row', () => {
   it('stop at the first that does not hold', async () => {
     const looked: string[] = [];
-    const look = (name: string, verdict: Verdict) => () => {
+    const look = (name: string, verdict: CheckResult) => () => {
       looked.push(name);
       return verdict;
     };
     const verdict = await firstUnmet([
-      look('a', { state: 'holds', evidence: 'a' }),
-      look('b', { state: 'not-yet', waitingFor: 'b', reason: 'slow' }),
-      look('c', { state: 'holds', evidence: 'c' }),
+      look('a', { state: 'met', evidence: 'a' }),
+      look('b', { state: 'pending', waitingFor: 'b', reason: 'slow' }),
+      look('c', { state: 'met', evidence: 'c' }),
     ]);
     expect(verdict).toMatchObject({ waitingFor: 'b' });
     expect(looked).toEqual(['a', 'b']);
@@ -132,7 +132,7 @@ describe('the live cluster', () => {
 
   it('is waited for while no server answers', async () => {
     const silent = new MusterError('cluster-api', 'The API on s1 does not answer.', { retryable: true });
-    expect(await ask(silent)).toEqual({ answers: false, reason: 'The API on s1 does not answer.' });
+    expect(await ask(silent)).toEqual({ isReachable: false, reason: 'The API on s1 does not answer.' });
   });
 
   it('is not waited for behind a changed host key', async () => {
@@ -143,19 +143,21 @@ describe('the live cluster', () => {
   it('names the nodes that are in it and not in the site file', async () => {
     const initial = nodeRow('s2', 'server', { isInitial: true });
     const found = live();
-    const stranger = { ...(found.answers ? found.nodes : [])[0], name: 'stray' } as ClusterNode;
+    const stranger = { ...(found.isReachable ? found.nodes : [])[0], name: 'stray' } as ClusterNode;
     const tools = {
       desired: { ...siteOf(initial), targets: new Map() },
       liveCluster: async () => ({
-        answers: true,
+        isReachable: true,
         via: initial,
-        nodes: [...(found.answers ? found.nodes : []), stranger],
+        nodes: [...(found.isReachable ? found.nodes : []), stranger],
       }),
     } as unknown as ReadTools; // The phase looks at nothing else.
     const [[step] = []] = verifyCluster.plan(tools.desired);
     if (step === undefined) throw new Error('the phase has no step');
-    expect(await verifyCluster.verify(rootContext(), { ...step, node: null, actedAt: null }, tools)).toEqual({
-      state: 'holds',
+    expect(
+      await verifyCluster.verify(rootContext(), { ...step, node: null, appliedAt: null }, tools),
+    ).toEqual({
+      state: 'met',
       evidence: '1 nodes Ready, 1 voter, v1.20.2+rke2r1; also in it, and not in the site file: stray',
     });
   });
@@ -185,12 +187,12 @@ describe('a unit', () => {
     unitActive(rootContext(), { runner, node: server, unit: 'rke2-server', since });
 
   it('holds when it is active', async () => {
-    expect((await look(runnerThat({ unit: unit('active') }), 1)).state).toBe('holds');
+    expect((await look(runnerThat({ unit: unit('active') }), 1)).state).toBe('met');
   });
 
   it('is waited for with its state while nobody has acted', async () => {
     expect(await look(runnerThat({ unit: unit('activating') }), null)).toMatchObject({
-      state: 'not-yet',
+      state: 'pending',
       waitingFor: 'rke2-server on s2',
       reason: 'activating (auto-restart)',
     });
@@ -203,11 +205,11 @@ describe('a unit', () => {
     const journal =
       'time="2026-01-02T03:04:05Z" level=fatal msg="Error: preparing server: failed to validate token: token CA hash does not match the Cluster CA certificate hash: a != b"\n';
     const verdict = await look(runnerThat({ unit: unit('activating'), journal }), 1);
-    expect(verdict.state).toBe('broken');
-    expect(verdict.state === 'broken' ? verdict.error.message : '').toMatch(
+    expect(verdict.state).toBe('failed');
+    expect(verdict.state === 'failed' ? verdict.error.message : '').toMatch(
       /^s2: The join token belongs to another cluster/,
     );
-    expect(verdict.state === 'broken' ? verdict.error.fix : '').not.toBe('');
+    expect(verdict.state === 'failed' ? verdict.error.fix : '').not.toBe('');
   });
 
   it('reads only what its present start wrote', async () => {
@@ -232,7 +234,7 @@ describe('a unit', () => {
       'time="2026-01-02T03:04:05Z" level=error msg="Failed to validate connection to cluster at https://10.0.0.1:9345: failed to get CA certs: dial tcp 10.0.0.1:9345: connect: connection refused"\n';
     const verdict = await look(runnerThat({ unit: unit('activating'), journal }), 1);
     expect(verdict).toMatchObject({
-      state: 'not-yet',
+      state: 'pending',
       reason: expect.stringContaining('connection refused'),
     });
   });
@@ -259,7 +261,7 @@ describe('the distribution is gone from a host', () => {
   };
 
   it('when neither unit nor path of it is there, whatever else is in the data directory', async () => {
-    expect((await look({ paths: [cluster.dataDir] })).state).toBe('holds');
+    expect((await look({ paths: [cluster.dataDir] })).state).toBe('met');
   });
 
   it.each([
@@ -267,7 +269,7 @@ describe('the distribution is gone from a host', () => {
     ['/etc/rancher/rke2/config.yaml', { paths: ['/etc/rancher/rke2/config.yaml'] }],
     ['/var/lib/muster/install.json', { paths: ['/var/lib/muster/install.json'] }],
   ])('not while %s is there', async (left, there) => {
-    expect(await look(there)).toMatchObject({ state: 'not-yet', reason: `${left} is still there` });
+    expect(await look(there)).toMatchObject({ state: 'pending', reason: `${left} is still there` });
   });
 });
 
@@ -292,7 +294,7 @@ describe('the version on a host', () => {
   };
 
   it('is taken from the facts of this run, without starting the program again', async () => {
-    expect(await look(seen(runStart, version), runStart)).toEqual({ state: 'holds', asked: 0 });
+    expect(await look(seen(runStart, version), runStart)).toEqual({ state: 'met', asked: 0 });
   });
 
   it.each([
@@ -301,7 +303,7 @@ describe('the version on a host', () => {
     ['no facts', server, runStart],
     ['a step that has acted', seen(runStart, version), null],
   ])('is asked of the host itself with %s', async (_what, node, factsSince) => {
-    expect(await look(node, factsSince)).toEqual({ state: 'holds', asked: 1 });
+    expect(await look(node, factsSince)).toEqual({ state: 'met', asked: 1 });
   });
 });
 

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { planAsText, planRows, stepLines } from '../../../src/renderer/features/plan/plan-rows.ts';
 import { PlanScreen } from '../../../src/renderer/features/plan/plan-screen.tsx';
 import type { Finding } from '../../../src/shared/model/finding.ts';
-import type { OperationId } from '../../../src/shared/model/plan.ts';
+import type { OperationId } from '../../../src/shared/operations/index.ts';
 import { sampleLook, sampleNodes, samplePlan, sampleSite } from '../../support/face/sample-site.ts';
 
 const noop = () => undefined;
@@ -112,7 +112,7 @@ describe('plan screen', () => {
     expect(html).toContain('looking, 5 s');
     expect(html).not.toContain('nothing changed');
     expect(html).toContain('+cni: &lt;b&gt;cilium&lt;/b&gt;');
-    const ended = { summary: { alreadySo: 1, wouldChange: 2, unknown: 0 }, findings: [], error: null };
+    const ended = { summary: { unchanged: 1, wouldChange: 2, unknown: 0 }, findings: [], error: null };
     const good = draw({ look: { ...look, endedAtMs: 9000, end: ended } });
     expect(good).toContain('nothing changed');
     expect(good).toContain('Starting is safe');
@@ -120,7 +120,7 @@ describe('plan screen', () => {
   });
 
   it('says in its stamp when a dry run was stopped, failed, or saw what would stop the run', () => {
-    const end = { summary: { alreadySo: 0, wouldChange: 0, unknown: 9 }, findings: [], error: null };
+    const end = { summary: { unchanged: 0, wouldChange: 0, unknown: 9 }, findings: [], error: null };
     const look = { startedAtMs: 0, endedAtMs: 9000, lines: sampleLook(nodes), end, error: null };
     const [step] = look.lines.filter((line) => line.type === 'step');
     if (step === undefined) throw new Error('the sample looks at no step');
@@ -130,7 +130,7 @@ describe('plan screen', () => {
       look: { ...look, end: null, error: { code: 'host-unreachable', message: 'gone', retryable: true } },
     });
     expect(lost).toContain('not looked to the end');
-    const failing = draw({ look: { ...look, lines: [...look.lines, { ...step, foreseen: 'failed' }] } });
+    const failing = draw({ look: { ...look, lines: [...look.lines, { ...step, status: 'failed' }] } });
     expect(failing).toContain('1 step would stop it');
     const found = draw({ look: { ...look, end: { ...end, findings: [finding, finding] } } });
     expect(found).toContain('2 findings block');

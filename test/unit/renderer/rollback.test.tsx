@@ -16,15 +16,15 @@ function item(phaseId: string, host: string | null, changes: Partial<RollbackIte
     phaseId,
     nodeId: host === null ? null : nodeIdSchema.parse(`node-${host}`),
     title: phaseId,
-    verdict: 'undo',
-    words: 'Takes it off.',
+    action: 'undo',
+    description: 'Takes it off.',
     ...changes,
   };
 }
 
 describe('rows of the way back', () => {
   it('keep the order of phases and groups, and tell apart what stays', () => {
-    const stays = { verdict: 'nothing', words: 'It was so before.' } as const;
+    const stays = { action: 'nothing', description: 'It was so before.' } as const;
     const batches = [[item('join', 's3')], [item('join', 's2'), item('join', 's1', stays)]];
     const phases = [
       { id: 'kubeconfig', title: 'Kubeconfig', batches: [[item('kubeconfig', null)]] },
@@ -33,7 +33,7 @@ describe('rows of the way back', () => {
     expect(rowsBack({ phases }, nameOf)).toMatchObject([
       { phase: 'Kubeconfig', verdict: 'undo', groups: [] },
       { phase: 'Joining servers', verdict: 'undo', groups: [['s3'], ['s2']] },
-      { phase: 'Joining servers', verdict: 'nothing', words: stays.words, groups: [['s1']] },
+      { phase: 'Joining servers', verdict: 'nothing', words: stays.description, groups: [['s1']] },
     ]);
   });
 });

@@ -176,8 +176,16 @@ describe('what to do next', () => {
   it('is another command after an uninstall', () => {
     const input = doneRun();
     const down = (status: 'done' | 'rolled-back') =>
-      next({ ...input, run: { ...input.run, operation: 'uninstall', status } });
-    expect(down('done')).toContain('The hosts are bare again');
+      next({
+        ...input,
+        run: {
+          ...input.run,
+          operation: 'uninstall',
+          plan: { ...input.run.plan, operation: 'uninstall' },
+          status,
+        },
+      });
+    expect(down('done')).toContain('The hosts are clean');
     expect(down('rolled-back')).toContain('muster down');
   });
 });

@@ -22,22 +22,23 @@ const second = sampleRunId('run-2');
 function twoRuns() {
   const { journal } = database;
   journal.begin(sampleRun('run-1', { owner: currentHolder() }));
-  journal.settleRun(sampleRunId(), 'done', null);
+  journal.finishRun(sampleRunId(), 'done', null);
   journal.begin(sampleRun('run-2', { owner: currentHolder() }));
-  journal.startPhase(second, 'prepare');
-  for (const host of ['server-1', 'server-2']) journal.startStep(second, sampleStepId('prepare', host));
+  journal.setPhase(second, 'prepare', 'running');
+  for (const host of ['server-1', 'server-2'])
+    journal.setStep(second, sampleStepId('prepare', host), { status: 'running' });
   const error = { code: 'node-failed' as const, message: 'It broke.', retryable: false };
-  journal.settleStep(second, sampleStepId('prepare', 'server-1'), { status: 'failed', error });
-  journal.settleStep(second, sampleStepId('prepare', 'server-2'), { status: 'done', output: null });
-  journal.settlePhase(second, 'prepare', 'failed');
-  journal.settleRun(second, 'stopped', error);
+  journal.setStep(second, sampleStepId('prepare', 'server-1'), { status: 'failed', error });
+  journal.setStep(second, sampleStepId('prepare', 'server-2'), { status: 'done', output: null });
+  journal.setPhase(second, 'prepare', 'failed');
+  journal.finishRun(second, 'stopped', error);
 }
 
 /** Another that was stopped, and may go on. */
 function third() {
   const id = sampleRunId('run-3');
   database.journal.begin(sampleRun('run-3', { owner: currentHolder() }));
-  database.journal.settleRun(id, 'stopped', null);
+  database.journal.finishRun(id, 'stopped', null);
   return id;
 }
 
@@ -55,7 +56,7 @@ describe('a damaged row of the journal', () => {
 
   it('of a run at rest is not read to find those whose process is gone', () => {
     damage(`UPDATE runs SET plan = '{' WHERE id = 'run-2'`);
-    database.journal.adopt(third(), currentHolder());
+    database.journal.claim(third(), 'running', currentHolder());
     const reaped = database.journal.reap(() => false);
     expect(reaped.map(({ id, status }) => [id, status])).toEqual([['run-3', 'interrupted']]);
     expect(database.notices.filter(({ kind }) => kind === 'parked')).toEqual([]);
@@ -138,10 +139,10 @@ it('a clock that goes back takes no order and no time away', async () => {
   const { journal, clock } = database;
   const at = () => new Date(clock.now()).toISOString();
   journal.begin(sampleRun('run-b', { startedAt: at(), owner: currentHolder() }));
-  journal.startPhase(sampleRunId('run-b'), 'prepare');
+  journal.setPhase(sampleRunId('run-b'), 'prepare', 'running');
   clock.advance(-3_600_000);
-  journal.settlePhase(sampleRunId('run-b'), 'prepare', 'done');
-  journal.settleRun(sampleRunId('run-b'), 'done', null);
+  journal.setPhase(sampleRunId('run-b'), 'prepare', 'done');
+  journal.finishRun(sampleRunId('run-b'), 'done', null);
   journal.begin(sampleRun('run-a', { startedAt: at(), owner: currentHolder() }));
   expect(journal.runsOf(null).map(({ id }) => id)).toEqual(['run-a', 'run-b']);
   expect(journal.history(null).map(({ id }) => id)).toEqual(['run-a', 'run-b']);

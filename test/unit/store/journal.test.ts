@@ -53,15 +53,15 @@ describe('a run', () => {
   test('is told from beginning to end, and the rows say the same', () => {
     const { journal, clock } = it;
     journal.begin(sampleRun());
-    journal.startPhase(runId, 'prepare');
-    journal.startStep(runId, step);
+    journal.setPhase(runId, 'prepare', 'running');
+    journal.setStep(runId, step, { status: 'running' });
     clock.advance(1000);
-    journal.stepWaits(runId, step, { waitingFor: 'the node', lastReason: 'not Ready' });
+    journal.setStep(runId, step, { status: 'waiting', waitingFor: 'the node', lastReason: 'not Ready' });
     clock.advance(1000);
-    journal.settleStep(runId, step, { status: 'done', output: 'Ready' });
-    journal.settleStep(runId, other, { status: 'unchanged', output: 'was Ready' });
-    journal.settlePhase(runId, 'prepare', 'done');
-    journal.settleRun(runId, 'done', null);
+    journal.setStep(runId, step, { status: 'done', output: 'Ready' });
+    journal.setStep(runId, other, { status: 'unchanged', output: 'was Ready' });
+    journal.setPhase(runId, 'prepare', 'done');
+    journal.finishRun(runId, 'done', null);
     expect(stepRow()).toMatchObject({
       status: 'done',
       attempt: 1,
@@ -94,9 +94,13 @@ describe('a run', () => {
 
   test('keeps the error of a step, without secrets, and forgets it when the step starts again', () => {
     it.journal.begin(sampleRun());
-    it.journal.startStep(runId, step);
-    it.journal.stepWaits(runId, step, { waitingFor: 'sudo hunter2', lastReason: 'hunter2?' });
-    it.journal.settleStep(runId, step, { status: 'failed', error });
+    it.journal.setStep(runId, step, { status: 'running' });
+    it.journal.setStep(runId, step, {
+      status: 'waiting',
+      waitingFor: 'sudo hunter2',
+      lastReason: 'hunter2?',
+    });
+    it.journal.setStep(runId, step, { status: 'failed', error });
     const kept = { ...error, message: 'sudo refused [redacted]', detail: '[redacted]' };
     expect(stepRow()).toMatchObject({
       status: 'failed',
@@ -105,7 +109,7 @@ describe('a run', () => {
       error: kept,
     });
     expect(JSON.stringify(heard)).not.toContain('hunter2');
-    it.journal.startStep(runId, step);
+    it.journal.setStep(runId, step, { status: 'running' });
     expect(stepRow()).toMatchObject({
       status: 'running',
       attempt: 2,
@@ -117,7 +121,7 @@ describe('a run', () => {
 
   test('newest first', () => {
     it.journal.begin(sampleRun('run-1'));
-    it.journal.settleRun(sampleRunId('run-1'), 'stopped', error);
+    it.journal.finishRun(sampleRunId('run-1'), 'stopped', error);
     it.journal.begin(sampleRun('run-2', { startedAt: '2026-03-02T08:00:00.000Z' }));
     expect(it.journal.runsOf(null).map(({ id }) => id)).toEqual(['run-2', 'run-1']);
     expect(it.journal.runsOf(sampleRun().clusterId)).toHaveLength(2);
@@ -127,7 +131,7 @@ describe('a run', () => {
   test('are listed without their plans being read', () => {
     const { journal } = it;
     journal.begin(sampleRun('run-1'));
-    journal.settleRun(sampleRunId('run-1'), 'stopped', error);
+    journal.finishRun(sampleRunId('run-1'), 'stopped', error);
     journal.begin(sampleRun('run-2'));
     const { plan, owner: _owner, ...second } = sampleRun('run-2');
     it.db.sqlite.exec("UPDATE runs SET plan = '{}'");
@@ -147,7 +151,7 @@ describe('a run', () => {
     const { journal } = it;
     for (const id of ['run-1', 'run-2', 'run-3']) {
       journal.begin(sampleRun(id));
-      journal.settleRun(sampleRunId(id), 'done', null);
+      journal.finishRun(sampleRunId(id), 'done', null);
     }
     const listed = (limit: number) => {
       const { runs, more } = journal.listed(sampleRun().clusterId, limit);
@@ -166,14 +170,14 @@ describe('a run', () => {
     expect(journal.pastRuns(request)).toEqual([]);
     for (const id of ['run-1', 'run-2']) {
       journal.begin(sampleRun(id, { startedAt: new Date(clock.now()).toISOString() }));
-      journal.startPhase(sampleRunId(id), 'prepare');
+      journal.setPhase(sampleRunId(id), 'prepare', 'running');
       for (const stepId of [step, other]) {
-        journal.startStep(sampleRunId(id), stepId);
-        journal.settleStep(sampleRunId(id), stepId, { status: 'done', output: 'x' });
+        journal.setStep(sampleRunId(id), stepId, { status: 'running' });
+        journal.setStep(sampleRunId(id), stepId, { status: 'done', output: 'x' });
       }
       clock.advance(5000);
-      journal.settlePhase(sampleRunId(id), 'prepare', 'done');
-      journal.settleRun(sampleRunId(id), 'done', null);
+      journal.setPhase(sampleRunId(id), 'prepare', 'done');
+      journal.finishRun(sampleRunId(id), 'done', null);
     }
     it.db.sqlite.exec("UPDATE runs SET plan = '{}'");
     const [past, ...more] = journal.pastRuns(request);
@@ -194,13 +198,13 @@ describe('a run', () => {
     const current = () => it.journal.currentRun(sampleRun().clusterId)?.id ?? null;
     expect(current()).toBeNull();
     it.journal.begin(sampleRun('run-1'));
-    it.journal.settleRun(sampleRunId('run-1'), 'stopped', error);
+    it.journal.finishRun(sampleRunId('run-1'), 'stopped', error);
     it.journal.begin(sampleRun('run-2'));
-    it.journal.settleRun(sampleRunId('run-2'), 'stopped', error);
+    it.journal.finishRun(sampleRunId('run-2'), 'stopped', error);
     expect(current()).toBe('run-2');
-    it.journal.beginRollback(sampleRunId('run-1'), sampleRun().owner);
+    it.journal.claim(sampleRunId('run-1'), 'rolling-back', sampleRun().owner);
     expect(current()).toBe('run-1');
-    it.journal.settleRun(sampleRunId('run-1'), 'rolled-back', null);
+    it.journal.finishRun(sampleRunId('run-1'), 'rolled-back', null);
     it.db.sqlite.exec(`UPDATE runs SET plan = '{}' WHERE id = 'run-2'`);
     expect(current()).toBe('run-1');
   });
@@ -214,7 +218,7 @@ describe('what is refused', () => {
       message: expect.stringMatching(/run-1 .*cluster lab since 2026-03-01.*process 4242 on laptop/),
     });
     expect(it.journal.run(sampleRunId('run-2'))).toBeNull();
-    it.journal.settleRun(runId, 'cancelled', null);
+    it.journal.finishRun(runId, 'cancelled', null);
     expect(() => it.journal.begin(sampleRun('run-2'))).not.toThrow();
   });
 
@@ -222,9 +226,9 @@ describe('what is refused', () => {
     it.journal.begin(sampleRun());
     const unknown = sampleStepId('prepare', 'server-7');
     for (const call of [
-      () => it.journal.startStep(runId, unknown),
-      () => it.journal.settleStep(runId, unknown, { status: 'done', output: null }),
-      () => it.journal.startPhase(runId, 'polish'),
+      () => it.journal.setStep(runId, unknown, { status: 'running' }),
+      () => it.journal.setStep(runId, unknown, { status: 'done', output: null }),
+      () => it.journal.setPhase(runId, 'polish', 'running'),
     ]) {
       expect(thrownBy(call)).toMatchObject({ code: 'run-mismatch' });
     }
@@ -233,16 +237,20 @@ describe('what is refused', () => {
 
   test('writing to a run that ended, but for late log lines', () => {
     it.journal.begin(sampleRun());
-    it.journal.settleRun(runId, 'stopped', error);
-    expect(thrownBy(() => it.journal.startStep(runId, step))).toMatchObject({ code: 'run-locked' });
-    expect(thrownBy(() => it.journal.settleRun(runId, 'done', null))).toMatchObject({ code: 'run-locked' });
+    it.journal.finishRun(runId, 'stopped', error);
+    expect(thrownBy(() => it.journal.setStep(runId, step, { status: 'running' }))).toMatchObject({
+      code: 'run-locked',
+    });
+    expect(thrownBy(() => it.journal.finishRun(runId, 'done', null))).toMatchObject({ code: 'run-locked' });
     it.journal.append(runId, [log('late')]);
     expect(it.journal.run(runId)?.status).toBe('stopped');
     expect(it.journal.lastSequence(runId)).toBe(3);
   });
 
   test('a run that is not there', () => {
-    expect(thrownBy(() => it.journal.startStep(runId, step))).toMatchObject({ code: 'not-found' });
+    expect(thrownBy(() => it.journal.setStep(runId, step, { status: 'running' }))).toMatchObject({
+      code: 'not-found',
+    });
   });
 });
 
@@ -269,15 +277,15 @@ describe('events', () => {
         it.db.sqlite.inTransaction,
       ]);
     });
-    it.journal.startStep(runId, step);
+    it.journal.setStep(runId, step, { status: 'running' });
     stop();
-    it.journal.settleStep(runId, step, { status: 'done', output: null });
+    it.journal.setStep(runId, step, { status: 'done', output: null });
     expect(seen).toEqual([['running', true, false]]);
   });
 
   test('are not told when the change was taken back', () => {
     heard = [];
-    thrownBy(() => it.journal.startPhase(runId, 'polish'));
+    thrownBy(() => it.journal.setPhase(runId, 'polish', 'running'));
     expect(heard).toEqual([]);
   });
 
@@ -332,10 +340,10 @@ describe('events', () => {
 describe('after a death', () => {
   beforeEach(() => {
     it.journal.begin(sampleRun());
-    it.journal.startPhase(runId, 'prepare');
-    it.journal.startStep(runId, step);
-    it.journal.startStep(runId, other);
-    it.journal.stepWaits(runId, other, { waitingFor: 'Ready', lastReason: 'booting' });
+    it.journal.setPhase(runId, 'prepare', 'running');
+    it.journal.setStep(runId, step, { status: 'running' });
+    it.journal.setStep(runId, other, { status: 'running' });
+    it.journal.setStep(runId, other, { status: 'waiting', waitingFor: 'Ready', lastReason: 'booting' });
     it.clock.advance(3_600_000);
   });
 
@@ -378,20 +386,20 @@ describe('after a death', () => {
 
   test('an interrupted run can be taken over, one that came to its end cannot', () => {
     const owner = { pid: 7, startedAt: 't', host: 'laptop' };
-    expect(thrownBy(() => it.journal.adopt(runId, owner))).toMatchObject({ code: 'run-locked' });
+    expect(thrownBy(() => it.journal.claim(runId, 'running', owner))).toMatchObject({ code: 'run-locked' });
     it.journal.reap(() => false);
-    it.journal.adopt(runId, owner);
+    it.journal.claim(runId, 'running', owner);
     expect(it.journal.run(runId)).toMatchObject({ status: 'running', owner, finishedAt: null, error: null });
-    it.journal.startStep(runId, step);
+    it.journal.setStep(runId, step, { status: 'running' });
     expect(stepRow()).toMatchObject({ attempt: 2, status: 'running' });
-    it.journal.settleRun(runId, 'done', null);
-    expect(thrownBy(() => it.journal.adopt(runId, owner))).toMatchObject({ code: 'run-mismatch' });
+    it.journal.finishRun(runId, 'done', null);
+    expect(thrownBy(() => it.journal.claim(runId, 'running', owner))).toMatchObject({ code: 'run-mismatch' });
   });
 
   test('it cannot be taken over while another run has the cluster', () => {
     it.journal.reap(() => false);
     it.journal.begin(sampleRun('run-2'));
-    const adopt = () => it.journal.adopt(runId, sampleRun().owner);
+    const adopt = () => it.journal.claim(runId, 'running', sampleRun().owner);
     expect(thrownBy(adopt)).toMatchObject({ code: 'run-locked', message: expect.stringContaining('run-2') });
   });
 });

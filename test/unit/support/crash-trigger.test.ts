@@ -5,23 +5,23 @@ const step = { phaseId: 'join-servers', stepId: 'join-servers/server-2' };
 
 describe('a place to crash at', () => {
   test.each([
-    ['step-acted', true],
-    ['step-acted@join-servers', true],
-    ['step-acted@join-servers/server-2', true],
-    ['step-acted@join-servers/server-3', false],
-    ['step-acted@join-agents', false],
-    ['step-proved', false],
+    ['step-applied', true],
+    ['step-applied@join-servers', true],
+    ['step-applied@join-servers/server-2', true],
+    ['step-applied@join-servers/server-3', false],
+    ['step-applied@join-agents', false],
+    ['step-verified', false],
   ])('%s fires there: %s', (text, fires) => {
-    expect(crashTrigger(text)('step-acted', step)).toBe(fires);
+    expect(crashTrigger(text)('step-applied', step)).toBe(fires);
   });
 
   test('fires at the passing that is asked for, and not again', () => {
-    const fires = crashTrigger('step-acted@join-servers#2');
-    const passed = [1, 2, 3].map(() => fires('step-acted', step));
+    const fires = crashTrigger('step-applied@join-servers#2');
+    const passed = [1, 2, 3].map(() => fires('step-applied', step));
     expect(passed).toEqual([false, true, false]);
   });
 
-  test.each(['', 'step-actd', 'step-acted@', 'step-acted#x'])('"%s" is refused', (text) => {
+  test.each(['', 'step-actd', 'step-applied@', 'step-applied#x'])('"%s" is refused', (text) => {
     expect(() => crashTrigger(text)).toThrow('is no place to crash at');
   });
 });

@@ -68,9 +68,9 @@ describe('runs in the audit trail', () => {
     const { journal } = database;
     journal.begin(sampleRun('run-1'));
     const error = { code: 'node-failed', message: 'server-2 broke', retryable: false } as const;
-    journal.settleRun(sampleRunId(), 'stopped', error);
-    journal.beginRollback(sampleRunId(), sampleRun('run-1').owner);
-    journal.settleRun(sampleRunId(), 'rolled-back', null);
+    journal.finishRun(sampleRunId(), 'stopped', error);
+    journal.claim(sampleRunId(), 'rolling-back', sampleRun('run-1').owner);
+    journal.finishRun(sampleRunId(), 'rolled-back', null);
     const all = [
       ['roll back run', 'lab', 'done', 'run-1'],
       ['install cluster', 'lab', 'failed', 'server-2 broke'],

@@ -106,7 +106,7 @@ describe('looking at where a run would go on', () => {
     const elsewhere = depsWith({ owner: { ...owner, host: 'other' } });
     const preview = resumePreview(await lookAtResume(rootContext(), elsewhere, id));
     expect(preview).toMatchObject({
-      point: { phase: 'Connect', number: 1, settledSteps: 0 },
+      point: { phase: 'Connect', number: 1, completedSteps: 0 },
       changes: [{ name: 'laptop' }],
     });
     expect(resumePreviewSchema.parse(preview)).toEqual(preview);
@@ -136,7 +136,7 @@ describe('resuming', () => {
     const id = await stoppedRun(deps);
     const offer = await readResume(rootContext(), deps, asked(by === 'its id' ? id : by));
     expect(offer.run.id).toBe(id);
-    expect(offer.point).toMatchObject({ phase: { id: 'connect' }, number: 1, settledSteps: 0 });
+    expect(offer.point).toMatchObject({ phase: { id: 'connect' }, number: 1, completedSteps: 0 });
     expect(offer.changes).toEqual([]);
     expect(database.journal.run(id)?.status).toBe('stopped');
   });
@@ -236,8 +236,8 @@ describe('resuming', () => {
       message: expect.stringContaining(`${second} (uninstall) came after it`),
       fix: expect.stringContaining('muster resume edge'),
     });
-    database.journal.adopt(second, owner);
-    database.journal.settleRun(second, 'done', null);
+    database.journal.claim(second, 'running', owner);
+    database.journal.finishRun(second, 'done', null);
     await expect(readResume(rootContext(), deps, asked('edge'))).rejects.toMatchObject({
       code: 'run-mismatch',
       message: `Run ${second} is done: there is nothing to go on with.`,
@@ -324,14 +324,14 @@ describe('what has changed since', () => {
     const gone = database.journal.steps(id).find(({ stepId }) => stepId === 'uninstall-agents/a1');
     if (gone?.nodeId === undefined || gone.nodeId === null) throw new Error('no such step');
     const looking = ['connect', 'gather-facts'];
-    database.journal.adopt(id, owner);
-    database.journal.startStep(id, gone.stepId);
+    database.journal.claim(id, 'running', owner);
+    database.journal.setStep(id, gone.stepId, { status: 'running' });
     database.stores.nodes.moveStatus(gone.nodeId, { status: 'removed' });
-    database.journal.settleStep(id, gone.stepId, { status: 'done', output: 'gone' });
+    database.journal.setStep(id, gone.stepId, { status: 'done', output: 'gone' });
     for (const { stepId } of database.journal.steps(id).filter(({ phaseId }) => looking.includes(phaseId))) {
-      database.journal.settleStep(id, stepId, { status: 'done', output: 'in' });
+      database.journal.setStep(id, stepId, { status: 'done', output: 'in' });
     }
-    database.journal.settleRun(id, 'stopped', null);
+    database.journal.finishRun(id, 'stopped', null);
     const offer = await readResume(rootContext(), deps, asked(null));
     expect(offer.reading.desired.nodes.map(({ hostname }) => hostname)).toEqual(['s1', 'a2']);
     await (await resumeRun(rootContext(), deps, offer)).finished;

@@ -16,9 +16,9 @@ import { collectEvidence, evidenceDirectory } from '../../../src/main/use-cases/
 import { readRollback, startRollback } from '../../../src/main/use-cases/rollback.ts';
 import { MusterError } from '../../../src/shared/model/error.ts';
 import { type RunId, runIdSchema } from '../../../src/shared/model/ids.ts';
-import type { OperationId } from '../../../src/shared/model/plan.ts';
 import { stepsToUndo } from '../../../src/shared/model/rollback.ts';
 import type { RestingRunStatus, StepStatus } from '../../../src/shared/model/run.ts';
+import type { OperationId } from '../../../src/shared/operations/index.ts';
 import { type TestDatabase, testDatabase } from '../../support/database.ts';
 import { nodeRow, siteWith } from '../../support/descriptions.ts';
 import { thrownBy } from '../../support/thrown.ts';
@@ -81,7 +81,7 @@ async function past(
     operation: operations[operation],
     desired: wanted,
     findings: [],
-    deadlines: () => 1000,
+    deadlineMs: 1000,
     madeAt: isoNow(clock),
   });
   const id = runIdSchema.parse(newId('run', clock.now()));
@@ -99,15 +99,11 @@ async function past(
     const came = steps[stepId];
     if (came === undefined) continue;
     clock.advance(1000);
-    if (came !== 'unchanged') journal.startStep(id, stepId, bareHost);
+    if (came !== 'unchanged') journal.setStep(id, stepId, { status: 'running', before: bareHost });
     const error = { code: 'node-failed', message: 'no', retryable: false } as const;
-    journal.settleStep(
-      id,
-      stepId,
-      came === 'failed' ? { status: came, error } : { status: came, output: 'so' },
-    );
+    journal.setStep(id, stepId, came === 'failed' ? { status: came, error } : { status: came, output: 'so' });
   }
-  journal.settleRun(id, status, null);
+  journal.finishRun(id, status, null);
   return id;
 }
 
@@ -143,8 +139,8 @@ describe('the run that is rolled back', () => {
     await past(installed);
     const second = await past({ 'prepare-hosts/a1': 'done' });
     const { journal } = database;
-    journal.beginRollback(second, owner);
-    journal.settleRun(second, 'rolled-back', null);
+    journal.claim(second, 'rolling-back', owner);
+    journal.finishRun(second, 'rolled-back', null);
     for (const what of [null, 'edge', second]) {
       expect(thrownBy(() => readRollback(depsWith(), { what, limit: all }))).toMatchObject({
         code: 'run-mismatch',
@@ -181,8 +177,8 @@ describe('the run that is rolled back', () => {
       const { journal, stores } = database;
       stores.descriptions.apply(siteWith({ servers: 1, agents: 2 }));
       const runId = await past({ 'join-first-agent/a1': 'failed', 'join-agents/a2': 'failed' }, 'stopped');
-      journal.beginRollback(runId, owner);
-      journal.settleRun(runId, status, null);
+      journal.claim(runId, 'rolling-back', owner);
+      journal.finishRun(runId, status, null);
       await past({ 'join-first-agent/a1': 'done' });
       const host = { nodeId: nodeRow('a2', 'agent').id, hostname: 'a2', clusterName: 'edge' };
       stores.cleanups.save({
@@ -205,9 +201,9 @@ describe('the run that is rolled back', () => {
   it('is open while it needs attention, also where only the end was not written', async () => {
     const id = await past(prepared, 'stopped');
     const { journal } = database;
-    journal.beginRollback(id, owner);
+    journal.claim(id, 'rolling-back', owner);
     for (const { stepId, status } of journal.steps(id)) {
-      if (status === 'done') journal.settleUndo(id, stepId, { status: 'rolled-back', output: null });
+      if (status === 'done') journal.setStep(id, stepId, { status: 'rolled-back', output: null });
     }
     journal.reap(() => false);
     const offer = readRollback(depsWith(), { what: null, limit: all });
@@ -264,7 +260,7 @@ describe('beginning', () => {
     const isFull = () => {
       throw full;
     };
-    const journal = { ...database.journal, settleRun: isFull };
+    const journal = { ...database.journal, finishRun: isFull };
     const deps = depsWith({ journal });
     const active = createActiveRuns(deps);
     const steps = stepsToUndo(readRollback(deps, { what: id, limit: all }).plan).map(({ stepId }) => stepId);
@@ -295,11 +291,11 @@ describe('beginning', () => {
     const deps = depsWith();
     const offer = readRollback(deps, { what: null, limit: all });
     const { journal } = database;
-    journal.beginRollback(id, owner);
+    journal.claim(id, 'rolling-back', owner);
     const step = stepsToUndo(offer.plan)[0];
     if (step === undefined) throw new Error('no step');
-    journal.settleUndo(id, step.stepId, { status: 'rolled-back', output: null });
-    journal.settleRun(id, 'stopped', null);
+    journal.setStep(id, step.stepId, { status: 'rolled-back', output: null });
+    journal.finishRun(id, 'stopped', null);
     await expect(startRollback(rootContext(), deps, offer)).rejects.toMatchObject({ code: 'run-mismatch' });
     expect(journal.run(id)?.status).toBe('stopped');
   });
@@ -320,7 +316,7 @@ describe('beginning', () => {
     const id = await past(prepared, 'stopped');
     const deps = depsWith();
     const offer = readRollback(deps, { what: null, limit: all });
-    database.journal.adopt(id, { ...owner, pid: 1 });
+    database.journal.claim(id, 'running', { ...owner, pid: 1 });
     await expect(startRollback(rootContext(), deps, offer)).rejects.toMatchObject({ code: 'run-locked' });
   });
 });

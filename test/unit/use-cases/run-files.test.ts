@@ -76,8 +76,8 @@ describe('the files of a run', () => {
   it('say what the journal says, for this user alone', async () => {
     const files = keep();
     database.journal.begin(sampleRun());
-    database.journal.startPhase(runId, 'prepare');
-    database.journal.startStep(runId, sampleStepId('prepare', 'server-1'));
+    database.journal.setPhase(runId, 'prepare', 'running');
+    database.journal.setStep(runId, sampleStepId('prepare', 'server-1'), { status: 'running' });
     database.journal.append(runId, [log('a password: hunter2')]);
     await files.close();
     const events = (await readFile(file('events.jsonl'), 'utf8')).trimEnd().split('\n');

@@ -130,7 +130,7 @@ describe('a run nobody waits for', () => {
     process.on('warning', onWarning);
     const journal: Journal = {
       ...database.journal,
-      settleRun: () => {
+      finishRun: () => {
         throw new MusterError('disk-full', "The laptop's disk is full.");
       },
     };
@@ -149,7 +149,7 @@ describe('a run nobody waits for', () => {
     let refusals = 3;
     const journal: Journal = {
       ...database.journal,
-      settleRun: () => {
+      finishRun: () => {
         throw full;
       },
       reap: (isAlive) => {

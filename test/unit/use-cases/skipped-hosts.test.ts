@@ -176,7 +176,7 @@ function toolsWithout(names: readonly string[], live: LiveCluster, locks: LockRe
 }
 
 describe('the lock of a run without a host', () => {
-  const silent: LiveCluster = { answers: false, reason: 'no quorum' };
+  const silent: LiveCluster = { isReachable: false, reason: 'no quorum' };
   const lockedBy = async (
     phase: typeof holdCluster,
     names: readonly string[],
@@ -194,12 +194,20 @@ describe('the lock of a run without a host', () => {
   });
 
   it('does not count dead servers that never joined', async () => {
-    const live = { answers: true, via: nodeRow('s1', 'server'), nodes: [clusterNode('s1', true)] } as const;
+    const live = {
+      isReachable: true,
+      via: nodeRow('s1', 'server'),
+      nodes: [clusterNode('s1', true)],
+    } as const;
     expect(await lockedBy(holdCluster, ['s2', 's3'], live)).toEqual({ asks: ['s1'], servers: ['s1'] });
   });
 
   it('counts dead servers that did join, also if an empty cluster does not list them', async () => {
-    const live = { answers: true, via: nodeRow('s1', 'server'), nodes: [clusterNode('s1', true)] } as const;
+    const live = {
+      isReachable: true,
+      via: nodeRow('s1', 'server'),
+      nodes: [clusterNode('s1', true)],
+    } as const;
     const locks: LockRequest[] = [];
     const tools = toolsWithout(['s2', 's3'], live, locks);
     const nodes = tools.desired.nodes.map((node) => ({ ...node, status: 'active' as const }));
@@ -209,7 +217,7 @@ describe('the lock of a run without a host', () => {
 
   it('is not needed to remove a cluster whose hosts are all dead', async () => {
     const tools = toolsWithout(['s1', 's2', 's3', 'a1'], silent);
-    expect(await lockRemainingCluster.verify(ctx, {} as Step, tools)).toMatchObject({ state: 'holds' });
+    expect(await lockRemainingCluster.verify(ctx, {} as Step, tools)).toMatchObject({ state: 'met' });
   });
 
   it('is on all that is left of a cluster that is removed after it lost its majority', async () => {
@@ -223,17 +231,17 @@ describe('while a dead server is skipped', () => {
   const joining = (hostname: string): readonly Step[] =>
     world.desired.nodes
       .filter((node) => node.hostname === hostname)
-      .map((node) => ({ id: 'x', nodeId: node.id, title: '', node, actedAt: null }) as unknown as Step);
+      .map((node) => ({ id: 'x', nodeId: node.id, title: '', node, appliedAt: null }) as unknown as Step);
 
   it('agents join, and servers do not: etcd accepts no member while it lists a dead one', async () => {
     const [via] = world.desired.nodes;
     if (via === undefined) throw new Error('no nodes');
     const nodes = ['s1', 's3', 's4', 's5', 's6'].map((name) => clusterNode(name, name !== 's3'));
-    const tools = toolsWithout(['s3'], { answers: true, via, nodes });
-    expect(await serversAreVoting(ctx, joining('a1'), tools)).toMatchObject({ state: 'holds' });
+    const tools = toolsWithout(['s3'], { isReachable: true, via, nodes });
+    expect(await serversAreVoting(ctx, joining('a1'), tools)).toMatchObject({ state: 'met' });
     const verdict = await serversAreVoting(ctx, joining('s2'), tools);
-    expect(verdict).toMatchObject({ state: 'broken' });
-    expect(verdict.state === 'broken' ? verdict.error.message : '').toBe(
+    expect(verdict).toMatchObject({ state: 'failed' });
+    expect(verdict.state === 'failed' ? verdict.error.message : '').toBe(
       's2 cannot be installed now: s3 is down and still counts as an etcd voter.',
     );
   });

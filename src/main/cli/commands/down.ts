@@ -5,7 +5,7 @@ import type { CommandContext } from '../command-context.ts';
 import { confirmName } from '../confirm-name.ts';
 import { type ExitCode, exitCodes } from '../exit-codes.ts';
 import { followRun } from '../follow-run.ts';
-import { endWords, tellEnd } from '../output/run-end.ts';
+import { tellEnd } from '../output/run-end.ts';
 
 export interface DownArguments {
   readonly cluster: string | null;
@@ -40,5 +40,5 @@ export async function down(command: CommandContext, args: DownArguments): Promis
   );
   if (!(await confirmName(command, { clusterName: cluster.name, yes: args.yes }))) return exitCodes.cancelled;
   const run = await followRun(command, { clusterId: cluster.id, operation: 'uninstall', wishes, without });
-  return tellEnd(command, run, endWords('uninstall', cluster.name));
+  return tellEnd(command, run);
 }

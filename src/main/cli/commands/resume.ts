@@ -6,7 +6,7 @@ import { type ExitCode, exitCodes } from '../exit-codes.ts';
 import { follow } from '../follow-run.ts';
 import { offerNewCluster } from '../offer-new-cluster.ts';
 import { resumeJson, resumeLines } from '../output/resume.ts';
-import { endWords, tellEnd, withoutLines } from '../output/run-end.ts';
+import { tellEnd, withoutLines } from '../output/run-end.ts';
 
 export interface ResumeArguments {
   /** Id of a run or name of a cluster; null for the only one that can go on. */
@@ -29,12 +29,12 @@ export async function resume(command: CommandContext, args: ResumeArguments): Pr
   const skipped = nodes.filter(({ id }) => skippedHosts?.has(id)).map(({ hostname }) => hostname);
   command.say(...resumeLines(offer), ...withoutLines(skipped), '');
   command.json(resumeJson(offer));
-  const { run, standing, uninstalls } = offer;
+  const { run, state, uninstalls } = offer;
   const { clusterName } = run.plan;
   if (uninstalls !== null) {
     const besides = `This run uninstalls cluster ${clusterName}.`;
     if (!(await confirmName(command, { clusterName, yes: args.yes, besides }))) return exitCodes.cancelled;
   }
-  const followed = await follow(command, (working) => resumeRun(working, app.deps, offer), standing);
-  return tellEnd(command, await offerNewCluster(command, followed), endWords(run.operation, clusterName));
+  const followed = await follow(command, (working) => resumeRun(working, app.deps, offer), state);
+  return tellEnd(command, await offerNewCluster(command, followed));
 }

@@ -3,7 +3,7 @@ import type { CommandContext } from '../command-context.ts';
 import type { ExitCode } from '../exit-codes.ts';
 import { followRun } from '../follow-run.ts';
 import { offerNewCluster } from '../offer-new-cluster.ts';
-import { endWords, tellEnd, withoutLines } from '../output/run-end.ts';
+import { tellEnd, withoutLines } from '../output/run-end.ts';
 import { clusterFromSiteFile, type SiteArgument } from '../site-argument.ts';
 
 export interface UpArguments extends SiteArgument {
@@ -34,5 +34,5 @@ export async function up(command: CommandContext, args: UpArguments): Promise<Ex
     operation: 'install',
     ...runOptionsOf(args),
   });
-  return tellEnd(command, await offerNewCluster(command, run), endWords('install', cluster.name));
+  return tellEnd(command, await offerNewCluster(command, run));
 }

@@ -38,8 +38,8 @@ export function resumeJson({ run, point, changes, uninstalls }: ResumeOffer): ob
             stepId: point.step.id,
             nodeId: point.step.nodeId,
             title: point.step.title,
-            settledSteps: point.settledSteps,
-            allSteps: point.allSteps,
+            completedSteps: point.completedSteps,
+            totalSteps: point.totalSteps,
           },
     accepted: changes.map(({ name }) => name),
     uninstalls,
@@ -48,9 +48,9 @@ export function resumeJson({ run, point, changes, uninstalls }: ResumeOffer): ob
 
 function pointLines(point: ResumeOffer['point'], phases: number): string[] {
   if (point === null) return ['Every step is done; only the end of the run was not saved.'];
-  const { phase, number, step, settledSteps, allSteps } = point;
+  const { phase, number, step, completedSteps, totalSteps } = point;
   return [
-    `${settledSteps} of ${allSteps} steps are done and are not repeated; hosts are checked again.`,
+    `${completedSteps} of ${totalSteps} steps are done and are not repeated; hosts are checked again.`,
     `It continues in [${number}/${phases}] ${phase.title}: ${oneLine(step.title)}.`,
   ];
 }

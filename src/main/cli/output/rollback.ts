@@ -14,7 +14,7 @@ export function rollbackLines(plan: RollbackPlan, seen: readonly RollbackLook[] 
   return plan.phases.flatMap(({ title, batches }, index) => {
     const items = batches.flat();
     // Hosts that were prepared before this run are restored to another state than new ones.
-    const words = new Set(items.flatMap((item) => (item.verdict === 'undo' ? [item.words] : [])));
+    const words = new Set(items.flatMap((item) => (item.action === 'undo' ? [item.description] : [])));
     const [only] = words;
     const head = `${String(index + 1).padStart(2)}. ${title}${only === undefined || words.size > 1 ? '' : `: ${only}`}`;
     return [head, ...items.map((item) => `      ${itemText(item, found.get(item.stepId))}`)];
@@ -23,7 +23,7 @@ export function rollbackLines(plan: RollbackPlan, seen: readonly RollbackLook[] 
 
 function itemText(item: RollbackItem, look: RollbackLook | undefined): string {
   const title = oneLine(item.title);
-  if (item.verdict !== 'undo') return `= ${title}  stays: ${oneLine(item.words)}`;
+  if (item.action !== 'undo') return `= ${title}  stays: ${oneLine(item.description)}`;
   const seen = look === undefined ? '' : `  ${looks[look.look]}: ${oneLine(look.text)}`;
   return `- ${title}${seen}`;
 }

@@ -1,5 +1,5 @@
 import type { RunId } from '../../../shared/model/ids.ts';
-import type { OperationId } from '../../../shared/model/plan.ts';
+import { operationInfo } from '../../../shared/operations/index.ts';
 import { cleanupText } from '../../../shared/rules/cleanup-text.ts';
 import { AFTER_LIMIT, limitText, NO_CHANGES_IN_LIMIT } from '../../../shared/rules/limit-text.ts';
 import { cleanupsOfCluster } from '../../use-cases/cleanups.ts';
@@ -9,28 +9,6 @@ import { type CommandContext, reportError } from '../command-context.ts';
 import { type ExitCode, exitCodes } from '../exit-codes.ts';
 import type { FollowedRun } from '../follow-run.ts';
 import { findingLines } from './findings.ts';
-
-/** How a good end is told. */
-export interface EndWords {
-  readonly done: string;
-  readonly unchanged: string;
-}
-
-/** The words for the good end of an operation on a cluster. */
-export function endWords(operation: OperationId, clusterName: string): EndWords {
-  switch (operation) {
-    case 'install':
-      return {
-        done: `Cluster ${clusterName} is up.`,
-        unchanged: `Nothing changed: cluster ${clusterName} is as the site file says.`,
-      };
-    case 'uninstall':
-      return {
-        done: `Cluster ${clusterName} is gone from its hosts.`,
-        unchanged: `Nothing changed: there was nothing of cluster ${clusterName} on its hosts.`,
-      };
-  }
-}
 
 /** Names the hosts that a run continues without, before it begins. */
 export function withoutLines(names: readonly string[]): readonly string[] {
@@ -49,7 +27,7 @@ export function sayHowToSkip({ app, say }: CommandContext, runId: RunId, resumeC
 }
 
 /** Says how a run ended, shows what the preflight found, where the report is, and how the run can go on. */
-export function tellEnd(command: CommandContext, run: FollowedRun, words: EndWords): ExitCode {
+export function tellEnd(command: CommandContext, run: FollowedRun): ExitCode {
   const { app } = command;
   const { runId, plan } = run.started;
   const goesOn =
@@ -71,22 +49,19 @@ export function tellEnd(command: CommandContext, run: FollowedRun, words: EndWor
     command.say(...cleanupLines(command, plan));
     return run.status === 'cancelled' ? exitCodes.cancelled : code;
   }
-  command.say(...resultLines(command, run, words));
+  command.say(...resultLines(command, run));
   return exitCodes.ok;
 }
 
 /** The result of a run, and what is left to do on hosts that it skipped. */
-function resultLines(
-  command: CommandContext,
-  { started, status }: FollowedRun,
-  words: EndWords,
-): readonly string[] {
+function resultLines(command: CommandContext, { started, status }: FollowedRun): readonly string[] {
   const skipped = skippedHostNames(command.app.deps, started.runId);
-  const { limit } = started.plan;
-  const noChanges = limit === undefined ? words.unchanged : NO_CHANGES_IN_LIMIT;
+  const { limit, operation, clusterName } = started.plan;
+  const { words } = operationInfo(operation);
+  const noChanges = limit === undefined ? words.unchanged(clusterName) : NO_CHANGES_IN_LIMIT;
   const unchanged = skipped.length === 0 ? noChanges : 'No changes on the hosts that answer.';
   return [
-    status === 'unchanged' ? unchanged : words.done,
+    status === 'unchanged' ? unchanged : words.done(clusterName),
     ...(limit === undefined ? [] : [limitText(limit), AFTER_LIMIT]),
     ...(skipped.length === 0 ? [] : [`Skipped because they do not answer: ${skipped.join(', ')}.`]),
     ...cleanupLines(command, started.plan),

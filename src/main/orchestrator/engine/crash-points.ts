@@ -1,25 +1,23 @@
-/**
- * Places between a write and an act where only a test can make the process die. In the order they are passed, first going on, then back.
- */
+/** Places between saving and acting where tests kill the process, in the order of a run and then a rollback. */
 export const crashPoints = [
-  'run-begun',
+  'run-started',
   'phase-started',
   'step-started',
-  'step-acted',
-  'step-proved',
-  'step-settled',
+  'step-applied',
+  'step-verified',
+  'step-finished',
   'stage-reached',
-  'phase-settled',
-  'rollback-begun',
+  'phase-finished',
+  'rollback-started',
   'undo-started',
-  'undo-acted',
-  'undo-proved',
-  'undo-settled',
-  'run-settled',
+  'undo-applied',
+  'undo-verified',
+  'undo-finished',
+  'run-finished',
 ] as const;
 export type CrashPoint = (typeof crashPoints)[number];
 
-/** Called at each point with where it stands; the product's own does nothing. */
+/** Does nothing outside tests. */
 export type CrashHook = (
   point: CrashPoint,
   at: { readonly phaseId?: string; readonly stepId?: string },

@@ -27,10 +27,10 @@ export function resolveLimit(
   { cluster, nodes }: Desired,
   names: readonly string[],
 ): readonly string[] {
-  if (operation.deletesCluster === true) {
+  if (!operation.options.includes('limit')) {
     throw new MusterError(
       'bad-input',
-      `${operation.title} deletes the whole cluster and cannot be limited to some hosts.`,
+      `${operation.title} applies to the whole cluster and cannot be limited to some hosts.`,
       {
         fix: 'Start it without a limit.',
       },

@@ -2,36 +2,45 @@ import { MusterError } from '../../../shared/model/error.ts';
 import type { Finding } from '../../../shared/model/finding.ts';
 import { PLAN_VERSION, type Plan, type PlannedPhase } from '../../../shared/model/plan.ts';
 import { appVersion } from '../../platform/version.ts';
+import { desiredSettings } from './desired-settings.ts';
 import { limitedBatches } from './limit.ts';
-import type { Desired, Operation, Phase } from './phase.ts';
-import { wantedOf } from './wanted.ts';
-import { defaultRunOptions, type RunOptions } from './wishes.ts';
+import { type Desired, type Operation, type Phase, repeats } from './phase.ts';
 
-/** How long each phase may take, by id, milliseconds. Data, so that a site can have other figures than the defaults. */
-export type Deadlines = (phaseId: string, stepCount: number) => number;
+/** Options that every operation has. They are saved in the plan. */
+export interface RunOptions {
+  /** Phase ids. */
+  readonly pauseBefore: readonly string[];
+  /** Pause after each batch that changed a host. */
+  readonly pauseBetween: boolean;
+  /** The reason for skipping, by phase id. */
+  readonly skip: ReadonlyMap<string, string>;
+}
+
+export const defaultRunOptions: RunOptions = { pauseBefore: [], pauseBetween: false, skip: new Map() };
 
 export interface PlanRequest {
   readonly operation: Operation;
   readonly desired: Desired;
   readonly findings: readonly Finding[];
-  readonly deadlines: Deadlines;
   /** ISO 8601. */
   readonly madeAt: string;
-  readonly wishes?: RunOptions;
+  readonly options?: RunOptions;
+  /** Replaces the timeout of every phase. */
+  readonly deadlineMs?: number;
 }
 
 /**
- * Freezes an operation into a readable list. Pure: the same wishes give the same plan. Phases without a step are left out.
- * @throws MusterError `bad-input` for a wish about a phase that does not exist or cannot be left out.
+ * Lists the phases and steps of an operation. Phases without steps are omitted. Pure.
+ * @throws MusterError `bad-input` if an option names a phase that does not exist or cannot be skipped.
  */
 export function makePlan(request: PlanRequest): Plan {
-  const { operation, desired, findings, deadlines, madeAt, wishes = defaultRunOptions } = request;
-  checkWishes(operation, wishes);
+  const { operation, desired, findings, madeAt, options = defaultRunOptions } = request;
+  checkOptions(operation, options);
   const phases = operation.phases.flatMap((phase): PlannedPhase[] => {
     const batches = limitedBatches(phase, desired).map((batch) => batch.map((step) => ({ ...step })));
-    const steps = batches.reduce((count, batch) => count + batch.length, 0);
-    if (steps === 0) return [];
-    const { id, title, purpose, undo } = phase;
+    const stepCount = batches.flat().length;
+    if (stepCount === 0) return [];
+    const { id, title, purpose, undo, timeout = { seconds: 600 } } = phase;
     return [
       {
         id,
@@ -39,9 +48,10 @@ export function makePlan(request: PlanRequest): Plan {
         purpose,
         undo,
         reversal: reversalOf(phase),
-        skip: wishes.skip.get(id) ?? null,
-        pauseBefore: wishes.pauseBefore.includes(id),
-        deadlineMs: deadlines(id, steps),
+        skip: options.skip.get(id) ?? null,
+        pauseBefore: options.pauseBefore.includes(id),
+        deadlineMs:
+          request.deadlineMs ?? (timeout.seconds + (timeout.secondsPerStep ?? 0) * stepCount) * 1000,
         batches,
       },
     ];
@@ -53,9 +63,9 @@ export function makePlan(request: PlanRequest): Plan {
     clusterName: desired.cluster.name,
     madeAt,
     madeWith: appVersion,
-    desired: wantedOf(desired),
+    desired: desiredSettings(desired),
     stageBefore: desired.cluster.installStage,
-    pauseBetween: wishes.pauseBetween,
+    pauseBetween: options.pauseBetween,
     mayCreateCluster: desired.mayCreateCluster === true,
     ...(desired.limit !== undefined && { limit: desired.limit }),
     phases,
@@ -63,35 +73,30 @@ export function makePlan(request: PlanRequest): Plan {
   };
 }
 
-/** What rollback has to do for a phase. */
 export function reversalOf(phase: Phase): PlannedPhase['reversal'] {
-  if (phase.kind === 'observe' || phase.everyTime === true) return 'nothing';
+  if (phase.kind === 'observe' || repeats(phase)) return 'nothing';
   return phase.rollback === undefined ? 'irreversible' : 'reversible';
 }
 
-function checkWishes(operation: Operation, { pauseBefore, skip }: RunOptions): void {
-  const known = operation.phases.map(({ id }) => id);
-  const unknown = [...pauseBefore, ...skip.keys()].find((id) => !known.includes(id));
+function checkOptions({ id: operationId, phases }: Operation, { pauseBefore, skip }: RunOptions): void {
+  const ids = phases.map(({ id }) => id);
+  const unknown = [...pauseBefore, ...skip.keys()].find((id) => !ids.includes(id));
   if (unknown !== undefined) {
-    throw new MusterError('bad-input', `There is no phase "${unknown}" in ${operation.id}.`, {
-      fix: `Name one of: ${known.join(', ')}.`,
+    throw new MusterError('bad-input', `There is no phase "${unknown}" in ${operationId}.`, {
+      fix: `Use one of: ${ids.join(', ')}.`,
     });
   }
+  const skippable = phases.filter(({ skipWarning }) => skipWarning !== undefined).map(({ id }) => id);
   for (const [id, reason] of skip) {
-    const phase = operation.phases.find((candidate) => candidate.id === id);
-    if (phase?.skippable === undefined) {
-      const may = operation.phases.filter(({ skippable }) => skippable !== undefined).map((one) => one.id);
-      throw new MusterError('bad-input', `The phase "${id}" cannot be left out: what follows needs it.`, {
-        fix: `Phases that can be left out: ${may.join(', ') || 'none'}.`,
+    if (!skippable.includes(id)) {
+      throw new MusterError('bad-input', `The phase "${id}" cannot be skipped: later phases depend on it.`, {
+        fix: `Phases that can be skipped: ${skippable.join(', ') || 'none'}.`,
       });
     }
-    if (reason.trim() !== '') continue;
-    throw new MusterError(
-      'bad-input',
-      `Leaving out "${id}" needs a reason; it is kept in the journal and the report.`,
-      {
-        fix: `Say why: --skip ${id}="…"`,
-      },
-    );
+    if (reason.trim() === '') {
+      throw new MusterError('bad-input', `Skipping "${id}" needs a reason, which is saved in the report.`, {
+        fix: `Add the reason: --skip ${id}="…"`,
+      });
+    }
   }
 }

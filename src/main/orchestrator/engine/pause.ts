@@ -1,12 +1,10 @@
 import { MusterError } from '../../../shared/model/error.ts';
-import type { PlannedPhase } from '../../../shared/model/plan.ts';
 import type { CallContext } from '../../platform/call-context.ts';
-import type { RunState } from './standing.ts';
 
-/** Ends a walk where the plan asks for a person's word. No error: nothing is wrong. */
+/** Thrown where the plan has a pause. It is not a failure. */
 export class Pause extends Error {
   override readonly name = 'Pause';
-  /** `before "Join servers"`. */
+  /** For example `before "Join servers"`. */
   readonly where: string;
 
   constructor(where: string) {
@@ -15,51 +13,48 @@ export class Pause extends Error {
   }
 }
 
-/** A person's wish that the run stands still after the steps under way; the reason with which it is asked to stop soon. */
-export class PauseWanted extends MusterError {
-  #isRecalled = false;
+/** The abort reason of `stopSoon` when the user presses Pause. */
+export class PauseRequest extends MusterError {
+  #isWithdrawn = false;
 
   constructor() {
     super('cancelled', 'Paused as requested.');
   }
 
-  get isRecalled(): boolean {
-    return this.#isRecalled;
+  get isWithdrawn(): boolean {
+    return this.#isWithdrawn;
   }
 
-  /** Somebody wants it stopped instead; a reason that was given cannot be replaced. */
-  recall(): void {
-    this.#isRecalled = true;
+  /** The user cancelled the run after pausing it. An abort reason cannot be replaced. */
+  withdraw(): void {
+    this.#isWithdrawn = true;
   }
 }
 
-/** Whether the run ends because it was told to stand still, and nobody has stopped it since. */
-export function isPauseWanted({ signal, stopSoon }: Pick<CallContext, 'signal' | 'stopSoon'>): boolean {
+export function isPauseRequested({ signal, stopSoon }: Pick<CallContext, 'signal' | 'stopSoon'>): boolean {
   const { reason } = stopSoon;
-  return reason instanceof PauseWanted && !reason.isRecalled && !signal.aborted;
+  return reason instanceof PauseRequest && !reason.isWithdrawn && !signal.aborted;
 }
 
-/** Ends a phase where somebody asked to stop and nothing was under way: nothing has failed. */
-export class AskedToStop extends Error {
-  override readonly name = 'AskedToStop';
-  /** What the run ends with. */
+/** Ends a phase between two changes, so the phase has not failed. */
+export class SafeStop extends Error {
+  override readonly name = 'SafeStop';
+  /** The run ends with this error. */
   readonly reason: unknown;
 
   constructor(reason: unknown) {
-    super('asked to stop');
+    super('stop requested');
     this.reason = reason;
   }
 }
 
-/** A good place to stop: nothing is under way. @throws AskedToStop; the signal's reason. */
-export function throwIfAsked({ signal, stopSoon }: CallContext): void {
+/** Call this only while no change is in progress. @throws SafeStop; the signal's reason. */
+export function stopIfRequested({ signal, stopSoon }: CallContext): void {
   signal.throwIfAborted();
-  if (stopSoon.aborted) throw new AskedToStop(stopSoon.reason);
+  if (stopSoon.aborted) throw new SafeStop(stopSoon.reason);
 }
 
-/** Whether the plan asks to stand still before the phase. Once it has begun, its pause was answered; taken back, it is asked for anew. Pure. */
-export function pausesBefore(planned: PlannedPhase, { phases }: RunState): boolean {
-  const row = phases.get(planned.id);
-  const begun = row !== undefined && row.startedAt !== null && row.status !== 'rolled-back';
-  return planned.pauseBefore && !begun;
+/** For work that changes nothing, and can therefore be interrupted as soon as a stop is requested. */
+export function interruptible(ctx: CallContext): CallContext {
+  return { ...ctx, signal: AbortSignal.any([ctx.signal, ctx.stopSoon]) };
 }

@@ -1,13 +1,14 @@
 import type { Bundle } from '../../../shared/model/bundle.ts';
 import type { Cluster, InstallStage } from '../../../shared/model/cluster.ts';
-import type { MusterError } from '../../../shared/model/error.ts';
+import { MusterError } from '../../../shared/model/error.ts';
 import type { HostFacts } from '../../../shared/model/facts.ts';
 import type { Finding } from '../../../shared/model/finding.ts';
 import type { NodeId, RunId, StepId } from '../../../shared/model/ids.ts';
 import type { Node } from '../../../shared/model/node.ts';
-import type { OperationId, PlannedStep } from '../../../shared/model/plan.ts';
+import type { PlannedStep } from '../../../shared/model/plan.ts';
 import type { StepBefore } from '../../../shared/model/run.ts';
 import type { Site } from '../../../shared/model/site.ts';
+import type { OperationInfo } from '../../../shared/operations/index.ts';
 import type { SettingDifference } from '../../../shared/rules/preflight/installed.ts';
 import type { CallContext } from '../../platform/call-context.ts';
 import type { BundleLibrary } from '../../ports/bundles.ts';
@@ -25,21 +26,21 @@ import type {
 import type { SecretVault } from '../../ports/secrets.ts';
 import type { Stores } from '../../ports/stores.ts';
 
-/** What is wanted, frozen when the plan is made. */
+/** The desired state, frozen when the plan is made. */
 export interface Desired {
   readonly site: Site;
   readonly cluster: Cluster;
-  /** Nodes of the cluster, the initial server first, then servers, then agents. */
+  /** The initial server first, then servers, then agents. */
   readonly nodes: readonly Node[];
   readonly bundle: Bundle | null;
   readonly targets: ReadonlyMap<NodeId, HostTarget>;
-  /** Hosts of the site without a role; none when absent. They are only asked whether they run the cluster. */
+  /** Hosts of the site without a role. They are only asked whether they run the cluster. */
   readonly spareHosts?: readonly SpareHost[];
-  /** Hosts that do not answer and that the run continues without; none when absent. */
+  /** Unreachable hosts that the run continues without. */
   readonly skippedHosts?: ReadonlySet<NodeId>;
   /** Names of the only hosts that the run may change; all hosts when absent. The others are still checked. */
   readonly limit?: readonly string[] | undefined;
-  /** Whether the user has typed the cluster's name to create it although a host that cannot be asked may run it already. */
+  /** Whether the user has typed the cluster's name to create it, although an unreachable host may already run it. */
   readonly mayCreateCluster?: boolean;
 }
 
@@ -49,39 +50,46 @@ export interface SpareHost {
   readonly target: HostTarget | null;
 }
 
-/** A step as a phase meets it while running. */
 export interface Step extends PlannedStep {
-  /** Null for a step on the cluster as a whole. */
+  /** Null for a step on the whole cluster. */
   readonly node: Node | null;
-  /** When this run acted on it (laptop's clock, milliseconds), or null while it has only looked. */
-  readonly actedAt: number | null;
+  /** When this run started the change (laptop's clock, milliseconds); null until then. */
+  readonly appliedAt: number | null;
 }
 
-/** The answer of one look at a post-condition. */
-export type Verdict =
-  | { readonly state: 'holds'; readonly evidence: string }
+/** A step during a rollback, with the state that was saved before this run changed it. */
+export interface UndoStep extends Step {
+  readonly before: StepBefore;
+}
+
+/** The result of checking a condition once. */
+export type CheckResult =
+  | { readonly state: 'met'; readonly evidence: string }
   | {
-      readonly state: 'not-yet';
+      readonly state: 'pending';
       readonly waitingFor: string;
       readonly reason: string;
-      /** What a person can do where waiting alone does not help. */
+      /** Shown if the wait times out. */
       readonly fix?: string;
     }
   /** Waiting longer cannot help. */
-  | { readonly state: 'broken'; readonly error: MusterError };
+  | { readonly state: 'failed'; readonly error: MusterError };
 
-/** What the Kubernetes API of the cluster says now, asked through whichever server answers. */
+/** Whether the change could be applied to a step. The step is done only when `verify` confirms it. */
+export type ApplyResult = { readonly ok: true } | { readonly ok: false; readonly error: MusterError };
+
+/** The current answer of the Kubernetes API, through any server that is reachable. */
 export type LiveCluster =
-  | { readonly answers: true; readonly via: Node; readonly nodes: readonly ClusterNode[] }
-  | { readonly answers: false; readonly reason: string };
+  | { readonly isReachable: true; readonly via: Node; readonly nodes: readonly ClusterNode[] }
+  | { readonly isReachable: false; readonly reason: string };
 
-/** Reads the live cluster. An answer younger than a poll is shared by all who wait, unless it was asked for before `notBefore` (laptop's clock, milliseconds). */
+/** Callers share an answer for one poll interval, unless it was requested before `notBefore` (laptop's clock, milliseconds). */
 export type LiveClusterReader = (ctx: CallContext, notBefore?: number) => Promise<LiveCluster>;
 
-/** What a phase that looks gets: nothing in it can change a host. */
+/** Nothing in here can change a host. */
 export interface ReadTools {
   readonly runId: RunId;
-  /** When this process began to work on the run (ISO 8601): a run that goes on starts looking anew. */
+  /** When this process started or resumed the run (ISO 8601). Older facts are gathered again. */
   readonly startedAt: string;
   readonly desired: Desired;
   readonly hosts: HostReader;
@@ -89,24 +97,24 @@ export interface ReadTools {
   readonly liveCluster: LiveClusterReader;
   readonly bundles: Pick<BundleLibrary, 'verify' | 'filesFor' | 'gaps' | 'stagingDirectory'>;
   readonly vault: Pick<SecretVault, 'open' | 'has'>;
-  /** Nodes with the newest facts that were recorded. */
+  /** Includes the latest saved facts, unlike `desired.nodes`. */
   readonly nodeById: (id: NodeId) => Node;
-  /** What reading the artifacts said, before the run. */
+  /** From reading the bundle before the run. */
   readonly bundleFindings: readonly Finding[];
-  /** Keeps what a look at a host told: it says what a host is like and changes nothing that a person wants. */
-  readonly recordFacts: (id: NodeId, facts: HostFacts) => void;
+  /** Facts are actual state, so saving them is not a change. */
+  readonly saveFacts: (id: NodeId, facts: HostFacts) => void;
   readonly reportFindings: (findings: readonly Finding[]) => void;
   readonly reportExists: () => boolean;
-  /** The lock of this run on its cluster. */
+  /** This run's lock on its cluster. */
   readonly lock: Pick<ClusterLock, 'look'>;
   readonly locks: Pick<ClusterLocks, 'findConflict'>;
-  /** Settings that an installed node has otherwise than the site file says. */
+  /** Lists the settings of an installed node that differ from the desired ones. */
   readonly compareSettings: (installed: InstalledNode) => readonly SettingDifference[];
-  /** An admin kubeconfig made usable from elsewhere: registration address and the cluster's own name in it. */
+  /** Puts the registration address and the cluster's name into an admin kubeconfig. */
   readonly portableKubeconfig: (text: string, cluster: Cluster, address: string | null) => string;
 }
 
-/** What a look ahead gets: playbooks run in check mode only. */
+/** For dry runs: playbooks run in check mode only. */
 export interface PreviewTools extends ReadTools {
   readonly checkPlaybook: (
     ctx: CallContext,
@@ -115,7 +123,6 @@ export interface PreviewTools extends ReadTools {
   ) => Promise<PlaybookResult>;
 }
 
-/** What a phase that changes gets. */
 export interface WriteTools extends ReadTools {
   readonly hosts: HostWriter;
   readonly bundles: BundleLibrary;
@@ -126,111 +133,117 @@ export interface WriteTools extends ReadTools {
   readonly lock: Pick<ClusterLock, 'look' | 'acquire'>;
 }
 
-/** How acting went for one step of a batch; success is claimed by `verify` alone. */
-export type ActResult = { readonly acted: true } | { readonly acted: false; readonly error: MusterError };
-
-/** A step on the way back, with the state that it found before this run changed it. */
-export interface UndoStep extends Step {
-  readonly before: StepBefore;
-}
-
-/** What a rollback does about one step: restores the state it found (`words` where the phase's `undo` does not say it), or keeps it, and why. */
+/** Whether a rollback restores a step or keeps it. Without a description, the phase's `undo` text is shown. */
 export type UndoPlan =
-  | { readonly does: 'restore'; readonly words?: string }
-  | { readonly does: 'keep'; readonly words: string };
+  | { readonly action: 'restore'; readonly description?: string }
+  | { readonly action: 'keep'; readonly description: string };
 
-/**
- * The way back of a phase. Undoing is asked only for steps that this run changed, or may have, and goes through the groups in reverse.
- */
+/** How to roll a phase back. Called only for steps that this run changed, or may have changed. */
 export interface PhaseRollback {
-  /** Decides by what was there before this run. Pure. Absent where every step is restored as the phase's `undo` says. */
+  /** Pure. When absent, every step is restored. */
   planUndo?(before: StepBefore): UndoPlan;
-  /** One look whether the state is the one before this run; asked before undoing (then there is nothing to do) and after it until it holds. */
-  isUndone(ctx: CallContext, step: UndoStep, tools: ReadTools): Promise<Verdict>;
-  /** What must hold before a group may be taken back; waited for. */
-  gate?(ctx: CallContext, batch: readonly UndoStep[], tools: ReadTools): Promise<Verdict>;
-  /** Takes a group back. A step without a result has failed. */
+  /** Checks whether the state from before this run is restored. Called once before `undo`, and polled after it. */
+  isUndone(ctx: CallContext, step: UndoStep, tools: ReadTools): Promise<CheckResult>;
+  /** Polled until it is met, before each batch. */
+  gate?(ctx: CallContext, batch: readonly UndoStep[], tools: ReadTools): Promise<CheckResult>;
+  /** A step without a result has failed. */
   undo(
     ctx: CallContext,
     batch: readonly UndoStep[],
     tools: WriteTools,
-  ): Promise<ReadonlyMap<StepId, ActResult>>;
-  /** Removes a node from the cluster whose host does not answer. Absent where only the host was changed. */
-  leave?(ctx: CallContext, step: UndoStep, tools: WriteTools): Promise<void>;
-  /** Its groups are taken back as one: `undo` itself keeps apart what must not happen at once. */
-  readonly asOne?: boolean;
-  /** Status nodes have once it is proved. */
+  ): Promise<ReadonlyMap<StepId, ApplyResult>>;
+  /** Used instead of `undo` if the host is unreachable. Absent if the phase changed only the host. */
+  removeFromCluster?(ctx: CallContext, step: UndoStep, tools: WriteTools): Promise<void>;
+  /** All steps go to `undo` in one batch, which then serializes what must not happen at the same time. */
+  readonly singleBatch?: boolean;
   readonly nodeStatus?: { readonly during: 'draining'; readonly after: 'removed' };
-  /** Install stage of the cluster once the phase is taken back. */
-  readonly returnsTo?: InstallStage;
+  /** The cluster's install stage after the phase is rolled back. */
+  readonly installStage?: InstallStage;
 }
 
-/** What a look ahead says of a step that would act. */
+/** What a step would do, for a dry run. */
 export interface Preview {
   readonly nodeId: NodeId | null;
   readonly would: 'change' | 'nothing' | 'unknown';
-  /** What it would change; or, beginning with "until" or "because", why that cannot be told. */
+  /** The change; or why it is unknown, starting with "until" or "because". */
   readonly text: string;
-  /** Unified diffs, secrets masked, each under the task it is of. */
+  /** Unified diffs by task, with secrets masked. */
   readonly diff: string | null;
 }
 
-/** How the steps of a phase fall into groups: a group runs together, groups one after the other. */
+/** The steps of a batch run together. Batches run one after the other. */
 export type Batches = readonly (readonly PlannedStep[])[];
 
 interface PhaseBase {
-  /** The file's name; stored in journals, so never changed. */
+  /** Saved in the journal and typed in options such as --skip. Changing it needs a migration. */
   readonly id: string;
   readonly title: string;
   readonly purpose: string;
-  /** What taking it back does, or why it cannot be taken back. */
+  /** What a rollback does, or why there is none. */
   readonly undo: string;
-  /** Pure: the steps this phase has for what is wanted. */
+  /** A fixed time plus a time per step; ten minutes when absent. */
+  readonly timeout?: { readonly seconds: number; readonly secondsPerStep?: number };
+  /** Pure. */
   plan(desired: Desired): Batches;
-  /** One look at the post-condition of a step. Throws for a failed look; the engine decides whether to look again. */
-  verify(ctx: CallContext, step: Step, tools: ReadTools): Promise<Verdict>;
-  /** Install stage of the cluster once the phase is through. */
-  readonly reaches?: InstallStage;
-  /** Why a person may leave it out, as the question is put to them; absent where what follows cannot do without. */
-  readonly skippable?: string;
+  /** Checks once whether a step is in the desired state. If it throws a retryable error, the engine calls it again. */
+  verify(ctx: CallContext, step: Step, tools: ReadTools): Promise<CheckResult>;
+  /** The cluster's install stage after the phase is done. */
+  readonly installStage?: InstallStage;
+  /** Shown to a user who wants to skip the phase. Without it, the phase cannot be skipped. */
+  readonly skipWarning?: string;
 }
 
-/** Only looks. Success is what `verify` says; there is nothing to take back. */
-export interface ObservingPhase extends PhaseBase {
+export interface ReadOnlyPhase extends PhaseBase {
   readonly kind: 'observe';
 }
 
-/** Has an effect. */
 export interface ChangingPhase extends PhaseBase {
   readonly kind: 'change';
-  /** Where the effect is. A run whose only effects are on the laptop has changed nothing. */
-  readonly touches: 'hosts' | 'laptop';
-  /** Status nodes have while this phase works on them, and after it. */
+  /** A run that changed only the laptop reports "no change". */
+  readonly changes: 'hosts' | 'laptop';
   readonly nodeStatus?: { readonly during: 'installing' | 'draining'; readonly after: 'active' | 'removed' };
-  /** Absent where there is no way back; `undo` says why. */
+  /** Absent if the phase cannot be rolled back; `undo` says why. */
   readonly rollback?: PhaseRollback;
-  /** Done again each time a run goes on, because what it made belongs to the run and not to the cluster; a look ahead passes it over. */
-  readonly everyTime?: boolean;
-  /**
-   * Reads what is there before this run first changes a step; saved in the journal and given to the rollback. Absent where undoing does not
-   * depend on it.
-   */
+  /** Runs again at every resume and rollback, because its result ends with the process, as a lock does. Dry runs omit it. */
+  readonly alwaysRuns?: boolean;
+  /** Reads the state before this run first changes a step. It is saved in the journal and passed to the rollback. */
   before?(ctx: CallContext, step: Step, tools: ReadTools): Promise<StepBefore>;
-  /** What acting would change, in check mode; absent where only acting can tell. */
+  /** What `run` would change, for a dry run. */
   preview?(ctx: CallContext, batch: readonly Step[], tools: PreviewTools): Promise<readonly Preview[]>;
-  /** What must hold before a batch may act; waited for. */
-  gate?(ctx: CallContext, batch: readonly Step[], tools: ReadTools): Promise<Verdict>;
-  /** Makes the effect of a batch. A step without a result has failed. */
-  run(ctx: CallContext, batch: readonly Step[], tools: WriteTools): Promise<ReadonlyMap<StepId, ActResult>>;
+  /** Polled until it is met, before each batch. */
+  gate?(ctx: CallContext, batch: readonly Step[], tools: ReadTools): Promise<CheckResult>;
+  /** Applies the change. A step without a result has failed. */
+  run(ctx: CallContext, batch: readonly Step[], tools: WriteTools): Promise<ReadonlyMap<StepId, ApplyResult>>;
 }
 
-export type Phase = ObservingPhase | ChangingPhase;
+export type Phase = ReadOnlyPhase | ChangingPhase;
 
-/** What a person asks for: an ordered list of phases. */
-export interface Operation {
-  readonly id: OperationId;
-  readonly title: string;
-  /** Deletes a cluster for good: its name is typed before this starts, and again before it is resumed. */
-  readonly deletesCluster?: true;
+export interface Operation extends OperationInfo {
   readonly phases: readonly Phase[];
+}
+
+/** Whether the phase runs again at every resume. Such a phase has nothing to roll back. */
+export function repeats(phase: Phase): boolean {
+  return phase.kind === 'observe' || phase.alwaysRuns === true;
+}
+
+export function changesHosts(phase: Phase): boolean {
+  return phase.kind === 'change' && phase.changes === 'hosts';
+}
+
+/** @throws MusterError `run-mismatch` if this version of Muster does not have the phase. */
+export function phaseOf({ phases }: Operation, phaseId: string): Phase {
+  const phase = phases.find(({ id }) => id === phaseId);
+  if (phase !== undefined) return phase;
+  throw new MusterError(
+    'run-mismatch',
+    `The plan has a phase "${phaseId}" that this version of Muster does not have.`,
+    {
+      fix: 'Use the version of Muster that made the plan, or start a new run. Completed steps are not repeated.',
+    },
+  );
+}
+
+export function toStep(planned: PlannedStep, { nodeById }: Pick<ReadTools, 'nodeById'>): Step {
+  return { ...planned, node: planned.nodeId === null ? null : nodeById(planned.nodeId), appliedAt: null };
 }

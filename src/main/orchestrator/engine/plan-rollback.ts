@@ -1,5 +1,5 @@
 import { MusterError } from '../../../shared/model/error.ts';
-import type { NodeId, RunId, StepId } from '../../../shared/model/ids.ts';
+import type { NodeId, StepId } from '../../../shared/model/ids.ts';
 import { PLAN_VERSION, type PlannedPhase, type PlannedStep } from '../../../shared/model/plan.ts';
 import {
   type RollbackItem,
@@ -9,7 +9,7 @@ import {
   rollbackItems,
 } from '../../../shared/model/rollback.ts';
 import type { Run, SavedStep, StepStatus } from '../../../shared/model/run.ts';
-import type { ChangingPhase, Operation, Phase } from './phase.ts';
+import { type ChangingPhase, type Operation, phaseOf } from './phase.ts';
 
 /** A run with its rows, as far as they can be read. */
 export interface PastRun {
@@ -42,29 +42,29 @@ export function planRollback(request: RollbackRequest): RollbackPlan {
   const all = phasesBack(request);
   checkFoundation(all, request);
   const phases = limited(all, request);
-  const undone = phases.filter(({ batches }) => batches.flat().some(({ verdict }) => verdict === 'undo'));
+  const undone = phases.filter(({ batches }) => batches.flat().some(({ action }) => action === 'undo'));
   const removesCluster = plan.stageBefore === 'none' && undone.some(({ id }) => bootstraps(operation, id));
   return { runId, clusterId, clusterName: plan.clusterName, limit, removesCluster, phases };
 }
 
 /** Whether the run changed something that still stands: an older run cannot be rolled back from under it. */
 export function hasChanges(plan: RollbackPlan): boolean {
-  return rollbackItems(plan).some(({ verdict }) => verdict !== 'nothing');
+  return rollbackItems(plan).some(({ action }) => action !== 'nothing');
 }
 
 /** Whether the phase creates the cluster. */
 function bootstraps({ phases }: Operation, phaseId: string): boolean {
   return phases.some(
-    (phase) => phase.id === phaseId && phase.kind === 'change' && phase.rollback?.returnsTo === 'none',
+    (phase) => phase.id === phaseId && phase.kind === 'change' && phase.rollback?.installStage === 'none',
   );
 }
 
 function phasesBack({ past, operation }: RollbackRequest): readonly RollbackPhase[] {
   const rows = new Map(past.steps.map((row) => [row.stepId, row]));
   return past.run.plan.phases.toReversed().map((planned): RollbackPhase => {
-    const phase = knownPhase(operation, planned, past.run.id);
+    const phase = phaseOf(operation, planned.id);
     const { id, title } = planned;
-    if (phase.kind === 'observe' || phase.everyTime === true) return { id, title, batches: [] };
+    if (phase.kind === 'observe' || phase.alwaysRuns === true) return { id, title, batches: [] };
     const items = (step: PlannedStep) => itemOf(phase, step, rows.get(step.id));
     const batches = planned.batches.toReversed().map((batch) => batch.toReversed().flatMap(items));
     return { id, title, batches };
@@ -81,13 +81,13 @@ function itemOf(phase: ChangingPhase, step: PlannedStep, row: SavedStep | undefi
 function verdictOf(
   { rollback, undo }: ChangingPhase,
   { status, before }: SavedStep,
-): Pick<RollbackItem, 'verdict' | 'words'> | null {
-  if (status === 'rolled-back') return { verdict: 'nothing', words: 'Already rolled back.' };
+): Pick<RollbackItem, 'action' | 'description'> | null {
+  if (status === 'rolled-back') return { action: 'nothing', description: 'Already rolled back.' };
   if (before === null)
-    return status === 'unchanged' ? { verdict: 'nothing', words: 'This run did not change it.' } : null;
-  if (rollback === undefined) return { verdict: 'irreversible', words: undo };
-  const { does, words = undo } = rollback.planUndo?.(before) ?? { does: 'restore' };
-  return { verdict: does === 'restore' ? 'undo' : 'nothing', words };
+    return status === 'unchanged' ? { action: 'nothing', description: 'This run did not change it.' } : null;
+  if (rollback === undefined) return { action: 'irreversible', description: undo };
+  const { action, description = undo } = rollback.planUndo?.(before) ?? { action: 'restore' };
+  return { action: action === 'restore' ? 'undo' : 'nothing', description };
 }
 
 /** Steps of the plan whose rows are not among those that could be read. */
@@ -159,18 +159,6 @@ function checkReadable(past: PastRun): void {
   );
 }
 
-function knownPhase(operation: Operation, planned: PlannedPhase, runId: RunId): Phase {
-  const phase = operation.phases.find(({ id }) => id === planned.id);
-  if (phase !== undefined) return phase;
-  throw new MusterError(
-    'run-mismatch',
-    `Run ${runId} has a phase "${planned.id}" that this version of Muster does not have.`,
-    {
-      fix: 'Roll it back with the version of Muster that made it, or remove the cluster: muster down',
-    },
-  );
-}
-
 function checkLimit(limit: RollbackLimit, phases: readonly PlannedPhase[]): void {
   if (limit.kind !== 'to' || phases.some(({ id }) => id === limit.phaseId)) return;
   throw new MusterError('bad-input', `The run has no phase "${limit.phaseId}".`, {
@@ -190,8 +178,8 @@ function checkFoundation(phases: readonly RollbackPhase[], request: RollbackRequ
   );
   const joined = phases
     .flatMap(({ batches }) => batches.flat())
-    .flatMap(({ phaseId, nodeId, verdict }) =>
-      verdict === 'undo' && joins.has(phaseId) && nodeId !== null ? [nodeId] : [],
+    .flatMap(({ phaseId, nodeId, action }) =>
+      action === 'undo' && joins.has(phaseId) && nodeId !== null ? [nodeId] : [],
     );
   const left = joined.filter((nodeId) => !failed.has(nodeId));
   if (left.length === 0 || !joined.includes(initialServer)) return;

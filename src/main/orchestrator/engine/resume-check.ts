@@ -2,10 +2,10 @@ import { MusterError } from '../../../shared/model/error.ts';
 import type { Node } from '../../../shared/model/node.ts';
 import { PLAN_VERSION, type Plan, type PlannedPhase, type PlannedStep } from '../../../shared/model/plan.ts';
 import type { ResumeChangeName, Run } from '../../../shared/model/run.ts';
-import { upCommand } from '../../../shared/rules/limit-text.ts';
-import type { Desired, Operation } from './phase.ts';
-import { isSettled, type RunState, repeats, standsAt } from './standing.ts';
-import { type WantedChange, wantedChanges, wantedOf } from './wanted.ts';
+import { restartCommand } from '../../../shared/rules/limit-text.ts';
+import { desiredSettings, diffSettings, type WantedChange } from './desired-settings.ts';
+import { type Desired, type Operation, repeats } from './phase.ts';
+import { isComplete, nextPhase, type RunState } from './run-state.ts';
 
 /** One thing that is not as it was. */
 export interface ResumeChange {
@@ -17,13 +17,13 @@ export interface ResumeChange {
 }
 
 /** A stored run beside the code and the wishes of today. */
-export interface ResumeQuestion {
+export interface ResumeContext {
   readonly run: Run;
   readonly operation: Operation;
-  readonly standing: RunState;
+  readonly state: RunState;
   readonly desired: Desired;
   /** Nodes that have left the cluster in this run, as uninstalled ones have: that they are not wanted any more is no change of mind. */
-  readonly left: readonly Node[];
+  readonly removedNodes: readonly Node[];
   readonly here: {
     readonly version: string;
     /** Name of this laptop. */
@@ -39,22 +39,22 @@ export interface ResumePoint {
   /** The phase's number in the plan, from 1. */
   readonly number: number;
   readonly step: PlannedStep;
-  readonly settledSteps: number;
-  readonly allSteps: number;
+  readonly completedSteps: number;
+  readonly totalSteps: number;
 }
 
 /** The first step that is not settled; null where only the end was not written. Pure. */
 export function resumePoint(run: Pick<Run, 'plan'>, standing: RunState): ResumePoint | null {
-  const phase = standsAt(run, standing);
-  const step = phase?.batches.flat().find(({ id }) => !isSettled(standing, id));
+  const phase = nextPhase(run, standing);
+  const step = phase?.batches.flat().find(({ id }) => !isComplete(standing, id));
   if (phase === null || step === undefined) return null;
   const steps = run.plan.phases.flatMap(({ batches }) => batches.flat());
   return {
     phase,
     number: run.plan.phases.indexOf(phase) + 1,
     step,
-    settledSteps: steps.filter(({ id }) => isSettled(standing, id)).length,
-    allSteps: steps.length,
+    completedSteps: steps.filter(({ id }) => isComplete(standing, id)).length,
+    totalSteps: steps.length,
   };
 }
 
@@ -62,7 +62,7 @@ export function resumePoint(run: Pick<Run, 'plan'>, standing: RunState): ResumeP
  * What is not as it was when the plan was made. Pure.
  * @throws MusterError `run-mismatch` for what nobody can accept: a plan this code cannot read, or nodes that are gone.
  */
-export function resumeChanges(question: ResumeQuestion): readonly ResumeChange[] {
+export function resumeChanges(question: ResumeContext): readonly ResumeChange[] {
   checkPlanVersion(question.run.plan);
   checkPhases(question);
   checkNodes(question);
@@ -87,17 +87,13 @@ export function checkAccepted(
     `Since this run was planned: ${open.map(({ what }) => what).join(' ')}`,
     {
       detail: open.flatMap(({ details }) => details).join('\n') || undefined,
-      fix: `${back} a new plan, ${newPlan(plan)} (what is done is recognised and not repeated); or go on with the old plan all the same: muster resume ${plan.clusterName} ${words}`,
+      fix: `${back} a new plan, ${restartCommand(plan)} (what is done is recognised and not repeated); or go on with the old plan all the same: muster resume ${plan.clusterName} ${words}`,
     },
   );
 }
 
-function newPlan(plan: Pick<Plan, 'clusterName' | 'operation' | 'limit'>): string {
-  return plan.operation === 'install' ? upCommand(plan) : `muster down ${plan.clusterName}`;
-}
-
 function mismatch(plan: Plan, message: string, wayOut?: string): MusterError {
-  const fresh = `make a new plan: ${newPlan(plan)} (what is done is recognised and not repeated).`;
+  const fresh = `make a new plan: ${restartCommand(plan)} (what is done is recognised and not repeated).`;
   const fix = wayOut === undefined ? `M${fresh.slice(1)}` : `${wayOut}; or ${fresh}`;
   return new MusterError('run-mismatch', message, { fix });
 }
@@ -111,7 +107,7 @@ function checkPlanVersion(plan: Plan): void {
   );
 }
 
-function checkPhases({ run: { plan }, operation }: ResumeQuestion): void {
+function checkPhases({ run: { plan }, operation }: ResumeContext): void {
   const known = new Set(operation.phases.map(({ id }) => id));
   const unknown = plan.phases.find(({ id }) => !known.has(id));
   if (unknown === undefined) return;
@@ -123,13 +119,13 @@ function checkPhases({ run: { plan }, operation }: ResumeQuestion): void {
 }
 
 /** A node may only be missing where nothing is left to do for it. */
-function checkNodes({ run: { plan }, operation, standing, desired }: ResumeQuestion): void {
+function checkNodes({ run: { plan }, operation, state, desired }: ResumeContext): void {
   const wanted = new Set(desired.nodes.map(({ id }) => id));
   const changing = new Set(operation.phases.filter((phase) => !repeats(phase)).map(({ id }) => id));
   const missing = plan.phases
     .filter(({ id }) => changing.has(id))
     .flatMap(({ batches }) => batches.flat())
-    .filter(({ id, nodeId }) => nodeId !== null && !wanted.has(nodeId) && !isSettled(standing, id));
+    .filter(({ id, nodeId }) => nodeId !== null && !wanted.has(nodeId) && !isComplete(state, id));
   const names = [...new Set(missing.map(({ id }) => id.slice(id.indexOf('/') + 1)))];
   if (names.length === 0) return;
   throw mismatch(
@@ -140,12 +136,12 @@ function checkNodes({ run: { plan }, operation, standing, desired }: ResumeQuest
 }
 
 /** What is still to do must be what the code would do for today's wishes. */
-function checkSteps({ run: { plan }, operation, standing, desired }: ResumeQuestion): void {
+function checkSteps({ run: { plan }, operation, state, desired }: ResumeContext): void {
   for (const phase of operation.phases) {
     const open = plan.phases
       .filter(({ id }) => id === phase.id)
       .flatMap(({ batches }) => batches.flat())
-      .filter(({ id }) => !isSettled(standing, id));
+      .filter(({ id }) => !isComplete(state, id));
     if (open.length === 0) continue;
     const known = new Set(phase.plan(desired).flatMap((batch) => batch.map(({ id }) => id)));
     const unknown = open.find(({ id }) => !known.has(id));
@@ -158,9 +154,9 @@ function checkSteps({ run: { plan }, operation, standing, desired }: ResumeQuest
   }
 }
 
-function siteFileChange({ run, desired, left, here }: ResumeQuestion): readonly ResumeChange[] {
-  const now = wantedOf({ ...desired, nodes: [...desired.nodes, ...left] });
-  const changes = wantedChanges(run.plan.desired, now);
+function siteFileChange({ run, desired, removedNodes, here }: ResumeContext): readonly ResumeChange[] {
+  const now = desiredSettings({ ...desired, nodes: [...desired.nodes, ...removedNodes] });
+  const changes = diffSettings(run.plan.desired, now);
   const edited = here.editedSiteFile;
   if (changes.length === 0 && edited === null) return [];
   const details = changeLines(changes, run.plan.desired, now);
@@ -169,14 +165,14 @@ function siteFileChange({ run, desired, left, here }: ResumeQuestion): readonly 
   return [{ name: 'site-file', what: 'The site file says something else.', details }];
 }
 
-function versionChange({ run, here }: ResumeQuestion): readonly ResumeChange[] {
+function versionChange({ run, here }: ResumeContext): readonly ResumeChange[] {
   const { madeWith } = run.plan;
   if (madeWith === here.version) return [];
   const what = `Muster is another one: ${madeWith} made the plan, this is ${here.version}.`;
   return [{ name: 'version', what, details: [] }];
 }
 
-function laptopChange({ run, here }: ResumeQuestion): readonly ResumeChange[] {
+function laptopChange({ run, here }: ResumeContext): readonly ResumeChange[] {
   if (run.owner.host === here.host) return [];
   const what = `It was worked on from ${run.owner.host}, this is ${here.host}: make sure that nobody goes on there.`;
   return [{ name: 'laptop', what, details: [] }];

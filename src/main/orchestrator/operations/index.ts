@@ -1,7 +1,7 @@
-import type { OperationId } from '../../../shared/model/plan.ts';
+import type { OperationId } from '../../../shared/operations/index.ts';
 import type { Operation } from '../engine/phase.ts';
-import { install } from './install.ts';
-import { uninstall } from './uninstall.ts';
+import { install } from './install/index.ts';
+import { uninstall } from './uninstall/index.ts';
 
-/** Everything a person can ask for. */
+/** Each operation of `shared/operations` with its phases. */
 export const operations: Readonly<Record<OperationId, Operation>> = { install, uninstall };

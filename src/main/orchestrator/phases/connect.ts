@@ -1,5 +1,5 @@
 import { MusterError } from '../../../shared/model/error.ts';
-import type { ObservingPhase } from '../engine/phase.ts';
+import type { ReadOnlyPhase } from '../engine/phase.ts';
 import { playbookFinished } from '../waits/playbook-finished.ts';
 import { nodeOf, targetOf, together } from './steps.ts';
 
@@ -7,9 +7,11 @@ import { nodeOf, targetOf, together } from './steps.ts';
 const PATIENCE_MS = 5000;
 
 /** Logs in to every host and waits for playbooks that are still running there. The connections stay open for what follows. */
-export const connect: ObservingPhase = {
+export const connect: ReadOnlyPhase = {
   kind: 'observe',
   id: 'connect',
+  // The time is for a user who compares host keys. An unreachable host fails sooner.
+  timeout: { seconds: 120, secondsPerStep: 60 },
   title: 'Connect',
   purpose: 'Reach every host over SSH, with its host key verified.',
   undo: 'Nothing was changed.',
@@ -18,15 +20,15 @@ export const connect: ObservingPhase = {
     const target = targetOf(tools.desired, nodeOf(step));
     try {
       const verdict = await playbookFinished(ctx, await tools.hosts.reader(ctx, target));
-      if (verdict.state !== 'holds') return verdict;
+      if (verdict.state !== 'met') return verdict;
     } catch (error) {
       if (!(error instanceof MusterError && error.retryable)) throw error;
       const tried = ctx.clock.now() - Date.parse(tools.startedAt);
-      if (tried > PATIENCE_MS) return { state: 'broken', error };
-      return { state: 'not-yet', waitingFor: `${target.name} to answer`, reason: error.message };
+      if (tried > PATIENCE_MS) return { state: 'failed', error };
+      return { state: 'pending', waitingFor: `${target.name} to answer`, reason: error.message };
     }
     return {
-      state: 'holds',
+      state: 'met',
       evidence: `logged in as ${target.credential.user} at ${target.address}:${target.port}`,
     };
   },

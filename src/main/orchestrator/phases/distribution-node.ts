@@ -10,15 +10,15 @@ import { existsCommand } from '../../ports/commands.ts';
 import type { HostsEntry, PlaybookName, PlaybookRequest, TaskEvent } from '../../ports/playbook-runner.ts';
 import { isSelected } from '../engine/limit.ts';
 import type {
-  ActResult,
+  ApplyResult,
+  CheckResult,
   Desired,
   LiveCluster,
   ReadTools,
   Step,
-  Verdict,
   WriteTools,
 } from '../engine/phase.ts';
-import { isSkipped } from '../engine/skip-hosts.ts';
+import { isSkipped } from '../engine/run-state.ts';
 import { firstUnmet } from '../waits/first-unmet.ts';
 import { installedVersion } from '../waits/installed-version.ts';
 import { etcdVoter, findNode, nodeReady } from '../waits/node-conditions.ts';
@@ -27,16 +27,16 @@ import { votersOf, votes } from '../waits/voters.ts';
 import { bundleOf, nodeOf, serversOf, targetOf } from './steps.ts';
 
 /** What every node that runs the distribution must show: right version, unit up, Ready, and for servers a vote. */
-export async function nodeIsIn(ctx: CallContext, step: Step, tools: ReadTools): Promise<Verdict> {
+export async function nodeIsIn(ctx: CallContext, step: Step, tools: ReadTools): Promise<CheckResult> {
   const { desired } = tools;
   const node = tools.nodeById(nodeOf(step).id);
   const runner = await tools.hosts.reader(ctx, targetOf(desired, node));
   const unit = traitsOf(desired.cluster.distribution).units[node.role ?? 'agent'];
   // Once this run has acted, only the host can say what came of it.
-  const factsSince = step.actedAt === null ? tools.startedAt : null;
+  const factsSince = step.appliedAt === null ? tools.startedAt : null;
   const conditions = [
     () => installedVersion(ctx, { runner, node, cluster: desired.cluster, factsSince }),
-    () => unitActive(ctx, { runner, node, unit, since: step.actedAt }),
+    () => unitActive(ctx, { runner, node, unit, since: step.appliedAt }),
     async () => nodeReady(await tools.liveCluster(ctx), node, desired.cluster),
   ];
   if (node.role === 'server') conditions.push(async () => etcdVoter(await tools.liveCluster(ctx), node));
@@ -48,10 +48,10 @@ export async function serversAreVoting(
   ctx: CallContext,
   joining: readonly Step[],
   tools: ReadTools,
-): Promise<Verdict> {
+): Promise<CheckResult> {
   const live = await tools.liveCluster(ctx);
-  const problem = live.answers ? joinProblem(live, joining, tools) : null;
-  if (problem !== null) return { state: 'broken', error: problem };
+  const problem = live.isReachable ? joinProblem(live, joining, tools) : null;
+  if (problem !== null) return { state: 'failed', error: problem };
   const names = new Set(
     [...joining.map(nodeOf), ...(await otherEmptyServers(ctx, joining, tools))].map(({ id }) => id),
   );
@@ -60,7 +60,7 @@ export async function serversAreVoting(
     server.isInitial ||
     tools.nodeById(server.id).status === 'active' ||
     // A server whose join failed may count for the quorum, and this run will not repair it.
-    (!isSelected(desired, server) && live.answers && findNode(live.nodes, server) !== undefined);
+    (!isSelected(desired, server) && live.isReachable && findNode(live.nodes, server) !== undefined);
   const present = serversOf(desired).filter(
     (server) => !names.has(server.id) && !isSkipped(desired, server.id) && isMember(server),
   );
@@ -103,7 +103,7 @@ export async function otherEmptyServers(
  * restarted could cost the quorum.
  */
 function joinProblem(
-  { nodes }: Extract<LiveCluster, { answers: true }>,
+  { nodes }: Extract<LiveCluster, { isReachable: true }>,
   joining: readonly Step[],
   { desired, nodeById }: ReadTools,
 ): MusterError | null {
@@ -130,8 +130,8 @@ function joinProblem(
 }
 
 /** What to do about a server that keeps others from joining. */
-function withFix(verdict: Verdict, server: Node, desired: Desired): Verdict {
-  if (verdict.state !== 'not-yet') return verdict;
+function withFix(verdict: CheckResult, server: Node, desired: Desired): CheckResult {
+  if (verdict.state !== 'pending') return verdict;
   const { hostname } = server;
   if (!isSelected(desired, server))
     return {
@@ -171,8 +171,8 @@ export async function runPlaybook(
   batch: readonly Step[],
   tools: WriteTools,
   use: PlaybookUse,
-): Promise<ReadonlyMap<StepId, ActResult>> {
-  const results = new Map<StepId, ActResult>();
+): Promise<ReadonlyMap<StepId, ApplyResult>> {
+  const results = new Map<StepId, ApplyResult>();
   for (const [architecture, steps] of byArchitecture(batch, tools)) {
     const some = await runOnSameArchitecture(ctx, steps, tools, { ...use, architecture });
     for (const [id, result] of some) results.set(id, result);
@@ -193,15 +193,15 @@ async function runOnSameArchitecture(
   batch: readonly Step[],
   tools: WriteTools,
   use: ArchitectureUse,
-): Promise<ReadonlyMap<StepId, ActResult>> {
+): Promise<ReadonlyMap<StepId, ApplyResult>> {
   const request = playbookRequest(batch, tools, use);
   const names = new Map(request.hosts.map(({ node }) => [node.id, node.hostname]));
   const result = await tools.playbooks.run(ctx, request, (event) => logTask(ctx, names, event));
   return new Map(
-    batch.map((step): [StepId, ActResult] => {
+    batch.map((step): [StepId, ApplyResult] => {
       const host = result.hosts.get(nodeOf(step).id);
-      if (host?.ok === true) return [step.id, { acted: true }];
-      return [step.id, { acted: false, error: hostError(nodeOf(step), host?.error ?? null) }];
+      if (host?.ok === true) return [step.id, { ok: true }];
+      return [step.id, { ok: false, error: hostError(nodeOf(step), host?.error ?? null) }];
     }),
   );
 }

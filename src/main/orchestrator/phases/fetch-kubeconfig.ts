@@ -1,18 +1,19 @@
 import { MusterError } from '../../../shared/model/error.ts';
 import type { Node } from '../../../shared/model/node.ts';
 import type { CallContext } from '../../platform/call-context.ts';
-import type { ChangingPhase, ReadTools, Step, Verdict } from '../engine/phase.ts';
+import type { ChangingPhase, CheckResult, ReadTools, Step } from '../engine/phase.ts';
 import { allActed, initialServerOf, onCluster, targetOf } from './steps.ts';
 
 /** Brings the admin kubeconfig home: read over SSH into memory, address and names made its own, sealed. */
 export const fetchKubeconfig: ChangingPhase = {
   kind: 'change',
-  touches: 'laptop',
+  changes: 'laptop',
   id: 'fetch-kubeconfig',
+  timeout: { seconds: 120 },
   title: 'Fetch kubeconfig',
   purpose: 'Keep the admin kubeconfig sealed, with an address that works from elsewhere.',
   undo: 'Forgets the sealed kubeconfig.',
-  skippable: 'Can the kubeconfig wait? The next run of the same command fetches it.',
+  skipWarning: 'Can the kubeconfig wait? The next run of the same command fetches it.',
   plan: () => onCluster('fetch-kubeconfig', 'Fetch and seal the kubeconfig'),
   verify: isSealed,
   run: async (ctx, batch, tools) => {
@@ -27,12 +28,12 @@ export const fetchKubeconfig: ChangingPhase = {
     // An older kubeconfig would be no use: the server has replaced its credentials.
     planUndo: ({ sealed }) =>
       sealed === false
-        ? { does: 'restore' }
-        : { does: 'keep', words: 'A kubeconfig existed before this run.' },
+        ? { action: 'restore' }
+        : { action: 'keep', description: 'A kubeconfig existed before this run.' },
     isUndone: async (_ctx, _step, tools) =>
       tools.vault.has({ kind: 'cluster-kubeconfig', id: tools.desired.cluster.id })
-        ? { state: 'not-yet', waitingFor: 'the kubeconfig to be forgotten', reason: 'it is still sealed' }
-        : { state: 'holds', evidence: 'no kubeconfig is kept' },
+        ? { state: 'pending', waitingFor: 'the kubeconfig to be forgotten', reason: 'it is still sealed' }
+        : { state: 'met', evidence: 'no kubeconfig is kept' },
     undo: async (_ctx, batch, tools) => {
       tools.vault.forget({ kind: 'cluster-kubeconfig', id: tools.desired.cluster.id });
       return allActed(batch);
@@ -44,7 +45,7 @@ type KubeconfigTools = Pick<ReadTools, 'desired' | 'vault' | 'clusterAccess' | '
 
 async function portable(ctx: CallContext, tools: ReadTools): Promise<string> {
   const live = await tools.liveCluster(ctx);
-  return kubeconfigOf(ctx, live.answers ? live.via : initialServerOf(tools.desired), tools);
+  return kubeconfigOf(ctx, live.isReachable ? live.via : initialServerOf(tools.desired), tools);
 }
 
 async function kubeconfigOf(ctx: CallContext, server: Node, tools: KubeconfigTools): Promise<string> {
@@ -69,12 +70,12 @@ export async function hasOtherAuthority(
   }
 }
 
-async function isSealed(ctx: CallContext, _step: Step, tools: ReadTools): Promise<Verdict> {
+async function isSealed(ctx: CallContext, _step: Step, tools: ReadTools): Promise<CheckResult> {
   const sealed = tools.vault.open({ kind: 'cluster-kubeconfig', id: tools.desired.cluster.id });
   const waitingFor = 'the sealed kubeconfig';
-  if (sealed === null) return { state: 'not-yet', waitingFor, reason: 'not fetched yet' };
+  if (sealed === null) return { state: 'pending', waitingFor, reason: 'not fetched yet' };
   if (sealed !== (await portable(ctx, tools))) {
-    return { state: 'not-yet', waitingFor, reason: 'the server has another one by now' };
+    return { state: 'pending', waitingFor, reason: 'the server has another one by now' };
   }
-  return { state: 'holds', evidence: 'sealed, and the same as on the server' };
+  return { state: 'met', evidence: 'sealed, and the same as on the server' };
 }

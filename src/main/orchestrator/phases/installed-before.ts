@@ -21,6 +21,6 @@ export async function installedBefore(ctx: CallContext, step: Step, tools: ReadT
 
 /** Only a node that this run installed is uninstalled. */
 export function planNodeUndo({ installed }: StepBefore): UndoPlan {
-  if (installed === false) return { does: 'restore' };
-  return { does: 'keep', words: 'Installed before this run.' };
+  if (installed === false) return { action: 'restore' };
+  return { action: 'keep', description: 'Installed before this run.' };
 }

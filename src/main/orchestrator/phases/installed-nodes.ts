@@ -47,13 +47,13 @@ export async function judgeInstalledNodes(
   if (begun.length === 0) return [];
   const live = await askApi(ctx, tools);
   if (
-    live.answers &&
+    live.isReachable &&
     tools.desired.mayCreateCluster !== true &&
     (await hasOtherAuthority(ctx, live.via, tools))
   )
     return [replacedCluster(cluster, live.via.hostname)];
   const known = new Map(
-    begun.map((node) => [node.id, live.answers ? findNode(live.nodes, node) : undefined]),
+    begun.map((node) => [node.id, live.isReachable ? findNode(live.nodes, node) : undefined]),
   );
   const versions = begun.flatMap(
     (node) => judgeInstalledVersion(node, cluster, known.get(node.id)?.kubeletVersion || null) ?? [],
@@ -67,7 +67,7 @@ export async function judgeInstalledNodes(
     const compared = { node, configuration, live, registryPasswords: passwords };
     return judgeSettings(node, cluster, tools.compareSettings(compared));
   });
-  const unknown = live.answers || installed.length === 0 ? [] : [unknownSettings(cluster, live.reason)];
+  const unknown = live.isReachable || installed.length === 0 ? [] : [unknownSettings(cluster, live.reason)];
   return [...versions, ...settings.flat(), ...unknown];
 }
 
@@ -88,7 +88,7 @@ async function askApi(ctx: CallContext, { liveCluster }: CompareTools): Promise<
   } catch (error) {
     ctx.signal.throwIfAborted();
     if (!(error instanceof MusterError) || error.code !== 'deadline') throw error;
-    return { answers: false, reason: error.message };
+    return { isReachable: false, reason: error.message };
   }
 }
 

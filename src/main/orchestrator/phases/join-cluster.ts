@@ -6,9 +6,9 @@ import { mayExist } from '../../../shared/rules/preflight/membership.ts';
 import { type CallContext, withDeadline } from '../../platform/call-context.ts';
 import { mapLimited } from '../../platform/limited.ts';
 import { catCommand } from '../../ports/commands.ts';
-import type { LiveCluster, ReadTools, Step, Verdict, WriteTools } from '../engine/phase.ts';
-import { settle } from '../engine/settle.ts';
-import { isSkipped } from '../engine/skip-hosts.ts';
+import { waitUntilMet } from '../engine/checks.ts';
+import type { CheckResult, LiveCluster, ReadTools, Step, WriteTools } from '../engine/phase.ts';
+import { isSkipped } from '../engine/run-state.ts';
 import { conditionOf, findNode } from '../waits/node-conditions.ts';
 import { otherEmptyServers, type PlaybookUse } from './distribution-node.ts';
 import { freeToLeave, leaveForGood } from './leave-cluster.ts';
@@ -35,7 +35,7 @@ export async function joinAccess(
 ): Promise<JoinAccess> {
   const { desired } = tools;
   const live = await tools.liveCluster(ctx);
-  const server = live.answers ? live.via : initialServerOf(desired);
+  const server = live.isReachable ? live.via : initialServerOf(desired);
   const token = await readToken(ctx, server, tools);
   return { token, joinAddress: desired.cluster.apiAddress ?? joinServer(live, joining, tools).internalIp };
 }
@@ -43,7 +43,7 @@ export async function joinAccess(
 /** A server to join through that is not itself joining. */
 function joinServer(live: LiveCluster, joining: readonly Step[], { desired }: ReadTools): Node {
   const initial = initialServerOf(desired);
-  if (!live.answers) return initial;
+  if (!live.isReachable) return initial;
   const isJoining = ({ id }: Node) => joining.some(({ nodeId }) => nodeId === id);
   const isReady = (node: Node) => {
     const found = findNode(live.nodes, node);
@@ -83,7 +83,7 @@ async function mustJoin(ctx: CallContext, tools: ReadTools): Promise<boolean> {
     return false;
   }
   const live = await tools.liveCluster(ctx, ctx.clock.now());
-  if (live.answers) return true;
+  if (live.isReachable) return true;
   const hosts = [...found.servers, ...found.agents].join(', ');
   const unit = traitsOf(distribution).units.server;
   throw new MusterError(
@@ -163,15 +163,15 @@ export async function removeReplacedNodes(
     const { cluster } = tools.desired;
     if (node.facts === null || clusterDataOf(cluster.distribution, node.facts) !== null) continue;
     const live = await tools.liveCluster(ctx);
-    if (!live.answers || findNode(live.nodes, node) === undefined) continue;
+    if (!live.isReachable || findNode(live.nodes, node) === undefined) continue;
     // The saved facts are from the start of the run. A node that was starting then has joined since.
     const facts = await tools.hosts.facts(ctx, targetOf(tools.desired, node));
     if (clusterDataOf(cluster.distribution, facts) !== null) continue;
     ctx.log.info(`${node.hostname} was rebuilt: removing its old node from the cluster`);
     const what = `Removing the old node of ${node.hostname}`;
     await withDeadline(ctx, { ms: NOT_READY_MS, what }, (limited) =>
-      settle(limited, {
-        look: async (looking) => replaceable(looking, node, tools),
+      waitUntilMet(limited, {
+        check: async (looking) => replaceable(looking, node, tools),
         pollMs: 1000,
         onWait: ({ waitingFor, lastReason }) =>
           ctx.progress({ text: `Waiting for ${waitingFor}: ${lastReason}` }),
@@ -182,12 +182,12 @@ export async function removeReplacedNodes(
 }
 
 /** Whether the old Node of a host is down, and etcd keeps its quorum without it. */
-async function replaceable(ctx: CallContext, node: Node, tools: ReadTools): Promise<Verdict> {
+async function replaceable(ctx: CallContext, node: Node, tools: ReadTools): Promise<CheckResult> {
   const live = await tools.liveCluster(ctx);
-  const old = live.answers ? findNode(live.nodes, node) : undefined;
+  const old = live.isReachable ? findNode(live.nodes, node) : undefined;
   if (old !== undefined && conditionOf(old, 'Ready')?.status === 'True') {
     return {
-      state: 'not-yet',
+      state: 'pending',
       waitingFor: `the old node ${node.hostname} to become NotReady`,
       reason: 'Kubernetes still reports it as Ready',
       fix: `Another machine uses the name ${node.hostname} in this cluster. Switch that machine off, or correct the address in the site file.`,
@@ -195,5 +195,5 @@ async function replaceable(ctx: CallContext, node: Node, tools: ReadTools): Prom
   }
   return node.role === 'server'
     ? freeToLeave(ctx, node, tools, live)
-    : { state: 'holds', evidence: 'the old node is down' };
+    : { state: 'met', evidence: 'the old node is down' };
 }

@@ -3,8 +3,8 @@ import type { Node } from '../../../shared/model/node.ts';
 import { traitsOf } from '../../../shared/rules/distributions.ts';
 import type { CallContext } from '../../platform/call-context.ts';
 import type { ClusterApi } from '../../ports/cluster-api.ts';
-import type { LiveCluster, ReadTools, Verdict, WriteTools } from '../engine/phase.ts';
-import { settle } from '../engine/settle.ts';
+import { waitUntilMet } from '../engine/checks.ts';
+import type { CheckResult, LiveCluster, ReadTools, WriteTools } from '../engine/phase.ts';
 import { etcdMembers, membersOf } from '../waits/etcd-members.ts';
 import { isForgotten, mayLeave } from '../waits/voters.ts';
 import { targetOf } from './steps.ts';
@@ -12,7 +12,7 @@ import { targetOf } from './steps.ts';
 /** Between two looks at the cluster, milliseconds; a look is a question or two to its API. */
 const POLL_MS = 250;
 
-type Answering = Extract<LiveCluster, { readonly answers: true }>;
+type Answering = Extract<LiveCluster, { readonly isReachable: true }>;
 
 /** Whether the cluster has nothing of a node any more: no object, no member of etcd, no password. */
 export async function clusterForgot(
@@ -20,15 +20,15 @@ export async function clusterForgot(
   node: Node,
   tools: ReadTools,
   live: LiveCluster,
-): Promise<Verdict> {
+): Promise<CheckResult> {
   const out = await isOut(ctx, node, tools, live);
-  if (out.state !== 'holds' || !live.answers) return out;
+  if (out.state !== 'met' || !live.isReachable) return out;
   const { nodePasswordSecretSuffix } = traitsOf(tools.desired.cluster.distribution);
   const api = await apiOf(ctx, tools, live);
   const secret = { namespace: 'kube-system', name: `${node.hostname}${nodePasswordSecretSuffix}` };
   if (!(await api.hasSecret(ctx, secret))) return out;
   return {
-    state: 'not-yet',
+    state: 'pending',
     waitingFor: `the cluster to forget ${node.hostname}`,
     reason: 'its password is still kept',
   };
@@ -40,8 +40,8 @@ export async function freeToLeave(
   node: Node,
   tools: ReadTools,
   live: LiveCluster,
-): Promise<Verdict> {
-  return mayLeave(live, node, live.answers ? await etcdMembers(ctx, tools, live.via) : []);
+): Promise<CheckResult> {
+  return mayLeave(live, node, live.isReachable ? await etcdMembers(ctx, tools, live.via) : []);
 }
 
 /** Takes a node out of the cluster and waits until nothing of it is known there. Where no API answers, nobody knows an agent any more. */
@@ -68,7 +68,7 @@ export async function leaveWithoutHost(ctx: CallContext, node: Node, tools: Writ
 export async function leaveAndStop(ctx: CallContext, node: Node, tools: WriteTools): Promise<void> {
   ctx.stopSoon.throwIfAborted();
   const before = await now(ctx, tools);
-  const isGone = before.answers && (await isOut(ctx, node, tools, before)).state === 'holds';
+  const isGone = before.isReachable && (await isOut(ctx, node, tools, before)).state === 'met';
   if (!isGone) {
     const asked = { ...ctx, signal: AbortSignal.any([ctx.signal, ctx.stopSoon]) };
     await waitUntil(asked, async (looking) => freeToLeave(looking, node, tools, await now(looking, tools)));
@@ -84,7 +84,7 @@ export async function leaveAndStop(ctx: CallContext, node: Node, tools: WriteToo
 /** @returns the cluster it was taken out of; null where there is none any more that could know an agent. */
 async function takeOut(ctx: CallContext, node: Node, tools: WriteTools): Promise<Answering | null> {
   const live = await tools.liveCluster(ctx);
-  if (!live.answers) {
+  if (!live.isReachable) {
     if (node.role === 'agent') return null;
     const message = `${node.hostname} cannot be taken out of etcd: ${live.reason}`;
     throw new MusterError('cluster-api', message, {
@@ -92,7 +92,7 @@ async function takeOut(ctx: CallContext, node: Node, tools: WriteTools): Promise
       fix: 'Bring another server of the cluster up, then start the same command again. To give the whole cluster up: muster down.',
     });
   }
-  if (isForgotten(live, node).state !== 'holds') {
+  if (isForgotten(live, node).state !== 'met') {
     await (await apiOf(ctx, tools, live)).deleteNode(ctx, node.hostname);
     await waitUntil(ctx, async (looking) => isForgotten(await soon(looking, tools), node));
   }
@@ -103,23 +103,33 @@ async function takeOut(ctx: CallContext, node: Node, tools: WriteTools): Promise
   return live;
 }
 
-async function removeMembers(ctx: CallContext, node: Node, tools: WriteTools, via: Node): Promise<Verdict> {
+async function removeMembers(
+  ctx: CallContext,
+  node: Node,
+  tools: WriteTools,
+  via: Node,
+): Promise<CheckResult> {
   const { cluster } = tools.desired;
   for (const { id } of membersOf(await etcdMembers(ctx, tools, via), node)) {
     await tools.clusterAccess.removeEtcdMember(ctx, { server: targetOf(tools.desired, via), cluster, id });
   }
-  return { state: 'holds', evidence: `etcd has no member of ${node.hostname}` };
+  return { state: 'met', evidence: `etcd has no member of ${node.hostname}` };
 }
 
 /** Whether a node is neither known to the cluster nor, as a server, to its etcd. */
-async function isOut(ctx: CallContext, node: Node, tools: ReadTools, live: LiveCluster): Promise<Verdict> {
+async function isOut(
+  ctx: CallContext,
+  node: Node,
+  tools: ReadTools,
+  live: LiveCluster,
+): Promise<CheckResult> {
   const forgotten = isForgotten(live, node);
-  if (forgotten.state !== 'holds' || !live.answers || node.role !== 'server') return forgotten;
+  if (forgotten.state !== 'met' || !live.isReachable || node.role !== 'server') return forgotten;
   const [member] = membersOf(await etcdMembers(ctx, tools, live.via), node);
   if (member === undefined) return forgotten;
   const name = member.name === '' ? `${member.peerUrls[0] ?? member.id}, which never started` : member.name;
   return {
-    state: 'not-yet',
+    state: 'pending',
     waitingFor: `etcd to forget ${node.hostname}`,
     reason: `it still lists its member ${name}`,
   };
@@ -135,9 +145,9 @@ function soon(ctx: CallContext, tools: ReadTools): Promise<LiveCluster> {
   return tools.liveCluster(ctx, ctx.clock.now() - POLL_MS);
 }
 
-async function waitUntil(ctx: CallContext, look: (ctx: CallContext) => Promise<Verdict>): Promise<void> {
-  await settle(ctx, {
-    look,
+async function waitUntil(ctx: CallContext, look: (ctx: CallContext) => Promise<CheckResult>): Promise<void> {
+  await waitUntilMet(ctx, {
+    check: look,
     pollMs: POLL_MS,
     onWait: ({ waitingFor, lastReason }) =>
       ctx.progress({ text: `Waiting for ${waitingFor}: ${lastReason}` }),

@@ -2,7 +2,7 @@ import type { Node } from '../../../shared/model/node.ts';
 import { type LockScope, lockedNodes, locksCluster } from '../../../shared/rules/lock-majority.ts';
 import type { CallContext } from '../../platform/call-context.ts';
 import type { ChangingPhase, Desired, LiveCluster, ReadTools } from '../engine/phase.ts';
-import { isSkipped } from '../engine/skip-hosts.ts';
+import { isSkipped } from '../engine/run-state.ts';
 import { findNode, isServer } from '../waits/node-conditions.ts';
 import { allActed, onCluster, targetOf } from './steps.ts';
 
@@ -13,9 +13,10 @@ import { allActed, onCluster, targetOf } from './steps.ts';
 export const holdCluster: ChangingPhase = {
   kind: 'change',
   // The leases on the servers last no longer than the run: the hosts are left as they were.
-  touches: 'laptop',
-  everyTime: true,
+  changes: 'laptop',
+  alwaysRuns: true,
   id: 'lock-cluster',
+  timeout: { seconds: 60 },
   title: 'Lock the cluster',
   purpose: 'Make sure that no other laptop changes this cluster at the same time.',
   undo: 'The lock is released at the end of every run.',
@@ -23,8 +24,8 @@ export const holdCluster: ChangingPhase = {
     nodes.length === 0 ? [] : onCluster('lock-cluster', `Lock ${cluster.name} on a majority of its servers`),
   verify: async (ctx, _step, tools) => {
     const evidence = await tools.lock.look(ctx);
-    if (evidence !== null) return { state: 'holds', evidence };
-    return { state: 'not-yet', waitingFor: 'the lock on the cluster', reason: 'not locked by this run' };
+    if (evidence !== null) return { state: 'met', evidence };
+    return { state: 'pending', waitingFor: 'the lock on the cluster', reason: 'not locked by this run' };
   },
   run: async (ctx, batch, tools) => {
     await tools.lock.acquire(ctx, { targets: reachedTargets(tools), ...(await scopeOf(ctx, tools)) });
@@ -40,7 +41,7 @@ export const lockRemainingCluster: ChangingPhase = {
   ...holdCluster,
   verify: async (ctx, step, tools) =>
     reachedTargets(tools).length === 0
-      ? { state: 'holds', evidence: 'no host is left to lock' }
+      ? { state: 'met', evidence: 'no host is left to lock' }
       : holdCluster.verify(ctx, step, tools),
   run: async (ctx, batch, tools) => {
     const targets = reachedTargets(tools);
@@ -71,7 +72,7 @@ async function scopeOf(ctx: CallContext, tools: ReadTools): Promise<LockScope> {
 export function countsForMajority(server: Node, desired: Desired, live: LiveCluster): boolean {
   if (server.status === 'active' || server.facts?.clusterData.some(({ hasDatastore }) => hasDatastore))
     return true;
-  const isOutside = live.answers && findNode(live.nodes, server) === undefined;
+  const isOutside = live.isReachable && findNode(live.nodes, server) === undefined;
   return !(isOutside && (isSkipped(desired, server.id) || server.status === 'failed'));
 }
 
@@ -80,7 +81,7 @@ export function countsForMajority(server: Node, desired: Desired, live: LiveClus
  * not name. Where it does not answer, every server counts that may belong to it.
  */
 function membersOf(live: LiveCluster, nodes: readonly Node[], tools: ReadTools): readonly string[] {
-  if (live.answers) return live.nodes.filter(isServer).map(({ name }) => name);
+  if (live.isReachable) return live.nodes.filter(isServer).map(({ name }) => name);
   const mayBeIn = ({ id }: Node) => {
     const { status, facts } = tools.nodeById(id);
     return status === 'active' || facts === null || facts.installed.length > 0;

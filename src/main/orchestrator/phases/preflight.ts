@@ -9,8 +9,8 @@ import { judgeNewCluster, judgeSpareHosts } from '../../../shared/rules/prefligh
 import { type PreflightInput, seenNodes } from '../../../shared/rules/preflight/rule.ts';
 import { type CallContext, withDeadline } from '../../platform/call-context.ts';
 import { mapLimited } from '../../platform/limited.ts';
-import type { ObservingPhase, ReadTools, SpareHost } from '../engine/phase.ts';
-import { isSkipped } from '../engine/skip-hosts.ts';
+import type { ReadOnlyPhase, ReadTools, SpareHost } from '../engine/phase.ts';
+import { isSkipped } from '../engine/run-state.ts';
 import { judgeInstalledNodes } from './installed-nodes.ts';
 import { onCluster, targetOf } from './steps.ts';
 
@@ -19,9 +19,10 @@ const PARALLEL_HOSTS = 20;
 const SPARE_HOSTS_MS = 30_000;
 
 /** Judges what was seen, before anything is changed. A finding that blocks ends the run here. */
-export const preflight: ObservingPhase = {
+export const preflight: ReadOnlyPhase = {
   kind: 'observe',
   id: 'preflight',
+  timeout: { seconds: 60 },
   title: 'Preflight',
   purpose: 'Judge hosts, topology and artifacts before anything is changed.',
   undo: 'Nothing was changed.',
@@ -47,12 +48,12 @@ export const preflight: ObservingPhase = {
     ].filter(({ subject }) => subject.kind !== 'node' || !skipped.has(subject.name));
     const blocking = findings.filter(({ severity }) => severity === 'block');
     const locked = blocking.length === 0 ? null : await findOtherRun(ctx, seenNow, tools);
-    if (locked !== null) return { state: 'broken', error: locked };
+    if (locked !== null) return { state: 'failed', error: locked };
     tools.reportFindings(findings);
-    if (blocking.length > 0) return { state: 'broken', error: blockedError(blocking) };
+    if (blocking.length > 0) return { state: 'failed', error: blockedError(blocking) };
     const warnings = findings.filter(({ severity }) => severity === 'warn').length;
     return {
-      state: 'holds',
+      state: 'met',
       evidence: warnings === 0 ? 'nothing stands in the way' : `${warnings} warnings`,
     };
   },

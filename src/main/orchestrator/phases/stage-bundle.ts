@@ -44,27 +44,28 @@ function sending(
  */
 export const stageBundle: ChangingPhase = {
   kind: 'change',
-  touches: 'hosts',
+  changes: 'hosts',
   id: 'stage-bundle',
+  timeout: { seconds: 600, secondsPerStep: 300 },
   title: 'Stage bundle',
   purpose: 'Bring the verified artifacts to every node and check them there.',
   undo: 'Removes the staged artifacts.',
   plan: (desired) => together('stage-bundle', desired.nodes, (node) => `Send artifacts to ${node.hostname}`),
   verify: async (ctx, step, tools) => {
-    if (step.actedAt === null) {
+    if (step.appliedAt === null) {
       const verdict = await nodeIsIn(ctx, step, tools);
-      if (verdict.state === 'holds')
-        return { state: 'holds', evidence: `none needed, the node is in: ${verdict.evidence}` };
+      if (verdict.state === 'met')
+        return { state: 'met', evidence: `none needed, the node is in: ${verdict.evidence}` };
     }
     const files = filesOf(step, tools);
     const node = nodeOf(step);
     const reader = await tools.hosts.reader(ctx, targetOf(tools.desired, node));
     const gaps = await tools.bundles.gaps(ctx, reader, files);
     const [gap] = gaps;
-    if (gap === undefined) return { state: 'holds', evidence: `${files.length} artifacts there, sums right` };
+    if (gap === undefined) return { state: 'met', evidence: `${files.length} artifacts there, sums right` };
     const reason = `${gap.file.name}: ${gap.reason}${gaps.length > 1 ? ` (and ${gaps.length - 1} more)` : ''}`;
-    if (step.actedAt === null)
-      return { state: 'not-yet', waitingFor: `artifacts on ${node.hostname}`, reason };
+    if (step.appliedAt === null)
+      return { state: 'pending', waitingFor: `artifacts on ${node.hostname}`, reason };
     const error = new MusterError(
       'bundle-checksum',
       `After sending, ${node.hostname} still lacks ${reason}.`,
@@ -72,7 +73,7 @@ export const stageBundle: ChangingPhase = {
         fix: 'Check the disk of the host, then start again: only what is missing is sent.',
       },
     );
-    return { state: 'broken', error };
+    return { state: 'failed', error };
   },
   preview: (ctx, batch, tools) =>
     mapLimited(batch, PARALLEL_LOOKS, async (step) => {
@@ -94,16 +95,16 @@ export const stageBundle: ChangingPhase = {
   rollback: {
     planUndo: ({ staged }) =>
       staged === false
-        ? { does: 'restore' }
-        : { does: 'keep', words: 'The artifacts were there before this run.' },
+        ? { action: 'restore' }
+        : { action: 'keep', description: 'The artifacts were there before this run.' },
     isUndone: async (ctx, step, tools) => {
       const { stagingDirectory } = tools.bundles;
       const { hostname } = nodeOf(step);
       const reader = await tools.hosts.reader(ctx, targetOf(tools.desired, nodeOf(step)));
       const { exitCode } = await reader.read(ctx, existsCommand(stagingDirectory));
-      if (exitCode !== 0) return { state: 'holds', evidence: 'no artifacts there' };
+      if (exitCode !== 0) return { state: 'met', evidence: 'no artifacts there' };
       const waitingFor = `the artifacts to be gone from ${hostname}`;
-      return { state: 'not-yet', waitingFor, reason: `${stagingDirectory} is still there` };
+      return { state: 'pending', waitingFor, reason: `${stagingDirectory} is still there` };
     },
     undo: (ctx, batch, tools) =>
       actOnEach(batch, PARALLEL_UPLOADS, async (step) => {

@@ -5,7 +5,7 @@ import type { Node } from '../../../shared/model/node.ts';
 import type { PlannedStep } from '../../../shared/model/plan.ts';
 import { mapLimited } from '../../platform/limited.ts';
 import { isSelected } from '../engine/limit.ts';
-import type { ActResult, Batches, Desired, Step } from '../engine/phase.ts';
+import type { ApplyResult, Batches, Desired, Step } from '../engine/phase.ts';
 
 /** Id of a node's step: stable over plans of the same cluster. */
 export function nodeStepId(phaseId: string, node: Node): StepId {
@@ -82,8 +82,8 @@ export function targetOf(desired: Desired, node: Node) {
 }
 
 /** All steps acted; what became of it, `verify` says. */
-export function allActed(batch: readonly Step[]): ReadonlyMap<StepId, ActResult> {
-  return new Map(batch.map((step) => [step.id, { acted: true } as const]));
+export function allActed(batch: readonly Step[]): ReadonlyMap<StepId, ApplyResult> {
+  return new Map(batch.map((step) => [step.id, { ok: true } as const]));
 }
 
 /** Acts on each step by itself, at most `parallel` at once: what fails on one host is that host's outcome alone. */
@@ -91,13 +91,13 @@ export async function actOnEach(
   batch: readonly Step[],
   parallel: number,
   work: (step: Step) => Promise<void>,
-): Promise<ReadonlyMap<StepId, ActResult>> {
-  const results = await mapLimited(batch, parallel, async (step): Promise<[StepId, ActResult]> => {
+): Promise<ReadonlyMap<StepId, ApplyResult>> {
+  const results = await mapLimited(batch, parallel, async (step): Promise<[StepId, ApplyResult]> => {
     try {
       await work(step);
-      return [step.id, { acted: true }];
+      return [step.id, { ok: true }];
     } catch (error) {
-      if (error instanceof MusterError) return [step.id, { acted: false, error }];
+      if (error instanceof MusterError) return [step.id, { ok: false, error }];
       throw error;
     }
   });

@@ -1,13 +1,13 @@
 import type { StepId } from '../../../shared/model/ids.ts';
 import type { CallContext } from '../../platform/call-context.ts';
 import type {
-  ActResult,
+  ApplyResult,
+  CheckResult,
   LiveCluster,
   PhaseRollback,
   ReadTools,
   Step,
   UndoStep,
-  Verdict,
   WriteTools,
 } from '../engine/phase.ts';
 import { distributionAbsent } from '../waits/distribution-absent.ts';
@@ -26,15 +26,15 @@ const PARALLEL_AGENTS = 10;
 
 const nodeStatus = { during: 'draining', after: 'removed' } as const;
 
-const leaveCluster: NonNullable<PhaseRollback['leave']> = (ctx, step, tools) =>
+const leaveCluster: NonNullable<PhaseRollback['removeFromCluster']> = (ctx, step, tools) =>
   leaveWithoutHost(ctx, nodeOf(step), tools);
 
 /** The way back of agents: off their hosts, then out of the cluster where there still is one. */
 export const agentsTakeBack: PhaseRollback = {
   nodeStatus,
   planUndo: planNodeUndo,
-  asOne: true,
-  leave: leaveCluster,
+  singleBatch: true,
+  removeFromCluster: leaveCluster,
   isUndone: (ctx, step, tools) =>
     firstUnmet([() => hostIsFree(ctx, step, tools), () => agentIsForgotten(ctx, step, tools)]),
   undo: async (ctx, batch, tools) => {
@@ -51,12 +51,12 @@ export const agentsTakeBack: PhaseRollback = {
 export const joiningServersTakeBack = {
   nodeStatus,
   planUndo: planNodeUndo,
-  asOne: true,
-  leave: leaveCluster,
+  singleBatch: true,
+  removeFromCluster: leaveCluster,
   gate: async (ctx, batch, tools) => {
     const live = await tools.liveCluster(ctx);
     const [first] = inLeavingOrder(live, batch);
-    if (first === undefined) return { state: 'holds', evidence: 'nobody leaves' };
+    if (first === undefined) return { state: 'met', evidence: 'nobody leaves' };
     return freeToLeave(ctx, nodeOf(first), tools, live);
   },
   isUndone: (ctx, step, tools) =>
@@ -67,7 +67,7 @@ export const joiningServersTakeBack = {
   undo: async (ctx, batch, tools) => {
     const order = inLeavingOrder(await tools.liveCluster(ctx), batch);
     const left = await actOnEach(order, 1, (step) => leaveAndStop(ctx, nodeOf(step), tools));
-    const going = batch.filter(({ id }) => left.get(id)?.acted === true);
+    const going = batch.filter(({ id }) => left.get(id)?.ok === true);
     if (going.length === 0) return left;
     const results = new Map([...left, ...(await uninstall(ctx, going, tools))]);
     // Between leaving and stopping, its service may have registered it again.
@@ -82,7 +82,7 @@ export const joiningServersTakeBack = {
 export const initialServerTakeBack: PhaseRollback = {
   nodeStatus,
   planUndo: planNodeUndo,
-  leave: leaveCluster,
+  removeFromCluster: leaveCluster,
   gate: async (ctx, batch, tools) => {
     const live = await tools.liveCluster(ctx);
     if (clusterStays(live, batch, tools)) return joiningServersTakeBack.gate(ctx, batch, tools);
@@ -107,7 +107,7 @@ export const initialServerTakeBack: PhaseRollback = {
 function clusterStays(live: LiveCluster, leaving: readonly UndoStep[], tools: ReadTools): boolean {
   if (leaving.some(({ before }) => before.clusterExisted === true)) return true;
   const names = new Set(leaving.map((step) => nodeOf(step).hostname));
-  if (live.answers)
+  if (live.isReachable)
     return live.nodes.some((node) => !names.has(node.name) && conditionOf(node, 'EtcdIsVoter') !== undefined);
   return serversOf(tools.desired).some(
     ({ id, hostname }) => !names.has(hostname) && tools.nodeById(id).status === 'active',
@@ -116,7 +116,7 @@ function clusterStays(live: LiveCluster, leaving: readonly UndoStep[], tools: Re
 
 /** Servers that do not answer first: as long as they count, no other may go. Otherwise as they come, the last one joined first. */
 function inLeavingOrder(live: LiveCluster, batch: readonly Step[]): readonly Step[] {
-  const answers = (step: Step) => live.answers && answersAsVoter(live, nodeOf(step));
+  const answers = (step: Step) => live.isReachable && answersAsVoter(live, nodeOf(step));
   return batch.toSorted((one, other) => Number(answers(one)) - Number(answers(other)));
 }
 
@@ -125,7 +125,7 @@ function uninstall(ctx: CallContext, batch: readonly Step[], tools: WriteTools) 
 }
 
 /** Nothing of the distribution on the host, and nothing of it going on there. */
-async function hostIsFree(ctx: CallContext, step: Step, tools: ReadTools): Promise<Verdict> {
+async function hostIsFree(ctx: CallContext, step: Step, tools: ReadTools): Promise<CheckResult> {
   const { desired } = tools;
   const node = tools.nodeById(nodeOf(step).id);
   const runner = await tools.hosts.reader(ctx, targetOf(desired, node));
@@ -138,29 +138,29 @@ async function hostIsFree(ctx: CallContext, step: Step, tools: ReadTools): Promi
 }
 
 /** Where no API answers, an agent has nobody left who could know it. */
-async function agentIsForgotten(ctx: CallContext, step: Step, tools: ReadTools): Promise<Verdict> {
+async function agentIsForgotten(ctx: CallContext, step: Step, tools: ReadTools): Promise<CheckResult> {
   const live = await tools.liveCluster(ctx);
-  if (live.answers) return clusterForgot(ctx, nodeOf(step), tools, live);
-  return { state: 'holds', evidence: `nothing of it on the host; no cluster to ask: ${live.reason}` };
+  if (live.isReachable) return clusterForgot(ctx, nodeOf(step), tools, live);
+  return { state: 'met', evidence: `nothing of it on the host; no cluster to ask: ${live.reason}` };
 }
 
 function tokenOf(tools: ReadTools) {
   return { kind: 'cluster-token', id: tools.desired.cluster.id } as const;
 }
 
-function tokenIsForgotten(tools: ReadTools): Verdict {
+function tokenIsForgotten(tools: ReadTools): CheckResult {
   return tools.vault.has(tokenOf(tools))
-    ? { state: 'not-yet', waitingFor: 'the token to be forgotten', reason: 'it is still sealed' }
-    : { state: 'holds', evidence: 'nothing of it on the host, and its token is forgotten' };
+    ? { state: 'pending', waitingFor: 'the token to be forgotten', reason: 'it is still sealed' }
+    : { state: 'met', evidence: 'nothing of it on the host, and its token is forgotten' };
 }
 
 /** Does more for the steps that have not failed so far; what fails becomes the outcome of its step alone. */
 async function furtherOnEach(
   batch: readonly Step[],
-  results: ReadonlyMap<StepId, ActResult>,
+  results: ReadonlyMap<StepId, ApplyResult>,
   parallel: number,
   work: (step: Step) => Promise<void>,
-): Promise<ReadonlyMap<StepId, ActResult>> {
-  const acted = batch.filter(({ id }) => results.get(id)?.acted === true);
+): Promise<ReadonlyMap<StepId, ApplyResult>> {
+  const acted = batch.filter(({ id }) => results.get(id)?.ok === true);
   return new Map([...results, ...(await actOnEach(acted, parallel, work))]);
 }

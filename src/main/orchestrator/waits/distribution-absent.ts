@@ -4,7 +4,7 @@ import { installRecordFile, traitsOf } from '../../../shared/rules/distributions
 import type { CallContext } from '../../platform/call-context.ts';
 import { presentCommand, unitsCommand } from '../../ports/commands.ts';
 import type { ReadRunner } from '../../ports/hosts.ts';
-import type { Verdict } from '../engine/phase.ts';
+import type { CheckResult } from '../engine/phase.ts';
 import { parseProperties } from './unit-active.ts';
 
 /** A host, and what must not be on it. */
@@ -15,13 +15,13 @@ export interface AbsenceRequest {
 }
 
 /** Whether nothing of the distribution is left on a host: no unit of either role, no program, no configuration, no record. */
-export async function distributionAbsent(ctx: CallContext, request: AbsenceRequest): Promise<Verdict> {
+export async function distributionAbsent(ctx: CallContext, request: AbsenceRequest): Promise<CheckResult> {
   const { node, cluster } = request;
   const left = (await unitLeft(ctx, request)) ?? (await pathLeft(ctx, request));
   if (left === null)
-    return { state: 'holds', evidence: 'no unit, no program, no configuration, no record of an install' };
+    return { state: 'met', evidence: 'no unit, no program, no configuration, no record of an install' };
   const waitingFor = `${traitsOf(cluster.distribution).title} to be gone from ${node.hostname}`;
-  return { state: 'not-yet', waitingFor, reason: `${left} is still there` };
+  return { state: 'pending', waitingFor, reason: `${left} is still there` };
 }
 
 async function unitLeft(ctx: CallContext, { runner, cluster }: AbsenceRequest): Promise<string | null> {

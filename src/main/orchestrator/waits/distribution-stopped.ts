@@ -2,7 +2,7 @@ import { traitsOf } from '../../../shared/rules/distributions.ts';
 import { type PortNeed, portsOf } from '../../../shared/rules/ports.ts';
 import type { CallContext } from '../../platform/call-context.ts';
 import { listeningCommand, mountsCommand, processesCommand } from '../../ports/commands.ts';
-import type { Verdict } from '../engine/phase.ts';
+import type { CheckResult } from '../engine/phase.ts';
 import type { AbsenceRequest } from './distribution-absent.ts';
 
 /** Where pods mount things. In the data directory, the site may have disks of its own. */
@@ -12,25 +12,25 @@ const RUNTIME_DIRECTORIES = ['/run/k3s', '/var/lib/kubelet'];
  * Whether nothing of the distribution goes on: no process of it, nothing mounted below its directories, none of its ports in use.
  * Stopping its service is not enough, containers outlive it (RKE2 and K3s docs: stopping).
  */
-export async function distributionStopped(ctx: CallContext, request: AbsenceRequest): Promise<Verdict> {
+export async function distributionStopped(ctx: CallContext, request: AbsenceRequest): Promise<CheckResult> {
   const { runner, node, cluster } = request;
   const waitingFor = `everything of ${traitsOf(cluster.distribution).title} on ${node.hostname} to end`;
   const programs = [cluster.dataDir.replace(/\/+$/, ''), ...traitsOf(cluster.distribution).binaryCandidates];
   const processes = await runner.read(ctx, processesCommand(programs));
   const [process] = processes.stdout.split('\n').filter((line) => line !== '');
-  if (process !== undefined) return { state: 'not-yet', waitingFor, reason: processText(process) };
+  if (process !== undefined) return { state: 'pending', waitingFor, reason: processText(process) };
   const { stdout: mounts } = await runner.read(ctx, mountsCommand());
   const mount = mountPoints(mounts).find((point) =>
     RUNTIME_DIRECTORIES.some((directory) => point.startsWith(`${directory}/`)),
   );
-  if (mount !== undefined) return { state: 'not-yet', waitingFor, reason: `${mount} is still mounted` };
+  if (mount !== undefined) return { state: 'pending', waitingFor, reason: `${mount} is still mounted` };
   const sockets = await runner.read(ctx, listeningCommand());
   const port = portsInUse(sockets.stdout).find((each) =>
     neededPorts(request).some((need) => covers(need, each)),
   );
   if (port !== undefined)
-    return { state: 'not-yet', waitingFor, reason: `port ${port} is still listened on` };
-  return { state: 'holds', evidence: 'no process, no mount, no port of it' };
+    return { state: 'pending', waitingFor, reason: `port ${port} is still listened on` };
+  return { state: 'met', evidence: 'no process, no mount, no port of it' };
 }
 
 function processText(line: string): string {

@@ -4,7 +4,7 @@ import { traitsOf } from '../../../shared/rules/distributions.ts';
 import type { CallContext } from '../../platform/call-context.ts';
 import { versionCommand } from '../../ports/commands.ts';
 import type { ReadRunner } from '../../ports/hosts.ts';
-import type { Verdict } from '../engine/phase.ts';
+import type { CheckResult } from '../engine/phase.ts';
 
 /** What is asked for, and what is known without asking. */
 export interface VersionRequest {
@@ -19,18 +19,18 @@ export interface VersionRequest {
  * Whether the wanted version of the distribution is on a host, as its own binary says. Where the facts of this run have it from there
  * already, it is not started once more: that is the dearest look of all, and each phase would take it.
  */
-export async function installedVersion(ctx: CallContext, request: VersionRequest): Promise<Verdict> {
+export async function installedVersion(ctx: CallContext, request: VersionRequest): Promise<CheckResult> {
   const { runner, node, cluster } = request;
-  if (factsSay(request)) return { state: 'holds', evidence: `${cluster.distribution} is ${cluster.version}` };
+  if (factsSay(request)) return { state: 'met', evidence: `${cluster.distribution} is ${cluster.version}` };
   const waitingFor = `${cluster.distribution} ${cluster.version} on ${node.hostname}`;
   for (const binary of traitsOf(cluster.distribution).binaryCandidates) {
     const { exitCode, stdout } = await runner.read(ctx, versionCommand(binary));
     if (exitCode !== 0) continue;
     const found = versionIn(stdout);
-    if (found === cluster.version) return { state: 'holds', evidence: `${binary} is ${found}` };
-    return { state: 'not-yet', waitingFor, reason: `${binary} is ${found ?? 'of no known version'}` };
+    if (found === cluster.version) return { state: 'met', evidence: `${binary} is ${found}` };
+    return { state: 'pending', waitingFor, reason: `${binary} is ${found ?? 'of no known version'}` };
   }
-  return { state: 'not-yet', waitingFor, reason: 'not installed' };
+  return { state: 'pending', waitingFor, reason: 'not installed' };
 }
 
 function factsSay({ node, cluster, factsSince }: VersionRequest): boolean {

@@ -53,7 +53,7 @@ async function askServers(ctx: CallContext, options: LiveClusterOptions): Promis
       const api = await clusterAccess.through(ctx, target, desired.cluster);
       const limit = { ms: READINESS_MS, what: `Asking the API on ${server.hostname}` };
       const readiness = await withDeadline(ctx, limit, (limited) => api.readiness(limited));
-      if (readiness.ready) return { answers: true, via: server, nodes: await api.nodes(ctx) };
+      if (readiness.ready) return { isReachable: true, via: server, nodes: await api.nodes(ctx) };
       reason = `the API on ${server.hostname} is not ready: ${readiness.reason}`;
     } catch (error) {
       ctx.signal.throwIfAborted();
@@ -62,5 +62,5 @@ async function askServers(ctx: CallContext, options: LiveClusterOptions): Promis
       reason = error.message;
     }
   }
-  return { answers: false, reason };
+  return { isReachable: false, reason };
 }

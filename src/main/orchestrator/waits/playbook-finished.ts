@@ -3,17 +3,17 @@ import { playbookUnit, stuckPlaybookFix } from '../../../shared/rules/host-playb
 import type { CallContext } from '../../platform/call-context.ts';
 import { existsCommand, unitActivityCommand } from '../../ports/commands.ts';
 import type { ReadRunner } from '../../ports/hosts.ts';
-import type { Verdict } from '../engine/phase.ts';
+import type { CheckResult } from '../engine/phase.ts';
 import { parseProperties } from './unit-active.ts';
 
 /** A playbook outlives the run that started it. Until it has finished, anything observed on its host may be out of date a moment later. */
-export async function playbookFinished(ctx: CallContext, runner: ReadRunner): Promise<Verdict> {
+export async function playbookFinished(ctx: CallContext, runner: ReadRunner): Promise<CheckResult> {
   const unit = await readUnit(ctx, runner);
   if (unit === null || ['inactive', 'failed'].includes(unit.get('ActiveState') ?? ''))
-    return { state: 'holds', evidence: 'no playbook is running' };
+    return { state: 'met', evidence: 'no playbook is running' };
   const { name } = runner.target;
   return {
-    state: 'not-yet',
+    state: 'pending',
     waitingFor: `a playbook on ${name} to finish`,
     reason: unit.has('ActiveState')
       ? `${unit.get('Description')} is still running`

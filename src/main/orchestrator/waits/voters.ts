@@ -1,7 +1,7 @@
 import type { Node } from '../../../shared/model/node.ts';
 import { quorumOf, removalProblem, type Voters } from '../../../shared/rules/quorum.ts';
 import type { ClusterNode, EtcdMember } from '../../ports/cluster-api.ts';
-import type { LiveCluster, Verdict } from '../engine/phase.ts';
+import type { CheckResult, LiveCluster } from '../engine/phase.ts';
 import { membersOf, nodeNameOf } from './etcd-members.ts';
 import { conditionOf, findNode } from './node-conditions.ts';
 
@@ -33,7 +33,10 @@ export function votersOf(nodes: readonly ClusterNode[], members: readonly EtcdMe
 }
 
 /** Whether a server answers as one that votes. */
-export function answersAsVoter({ nodes }: Extract<LiveCluster, { answers: true }>, server: Node): boolean {
+export function answersAsVoter(
+  { nodes }: Extract<LiveCluster, { isReachable: true }>,
+  server: Node,
+): boolean {
   const found = findNode(nodes, server);
   return found !== undefined && isHealthy(found);
 }
@@ -43,10 +46,10 @@ export function answersAsVoter({ nodes }: Extract<LiveCluster, { answers: true }
  * can decide anything, which removing it takes.
  * @param members as etcd lists them: one may vote there and be no node.
  */
-export function mayLeave(live: LiveCluster, server: Node, members: readonly EtcdMember[]): Verdict {
+export function mayLeave(live: LiveCluster, server: Node, members: readonly EtcdMember[]): CheckResult {
   const waitingFor = `${server.hostname} to be free to leave etcd`;
-  if (!live.answers)
-    return { state: 'not-yet', waitingFor, reason: `who votes cannot be asked: ${live.reason}` };
+  if (!live.isReachable)
+    return { state: 'pending', waitingFor, reason: `who votes cannot be asked: ${live.reason}` };
   const voters = votersOf(live.nodes, members);
   const leaving = findNode(live.nodes, server);
   const own = membersOf(voidVoters(live.nodes, members), server);
@@ -55,10 +58,10 @@ export function mayLeave(live: LiveCluster, server: Node, members: readonly Etcd
     ? removalProblem(voters, { healthy: leaving !== undefined && isHealthy(leaving) })
     : quorumProblem(voters);
   if (problem === null)
-    return { state: 'holds', evidence: `${voters.healthy} of ${voters.voting} voters answer` };
+    return { state: 'met', evidence: `${voters.healthy} of ${voters.voting} voters answer` };
   const silent = silentVoters(live.nodes, members, server);
   const who = silent.length === 0 ? '' : ` (without an answer: ${silent.join(', ')})`;
-  return { state: 'not-yet', waitingFor, reason: `${problem}${who}`, fix: fixFor(silent) };
+  return { state: 'pending', waitingFor, reason: `${problem}${who}`, fix: fixFor(silent) };
 }
 
 /** Names of the voters besides a server that do not answer. */
@@ -87,26 +90,26 @@ function quorumProblem({ voting, healthy }: Voters): string | null {
 }
 
 /** Whether a cluster has forgotten a node: its Node object is gone, and with it its etcd member, which goes first. */
-export function isForgotten(live: LiveCluster, node: Node): Verdict {
+export function isForgotten(live: LiveCluster, node: Node): CheckResult {
   const waitingFor = `the cluster to forget ${node.hostname}`;
-  if (!live.answers) return { state: 'not-yet', waitingFor, reason: live.reason };
+  if (!live.isReachable) return { state: 'pending', waitingFor, reason: live.reason };
   const found = findNode(live.nodes, node);
-  if (found === undefined) return { state: 'holds', evidence: `the cluster does not know ${node.hostname}` };
+  if (found === undefined) return { state: 'met', evidence: `the cluster does not know ${node.hostname}` };
   const reason = found.deleting ? 'it is being removed' : 'it is still a node of it';
-  return { state: 'not-yet', waitingFor, reason };
+  return { state: 'pending', waitingFor, reason };
 }
 
 /** Whether nobody else would lose the cluster with its last server: nodes that are up and are not this one. */
-export function isLast(live: LiveCluster, server: Node): Verdict {
-  if (!live.answers) return { state: 'holds', evidence: `no cluster answers: ${live.reason}` };
+export function isLast(live: LiveCluster, server: Node): CheckResult {
+  if (!live.isReachable) return { state: 'met', evidence: `no cluster answers: ${live.reason}` };
   const others = live.nodes.filter(
     (node) => node.name !== server.hostname && conditionOf(node, 'Ready')?.status === 'True',
   );
   const [other] = others;
-  if (other === undefined) return { state: 'holds', evidence: 'no other node is up' };
+  if (other === undefined) return { state: 'met', evidence: 'no other node is up' };
   const more = others.length > 1 ? ` and ${others.length - 1} more` : '';
   return {
-    state: 'not-yet',
+    state: 'pending',
     waitingFor: `${server.hostname} to be the last node`,
     reason: `${other.name}${more} would be left without a cluster`,
     fix: `Take the other nodes out first; to give the cluster up with all of them: muster down.`,

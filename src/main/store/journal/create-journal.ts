@@ -16,7 +16,7 @@ import { prepareRows } from './prepared-rows.ts';
 import { adoptRun, beginRollback, beginRun, reapRun, settleRun } from './run-changes.ts';
 import { currentRun, history, newestFirst, standing, standings, unreadableRows } from './run-history.ts';
 import { busyRuns } from './run-rows.ts';
-import { failLook, settleStep, settleUndo, startStep, startUndo, stepWaits } from './step-changes.ts';
+import { setStep } from './step-changes.ts';
 
 export interface JournalOptions {
   /** Takes secrets out of texts before they are kept; the vault's. */
@@ -40,31 +40,18 @@ export function createJournal(db: MusterDatabase, clock: Clock, options: Journal
   };
   return {
     begin: (run) => change('begin', run.id, (deps) => beginRun(deps, run)),
-    startStep: (runId, stepId, before = null) =>
-      change('startStep', runId, (deps) => startStep(deps, { runId, stepId, before })),
-    stepWaits: (runId, stepId, wait) =>
-      change('stepWaits', runId, (deps) => stepWaits(deps, { runId, stepId, ...wait })),
-    settleStep: (runId, stepId, outcome) =>
-      change('settleStep', runId, (deps) => settleStep(deps, { runId, stepId, outcome })),
-    failLook: (runId, stepId, error) =>
-      change('failLook', runId, (deps) => failLook(deps, { runId, stepId, error })),
-    startUndo: (runId, stepId) => change('startUndo', runId, (deps) => startUndo(deps, runId, stepId)),
-    settleUndo: (runId, stepId, outcome) =>
-      change('settleUndo', runId, (deps) => settleUndo(deps, { runId, stepId, outcome })),
-    startPhase: (runId, phaseId) =>
-      change('startPhase', runId, (deps) => movePhase(deps, { runId, phaseId, status: 'running' })),
-    settlePhase: (runId, phaseId, status) =>
-      change('settlePhase', runId, (deps) => movePhase(deps, { runId, phaseId, status })),
-    startPhaseUndo: (runId, phaseId) =>
-      change('startPhaseUndo', runId, (deps) => movePhase(deps, { runId, phaseId, status: 'rolling-back' })),
-    settlePhaseUndo: (runId, phaseId, status) =>
-      change('settlePhaseUndo', runId, (deps) => movePhase(deps, { runId, phaseId, status })),
-    settleRun: (runId, status, error) =>
-      change('settleRun', runId, (deps) => settleRun(deps, { runId, status, error })),
-    adopt: (runId, owner, mayCreateCluster = false) =>
-      change('adopt', runId, (deps) => adoptRun(deps, { runId, owner, mayCreateCluster })),
-    beginRollback: (runId, owner) =>
-      change('beginRollback', runId, (deps) => beginRollback(deps, runId, owner)),
+    claim: (runId, status, owner, mayCreateCluster = false) =>
+      change('claim', runId, (deps) =>
+        status === 'running'
+          ? adoptRun(deps, { runId, owner, mayCreateCluster })
+          : beginRollback(deps, runId, owner),
+      ),
+    setStep: (runId, stepId, next) =>
+      change('setStep', runId, (deps) => [setStep(deps, runId, stepId, next)]),
+    setPhase: (runId, phaseId, status) =>
+      change('setPhase', runId, (deps) => movePhase(deps, { runId, phaseId, status })),
+    finishRun: (runId, status, error) =>
+      change('finishRun', runId, (deps) => settleRun(deps, { runId, status, error })),
     reap: (isAlive) => {
       const busy = read(db, 'journal.busy', () => busyRuns(db));
       const dead = busy.filter(({ id, owner }) => owner === null || !isAlive(owner, id));

@@ -1,4 +1,5 @@
-import type { OperationId } from '../../../shared/model/plan.ts';
+import type { OperationId } from '../../../shared/operations/index.ts';
+import { operationList } from '../../../shared/operations/index.ts';
 import { text } from '../../ui/text.ts';
 import type { Action } from './action.ts';
 
@@ -23,7 +24,7 @@ export function planActions(request: PlanActionsRequest): readonly Action[] {
   const { clusterName: say, operation, isMade, isLooking } = request;
   const words = text.plan;
   const refusal = isMade ? undefined : text.palette.notNow.notMade;
-  const other = operation === 'install' ? 'uninstall' : 'install';
+  const others = operationList.filter(({ id }) => id !== operation);
   const group = 'do';
   return [
     {
@@ -38,12 +39,14 @@ export function planActions(request: PlanActionsRequest): readonly Action[] {
       ? { id: 'plan.look.stop', group, title: words.look.stop, say, run: request.onStopLook }
       : { id: 'plan.look', group, title: words.look.start, say, run: request.onLook },
     { id: 'plan.save', group, title: words.save, say, refusal, run: request.onSave },
-    {
-      id: `plan.${other}`,
-      group,
-      title: text.palette.show(words.operations[other]),
-      say,
-      run: () => request.onOperation(other),
-    },
+    ...others.map(
+      ({ id, title }): Action => ({
+        id: `plan.${id}`,
+        group,
+        title: text.palette.show(title),
+        say,
+        run: () => request.onOperation(id),
+      }),
+    ),
   ];
 }

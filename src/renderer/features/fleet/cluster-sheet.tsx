@@ -3,6 +3,7 @@ import type { FleetNode } from '../../../shared/contract/fleet.ts';
 import type { ClusterId, RunId } from '../../../shared/model/ids.ts';
 import { sshAddressOf } from '../../../shared/model/node.ts';
 import { isBusy } from '../../../shared/model/run.ts';
+import { operationInfo } from '../../../shared/operations/index.ts';
 import { HostName } from '../../ui/host-name.tsx';
 import { hostSize } from '../../ui/host-size.ts';
 import { Mark, Pennant } from '../../ui/mark.tsx';
@@ -191,7 +192,7 @@ function Actions({ row, onOpenRun, onInstall, onTopology, onContact }: ClusterSh
 /** What is half taken off the hosts goes on as the run it is, or not at all. */
 function isLeaving({ operation, status }: NonNullable<ClusterRow['run']>['run']): boolean {
   if (status === 'needs-attention') return true;
-  return operation === 'uninstall' && status !== 'done' && status !== 'unchanged';
+  return operationInfo(operation).deletesCluster && status !== 'done' && status !== 'unchanged';
 }
 
 function hasPendingHosts({ servers, agents }: ClusterRow): boolean {

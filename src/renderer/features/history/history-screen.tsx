@@ -3,6 +3,7 @@ import type { RunHeader } from '../../../shared/contract/runs.ts';
 import type { WireError } from '../../../shared/model/error.ts';
 import type { RunId } from '../../../shared/model/ids.ts';
 import { isBusy, type RunStatus } from '../../../shared/model/run.ts';
+import { operationInfo } from '../../../shared/operations/index.ts';
 import { visible } from '../../../shared/rules/plain-text.ts';
 import { ErrorNote } from '../../ui/error-note.tsx';
 import { Mark, type MarkName } from '../../ui/mark.tsx';
@@ -34,7 +35,7 @@ export interface HistoryScreenProps {
 export function fitting(runs: readonly ListedRun[], typed: string): readonly ListedRun[] {
   const wanted = typed.trim().toLowerCase();
   return runs.filter(({ clusterName, operation, status, id }) =>
-    [clusterName, text.operation[operation], text.runStatus[status], id].some((part) =>
+    [clusterName, operationInfo(operation).title, text.runStatus[status], id].some((part) =>
       part.toLowerCase().includes(wanted),
     ),
   );
@@ -127,7 +128,9 @@ function Runs({
               />
             </td>
             <td>
-              <a href={hrefOf(run.id)}>{text.run.title(text.operation[run.operation], run.clusterName)}</a>
+              <a href={hrefOf(run.id)}>
+                {text.run.title(operationInfo(run.operation).title, run.clusterName)}
+              </a>
             </td>
             <td className="host">{run.clusterName}</td>
             <td>

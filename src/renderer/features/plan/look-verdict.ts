@@ -1,7 +1,7 @@
 import type { LookNews } from '../../../shared/contract/runs.ts';
 import type { WireError } from '../../../shared/model/error.ts';
 import type { Finding } from '../../../shared/model/finding.ts';
-import type { LookLine } from '../../../shared/model/look.ts';
+import type { DryRunLine } from '../../../shared/model/look.ts';
 import type { Tone } from '../../ui/mark.tsx';
 import { text } from '../../ui/text.ts';
 
@@ -10,7 +10,7 @@ export interface Look {
   /** By this window's clock, milliseconds. */
   readonly startedAtMs: number;
   readonly endedAtMs: number | null;
-  readonly lines: readonly LookLine[];
+  readonly lines: readonly DryRunLine[];
   readonly end: LookNews['end'];
   /** What kept it from beginning or cut it off. */
   readonly error: WireError | null;
@@ -32,7 +32,7 @@ export function lookVerdict({ lines, end, error }: Look, at: string): LookVerdic
   if (error !== null || (end !== null && end.error !== null))
     return { tone: 'red', stamp: words.notDone(at) };
   if (end === null) return { tone: 'ochre', stamp: words.stopped(at) };
-  const stops = lines.filter((line) => line.type === 'step' && line.foreseen === 'failed').length;
+  const stops = lines.filter((line) => line.type === 'step' && line.status === 'failed').length;
   const blocks = end.findings.filter(({ severity }) => severity === 'block').length;
   if (stops + blocks > 0) return { tone: 'red', stamp: words.wouldStop(stops, blocks) };
   return { tone: 'green', stamp: words.stamp(at) };

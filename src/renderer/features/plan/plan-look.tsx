@@ -1,4 +1,4 @@
-import type { Foreseen, LookLine } from '../../../shared/model/look.ts';
+import type { DryRunLine, DryRunStatus } from '../../../shared/model/look.ts';
 import { visible } from '../../../shared/rules/plain-text.ts';
 import { ErrorNote } from '../../ui/error-note.tsx';
 import { HostName } from '../../ui/host-name.tsx';
@@ -16,12 +16,12 @@ export interface PlanLookProps {
   readonly onStop: () => void;
 }
 
-const marks: Readonly<Record<Foreseen, MarkName>> = {
-  seen: 'verified',
-  'already-so': 'unchanged',
+const marks: Readonly<Record<DryRunStatus, MarkName>> = {
+  passed: 'verified',
+  unchanged: 'unchanged',
   'would-change': 'running',
   unknown: 'unseen',
-  'left-out': 'skipped',
+  skipped: 'skipped',
   failed: 'blocks',
 };
 
@@ -79,15 +79,15 @@ function LookState({ look, nowMs }: { readonly look: Look; readonly nowMs: numbe
   );
 }
 
-function StepLine({ line }: { readonly line: Extract<LookLine, { type: 'step' }> }) {
-  const { host, title, foreseen, text: said, diff } = line;
+function StepLine({ line }: { readonly line: Extract<DryRunLine, { type: 'step' }> }) {
+  const { host, title, status, text: said, diff } = line;
   return (
     <div className="look-step">
       <p className="row">
-        <Mark name={marks[foreseen]} size={16} label="" />
+        <Mark name={marks[status]} size={16} label="" />
         <HostName name={host ?? text.plan.look.cluster} />
         <span title={title}>{title}</span>
-        <b>{text.plan.look.foreseen[foreseen]}</b>
+        <b>{text.plan.look.foreseen[status]}</b>
         <span className="quiet look-said">{visible(said)}</span>
       </p>
       {diff === null ? null : <Diff text={diff} />}

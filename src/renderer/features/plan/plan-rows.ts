@@ -1,6 +1,7 @@
 import type { RunSpans, RunWishesInput } from '../../../shared/contract/runs.ts';
 import type { NodeId } from '../../../shared/model/ids.ts';
 import type { Plan, PlannedPhase } from '../../../shared/model/plan.ts';
+import { operationInfo } from '../../../shared/operations/index.ts';
 import { limitText } from '../../../shared/rules/limit-text.ts';
 import { visible } from '../../../shared/rules/plain-text.ts';
 import { text } from '../../ui/text.ts';
@@ -72,7 +73,7 @@ export interface TextOfPlan {
 
 /** A plan as text, for a file: with what a person wishes otherwise of it. */
 export function planAsText(plan: Plan, { rows, wishes, hostOf }: TextOfPlan): string {
-  const head = `${text.plan.heading(text.operation[plan.operation], plan.clusterName)}\n${plan.madeAt}\n`;
+  const head = `${text.plan.heading(operationInfo(plan.operation).title, plan.clusterName)}\n${plan.madeAt}\n`;
   const limit = plan.limit === undefined ? [] : [limitText(plan.limit), ''];
   const phases = rows.map(({ phase, number, where, time, isNoReturn }) =>
     [

@@ -1,7 +1,9 @@
 import type { RunSpans, RunWishesInput } from '../../../shared/contract/runs.ts';
 import type { WireError } from '../../../shared/model/error.ts';
 import type { NodeId } from '../../../shared/model/ids.ts';
-import type { OperationId, Plan } from '../../../shared/model/plan.ts';
+import type { Plan } from '../../../shared/model/plan.ts';
+import type { OperationId } from '../../../shared/operations/index.ts';
+import { operationInfo, operationList } from '../../../shared/operations/index.ts';
 import type { QuickFix } from '../../../shared/rules/fix.ts';
 import type { VotesRow } from '../../../shared/rules/votes.ts';
 import { Stamp } from '../../ui/parts.tsx';
@@ -107,14 +109,12 @@ export function PlanScreen(props: PlanScreenProps) {
   );
 }
 
-const operations: readonly OperationId[] = ['install', 'uninstall'];
-
 function PlanHead(props: PlanScreenProps) {
   const { clusterName, operation, onOperation, plan, spans, wishes, hostOf, onSave } = props;
   const words = text.plan;
   return (
     <header className="screen-head plan-head" data-region="head">
-      <h1>{words.heading(text.operation[operation], clusterName)}</h1>
+      <h1>{words.heading(operationInfo(operation).title, clusterName)}</h1>
       {plan === null ? null : (
         <>
           <Stamp tone="ink">{words.frozen(timeOfDay(plan.madeAt).slice(0, 5))}</Stamp>
@@ -124,14 +124,14 @@ function PlanHead(props: PlanScreenProps) {
       <span className="push" />
       {/* biome-ignore lint/a11y/useSemanticElements: a fieldset cannot be laid out as part of a bar. */}
       <div className="themes" role="group" aria-label={words.operationList}>
-        {operations.map((name) => (
+        {operationList.map(({ id: name, title }) => (
           <button
             type="button"
             key={name}
             aria-pressed={name === operation}
             onClick={() => onOperation(name)}
           >
-            {words.operations[name]}
+            {title}
           </button>
         ))}
       </div>

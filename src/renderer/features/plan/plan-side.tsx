@@ -1,6 +1,7 @@
 import type { RunSpans, RunWishesInput } from '../../../shared/contract/runs.ts';
 import type { WireError } from '../../../shared/model/error.ts';
 import type { Plan } from '../../../shared/model/plan.ts';
+import { operationInfo } from '../../../shared/operations/index.ts';
 import { type QuickFix, quickFixForFinding } from '../../../shared/rules/fix.ts';
 import type { VotesRow } from '../../../shared/rules/votes.ts';
 import { ErrorNote } from '../../ui/error-note.tsx';
@@ -133,7 +134,7 @@ export function PlanStart(props: PlanStartProps) {
   const { plan, wishes, onWishes, starting, onStart, onLeave } = props;
   const [typed, onTyped] = useKeptFor(props.seen, '');
   const words = text.plan;
-  const asksName = plan !== null && plan.operation !== 'install';
+  const asksName = plan !== null && operationInfo(plan.operation).confirmation === 'cluster-name';
   const isTyped = !asksName || isNameTyped(typed, plan.clusterName);
   const held = whyHeld(props);
   const disabled = held !== null || starting || !isTyped;

@@ -1,7 +1,8 @@
 import type { ResumePreview } from '../../../shared/contract/runs.ts';
 import type { WireError } from '../../../shared/model/error.ts';
-import type { OperationId } from '../../../shared/model/plan.ts';
 import type { ResumeChangeName } from '../../../shared/model/run.ts';
+import type { OperationId } from '../../../shared/operations/index.ts';
+import { operationInfo } from '../../../shared/operations/index.ts';
 import { visible } from '../../../shared/rules/plain-text.ts';
 import { Dialog } from '../../ui/dialog.tsx';
 import { ErrorNote } from '../../ui/error-note.tsx';
@@ -42,7 +43,7 @@ export function ResumeDialog(props: ResumeDialogProps) {
   // A tick is for the change that was read: for another of the same name there is none yet.
   const [accepted, setAccepted] = useKeptFor(preview?.seen ?? null, nothingAccepted);
   const words = text.resume;
-  const title = words.title[operation](clusterName);
+  const title = operationInfo(operation).words.resumeTitle(clusterName);
   const open = preview?.changes.filter(({ name }) => !accepted.includes(name)) ?? [];
   return (
     <Dialog
@@ -157,7 +158,7 @@ function Point({ point }: Pick<ResumePreview, 'point'>) {
       <p className="say">
         <b>{words.at(point.phase, point.number, point.phases)}</b> {words.step(point.step)}
       </p>
-      <p className="quiet">{words.settled(point.settledSteps, point.allSteps)}</p>
+      <p className="quiet">{words.settled(point.completedSteps, point.totalSteps)}</p>
     </div>
   );
 }

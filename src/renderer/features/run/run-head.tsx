@@ -1,5 +1,6 @@
 import type { RunSpans } from '../../../shared/contract/runs.ts';
 import { isBusy, type RunStatus } from '../../../shared/model/run.ts';
+import { operationInfo } from '../../../shared/operations/index.ts';
 import type { RunView } from '../../stores/projections/run-projection.ts';
 import { Mark, type MarkName, type Tone } from '../../ui/mark.tsx';
 import { Stamp } from '../../ui/parts.tsx';
@@ -56,7 +57,7 @@ export function RunHead({ run, appNow, spans, ...actions }: RunHeadProps) {
   const started = text.run.started(timeOfDay(row.startedAt));
   return (
     <header className="run-head" data-region="head">
-      <h1>{text.run.title(text.operation[row.operation], clusterName)}</h1>
+      <h1>{text.run.title(operationInfo(row.operation).title, clusterName)}</h1>
       <RunState status={row.status} finishedAt={row.finishedAt} />
       {failed === 0 ? null : (
         <b className="row">

@@ -9,7 +9,7 @@ import { unreachableHosts } from '../../../shared/rules/unreachable.ts';
 export interface BackRow {
   readonly id: string;
   readonly phase: string;
-  readonly verdict: RollbackItem['verdict'];
+  readonly verdict: RollbackItem['action'];
   /** What is restored, or why it stays. */
   readonly words: string;
   /** Hosts by group, in the order they are taken back; empty for a step on the cluster. */
@@ -30,8 +30,14 @@ function phaseRows({ id, title, batches }: RollbackPhase, hostOf: (id: NodeId) =
     for (const [key, items] of Map.groupBy(batch, keyOf)) {
       const [first] = items;
       if (first === undefined) continue;
-      const { verdict, words } = first;
-      const row = rows.get(key) ?? { id: `${id} ${key}`, phase: title, verdict, words, groups: [] };
+      const { action, description } = first;
+      const row = rows.get(key) ?? {
+        id: `${id} ${key}`,
+        phase: title,
+        verdict: action,
+        words: description,
+        groups: [],
+      };
       const hosts = items.flatMap(({ nodeId }) => (nodeId === null ? [] : [hostOf(nodeId)]));
       if (hosts.length > 0) row.groups.push(hosts);
       rows.set(key, row);
@@ -40,8 +46,8 @@ function phaseRows({ id, title, batches }: RollbackPhase, hostOf: (id: NodeId) =
   return [...rows.values()];
 }
 
-function keyOf({ verdict, words }: RollbackItem): string {
-  return `${verdict} ${words}`;
+function keyOf({ action, description }: RollbackItem): string {
+  return `${action} ${description}`;
 }
 
 /** Whether a rollback is offered: the run is at rest, changed something, is not rolled back on every host yet, and some phase of its plan can be. */

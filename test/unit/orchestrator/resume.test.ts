@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { CrashPoint } from '../../../src/main/orchestrator/engine/crash-points.ts';
-import { PauseWanted } from '../../../src/main/orchestrator/engine/pause.ts';
-import type { ChangingPhase, ObservingPhase } from '../../../src/main/orchestrator/engine/phase.ts';
+import { PauseRequest } from '../../../src/main/orchestrator/engine/pause.ts';
+import type { ChangingPhase, ReadOnlyPhase } from '../../../src/main/orchestrator/engine/phase.ts';
 import { together } from '../../../src/main/orchestrator/phases/steps.ts';
 import { cancelledError, rootContext } from '../../../src/main/platform/call-context.ts';
 import { MusterError } from '../../../src/shared/model/error.ts';
@@ -30,7 +30,7 @@ const phaseRows = (runId: RunId) => world.journal.phases(runId).map(({ status })
 const statuses = () => world.stores.nodes.ofCluster(world.desired.cluster.id).map(({ status }) => status);
 
 /** Only looks, and tells the log that it did. */
-function looking(): ObservingPhase {
+function looking(): ReadOnlyPhase {
   return {
     kind: 'observe',
     id: 'look',
@@ -40,7 +40,7 @@ function looking(): ObservingPhase {
     plan: ({ nodes }) => together('look', nodes.slice(0, 1), ({ hostname }) => `Look at ${hostname}`),
     verify: async () => {
       toys.log.push('look');
-      return { state: 'holds', evidence: 'seen' };
+      return { state: 'met', evidence: 'seen' };
     },
   };
 }
@@ -92,7 +92,7 @@ describe('a run that goes on', () => {
 
   it('does again what does not outlive a process', async () => {
     const phases = (fails: readonly string[]) => [
-      { ...toyPhase(toys, { id: 'hold', nodes: ({ nodes }) => nodes.slice(0, 1) }), everyTime: true },
+      { ...toyPhase(toys, { id: 'hold', nodes: ({ nodes }) => nodes.slice(0, 1) }), alwaysRuns: true },
       toyPhase(toys, { id: 'two', fails: new Set(fails) }),
     ];
     const first = await world.run({ phases: phases(['a2']) });
@@ -106,14 +106,14 @@ describe('a run that goes on', () => {
     const phases = [toyPhase(toys, { id: 'one' }), toyPhase(toys, { id: 'two' })];
     const first = await world.run({ phases });
     const { journal } = world;
-    journal.beginRollback(first.run.id, first.run.owner);
-    journal.startPhaseUndo(first.run.id, 'two');
+    journal.claim(first.run.id, 'rolling-back', first.run.owner);
+    journal.setPhase(first.run.id, 'two', 'rolling-back');
     const [step] = journal.steps(first.run.id).filter(({ stepId }) => stepId === 'two/a2');
     if (step === undefined) throw new Error('no such step');
-    journal.startUndo(first.run.id, step.stepId);
-    journal.settleUndo(first.run.id, step.stepId, { status: 'rolled-back', output: null });
-    journal.settlePhaseUndo(first.run.id, 'two', 'rolled-back');
-    journal.settleRun(first.run.id, 'stopped', null);
+    journal.setStep(first.run.id, step.stepId, { status: 'rolling-back' });
+    journal.setStep(first.run.id, step.stepId, { status: 'rolled-back', output: null });
+    journal.setPhase(first.run.id, 'two', 'rolled-back');
+    journal.finishRun(first.run.id, 'stopped', null);
     toys.done.delete('two/a2');
     toys.log.length = 0;
     expect((await world.resume(first.run.id, { phases })).status).toBe('done');
@@ -125,7 +125,7 @@ describe('a run that goes on', () => {
     const phases = [toyPhase(toys, { id: 'one' }), toyPhase(toys, { id: 'two' })];
     const id = await world.runUntilDeath(
       { phases },
-      (point, at) => point === 'phase-settled' && at.phaseId === 'two',
+      (point, at) => point === 'phase-finished' && at.phaseId === 'two',
     );
     expect((await world.resume(id, { phases })).status).toBe('done');
   });
@@ -134,7 +134,7 @@ describe('a run that goes on', () => {
     const phases = [toyPhase(toys, { size: 1 })];
     const id = await world.runUntilDeath(
       { phases },
-      (point, at) => point === 'step-acted' && at.stepId === 'toy/s2',
+      (point, at) => point === 'step-applied' && at.stepId === 'toy/s2',
     );
     toys.done.add('toy/s3');
     toys.log.length = 0;
@@ -145,11 +145,11 @@ describe('a run that goes on', () => {
 
   it('acts again on what it began itself, also where that cannot be looked at any more', async () => {
     const toy = toyPhase(toys, { nodes: ({ nodes }) => nodes.slice(0, 1) });
-    const id = await world.runUntilDeath({ phases: [toy] }, (point) => point === 'step-acted');
+    const id = await world.runUntilDeath({ phases: [toy] }, (point) => point === 'step-applied');
     toys.done.clear();
     const torn = new MusterError('remote-command', 'half a program');
     const verify: ChangingPhase['verify'] = (ctx, step, tools) =>
-      step.actedAt === null ? Promise.reject(torn) : toy.verify(ctx, step, tools);
+      step.appliedAt === null ? Promise.reject(torn) : toy.verify(ctx, step, tools);
     expect((await world.resume(id, { phases: [{ ...toy, verify }] })).status).toBe('done');
     expect(rows(id)).toEqual(['toy/s1 done 2']);
   });
@@ -167,40 +167,40 @@ describe('a run that goes on', () => {
     });
     expect(rows(run.id)).toEqual(['first/s1 done 1', 'toy/s1 rolled-back 1']);
     expect(planBack(world, run.id, operationOf([first, toy])).phases).toMatchObject([
-      { id: 'toy', batches: [[{ verdict: 'nothing' }]] },
+      { id: 'toy', batches: [[{ action: 'nothing' }]] },
       { id: 'first' },
     ]);
   });
 
   const points: readonly CrashPoint[] = [
-    'run-begun',
+    'run-started',
     'phase-started',
     'step-started',
-    'step-acted',
-    'step-proved',
-    'step-settled',
+    'step-applied',
+    'step-verified',
+    'step-finished',
     'stage-reached',
-    'phase-settled',
+    'phase-finished',
   ];
   it.each(points)('ends as an undisturbed one after dying at %s, however often', async (point) => {
     const phases = [
       {
         ...toyPhase(toys, { id: 'one', size: 2, nodeStatus: installing }),
-        reaches: 'joining-servers' as const,
+        installStage: 'joining-servers' as const,
       },
-      { ...toyPhase(toys, { id: 'two', size: 3 }), reaches: 'completed' as const },
+      { ...toyPhase(toys, { id: 'two', size: 3 }), installStage: 'completed' as const },
     ];
     const times = { seen: 0 };
     const second = (at: CrashPoint) => {
       if (at !== point) return false;
       times.seen += 1;
-      return times.seen === 2 || point === 'run-begun';
+      return times.seen === 2 || point === 'run-started';
     };
     const id = await world.runUntilDeath({ phases }, (at) => second(at));
     expect(world.journal.run(id)?.status).toBe('interrupted');
     expect(phaseRows(id)).not.toContain('running');
     times.seen = 1;
-    if (point !== 'stage-reached' && point !== 'phase-settled') {
+    if (point !== 'stage-reached' && point !== 'phase-finished') {
       await world.runUntilDeath({ phases }, (at) => second(at), { goOn: id });
     }
     expect((await world.resume(id, { phases })).status).toBe('done');
@@ -253,7 +253,7 @@ describe('a pause', () => {
     const phases = [
       toyPhase(toys, { id: 'one', size: 1, nodes: ({ nodes }) => nodes.slice(0, 3) }),
       toyPhase(toys, { id: 'two', nodes: ({ nodes }) => nodes.slice(3) }),
-      { ...toyPhase(toys, { id: 'home' }), touches: 'laptop' as const },
+      { ...toyPhase(toys, { id: 'home' }), changes: 'laptop' as const },
     ];
     const first = await world.run({ phases }, { wishes: { pauseBetween: true } });
     expect(first).toMatchObject({ status: 'paused', pause: 'after s1 in "Toy one"' });
@@ -270,13 +270,13 @@ describe('a pause between groups', () => {
   it('is not asked for after what is done anew each time: the run would never get past it', async () => {
     const hold = {
       ...toyPhase(toys, { id: 'hold', nodes: ({ nodes }) => nodes.slice(0, 1) }),
-      everyTime: true,
+      alwaysRuns: true,
     };
     const forgetful: ChangingPhase = {
       ...hold,
       verify: async (...args) => {
         const verdict = await hold.verify(...args);
-        if (verdict.state === 'holds') toys.done.delete('hold/s1');
+        if (verdict.state === 'met') toys.done.delete('hold/s1');
         return verdict;
       },
     };
@@ -289,7 +289,11 @@ describe('a pause between groups', () => {
 
 describe('a phase that is left out', () => {
   it('does nothing, says why, and claims no stage', async () => {
-    const optional = { ...toyPhase(toys, { id: 'one' }), skippable: 'Sure?', reaches: 'completed' as const };
+    const optional = {
+      ...toyPhase(toys, { id: 'one' }),
+      skipWarning: 'Sure?',
+      installStage: 'completed' as const,
+    };
     const phases = [optional, toyPhase(toys, { id: 'two' })];
     const skip = new Map([['one', 'done by hand']]);
     const first = await world.run({ phases }, { wishes: { skip } });
@@ -303,7 +307,7 @@ describe('a phase that is left out', () => {
 
   it('stays left out when the run goes on', async () => {
     const phases = (fails: readonly string[]) => [
-      { ...looking(), skippable: 'Sure?' },
+      { ...looking(), skipWarning: 'Sure?' },
       toyPhase(toys, { fails: new Set(fails) }),
     ];
     const skip = new Map([['look', 'blind']]);
@@ -318,7 +322,7 @@ describe('somebody who asks to stop soon', () => {
   function asking() {
     const soon = new AbortController();
     const ctx = rootContext({ stopSoon: soon.signal });
-    const wish = new PauseWanted();
+    const wish = new PauseRequest();
     return { ctx, wish, ask: () => soon.abort(cancelledError()), pause: () => soon.abort(wish) };
   }
 
@@ -333,7 +337,7 @@ describe('somebody who asks to stop soon', () => {
         run: async (...args: Parameters<typeof toy.run>) => {
           pause();
           const ran = await toy.run(...args);
-          if (then === 'is recalled') wish.recall();
+          if (then === 'is recalled') wish.withdraw();
           if (then === 'is cut off') stop.abort(cancelledError());
           return ran;
         },
@@ -375,7 +379,7 @@ describe('somebody who asks to stop soon', () => {
 
   it('gets it between two phases', async () => {
     const { ctx, ask } = asking();
-    const crash = (point: CrashPoint) => point === 'phase-settled' && ask();
+    const crash = (point: CrashPoint) => point === 'phase-finished' && ask();
     const phases = [toyPhase(toys, { id: 'one' }), toyPhase(toys, { id: 'two' })];
     const result = await world.run({ phases }, { ctx, crash: (point) => void crash(point) });
     expect(result.status).toBe('cancelled');
@@ -386,15 +390,15 @@ describe('somebody who asks to stop soon', () => {
     const gated = asking();
     const gate = async () => {
       gated.ask();
-      return { state: 'not-yet', waitingFor: 'the gate', reason: 'shut' } as const;
+      return { state: 'pending', waitingFor: 'the gate', reason: 'shut' } as const;
     };
     const first = await world.run({ phases: [toyPhase(toys, { gate })] }, { ctx: gated.ctx });
     expect(first.status).toBe('cancelled');
     expect(toys.log).toEqual([]);
     const looked = asking();
-    const verify: ObservingPhase['verify'] = async () => {
+    const verify: ReadOnlyPhase['verify'] = async () => {
       looked.ask();
-      return { state: 'not-yet', waitingFor: 'a sight', reason: 'fog' };
+      return { state: 'pending', waitingFor: 'a sight', reason: 'fog' };
     };
     const second = await world.run({ phases: [{ ...looking(), verify }] }, { ctx: looked.ctx });
     expect(second.status).toBe('cancelled');

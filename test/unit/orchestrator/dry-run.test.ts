@@ -1,19 +1,19 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { lookAhead } from '../../../src/main/orchestrator/engine/look-ahead.ts';
-import { makePlan } from '../../../src/main/orchestrator/engine/make-plan.ts';
+import { executeDryRun } from '../../../src/main/orchestrator/engine/dry-run.ts';
+import { defaultRunOptions, makePlan } from '../../../src/main/orchestrator/engine/make-plan.ts';
 import type {
   ChangingPhase,
-  ObservingPhase,
+  CheckResult,
   Phase,
   Preview,
   PreviewTools,
-  Verdict,
+  ReadOnlyPhase,
 } from '../../../src/main/orchestrator/engine/phase.ts';
-import { defaultRunOptions } from '../../../src/main/orchestrator/engine/wishes.ts';
 import { nodeOf, together } from '../../../src/main/orchestrator/phases/steps.ts';
 import { cancelledError, rootContext } from '../../../src/main/platform/call-context.ts';
 import { MusterError } from '../../../src/shared/model/error.ts';
-import { type LookLine, nothingToDo } from '../../../src/shared/model/look.ts';
+import { type DryRunLine, nothingToDo } from '../../../src/shared/model/look.ts';
+import { install as installInfo } from '../../../src/shared/operations/install.ts';
 import { type EngineWorld, engineWorld } from '../../support/engine-world.ts';
 import { type ToyWorld, toyPhase } from '../../support/toy-phase.ts';
 
@@ -33,19 +33,19 @@ interface LookOptions {
 }
 
 async function look(phases: readonly Phase[], { ctx, skip, deadlineMs = 2000 }: LookOptions = {}) {
-  const operation = { id: 'install', title: 'Install', phases } as const;
+  const operation = { ...installInfo, phases } as const;
   const plan = makePlan({
     operation,
     desired: world.desired,
     findings: [],
-    deadlines: () => deadlineMs,
+    deadlineMs: deadlineMs,
     madeAt: new Date(0).toISOString(),
-    wishes: { ...defaultRunOptions, ...(skip && { skip }) },
+    options: { ...defaultRunOptions, ...(skip && { skip }) },
   });
-  const lines: LookLine[] = [];
+  const lines: DryRunLine[] = [];
   // These phases look at a made-up world; of the tools they use nothing else.
   const tools = { desired: world.desired, nodeById: world.nodeById } as unknown as PreviewTools;
-  const result = await lookAhead(ctx ?? rootContext(), plan, operation, {
+  const result = await executeDryRun(ctx ?? rootContext(), plan, operation, {
     tools,
     pollMs: 2,
     parallel: 5,
@@ -54,13 +54,13 @@ async function look(phases: readonly Phase[], { ctx, skip, deadlineMs = 2000 }: 
   return { ...result, told: lines.flatMap(inWords), lines };
 }
 
-function inWords(line: LookLine): string[] {
+function inWords(line: DryRunLine): string[] {
   if (line.type === 'phase') return [`# ${line.title} ${line.number}/${line.of}`];
-  return [`${line.host} ${line.foreseen}: ${line.text}`];
+  return [`${line.host} ${line.status}: ${line.text}`];
 }
 
 /** A phase that looks, with the same answer for every host. */
-function looking(verify: () => Promise<Verdict>, id = 'seeing'): ObservingPhase {
+function looking(verify: () => Promise<CheckResult>, id = 'seeing'): ReadOnlyPhase {
   return {
     kind: 'observe',
     id,
@@ -72,7 +72,7 @@ function looking(verify: () => Promise<Verdict>, id = 'seeing'): ObservingPhase 
   };
 }
 
-const isSo = async (): Promise<Verdict> => ({ state: 'holds', evidence: 'as it should be' });
+const isSo = async (): Promise<CheckResult> => ({ state: 'met', evidence: 'as it should be' });
 const isBroken = new MusterError('node-failed', 'it broke', { fix: 'Mend it.' });
 
 function previewing(preview: Omit<Preview, 'nodeId'>): NonNullable<ChangingPhase['preview']> {
@@ -85,13 +85,13 @@ describe('looking ahead', () => {
     const { told, summary, error } = await look([looking(isSo), toyPhase(toys)]);
     expect(told).toEqual([
       '# See seeing 1/2',
-      's1 seen: as it should be',
-      'a1 seen: as it should be',
+      's1 passed: as it should be',
+      'a1 passed: as it should be',
       '# Toy toy 2/2',
-      's1 already-so: s1 plays',
+      's1 unchanged: s1 plays',
       'a1 would-change: look 0',
     ]);
-    expect(summary).toEqual({ alreadySo: 1, wouldChange: 1, unknown: 0 });
+    expect(summary).toEqual({ unchanged: 1, wouldChange: 1, unknown: 0 });
     expect(error).toBeNull();
     expect(toys.log).toEqual([]);
     expect(nothingToDo(summary)).toBe(false);
@@ -100,12 +100,12 @@ describe('looking ahead', () => {
   it('has nothing to do where all is so', async () => {
     for (const host of ['s1', 'a1']) toys.done.add(`toy/${host}`);
     const { summary } = await look([toyPhase(toys), looking(isSo)]);
-    expect(summary).toEqual({ alreadySo: 2, wouldChange: 0, unknown: 0 });
+    expect(summary).toEqual({ unchanged: 2, wouldChange: 0, unknown: 0 });
     expect(nothingToDo(summary)).toBe(true);
   });
 
   it('passes over what belongs to the run itself', async () => {
-    const { told, summary } = await look([{ ...toyPhase(toys), everyTime: true }, looking(isSo)]);
+    const { told, summary } = await look([{ ...toyPhase(toys), alwaysRuns: true }, looking(isSo)]);
     expect(told[0]).toBe('# See seeing 1/1');
     expect(nothingToDo(summary)).toBe(true);
   });
@@ -117,26 +117,26 @@ describe('looking ahead', () => {
       'a1 unknown: until "Toy toy" is done',
     ]);
     expect(error).toBeNull();
-    expect(summary).toEqual({ alreadySo: 0, wouldChange: 2, unknown: 0 });
+    expect(summary).toEqual({ unchanged: 0, wouldChange: 2, unknown: 0 });
   });
 
   it('still sees what comes after a change that stays on the laptop', async () => {
-    const { told } = await look([{ ...toyPhase(toys), touches: 'laptop' }, looking(isSo)]);
-    expect(told.at(-1)).toBe('a1 seen: as it should be');
+    const { told } = await look([{ ...toyPhase(toys), changes: 'laptop' }, looking(isSo)]);
+    expect(told.at(-1)).toBe('a1 passed: as it should be');
   });
 
   it('ends with the error of an observation that fails, after all of its group were looked at', async () => {
-    const half: ObservingPhase = {
+    const half: ReadOnlyPhase = {
       ...looking(isSo),
       verify: async (_ctx, step) =>
-        nodeOf(step).hostname === 's1' ? { state: 'broken', error: isBroken } : isSo(),
+        nodeOf(step).hostname === 's1' ? { state: 'failed', error: isBroken } : isSo(),
     };
     const { told, error, summary } = await look([half, toyPhase(toys), looking(isSo, 'more')]);
     expect(error).toBe(isBroken);
     expect(told).toEqual([
       '# See seeing 1/3',
       's1 failed: it broke',
-      'a1 seen: as it should be',
+      'a1 passed: as it should be',
       '# Toy toy 2/3',
       's1 unknown: until "See seeing" is done',
       'a1 unknown: until "See seeing" is done',
@@ -148,23 +148,23 @@ describe('looking ahead', () => {
   });
 
   it('waits for what an observation waits for, and no longer than its phase may take', async () => {
-    const notYet = async (): Promise<Verdict> => ({
-      state: 'not-yet',
+    const notYet = async (): Promise<CheckResult> => ({
+      state: 'pending',
       waitingFor: 'rain',
       reason: 'sun',
       fix: 'Dance.',
     });
     const { error } = await look([looking(notYet)], { deadlineMs: 30 });
     expect(error?.code).toBe('deadline');
-    expect(error?.message).toMatch(/waiting for rain; last seen: sun$/);
+    expect(error?.message).toMatch(/waiting for rain; last status: sun$/);
     expect(error?.fix).toBe('Dance.');
   });
 
   it('tells what a person left out with the reason', async () => {
-    const { told, summary } = await look([{ ...toyPhase(toys), skippable: 'May be.' }], {
+    const { told, summary } = await look([{ ...toyPhase(toys), skipWarning: 'May be.' }], {
       skip: new Map([['toy', 'no toys here']]),
     });
-    expect(told.slice(1)).toEqual(['s1 left-out: no toys here', 'a1 left-out: no toys here']);
+    expect(told.slice(1)).toEqual(['s1 skipped: no toys here', 'a1 skipped: no toys here']);
     expect(nothingToDo(summary)).toBe(true);
   });
 
@@ -183,7 +183,7 @@ describe('a preview', () => {
   it('says what a step would change, with its diff', async () => {
     const preview = previewing({ would: 'change', text: 'Write a file', diff: '+line\n' });
     const { lines, summary } = await look([{ ...toyPhase(toys), preview }]);
-    expect(lines.at(-1)).toMatchObject({ foreseen: 'would-change', text: 'Write a file', diff: '+line\n' });
+    expect(lines.at(-1)).toMatchObject({ status: 'would-change', text: 'Write a file', diff: '+line\n' });
     expect(summary.wouldChange).toBe(2);
   });
 
@@ -202,20 +202,20 @@ describe('a preview', () => {
   it('that finds nothing to change is no promise, because what is looked for is not there', async () => {
     const preview = previewing({ would: 'nothing', text: 'check mode finds nothing to change', diff: null });
     const { told, summary } = await look([{ ...toyPhase(toys), preview }]);
-    expect(told.at(-1)).toBe('a1 unknown: because check mode finds nothing to change, and yet: look 0');
+    expect(told.at(-1)).toBe('a1 unknown: because check mode finds nothing to change, but look 0');
     expect(summary.unknown).toBe(2);
   });
 
   it('may leave open what it cannot know', async () => {
     const preview = previewing({ would: 'unknown', text: 'until "Stage bundle" is done', diff: null });
     const { summary } = await look([{ ...toyPhase(toys), preview }]);
-    expect(summary).toEqual({ alreadySo: 0, wouldChange: 0, unknown: 2 });
+    expect(summary).toEqual({ unchanged: 0, wouldChange: 0, unknown: 2 });
   });
 });
 
 describe('a step that depends on an earlier one', () => {
-  const shut = async (): Promise<Verdict> => ({
-    state: 'not-yet',
+  const shut = async (): Promise<CheckResult> => ({
+    state: 'pending',
     waitingFor: 'the door',
     reason: 'it is shut',
   });
@@ -241,7 +241,7 @@ describe('a step that depends on an earlier one', () => {
   });
 
   it('would change what looks broken where nothing earlier explains it', async () => {
-    const verify = async (): Promise<Verdict> => ({ state: 'broken', error: isBroken });
+    const verify = async (): Promise<CheckResult> => ({ state: 'failed', error: isBroken });
     const { told } = await look([{ ...toyPhase(toys), verify }]);
     expect(told.at(-1)).toBe('a1 would-change: it broke');
   });

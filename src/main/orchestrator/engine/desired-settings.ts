@@ -14,7 +14,7 @@ const notWanted: ReadonlySet<string> = new Set([
 ]);
 
 /** What is wanted, setting by setting, as the plan keeps it. Secrets are no settings: rows only refer to them. Pure. */
-export function wantedOf({ cluster, nodes }: Desired): Readonly<Record<string, string>> {
+export function desiredSettings({ cluster, nodes }: Desired): Readonly<Record<string, string>> {
   const entries = [
     ...settingsOf('cluster', cluster),
     ...nodes.flatMap((node) => settingsOf(`nodes.${node.hostname}`, node)),
@@ -44,7 +44,7 @@ export interface WantedChange {
 }
 
 /** What changed between two readings, by setting. Pure. */
-export function wantedChanges(
+export function diffSettings(
   was: Readonly<Record<string, string>>,
   is: Readonly<Record<string, string>>,
 ): readonly WantedChange[] {

@@ -1,22 +1,22 @@
-import type { StepId } from '../../../shared/model/ids.ts';
-import { hostBeforeSchema } from '../../../shared/model/run.ts';
-import type { CallContext } from '../../platform/call-context.ts';
-import { catCommand, existsCommand, presentCommand } from '../../ports/commands.ts';
-import type { HostsEntry } from '../../ports/playbook-runner.ts';
+import type { StepId } from '../../../../shared/model/ids.ts';
+import { hostBeforeSchema } from '../../../../shared/model/run.ts';
+import type { CallContext } from '../../../platform/call-context.ts';
+import { catCommand, existsCommand, presentCommand } from '../../../ports/commands.ts';
+import type { HostsEntry } from '../../../ports/playbook-runner.ts';
 import type {
-  ActResult,
+  ApplyResult,
   ChangingPhase,
+  CheckResult,
   Desired,
   ReadTools,
   Step,
   UndoStep,
-  Verdict,
   WriteTools,
-} from '../engine/phase.ts';
-import { playbookFinished } from '../waits/playbook-finished.ts';
-import { runPlaybook } from './distribution-node.ts';
-import { previewPlaybook } from './preview-playbook.ts';
-import { nodeOf, targetOf, together } from './steps.ts';
+} from '../../engine/phase.ts';
+import { runPlaybook } from '../../phases/distribution-node.ts';
+import { previewPlaybook } from '../../phases/preview-playbook.ts';
+import { nodeOf, targetOf, together } from '../../phases/steps.ts';
+import { playbookFinished } from '../../waits/playbook-finished.ts';
 
 /** Written by the playbook `prepare_hosts`, last of its files. */
 const SYSCTL_FILE = '/etc/sysctl.d/90-muster.conf';
@@ -38,12 +38,13 @@ const HOSTS_END = '# END Muster:';
  */
 export const prepareHosts: ChangingPhase = {
   kind: 'change',
-  touches: 'hosts',
+  changes: 'hosts',
   id: 'prepare-hosts',
+  timeout: { seconds: 300, secondsPerStep: 20 },
   title: 'Prepare hosts',
   purpose: 'Set kernel modules and parameters, and name the nodes in the hosts file.',
   undo: 'Restores the settings and names that the host had before.',
-  skippable: 'Do the hosts have their kernel settings and names already, in another way?',
+  skipWarning: 'Do the hosts have their kernel settings and names already, in another way?',
   plan: (desired) => together('prepare-hosts', desired.nodes, (node) => `Prepare ${node.hostname}`),
   verify: hostIsPrepared,
   preview: (ctx, batch, tools) => previewPlaybook(ctx, batch, tools, { playbook: 'prepare_hosts' }),
@@ -57,14 +58,14 @@ export const prepareHosts: ChangingPhase = {
   rollback: {
     planUndo: (before) =>
       hostBeforeSchema.parse(before).prepared
-        ? { does: 'restore', words: 'Restores the node names in /etc/hosts. Kernel settings stay.' }
-        : { does: 'restore' },
+        ? { action: 'restore', description: 'Restores the node names in /etc/hosts. Kernel settings stay.' }
+        : { action: 'restore' },
     isUndone: async (ctx, step, tools) => {
       const idle = await playbookFinished(
         ctx,
         await tools.hosts.reader(ctx, targetOf(tools.desired, nodeOf(step))),
       );
-      if (idle.state !== 'holds') return idle;
+      if (idle.state !== 'met') return idle;
       const { prepared, names } = hostBeforeSchema.parse(step.before);
       return prepared ? namesAreRestored(ctx, step, tools, names) : hostIsRestored(ctx, step, tools);
     },
@@ -76,8 +77,8 @@ async function restoreHosts(
   ctx: CallContext,
   batch: readonly UndoStep[],
   tools: WriteTools,
-): Promise<ReadonlyMap<StepId, ActResult>> {
-  const results = new Map<StepId, ActResult>();
+): Promise<ReadonlyMap<StepId, ApplyResult>> {
+  const results = new Map<StepId, ApplyResult>();
   const groups = Map.groupBy(batch, ({ before }) => JSON.stringify(hostBeforeSchema.parse(before)));
   for (const [before, steps] of groups) {
     const { prepared, names } = hostBeforeSchema.parse(JSON.parse(before));
@@ -94,14 +95,14 @@ async function namesAreRestored(
   step: Step,
   tools: ReadTools,
   names: readonly HostsEntry[],
-): Promise<Verdict> {
+): Promise<CheckResult> {
   const node = nodeOf(step);
   const runner = await tools.hosts.reader(ctx, targetOf(tools.desired, node));
   const { stdout } = await runner.read(ctx, catCommand('/etc/hosts'));
   if (JSON.stringify(namesIn(stdout)) === JSON.stringify(names))
-    return { state: 'holds', evidence: '/etc/hosts lists the same nodes as before this run' };
+    return { state: 'met', evidence: '/etc/hosts lists the same nodes as before this run' };
   return {
-    state: 'not-yet',
+    state: 'pending',
     waitingFor: `the node names on ${node.hostname} to be restored`,
     reason: '/etc/hosts names other nodes',
   };
@@ -120,33 +121,33 @@ function namesIn(hostsFile: string): HostsEntry[] {
 }
 
 /** The playbook compares values while it has the record of them; afterwards the absence of the record says that it got through. */
-async function hostIsRestored(ctx: CallContext, step: Step, tools: ReadTools): Promise<Verdict> {
+async function hostIsRestored(ctx: CallContext, step: Step, tools: ReadTools): Promise<CheckResult> {
   const node = nodeOf(step);
   const waitingFor = `the settings of ${node.hostname} to be put back`;
   const runner = await tools.hosts.reader(ctx, targetOf(tools.desired, node));
   const present = await runner.read(ctx, presentCommand(WRITTEN));
   const [left] = present.stdout.split('\n').filter((path) => path !== '');
-  if (left !== undefined) return { state: 'not-yet', waitingFor, reason: `${left} is still there` };
+  if (left !== undefined) return { state: 'pending', waitingFor, reason: `${left} is still there` };
   const hosts = await runner.read(ctx, catCommand('/etc/hosts'));
   if (hosts.stdout.includes(HOSTS_BEGIN))
-    return { state: 'not-yet', waitingFor, reason: '/etc/hosts still names the nodes' };
-  return { state: 'holds', evidence: 'settings and names as they were found' };
+    return { state: 'pending', waitingFor, reason: '/etc/hosts still names the nodes' };
+  return { state: 'met', evidence: 'settings and names as they were found' };
 }
 
-async function hostIsPrepared(ctx: CallContext, step: Step, tools: ReadTools): Promise<Verdict> {
+async function hostIsPrepared(ctx: CallContext, step: Step, tools: ReadTools): Promise<CheckResult> {
   const node = nodeOf(step);
   const waitingFor = `${node.hostname} to be prepared`;
   const runner = await tools.hosts.reader(ctx, targetOf(tools.desired, node));
   const settings = await runner.read(ctx, existsCommand(SYSCTL_FILE));
-  if (settings.exitCode !== 0) return { state: 'not-yet', waitingFor, reason: `${SYSCTL_FILE} is not there` };
+  if (settings.exitCode !== 0) return { state: 'pending', waitingFor, reason: `${SYSCTL_FILE} is not there` };
   const forwarding = await runner.read(ctx, catCommand('/proc/sys/net/ipv4/ip_forward'));
   if (forwarding.stdout.trim() !== '1')
-    return { state: 'not-yet', waitingFor, reason: 'IP forwarding is off' };
+    return { state: 'pending', waitingFor, reason: 'IP forwarding is off' };
   const hosts = await runner.read(ctx, catCommand('/etc/hosts'));
   const missing = missingNames(hosts.stdout, tools.desired);
   if (missing !== null)
-    return { state: 'not-yet', waitingFor, reason: `/etc/hosts does not name ${missing}` };
-  return { state: 'holds', evidence: 'kernel settings and names in place' };
+    return { state: 'pending', waitingFor, reason: `/etc/hosts does not name ${missing}` };
+  return { state: 'met', evidence: 'kernel settings and names in place' };
 }
 
 /** The first node of the cluster that a hosts file does not name with its address. */

@@ -1,0 +1,112 @@
+import { type ErrorCode, MusterError } from '../../../shared/model/error.ts';
+import type { CallContext } from '../../platform/call-context.ts';
+import type { CheckResult } from './phase.ts';
+
+export type Check = (ctx: CallContext) => Promise<CheckResult>;
+
+/** `unknown`: the check itself failed. That is not the same as "not met". */
+export type PrecheckResult = CheckResult | { readonly state: 'unknown'; readonly error: MusterError };
+
+/** Enough to reconnect after a dropped connection, and few enough to report a dead host quickly. */
+const PRECHECK_ATTEMPTS = 3;
+
+/** After these errors a change cannot succeed either: the host is not accessible, or the check has a bug. */
+export const accessErrors: ReadonlySet<ErrorCode> = new Set([
+  'host-key-changed',
+  'host-key-unknown',
+  'host-login',
+  'host-unreachable',
+  'internal',
+  'jump-host',
+  'secret-sealed',
+  'sudo',
+]);
+
+/**
+ * Checks a step before it is changed, with retries for retryable errors. The result decides what a rollback may remove later.
+ * @throws the signal's reason if it is aborted.
+ */
+export async function precheck(ctx: CallContext, check: Check, pollMs: number): Promise<PrecheckResult> {
+  for (let attempt = 1; ; attempt += 1) {
+    try {
+      return await check(ctx);
+    } catch (thrown) {
+      ctx.signal.throwIfAborted();
+      const error = asMusterError(thrown);
+      if (!error.retryable || attempt === PRECHECK_ATTEMPTS) return { state: 'unknown', error };
+      ctx.log.info(`Checking again: ${error.message}`);
+    }
+    await ctx.clock.sleep(pollMs, ctx.signal);
+  }
+}
+
+export interface Wait {
+  readonly waitingFor: string;
+  readonly lastReason: string;
+}
+
+export interface WaitRequest {
+  readonly check: Check;
+  readonly pollMs: number;
+  /** Called when the condition or the reason changes. */
+  readonly onWait?: (wait: Wait) => void;
+}
+
+/**
+ * Polls until the condition is met. A retryable error counts as a reason to wait.
+ * @returns the evidence.
+ * @throws MusterError of a failed check; `deadline`, with the last reason, if the context times out.
+ */
+export async function waitUntilMet(
+  ctx: CallContext,
+  { check, pollMs, onWait }: WaitRequest,
+): Promise<string> {
+  let wait: Wait = { waitingFor: 'an answer', lastReason: 'no answer yet' };
+  let fix: string | undefined;
+  const checkOnce = async (): Promise<CheckResult> => {
+    try {
+      return await check(ctx);
+    } catch (error) {
+      // If the deadline interrupted the check, its error says what was slow.
+      if (ctx.signal.aborted && error !== ctx.signal.reason && error instanceof MusterError)
+        wait = { ...wait, lastReason: error.message };
+      ctx.signal.throwIfAborted();
+      if (!(error instanceof MusterError && error.retryable)) throw error;
+      return { state: 'pending', waitingFor: wait.waitingFor, reason: error.message };
+    }
+  };
+  try {
+    for (;;) {
+      const result = await checkOnce();
+      if (result.state === 'met') return result.evidence;
+      if (result.state === 'failed') throw result.error;
+      const next = { waitingFor: result.waitingFor, lastReason: result.reason };
+      if (next.waitingFor !== wait.waitingFor || next.lastReason !== wait.lastReason) onWait?.(next);
+      [wait, fix] = [next, result.fix];
+      await ctx.clock.sleep(pollMs, ctx.signal);
+    }
+  } catch (error) {
+    throw explainTimeout(error, wait, fix);
+  }
+}
+
+function explainTimeout(error: unknown, wait: Wait, fix: string | undefined): unknown {
+  if (!(error instanceof MusterError) || error.code !== 'deadline') return error;
+  const message = `${error.message} It was waiting for ${wait.waitingFor}; last status: ${wait.lastReason}`;
+  return new MusterError('deadline', message, {
+    fix: fix ?? error.fix ?? 'Fix the problem shown in the last status.',
+    detail: error.detail,
+    cause: error,
+  });
+}
+
+/** Any other error is a bug in Muster, and is reported as one. */
+export function asMusterError(error: unknown): MusterError {
+  if (error instanceof MusterError) return error;
+  const message = error instanceof Error ? error.message : String(error);
+  const detail = error instanceof Error ? error.stack : undefined;
+  return new MusterError('internal', `A bug in Muster stopped this step: ${message}`, {
+    detail,
+    cause: error,
+  });
+}

@@ -1,0 +1,23 @@
+import type { OperationDeclaration } from './operation.ts';
+
+export const install: OperationDeclaration<'install'> = {
+  id: 'install',
+  title: 'Install',
+  options: ['limit'],
+  confirmation: 'none',
+  deletesCluster: false,
+  needsBundle: true,
+  needsSecrets: true,
+  command: ({ limit }) => ['up', 'site.yaml', ...(limit === undefined ? [] : ['--limit', limit.join(',')])],
+  words: {
+    resumeTitle: (cluster) => `Resume installing ${cluster}`,
+    done: (cluster) => `Cluster ${cluster} is up.`,
+    unchanged: (cluster) => `No changes: cluster ${cluster} matches the site file.`,
+    nextSteps: [
+      'To get the admin kubeconfig, run `muster kubeconfig`. Keep it secret.',
+      'To check the cluster at any time, run `muster status`.',
+      "To back up Muster's database, run `muster db backup`. Keep the copy on another device.",
+      "File this report with the site's documentation.",
+    ],
+  },
+};
