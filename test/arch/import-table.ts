@@ -12,11 +12,12 @@ const mainBase = ['src/shared', 'src/main/platform'];
 const adapterBase = [...mainBase, 'src/main/ports'];
 
 export const importTable: readonly ImportRule[] = [
-  { folder: 'src/shared/operations', imports: [], packages: [] },
+  { folder: 'src/shared/operations', imports: ['src/shared/model'], packages: [] },
+  { folder: 'src/shared/words', imports: ['src/shared/operations', 'src/shared/model'], packages: [] },
   { folder: 'src/shared/model', imports: ['src/shared/operations'], packages: ['zod'] },
   {
     folder: 'src/shared/rules',
-    imports: ['src/shared/operations', 'src/shared/model'],
+    imports: ['src/shared/operations', 'src/shared/model', 'src/shared/words'],
     packages: ['yaml', 'zod'],
   },
   {

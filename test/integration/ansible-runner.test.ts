@@ -189,7 +189,7 @@ describe.skipIf(process.getuid?.() !== 0)(
       ['has an incomplete Python', 'rm -r /usr/lib/python3.*/json', 'Cannot start Ansible on server-1.'],
     ])('names the problem of a host that %s', async (_, fault, message) => {
       await sh(fault);
-      expect((await play('prepare_hosts'))?.error).toMatchObject({ message, fix: expect.any(String) });
+      expect((await play('prepare_hosts'))?.error).toMatchObject({ message, fix: [expect.any(String)] });
     });
   },
 );

@@ -59,7 +59,7 @@ describe('faults on the laptop', () => {
     expectTold(result, {
       code: 6,
       says: /^muster: The database \S+\/muster\.db is in use by process \d+ on \S+, since \S+\.$/,
-      fix: /-> Wait until it is done, or end it/,
+      fix: /-> Wait until that process is done, or stop it/,
     });
     expect(result.stderr).toContain(`process ${serving.pid} `);
     expect((await cli.run(['--json', 'status'])).code).toBe(0);
@@ -105,7 +105,7 @@ describe('faults on the laptop', () => {
     await writeFile(join(cli.home, 'muster.db'), 'this was overwritten by something else\n'.repeat(400));
     const file = await cli.file('site.yaml', site);
     const says = /^muster: \S+\/muster\.db is damaged or is not a database\.$/;
-    expectTold(await cli.run(['up', file]), { code: 6, says, fix: /-> Put back the newest backup/ });
+    expectTold(await cli.run(['up', file]), { code: 6, says, fix: /-> Restore the newest backup/ });
   });
 
   const malformed = [

@@ -53,7 +53,7 @@ describe.skipIf(!isRoot)('a cluster for one laptop at a time (skipped without ro
     expect(refused.stderr).toMatch(
       /^muster: Cluster edge is locked by \S+ at \S+ \(install, run-\S+\), since \S+, last renewed \d+ s ago\.$/m,
     );
-    expect(refused.stderr).toMatch(/-> Wait until that run has ended\..*muster unlock edge/);
+    expect(refused.stderr).toMatch(/-> Wait until that run has ended\.\n.*muster unlock edge/);
     expect(await note()).toContain(/"id": "(.*)"/.exec(held)?.[1] ?? 'no id');
     expect((await two.status()).run?.status).toBe('stopped');
     running.signal('SIGCONT');

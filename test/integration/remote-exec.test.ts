@@ -118,7 +118,7 @@ describe('commands', () => {
       expect(await errorOf(writer.exec(ctx, { argv: ['true'] }))).toMatchObject({
         code: 'host-unreachable',
         message: expect.stringContaining('opens no session'),
-        fix: expect.stringContaining('MaxSessions'),
+        fix: [expect.stringContaining('MaxSessions')],
       });
     } finally {
       await at.configureSshd('jump');

@@ -274,7 +274,7 @@ describe('jump hosts', () => {
       expect(await errorOf(hosts.reader(ctx, at.server()))).toMatchObject({
         code: 'jump-host',
         message: 'Jump host jump does not allow connections on to server-1.',
-        fix: expect.stringContaining('AllowTcpForwarding'),
+        fix: [expect.stringContaining('AllowTcpForwarding')],
       });
     } finally {
       await at.configureSshd('jump');

@@ -2,6 +2,7 @@ import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { rollbackItems } from '../../src/shared/model/rollback.ts';
+import { describeFix } from '../../src/shared/words/fixes.ts';
 import { createLab, type Lab, removeLab } from '../lab/lab.ts';
 import { cliFor, processesOf, signsOf, siteFor, stackOf } from '../support/cli-lab.ts';
 import { outcomesOf } from '../support/install-trial.ts';
@@ -73,7 +74,7 @@ describe.skipIf(!isRoot)('taking a K3s cluster back (skipped without root: hosts
     expect(lines.flatMap((line) => (line.type === 'end' ? [line.status] : []))).toEqual(['needs-attention']);
     const [error] = lines.flatMap((line) => (line.type === 'error' ? [line.error] : []));
     expect(error?.message).toContain('agent-1');
-    expect(error?.fix).toContain('muster rollback run');
+    expect(describeFix(error?.fix, 'cli')).toContain('muster rollback run');
     expect(outcomesOf(eventsOf(result.stdout))['join-first-agent/agent-1']).toBe('rollback-failed');
     const status = await cli.status();
     expect(status.run?.status).toBe('needs-attention');

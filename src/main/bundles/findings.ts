@@ -1,5 +1,6 @@
 import type { Distribution } from '../../shared/model/cluster.ts';
 import type { Finding, Severity } from '../../shared/model/finding.ts';
+import { commandStep, type Fix } from '../../shared/model/fix.ts';
 import { traitsOf } from '../../shared/rules/distributions.ts';
 import { programNameOf } from './artifact.ts';
 
@@ -30,7 +31,7 @@ interface Statement {
   readonly severity: Severity;
   readonly seen: string;
   readonly why: string;
-  readonly fix: readonly string[];
+  readonly fix: Fix;
 }
 
 /** Makes findings about one directory. */
@@ -43,7 +44,7 @@ export function sayAbout(directory: string): Say {
     subject: { kind: 'bundle', name: directory },
     fact: seen,
     why,
-    fix: [...fix],
+    fix,
   });
 }
 
@@ -156,7 +157,11 @@ export function untrustedFile(
   const source = file.isPinned ? 'the site file pins another one' : 'no imported checksum matches';
   const update = file.isPinned
     ? 'If this is the right release, change bundleChecksums in the site file.'
-    : 'If this is another release, import its checksums from another source: muster bundle trust FILE';
+    : commandStep(
+        'If this is another release and you have its checksums from another source',
+        'bundle trust',
+        'FILE',
+      );
   return say({
     rule: 'untrusted',
     severity: 'block',
@@ -183,7 +188,8 @@ export function unverified(say: Say, names: readonly string[]): Finding {
     seen: `not verified independently: ${names.join(', ')}`,
     why: 'Their checksums are in the same directory, so anyone who changes the files can change the checksums too.',
     fix: [
-      'Import checksums from another source: muster bundle trust FILE. Or pin them in the site file: bundleChecksums',
+      commandStep('To import checksums from another source', 'bundle trust', 'FILE'),
+      'Or pin them with "bundleChecksums" in the site file.',
     ],
   });
 }

@@ -1,4 +1,5 @@
 import type { Finding, Severity } from '../../shared/model/finding.ts';
+import { fixLines } from '../../shared/words/fixes.ts';
 import { count, sentence } from './format.ts';
 import type { Block, Tone } from './page.ts';
 import { heading } from './page.ts';
@@ -45,7 +46,7 @@ export function findingsSection(findings: readonly Finding[]): readonly Block[] 
 function note(finding: Finding): Block {
   const { says, tone } = words[finding.severity];
   const title = `${finding.rule} ${says}: ${subjectOf(finding)}: ${sentence(finding.fact)}`;
-  return { kind: 'note', tone, title, text: sentence(finding.why), steps: finding.fix };
+  return { kind: 'note', tone, title, text: sentence(finding.why), steps: fixLines(finding.fix, 'cli') };
 }
 
 function subjectOf({ subject }: Finding): string {

@@ -3,6 +3,7 @@ import type { RunStatus } from '../../shared/model/run.ts';
 import { operationInfo } from '../../shared/operations/index.ts';
 import { traitsOf } from '../../shared/rules/distributions.ts';
 import { limitText, NO_CHANGES_IN_LIMIT } from '../../shared/rules/limit-text.ts';
+import { fixLines } from '../../shared/words/fixes.ts';
 import type { RunReportInput } from '../ports/reports.ts';
 import { findingsSection } from './findings-section.ts';
 import { between, count, moment, sentence } from './format.ts';
@@ -97,7 +98,7 @@ function errorSection({ run, steps, nodes }: RunReportInput): readonly Block[] {
 
 function errorBlocks(error: WireError, where: string | null): readonly Block[] {
   const title = `${where === null ? '' : `${where}: `}${sentence(error.message)}`;
-  const steps = error.fix === undefined ? [] : [error.fix];
+  const steps = fixLines(error.fix, 'cli');
   const note: Block = { kind: 'note', tone: 'bad', title, text: `Error ${error.code}.`, steps };
   if (error.detail === undefined || error.detail.trim() === '') return [note];
   return [note, { kind: 'evidence', title: 'Evidence', text: error.detail }];

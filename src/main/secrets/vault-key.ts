@@ -5,6 +5,7 @@ import {
   type NewPassphrase,
 } from '../../shared/contract/vault.ts';
 import { MusterError, toWireError, type WireError } from '../../shared/model/error.ts';
+import { commandStep } from '../../shared/model/fix.ts';
 import type { SealedSecretStore, VaultKeyControl } from '../ports/secrets.ts';
 import { type KeyFile, keyFileStorage } from './key-storage/key-file.ts';
 import type { KeyStorage } from './key-storage/key-storage.ts';
@@ -217,16 +218,16 @@ function unwrapFirst(wrapped: WrappedKeys, storages: readonly KeyStorage[]): Uin
 
 function needsPassphrase(cause: unknown): MusterError {
   return new MusterError('secret-sealed', 'The stored secrets are locked with a passphrase.', {
-    fix: 'Enter it: select "Secrets" at the bottom of the window, or run the command in a terminal, which asks for it.',
+    fix: [{ action: 'unlock-vault' }],
     cause,
   });
 }
 
 /** A locked copy of an old key file may open the secrets, or belong to another backup: only trying tells. */
 function mayBeBackup(cause: unknown): MusterError {
-  const { message, fix } = toWireError(cause);
+  const { message, fix = [] } = toWireError(cause);
   return new MusterError('secret-sealed', message, {
-    fix: `If this database is a backup from before a passphrase was set, enter that passphrase. Otherwise: ${fix}`,
+    fix: ['If this database is a backup from before a passphrase was set, enter that passphrase.', ...fix],
     cause,
   });
 }
@@ -246,7 +247,7 @@ function lockedElsewhere(kinds: readonly KeyStorageKind[]): MusterError {
 
 function noPassphrase(): MusterError {
   return new MusterError('bad-input', 'No passphrase is set for the stored secrets.', {
-    fix: 'To set one, run `muster vault passphrase set`.',
+    fix: [commandStep('To set one', 'vault passphrase set')],
   });
 }
 

@@ -3,6 +3,7 @@ import { hostname } from 'node:os';
 import Database from 'better-sqlite3';
 import { z } from 'zod';
 import { MusterError } from '../../shared/model/error.ts';
+import { commandStep } from '../../shared/model/fix.ts';
 import { isRunning } from '../platform/process-identity.ts';
 import type { OwnerState } from '../ports/journal.ts';
 import { createPrivateFile, writePrivateFile } from './private-files.ts';
@@ -72,7 +73,10 @@ function busyError(path: string, holder: Holder | null, cause: unknown): MusterE
       ? 'another process'
       : `process ${holder.pid} on ${holder.host}, since ${holder.startedAt}`;
   return new MusterError('database-busy', `The database ${path} is in use by ${who}.`, {
-    fix: 'Wait until it is done, or end it (close the window, or press Ctrl-C where it runs); muster status reads beside it.',
+    fix: [
+      'Wait until that process is done, or stop it: close its window, or press Ctrl-C in its terminal.',
+      commandStep('To see its progress', 'status'),
+    ],
     retryable: true,
     cause,
   });

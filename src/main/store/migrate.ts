@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import type Database from 'better-sqlite3';
 import { MusterError } from '../../shared/model/error.ts';
+import { commandStep } from '../../shared/model/fix.ts';
 import { createPrivateFile } from './private-files.ts';
 
 /** One change of the schema. Written once; what is published is never edited, only followed by another. */
@@ -49,7 +50,12 @@ export function checkVersion(
   throw new MusterError(
     'unsupported',
     `The database ${path} has schema ${found}; this version of Muster reads schema ${known}.`,
-    { fix: 'Run muster up or muster serve once: it makes a backup and brings the database up to date.' },
+    {
+      fix: [
+        commandStep('To back up the database and update it', 'serve'),
+        'The desktop app and every command that writes to the database do the same.',
+      ],
+    },
   );
 }
 

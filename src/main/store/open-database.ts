@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import Database from 'better-sqlite3';
 import { drizzle } from 'drizzle-orm/better-sqlite3';
 import { MusterError } from '../../shared/model/error.ts';
+import { commandStep } from '../../shared/model/fix.ts';
 import { requireOwnDirectory } from '../platform/own-directory.ts';
 import type { MusterDatabase, StoreNotice } from './database.ts';
 import { lockDatabase } from './lock.ts';
@@ -47,7 +48,7 @@ export function openDatabase(options: OpenOptions): MusterDatabase {
 function openToRead(path: string, notify: MusterDatabase['notify']): MusterDatabase {
   if (!existsSync(path)) {
     throw new MusterError('not-found', `There is no database at ${path} yet.`, {
-      fix: 'Describe a site in a file and run: muster up site.yaml',
+      fix: [commandStep('To install a cluster from a site file', 'up', 'site.yaml')],
     });
   }
   return guarded(path, () => {

@@ -1,10 +1,11 @@
 import Database from 'better-sqlite3';
 import { type ErrorCode, MusterError } from '../../shared/model/error.ts';
+import { commandStep, type Fix } from '../../shared/model/fix.ts';
 
 interface Explanation {
   readonly code: ErrorCode;
   readonly message: (path: string) => string;
-  readonly fix: string;
+  readonly fix: Fix | string;
   readonly retryable: boolean;
 }
 
@@ -15,7 +16,10 @@ const explanations: readonly (readonly [prefix: string, Explanation])[] = [
     {
       code: 'disk-full',
       message: (path) => `The laptop's disk is full: nothing more can be written to ${path}.`,
-      fix: 'Free some space on that disk and start the same command again; a run goes on with muster resume.',
+      fix: [
+        'Free some space on that disk, then try again.',
+        { action: 'resume', purpose: 'If a run was interrupted' },
+      ],
       retryable: false,
     },
   ],
@@ -45,7 +49,15 @@ function corrupt(): Explanation {
   return {
     code: 'database-corrupt',
     message: (path) => `${path} is damaged or is not a database.`,
-    fix: 'Put back the newest backup that lies beside it (muster db verify tells whether a file is sound). Copies of a database in use are made with muster db backup; a file manager gives torn ones.',
+    fix: [
+      'Restore the newest backup from the same directory.',
+      commandStep('To check the restored file', 'db verify'),
+      commandStep(
+        'A plain copy of a database in use can be damaged. To make a safe copy',
+        'db backup',
+        'FILE',
+      ),
+    ],
     retryable: false,
   };
 }

@@ -292,7 +292,12 @@ function covered(error: WireError): WireError {
   if (error.code !== 'host-key-changed') return error;
   const { code, retryable } = error;
   const message = 'It shows another key than the pinned one, so nobody logged in.';
-  return { code, retryable, message, fix: 'Ask it for its key again, and compare both at the host itself.' };
+  return {
+    code,
+    retryable,
+    message,
+    fix: ['Ask it for its key again, and compare both at the host itself.'],
+  };
 }
 
 /** What an error says of a host; null where it was never asked, or where only a key waits to be compared. */

@@ -187,7 +187,7 @@ async function requireOneCluster(
   const split = severalClusters(desired.cluster.distribution, asked);
   if (split === null) return;
   throw new MusterError('preflight-blocked', `Nothing was rolled back, because ${split.seen}.`, {
-    fix: split.fix.join(' '),
+    fix: split.fix,
   });
 }
 

@@ -1,5 +1,6 @@
 import type { WireError } from '../../shared/model/error.ts';
 import { MusterError } from '../../shared/model/error.ts';
+import { commandStep } from '../../shared/model/fix.ts';
 import type { ClusterId, NodeId, RunId } from '../../shared/model/ids.ts';
 import type { PhaseStatus, Run, RunPhase, RunStatus, RunStep, StepStatus } from '../../shared/model/run.ts';
 import { isBusy } from '../../shared/model/run.ts';
@@ -89,14 +90,14 @@ export function runNamed({ journal, stores }: HistoryDeps, name: string | null):
   if (found !== undefined) return found;
   if (all.length === 0) {
     throw new MusterError('not-found', 'There is no run in the database yet.', {
-      fix: 'Describe a site in a file and run: muster up site.yaml',
+      fix: [commandStep('To install a cluster from a site file', 'up', 'site.yaml')],
     });
   }
   const message =
     cluster === undefined
       ? `There is no run and no cluster "${name}".`
       : `Cluster ${cluster.name} has no run yet.`;
-  throw new MusterError('not-found', message, { fix: 'muster runs lists them.' });
+  throw new MusterError('not-found', message, { fix: [commandStep('To list all runs', 'runs')] });
 }
 
 /** Everything recorded of one run. */

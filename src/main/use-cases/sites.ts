@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import type { SiteFileText } from '../../shared/contract/sites.ts';
 import type { Cluster } from '../../shared/model/cluster.ts';
 import { MusterError } from '../../shared/model/error.ts';
+import { commandStep } from '../../shared/model/fix.ts';
 import type { ClusterId, SiteId } from '../../shared/model/ids.ts';
 import { isOccupied } from '../../shared/rules/node-status.ts';
 import type { SiteFileProblem } from '../ports/site-file.ts';
@@ -66,7 +67,10 @@ export function requireInstalledNodes(deps: Pick<AppDeps, 'siteFile' | 'stores'>
     'bad-input',
     `Installed nodes are missing from ${file.fileName}: ${missing.join(', ')}. Muster cannot remove nodes yet. Nothing was changed.`,
     {
-      fix: 'Put them back in the file. To skip a dead host, add --without HOST. To remove a node whose install failed, run: muster rollback --only-failed',
+      fix: [
+        'Add them to the file again. To skip a dead host, add --without HOST.',
+        { action: 'rollback', args: ['--only-failed'], purpose: 'To remove a node whose install failed' },
+      ],
     },
   );
 }
@@ -121,7 +125,7 @@ export function clusterNamed(deps: Pick<AppDeps, 'stores'>, name: string | null)
   const clusters = deps.stores.clusters.list();
   if (clusters.length > 0) return findNamed(deps, clusters, { kind: 'cluster', name });
   throw new MusterError('not-found', 'There is no cluster in the database yet.', {
-    fix: 'Describe one in a site file and run: muster up site.yaml',
+    fix: [commandStep('To install a cluster from a site file', 'up', 'site.yaml')],
   });
 }
 

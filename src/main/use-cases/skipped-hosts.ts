@@ -1,5 +1,6 @@
 import type { Cluster } from '../../shared/model/cluster.ts';
 import { MusterError } from '../../shared/model/error.ts';
+import { commandStep } from '../../shared/model/fix.ts';
 import type { NodeId, RunId } from '../../shared/model/ids.ts';
 import type { Node } from '../../shared/model/node.ts';
 import { quorumOf } from '../../shared/rules/quorum.ts';
@@ -70,11 +71,15 @@ function requireMajority(desired: Desired, live: LiveCluster): void {
   const needed = quorumOf(servers.length);
   if (missing.length === 0 || servers.length - missing.length >= needed) return;
   const names = missing.map(({ hostname }) => hostname).join(', ');
+  const without = missing.flatMap(({ hostname }) => ['--without', hostname]);
   throw new MusterError(
     'bad-input',
     `Cluster ${cluster.name} cannot do without ${names}: ${needed} of its ${servers.length} servers are needed to change anything.`,
     {
-      fix: `Start ${missing.length === 1 ? 'this server' : 'one of these servers'} again. If the cluster is lost, remove it: muster down ${cluster.name} ${missing.map(({ hostname }) => `--without ${hostname}`).join(' ')}`,
+      fix: [
+        `Start ${missing.length === 1 ? 'this server' : 'one of these servers'} again.`,
+        commandStep('To remove the cluster if it is lost', 'down', cluster.name, ...without),
+      ],
     },
   );
 }

@@ -1,4 +1,5 @@
 import { MusterError } from '../../shared/model/error.ts';
+import { commandStep } from '../../shared/model/fix.ts';
 import type { SecretName } from '../ports/secrets.ts';
 import { recordAct } from './audit.ts';
 import type { AppDeps } from './deps.ts';
@@ -57,7 +58,7 @@ function credentialSecret(
   const all = stores.sites.list().flatMap(({ id }) => stores.credentials.ofSite(id));
   if (all.length === 0) {
     throw new MusterError('not-found', `There is no credential "${name}".`, {
-      fix: 'Read a site file first: muster plan site.yaml',
+      fix: [commandStep('To load a site file first', 'plan', 'site.yaml')],
     });
   }
   return { kind: credentialKinds[kind], id: findNamed({ stores }, all, { kind: 'credential', name }).id };

@@ -117,6 +117,6 @@ async function readOffered(client: Client): Promise<Read | null> {
     return file === null ? null : { ok: true, ...file };
   } catch (error) {
     const { message, fix } = toWireError(error);
-    return { ok: false, message, fix: fix ?? '' };
+    return { ok: false, message, fix: fix ?? [] };
   }
 }

@@ -12,7 +12,7 @@ export function ErrorNote({
   if (error === null) return null;
   return (
     <Note tone="red" mark="blocks" title={visible(error.message)} tag={error.code}>
-      <DoThis steps={error.fix === undefined ? [] : [error.fix]} />
+      <DoThis steps={error.fix} />
     </Note>
   );
 }
@@ -25,7 +25,7 @@ export function ErrorBody({ error }: { readonly error: WireError | null }) {
       <p className="say">
         <b>{visible(error.message)}</b>
       </p>
-      <DoThis steps={error.fix === undefined ? [] : [error.fix]} />
+      <DoThis steps={error.fix} />
       {error.detail === undefined ? null : (
         <>
           <div className="cap">{text.run.evidence}</div>

@@ -1,6 +1,7 @@
 import type { ReactNode } from 'react';
-import { cureInWindow } from '../../shared/rules/cure-in-window.ts';
+import type { FixStep } from '../../shared/model/fix.ts';
 import { visible } from '../../shared/rules/plain-text.ts';
+import { describeFix, fixLines } from '../../shared/words/fixes.ts';
 import { Mark, type MarkName, type Tone } from './mark.tsx';
 import { text } from './text.ts';
 
@@ -53,23 +54,23 @@ function shown(title: ReactNode): ReactNode {
 }
 
 /** Numbered things to do. */
-export function DoThis({ steps }: { steps: readonly string[] }) {
+export function DoThis({ steps = [] }: { steps: readonly FixStep[] | undefined }) {
   if (steps.length === 0) return null;
   return (
     <>
       <div className="cap">{text.doThis}</div>
       <ol className="say">
-        {steps.map((step) => (
-          <li key={step}>{visible(cureInWindow(step))}</li>
+        {fixLines(steps, 'app').map((step) => (
+          <li key={step}>{visible(step)}</li>
         ))}
       </ol>
     </>
   );
 }
 
-/** What to do about an error, where it is one sentence; nothing where it has none. */
-export function Fix({ of }: { of: { readonly fix?: string | undefined } }) {
-  return of.fix === undefined ? null : <p className="say">{visible(cureInWindow(of.fix))}</p>;
+/** What to do about an error, as one paragraph; nothing where it has none. */
+export function Fix({ of }: { of: { readonly fix?: readonly FixStep[] | undefined } }) {
+  return of.fix === undefined ? null : <p className="say">{visible(describeFix(of.fix, 'app'))}</p>;
 }
 
 export interface LegendProps {

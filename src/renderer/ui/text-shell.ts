@@ -124,7 +124,6 @@ export const shellText = {
     noteTitle: 'km7-a2 cannot join',
     noteSay: 'The token CA hash does not match: the initial server was reinstalled.',
     steps: ['Give km7-a2 the token of the new CA.', 'Try the step again.'],
-    fix: 'Go on with: muster resume',
   },
   legendSheet: {
     title: 'Legend',

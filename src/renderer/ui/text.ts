@@ -50,7 +50,7 @@ export const text = {
   close: 'Close',
   notConnected: {
     message: 'This window has no connection to Muster, so nothing was asked of it.',
-    fix: 'Wait until the corner at the foot says "now", and try again.',
+    fix: ['Wait until the corner at the foot says "now", and try again.'],
   },
   regions: 'Screens',
   marks: {

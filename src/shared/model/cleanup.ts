@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { fixSchema } from './fix.ts';
 import { nodeIdSchema, runIdSchema } from './ids.ts';
 import { operationIdSchema } from './plan.ts';
 
@@ -18,6 +19,6 @@ export const savedCleanupSchema = z.object({
 });
 export type SavedCleanup = z.infer<typeof savedCleanupSchema>;
 
-/** The same with the command that cleans the host once it answers again. */
-export const cleanupSchema = savedCleanupSchema.extend({ command: z.string() });
+/** The same with the command that cleans the host once it answers again: `command` is for scripts, `fix` for people. */
+export const cleanupSchema = savedCleanupSchema.extend({ command: z.string(), fix: fixSchema });
 export type Cleanup = z.infer<typeof cleanupSchema>;

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { type Fix, fixSchema } from './fix.ts';
 
 /** The stable names of errors. People see the message; scripts and tests see the code. */
 export const errorCodeSchema = z.enum([
@@ -43,7 +44,7 @@ export const wireErrorSchema = z.object({
   /** One sentence: what is wrong and where. */
   message: z.string(),
   /** What a person can do about it. */
-  fix: z.string().optional(),
+  fix: fixSchema.optional(),
   /** Evidence for the curious: stderr, journal lines, an exit code. Never a secret. */
   detail: z.string().optional(),
   /** The host that a connection or login failed for. A step on one host can fail because of another. */
@@ -55,7 +56,8 @@ export type WireError = z.infer<typeof wireErrorSchema>;
 
 /** What a {@link MusterError} is made from; `cause` stays in the process. */
 export interface MusterErrorOptions {
-  readonly fix?: string | undefined;
+  /** A string is short for a fix with one instruction. */
+  readonly fix?: Fix | string | undefined;
   readonly detail?: string | undefined;
   readonly host?: string | undefined;
   readonly retryable?: boolean | undefined;
@@ -66,7 +68,7 @@ export interface MusterErrorOptions {
 export class MusterError extends Error {
   override readonly name = 'MusterError';
   readonly code: ErrorCode;
-  readonly fix: string | undefined;
+  readonly fix: Fix | undefined;
   readonly detail: string | undefined;
   readonly host: string | undefined;
   readonly retryable: boolean;
@@ -74,11 +76,16 @@ export class MusterError extends Error {
   constructor(code: ErrorCode, message: string, options: MusterErrorOptions = {}) {
     super(message, options.cause === undefined ? undefined : { cause: options.cause });
     this.code = code;
-    this.fix = options.fix;
+    this.fix = toFix(options.fix);
     this.detail = options.detail;
     this.host = options.host;
     this.retryable = options.retryable ?? false;
   }
+}
+
+function toFix(fix: MusterErrorOptions['fix']): Fix | undefined {
+  if (fix === undefined || fix.length === 0) return undefined;
+  return typeof fix === 'string' ? [fix] : fix;
 }
 
 /** Turns anything thrown into the form that is stored and sent. A foreign error becomes `internal` with its message kept. */

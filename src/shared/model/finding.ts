@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { fixSchema } from './fix.ts';
 
 /** `block` stops a run before anything is changed; `warn` is shown and allowed; `ok` is a check that held. */
 export const severitySchema = z.enum(['block', 'warn', 'ok']);
@@ -21,7 +22,6 @@ export const findingSchema = z.object({
   fact: z.string(),
   /** Why it matters. */
   why: z.string(),
-  /** What to do, in order. */
-  fix: z.array(z.string()),
+  fix: fixSchema,
 });
 export type Finding = z.infer<typeof findingSchema>;

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import type { FixAction } from './fix.ts';
 import { clusterIdSchema, nodeIdSchema, runIdSchema, stepIdSchema } from './ids.ts';
 
 /**
@@ -54,8 +55,14 @@ export function stepsToUndo(plan: RollbackPlan): readonly RollbackItem[] {
   return rollbackItems(plan).filter(({ action }) => action === 'undo');
 }
 
-/** The command that continues a rollback. It keeps the limit: without one, the whole run is rolled back. */
-export function rollbackCommand({ runId, limit }: RollbackPlan): string {
-  if (limit.kind === 'all') return `muster rollback ${runId}`;
-  return `muster rollback ${runId} ${limit.kind === 'to' ? `--to ${limit.phaseId}` : '--only-failed'}`;
+/** It keeps the limit: without one, the whole run is rolled back. */
+export function continueRollback({ runId, limit }: Pick<RollbackPlan, 'runId' | 'limit'>) {
+  const flag = limit.kind === 'all' ? [] : [`--${limit.kind}`];
+  const args = limit.kind === 'to' ? [...flag, limit.phaseId] : flag;
+  return {
+    action: 'rollback',
+    target: runId,
+    args,
+    purpose: 'To continue the rollback',
+  } as const satisfies FixAction;
 }

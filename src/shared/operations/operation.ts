@@ -1,3 +1,5 @@
+import type { FixCommand } from '../model/fix.ts';
+
 /** What the front ends and use cases know about an operation. Its phases are in `main/orchestrator/operations`. */
 export interface OperationDeclaration<Id extends string = string> {
   /** Saved with each run. Changing it needs a migration. */
@@ -12,11 +14,11 @@ export interface OperationDeclaration<Id extends string = string> {
   readonly needsBundle: boolean;
   /** Whether it reads or saves the cluster's secrets, so that it cannot start while they are locked. */
   readonly needsSecrets: boolean;
-  /** The arguments of the `muster` command that starts it. */
+  /** The `muster` command that starts it, with its arguments. */
   command(plan: {
     readonly clusterName: string;
     readonly limit?: readonly string[] | undefined;
-  }): readonly string[];
+  }): readonly [FixCommand, ...string[]];
   readonly words: {
     resumeTitle(cluster: string): string;
     done(cluster: string): string;

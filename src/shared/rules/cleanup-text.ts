@@ -1,7 +1,9 @@
 import type { Cleanup, SavedCleanup } from '../model/cleanup.ts';
 import type { Cluster } from '../model/cluster.ts';
+import { commandStep } from '../model/fix.ts';
 import type { Node } from '../model/node.ts';
 import type { Run } from '../model/run.ts';
+import { type CommandAction, commandLine, describeFix } from '../words/fixes.ts';
 import { traitsOf } from './distributions.ts';
 
 /** Where a cleanup is left; null for what is not in the database any more. */
@@ -11,38 +13,31 @@ export interface CleanupPlace {
   readonly run: Pick<Run, 'status'> | null;
 }
 
+const purpose = 'When it answers again';
+
 /** A saved cleanup with the command that cleans the host now. Pure. */
-export function withCommand(saved: SavedCleanup, place: CleanupPlace): Cleanup {
-  return { ...saved, command: commandFor(saved, place) };
-}
-
-function commandFor(
-  { operation, hostname, clusterName, runId }: SavedCleanup,
-  { node, cluster, run }: CleanupPlace,
-): string {
-  // After a partial rollback, the command without a limit would roll back the rest of the run too.
-  if (operation === 'rollback')
-    return `muster rollback ${runId}${run?.status === 'rolled-back' ? '' : ' --only-failed'}`;
+export function withCommand(saved: SavedCleanup, { node, cluster, run }: CleanupPlace): Cleanup {
+  const { operation, hostname, clusterName, runId } = saved;
+  const withAction = (step: CommandAction) => ({ ...saved, command: commandLine(step), fix: [step] });
+  if (operation === 'rollback') {
+    // After a partial rollback, the command without a limit would roll back the rest of the run too.
+    const args = run?.status === 'rolled-back' ? [] : ['--only-failed'];
+    return withAction({ action: 'rollback', target: runId, args, purpose });
+  }
   // Once the cluster is installed again, `muster down` would remove the new one.
-  if (cluster === null || cluster.installStage === 'none') return `muster down ${clusterName}`;
+  if (cluster === null || cluster.installStage === 'none')
+    return withAction(commandStep(purpose, 'down', clusterName));
   const script = traitsOf(cluster.distribution).uninstallScripts[node?.role ?? 'agent'];
-  return `ssh ${hostname} sudo ${script} # deletes the whole data directory`;
+  const command = `ssh ${hostname} sudo ${script} # deletes the whole data directory`;
+  return { ...saved, command, fix: [`${purpose}, run: ${command}`] };
 }
 
-/** What is left to clean up on a host, and how. */
-export function cleanupWords({
-  hostname,
-  clusterName,
-  remains,
-  command,
-}: Cleanup): readonly [string, string] {
-  return [
-    `${hostname} still has ${remains} of cluster ${clusterName}.`,
-    `When it answers again, run: ${command}`,
-  ];
+/** Says what is left to clean up on a host. */
+export function cleanupMessage({ hostname, clusterName, remains }: Cleanup): string {
+  return `${hostname} still has ${remains} of cluster ${clusterName}.`;
 }
 
-/** The same in one line. */
+/** The message and its fix in one line, for the CLI. */
 export function cleanupText(cleanup: Cleanup): string {
-  return cleanupWords(cleanup).join(' ');
+  return `${cleanupMessage(cleanup)} ${describeFix(cleanup.fix, 'cli')}`;
 }

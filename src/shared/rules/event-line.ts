@@ -2,6 +2,7 @@ import type { WireError } from '../model/error.ts';
 import type { LogLevel, RunEvent, RunEventBody } from '../model/event.ts';
 import type { NodeId } from '../model/ids.ts';
 import type { PhaseStatus, RunStatus, StepStatus } from '../model/run.ts';
+import { fixLines } from '../words/fixes.ts';
 import { oneLine, visible } from './plain-text.ts';
 
 /** An event as a line of a log: what it is about, how much it matters, and in words what happened. */
@@ -57,7 +58,11 @@ function tell(body: RunEventBody): Told {
       return tellStep(body);
     case 'finding': {
       const { severity, rule, subject, fact, fix } = body.finding;
-      return { level: findingLevels[severity], text: `${rule} ${subject.name}: ${fact}`, more: fix };
+      return {
+        level: findingLevels[severity],
+        text: `${rule} ${subject.name}: ${fact}`,
+        more: fixLines(fix, 'cli'),
+      };
     }
     case 'node':
       return { level: 'info', nodeId: body.nodeId, text: `node is ${body.status} now` };
@@ -83,7 +88,10 @@ function tellStep(body: Extract<RunEventBody, { type: 'step' }>): Told {
 function withError(text: string, error: WireError | null): Pick<Told, 'text' | 'more'> {
   if (error === null) return { text };
   const { message, detail, fix } = error;
-  return { text: `${text}: ${message}`, more: [detail, fix].filter((part) => part !== undefined) };
+  return {
+    text: `${text}: ${message}`,
+    more: [detail, ...fixLines(fix, 'cli')].filter((part) => part !== undefined),
+  };
 }
 
 /** A line for people: time, level, phase, node, text; what belongs below it is indented. No character of a host can steer a terminal. */

@@ -1,5 +1,7 @@
+import { commandStep } from '../model/fix.ts';
 import type { Plan } from '../model/plan.ts';
 import { operationInfo } from '../operations/index.ts';
+import { commandLine } from '../words/fixes.ts';
 
 const MAX_NAMES = 8;
 
@@ -12,7 +14,14 @@ export function limitText(limit: readonly string[]): string {
 export const NO_CHANGES_IN_LIMIT = 'No changes on the selected hosts.';
 export const AFTER_LIMIT = 'To include all hosts, run: muster up site.yaml';
 
-/** The command that starts a new run like this one. */
+/** The step of a fix that starts a new run like this one. */
+export function restartStep(
+  plan: Pick<Plan, 'operation' | 'clusterName' | 'limit'>,
+  purpose = 'To start a new run',
+) {
+  return commandStep(purpose, ...operationInfo(plan.operation).command(plan));
+}
+
 export function restartCommand(plan: Pick<Plan, 'operation' | 'clusterName' | 'limit'>): string {
-  return `muster ${operationInfo(plan.operation).command(plan).join(' ')}`;
+  return commandLine(restartStep(plan));
 }

@@ -1,5 +1,6 @@
 import type { WireError } from '../model/error.ts';
 import type { RunEventBody } from '../model/event.ts';
+import type { Fix, FixStep } from '../model/fix.ts';
 
 type Redact = (text: string) => string;
 
@@ -19,7 +20,10 @@ export function redactBody(body: RunEventBody, redact: Redact): RunEventBody {
       };
     case 'finding': {
       const { finding } = body;
-      return { ...body, finding: { ...finding, fact: redact(finding.fact), fix: finding.fix.map(redact) } };
+      return {
+        ...body,
+        finding: { ...finding, fact: redact(finding.fact), fix: redactFix(finding.fix, redact) },
+      };
     }
     case 'phase':
     case 'node':
@@ -35,9 +39,23 @@ export function redactError<T extends WireError | null>(error: T, redact: Redact
   return {
     ...error,
     message: redact(message),
-    ...(fix !== undefined && { fix: redact(fix) }),
+    ...(fix !== undefined && { fix: redactFix(fix, redact) }),
     ...(detail !== undefined && { detail: redact(detail) }),
   };
+}
+
+/** The same for a fix. The names of actions and commands are fixed values, and must still parse. */
+export function redactFix(fix: Fix, redact: Redact): Fix {
+  return fix.map((step): FixStep => {
+    if (typeof step === 'string') return redact(step);
+    if (step.action === 'unlock-vault') return step;
+    return {
+      ...step,
+      ...(step.purpose !== undefined && { purpose: redact(step.purpose) }),
+      ...(step.args !== undefined && { args: step.args.map((arg) => redact(arg)) }),
+      ...(step.action !== 'command' && step.target !== undefined && { target: redact(step.target) }),
+    };
+  });
 }
 
 /** The same for a text that may be missing. */

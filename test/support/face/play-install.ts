@@ -47,7 +47,7 @@ export const tokenError: WireError = {
   code: 'node-failed',
   message:
     'km7-a3 cannot join: the token CA hash does not match the cluster, the initial server was reinstalled.',
-  fix: 'Give km7-a3 the token of the new CA: start the same install again, it writes the token anew.',
+  fix: ['Give km7-a3 the token of the new CA: start the same install again, it writes the token anew.'],
   detail:
     'rke2-agent[4127]: level=error msg="token CA hash does not match the Cluster CA certificate hash: 1f0c… != 9be4…"\nsystemd: rke2-agent.service: Main process exited, code=exited, status=1/FAILURE',
   retryable: false,
@@ -83,7 +83,7 @@ export async function playInstall(play: Play): Promise<void> {
 const processEnded: WireError = {
   code: 'cancelled',
   message: 'The process that did this ended before the outcome was known.',
-  fix: 'Go on with: muster resume (it looks at the hosts first, and goes on from what they show)',
+  fix: [{ action: 'resume' }],
   retryable: true,
 };
 

@@ -20,7 +20,7 @@ export interface PlayedWayBack {
 const stuck = {
   code: 'host-unreachable',
   message: 'km7-s3 does not answer.',
-  fix: 'Look at the cable of km7-s3. Then go on taking it back.',
+  fix: ['Look at the cable of km7-s3. Then go on taking it back.'],
   retryable: true,
 } as const;
 

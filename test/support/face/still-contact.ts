@@ -27,7 +27,7 @@ export function stillContact(nowMs: () => number): ContactServices {
           ? {
               code: 'host-unreachable',
               message: 'km7-a1 did not answer.',
-              fix: 'Look at its cable.',
+              fix: ['Look at its cable.'],
               retryable: true,
             }
           : null,

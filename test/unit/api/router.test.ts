@@ -142,7 +142,7 @@ describe('router', () => {
     const failing = client.call('runs.snapshot', { runId: 'run-none' });
     await expect(failing).rejects.toMatchObject({
       code: 'not-found',
-      fix: expect.stringContaining('fleet'),
+      fix: [expect.stringContaining('fleet')],
     });
   });
 

@@ -24,7 +24,7 @@ function stoppedRun() {
   const error = {
     code: 'node-failed' as const,
     message: 'server-2 broke \u001b[2J',
-    fix: 'Mend it.',
+    fix: ['Mend it.'],
     retryable: false,
   };
   journal.begin(sampleRun('run-1', { owner: currentHolder() }));
@@ -209,7 +209,7 @@ describe('muster show', () => {
     stoppedRun();
     expect(await muster('show', 'run-9')).toMatchObject({
       code: 2,
-      err: 'muster: There is no run and no cluster "run-9".\n  -> muster runs lists them.\n',
+      err: 'muster: There is no run and no cluster "run-9".\n  -> To list all runs, run `muster runs`.\n',
     });
   });
 });

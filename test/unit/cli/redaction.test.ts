@@ -101,7 +101,7 @@ it('no secret is in any file or any word about a run', async () => {
     const error = {
       code: 'node-failed' as const,
       message: `server-1: exit 1: ${token}`,
-      fix: `Try ${password}`,
+      fix: [`Try ${password}`],
       detail: output.text(),
       retryable: false,
     };

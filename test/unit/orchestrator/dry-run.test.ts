@@ -157,7 +157,7 @@ describe('looking ahead', () => {
     const { error } = await look([looking(notYet)], { deadlineMs: 30 });
     expect(error?.code).toBe('deadline');
     expect(error?.message).toMatch(/waiting for rain; last status: sun$/);
-    expect(error?.fix).toBe('Dance.');
+    expect(error?.fix).toEqual(['Dance.']);
   });
 
   it('tells what a person left out with the reason', async () => {

@@ -151,7 +151,10 @@ describe('a step that cannot be taken back', () => {
     const result = await rollback(world, id, operationOf(phases));
     expect(result).toMatchObject({ status: 'needs-attention', rolledBack: 1 });
     expect(result.error?.message).toBe('a1: the toy is stuck');
-    expect(result.error?.fix).toBe(`Pull harder. To continue the rollback, run: muster rollback ${id}`);
+    expect(result.error?.fix).toEqual([
+      'Pull harder.',
+      { action: 'rollback', target: id, args: [], purpose: 'To continue the rollback' },
+    ]);
     expect(statuses(id)).toMatchObject({
       'agents/a1': 'rollback-failed',
       'agents/a2': 'rolled-back',
@@ -217,7 +220,7 @@ describe('somebody who stops it', () => {
     });
     expect(result).toMatchObject({ status: 'needs-attention', error: { code: 'cancelled' } });
     expect(result.error?.message).toBe('Rollback stopped as requested: 3 of 8 steps are rolled back.');
-    expect(result.error?.fix).toContain(`muster rollback ${id}`);
+    expect(result.error?.fix).toEqual([expect.stringContaining(`muster rollback ${id}`)]);
     expect(statuses(id)).toMatchObject({ 'servers/s1': 'done', 'servers/s2': 'rolled-back' });
     expect((await rollback(world, id, operationOf(phases))).status).toBe('rolled-back');
     expect(toys.log).toEqual(reverse);

@@ -48,7 +48,7 @@ describe('a run', () => {
     const broken = await world.run({ phases: [toyPhase(toys, { size: 1, fails: new Set(['s3']) })] });
     expect(broken.status).toBe('stopped');
     expect(broken.error?.message).toBe('s3: the toy broke');
-    expect(broken.error?.fix).toBe('Get another.');
+    expect(broken.error?.fix).toEqual(['Get another.']);
     expect(toys.log).toEqual(['toy: s1', 'toy: s2', 'toy: s3']);
     toys.log.length = 0;
     const second = await world.run({ phases: [toyPhase(toys, { size: 1 })] });
@@ -152,7 +152,7 @@ describe('a run', () => {
     const result = await world.run({ phases }, { ctx: rootContext({ signal: stop.signal }) });
     expect(result).toMatchObject({
       status: 'cancelled',
-      error: { fix: 'To continue, run: muster resume edge' },
+      error: { fix: [{ action: 'resume', target: 'edge' }] },
     });
     expect(statuses(world.journal.steps(result.run.id))).toMatchObject({
       'toy/s1': 'interrupted',

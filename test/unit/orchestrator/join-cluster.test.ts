@@ -151,7 +151,10 @@ describe('installing the initial server', () => {
     await expect(useOf(tools({}))).rejects.toMatchObject({
       code: 'preflight-blocked',
       message: `${cluster.name} would be created, but s3 cannot be asked and may run it already.`,
-      fix: expect.stringContaining(`muster resume ${cluster.name} --new-cluster ${cluster.name}`),
+      fix: [
+        expect.any(String),
+        { action: 'resume', target: cluster.name, args: ['--new-cluster', cluster.name] },
+      ],
     });
     expect(await useOf(tools({ mayCreateCluster: true }))).toEqual({ playbook: 'install_initial_server' });
   });

@@ -212,7 +212,7 @@ describe('a part of the list', () => {
     const error = thrownBy(() => planBack(world, id, operationOf(phases), { kind: 'to', phaseId: 'moon' }));
     expect(error).toMatchObject({
       code: 'bad-input',
-      fix: 'Name the phase that is to stay, one of: prepare, join.',
+      fix: ['Name the phase that is to stay, one of: prepare, join.'],
     });
   });
 });
@@ -235,7 +235,7 @@ describe('a run that cannot be read as it was meant', () => {
       initialServer: null,
     };
     const error = thrownBy(() => planRollback({ past: strange, ...request }));
-    expect(error).toMatchObject({ code: 'run-mismatch', fix: expect.stringContaining('muster down edge') });
+    expect(error).toMatchObject({ code: 'run-mismatch', fix: [expect.stringContaining('muster down edge')] });
   });
 
   it('a phase that the code does not have is refused', async () => {

@@ -139,7 +139,9 @@ describe('what nobody can accept', () => {
       {
         code: 'run-mismatch',
         message: expect.stringContaining('a plan of form 99'),
-        fix: 'Go on with the Muster that made it (7.0.0); or make a new plan: muster up site.yaml (what is done is recognised and not repeated).',
+        fix: [
+          'Go on with the Muster that made it (7.0.0); or make a new plan: muster up site.yaml (what is done is recognised and not repeated).',
+        ],
       },
     );
   });
@@ -170,7 +172,7 @@ describe('what nobody can accept', () => {
     expect(refusal({ ...asked, desired: { ...world.desired, nodes } })).toMatchObject({
       code: 'run-mismatch',
       message: 'The plan has work for a2, which the site file no longer names.',
-      fix: expect.stringMatching(/^Put them back .*; or make a new plan: muster up site\.yaml/),
+      fix: [expect.stringMatching(/^Put them back .*; or make a new plan: muster up site\.yaml/)],
     });
   });
 });
@@ -193,7 +195,9 @@ describe('accepting', () => {
         code: 'run-mismatch',
         message: 'Since this run was planned: The site file says something else.',
         detail: 'cluster.cni: a',
-        fix: 'Put the site file back as it was and read it in (muster plan site.yaml); or make a new plan, muster up site.yaml (what is done is recognised and not repeated); or go on with the old plan all the same: muster resume edge --accept site-file --accept laptop',
+        fix: [
+          'Put the site file back as it was and read it in (muster plan site.yaml); or make a new plan, muster up site.yaml (what is done is recognised and not repeated); or go on with the old plan all the same: muster resume edge --accept site-file --accept laptop',
+        ],
       }),
     );
   });

@@ -209,7 +209,7 @@ describe('a unit', () => {
     expect(verdict.state === 'failed' ? verdict.error.message : '').toMatch(
       /^s2: The join token belongs to another cluster/,
     );
-    expect(verdict.state === 'failed' ? verdict.error.fix : '').not.toBe('');
+    expect(verdict.state === 'failed' ? verdict.error.fix : []).toHaveLength(1);
   });
 
   it('reads only what its present start wrote', async () => {

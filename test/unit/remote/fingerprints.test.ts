@@ -95,7 +95,7 @@ describe('a host with several keys, of which only a fingerprint is known', () =>
 
   it('is told without the last letters of what it shows, in no word of the error', async () => {
     const { message, fix, detail } = await errorOf(login({ fingerprint: strange, key: 'AAAA' }));
-    const said = [message, fix, detail].join();
+    const said = JSON.stringify([message, fix, detail]);
     expect(said).toContain('The host key of server-1');
     for (const { fingerprint } of [ecdsa, rsa]) expect(said).not.toContain(fingerprint);
   });

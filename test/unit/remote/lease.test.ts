@@ -210,7 +210,7 @@ describe('a lease', () => {
     expect(error.message).toMatch(
       /^Cluster edge is locked by anna "of" one at one \(install, run-1\), since 20\S+Z, last renewed \d s ago\.$/,
     );
-    expect(error.fix).toMatch(/muster unlock edge$/);
+    expect(error.fix?.at(-1)).toMatchObject({ command: 'unlock', args: ['edge'] });
   });
 
   it('is no conflict if its server cannot be asked, and looking for one leaves nothing behind', async () => {
@@ -439,7 +439,7 @@ describe('a lock on several servers', () => {
     await leaveStale('s3');
     const error = await errorOf(lockOf(laptop('one')).acquire(ctx, on(...servers)));
     expect(error).toMatchObject({ code: 'cluster-locked', retryable: false });
-    expect(error.fix).toMatch(/muster unlock edge$/);
+    expect(error.fix?.at(-1)).toMatchObject({ command: 'unlock', args: ['edge'] });
     expect((await readdir(base)).toSorted()).toEqual(['s2', 's3']);
   });
 });

@@ -71,7 +71,7 @@ describe('sessions of a connection', () => {
     expect(await errorOf(use(connection))).toMatchObject({
       code: 'host-unreachable',
       message: expect.stringContaining('opens no session'),
-      fix: expect.stringContaining('MaxSessions'),
+      fix: [expect.stringContaining('MaxSessions')],
     });
     expect(gives).toEqual([true]);
   });

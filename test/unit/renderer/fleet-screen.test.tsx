@@ -77,7 +77,7 @@ describe('needs', () => {
   it('name a stopped run once, with what to do, and not its node again', async () => {
     const needs = needsOf(fleetRows((await endedRun('fails')).fleet));
     expect(needs).toMatchObject([
-      { kind: 'stopped', clusterName: 'km7', error: { fix: expect.any(String) } },
+      { kind: 'stopped', clusterName: 'km7', error: { fix: [expect.any(String)] } },
     ]);
   });
 

@@ -36,7 +36,7 @@ const NASTY = 'turned \u202egnp\u001b[2J end';
 const SHOWN = 'turned [U+202E]gnp[U+001B][2J end';
 
 const noop = () => undefined;
-const error: WireError = { code: 'host-unreachable', message: NASTY, fix: NASTY, retryable: false };
+const error: WireError = { code: 'host-unreachable', message: NASTY, fix: [NASTY], retryable: false };
 const finding: Finding = {
   rule: 'F143',
   severity: 'block',

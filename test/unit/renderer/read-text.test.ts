@@ -28,7 +28,7 @@ describe('a file that was dropped', () => {
       'site.yaml cannot be read.',
     ],
   ])('is refused %s, in one sentence with a fix', async (_what, file, message) => {
-    expect(await readText([file])).toMatchObject({ ok: false, message, fix: expect.stringMatching(/\.$/) });
+    expect(await readText([file])).toMatchObject({ ok: false, message, fix: [expect.stringMatching(/\.$/)] });
   });
 
   it('is refused huge without being read', async () => {

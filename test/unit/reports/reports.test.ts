@@ -54,7 +54,7 @@ const hostile = [
 /** The run with `text` in every place that holds free text. */
 function poisoned(text: string): RunReportInput {
   const input = stoppedRun();
-  const error = { code: 'internal' as const, message: text, fix: text, detail: text, retryable: false };
+  const error = { code: 'internal' as const, message: text, fix: [text], detail: text, retryable: false };
   return {
     ...input,
     site: { ...input.site, name: text, notes: text },

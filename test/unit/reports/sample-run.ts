@@ -186,7 +186,7 @@ export function stoppedRun(): RunReportInput {
   const error = {
     code: 'node-failed' as const,
     message: 'km7-s2 does not join: the token is not the one of this cluster',
-    fix: 'Write the right token into the site file.',
+    fix: ['Write the right token into the site file.'],
     detail:
       'rke2[812]: level=fatal msg="token CA hash does not match the Cluster CA certificate hash"\n```\nnot a fence\n',
     retryable: false,

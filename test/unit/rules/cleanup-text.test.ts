@@ -18,7 +18,7 @@ const cluster = (installStage: 'none' | 'completed') => ({ distribution: 'k3s', 
 
 it('says what is left on a host and how to clean it', () => {
   expect(cleanupText(withCommand(saved, { node, run, cluster: cluster('none') }))).toBe(
-    's3 still has K3s (server) with its data in /var/lib/rancher/k3s of cluster edge. When it answers again, run: muster down edge',
+    's3 still has K3s (server) with its data in /var/lib/rancher/k3s of cluster edge. When it answers again, run `muster down edge`.',
   );
 });
 

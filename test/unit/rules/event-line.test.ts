@@ -21,7 +21,7 @@ const failure = {
   code: 'node-failed',
   message: 'It broke.',
   detail: 'one\ntwo',
-  fix: 'Mend it.',
+  fix: ['Mend it.'],
   retryable: false,
 };
 

@@ -299,7 +299,9 @@ describe('a restored backup', () => {
     expect(start(({ key }) => key.status())).toMatchObject({
       state: 'locked',
       opensWithPassphrase: true,
-      problem: { fix: expect.stringContaining('backup from before a passphrase was set') },
+      problem: {
+        fix: [expect.stringContaining('backup from before a passphrase was set'), expect.any(String)],
+      },
     });
     expect([null, OLD_PASSPHRASE, NEW_PASSPHRASE].map(opensWith)).toEqual([false, false, true]);
   });
@@ -357,7 +359,7 @@ describe('the key file', () => {
     storeUnder('key-file');
     chmodSync(keyFile(), 0o644);
     expect(start(({ key }) => key.status().problem)).toMatchObject({
-      fix: expect.stringContaining('chmod 600'),
+      fix: [expect.stringContaining('chmod 600')],
     });
   });
 

@@ -64,7 +64,7 @@ describe('sealing', () => {
     await expect(vault().requireKey(ctx)).rejects.toMatchObject({
       code: 'secret-sealed',
       message: `The key file ${keyPath()} is missing.`,
-      fix: expect.stringContaining('Copy it from the computer this database comes from'),
+      fix: [expect.stringContaining('Copy it from the computer this database comes from')],
     });
   });
 
@@ -242,7 +242,7 @@ describe('where secrets come from', () => {
     await expect(resolve(source, options)).rejects.toMatchObject({
       code: 'not-found',
       message: expect.stringMatching(expected),
-      fix: expect.any(String),
+      fix: [expect.any(String)],
     });
     await expect(resolve(source, options)).rejects.toThrow(
       /^The sudo password of credential "ops" is missing/,

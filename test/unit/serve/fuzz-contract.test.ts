@@ -120,7 +120,7 @@ describe('a window that says what is outside the contract', () => {
         if (input.safeParse(arrives).success) return;
         expect(await window.ask(name, how, value)).toMatchObject({
           type: 'error',
-          error: { code: 'bad-input', message: expect.stringContaining(name), fix: expect.any(String) },
+          error: { code: 'bad-input', message: expect.stringContaining(name), fix: [expect.any(String)] },
         });
         refused += 1;
       }),

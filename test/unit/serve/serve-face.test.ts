@@ -219,7 +219,7 @@ describe('browser face', () => {
       createServeFace({ services, rendererDirectory: join(directory, 'none'), port: 0 }),
     ).rejects.toMatchObject({
       code: 'unsupported',
-      fix: expect.stringContaining('npm run build'),
+      fix: [expect.stringContaining('npm run build')],
     });
   });
 });

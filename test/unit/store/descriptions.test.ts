@@ -244,7 +244,7 @@ describe('what an edit cannot do', () => {
     expect(thrownBy(() => apply(description))).toMatchObject({
       code: 'bad-input',
       message: expect.stringContaining(word),
-      fix: expect.any(String),
+      fix: expect.arrayContaining([expect.any(String)]),
     });
     expect(loaded()).toEqual(before);
   });

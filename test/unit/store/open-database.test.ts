@@ -135,7 +135,7 @@ describe('a disk that is full', () => {
     expect(thrownBy(() => opened())).toMatchObject({
       code: 'disk-full',
       message: `The laptop's disk is full: nothing more can be written to ${file()}.`,
-      fix: expect.stringContaining('muster resume'),
+      fix: [expect.stringContaining('Free some space'), { action: 'resume' }],
     });
     rmSync(join(directory.path, 'muster.db.holder.new'));
     expect(() => opened()).not.toThrow();

@@ -127,7 +127,7 @@ describe('hosts that are added', () => {
       'login' in changes || _what.startsWith('a new login') ? {} : { login: { credential: 'field' } };
     const wrong: AddHosts = { ...request, site: { siteId }, ...login, ...changes, hosts: [...changes.hosts] };
     const error = thrownBy(() => addHosts(deps(), wrong));
-    expect(error).toMatchObject({ message: expect.stringContaining(message), fix: expect.any(String) });
+    expect(error).toMatchObject({ message: expect.stringContaining(message), fix: [expect.any(String)] });
     expect(exportSite(deps(), siteId)).toBe(written);
   });
 
@@ -186,6 +186,6 @@ describe('a cluster that is added', () => {
     const siteId = addHosts(deps(), request);
     addCluster(deps(), cluster(siteId));
     const error = thrownBy(() => addCluster(deps(), cluster(siteId, changes)));
-    expect(error).toMatchObject({ message: expect.stringContaining(message), fix: expect.any(String) });
+    expect(error).toMatchObject({ message: expect.stringContaining(message), fix: [expect.any(String)] });
   });
 });

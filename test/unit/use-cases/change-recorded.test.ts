@@ -119,7 +119,7 @@ describe('hosts that are recorded', () => {
     ).not.toContain('h3');
     expect(thrownBy(() => removeHosts(deps(), [idOf('gate')]))).toMatchObject({
       message: 'h3 is reached through gate.',
-      fix: expect.stringContaining('was taken out'),
+      fix: [expect.stringContaining('was taken out')],
     });
   });
 

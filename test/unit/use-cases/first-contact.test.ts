@@ -101,7 +101,7 @@ describe('first contact', () => {
     await look('node1');
     const nodeId = idOf('node1');
     const wrong = thrownBy(() => contact.confirm({ nodeId, covered: covered('A'), typed: readOf('B') }));
-    expect(wrong).toMatchObject({ code: 'bad-input', fix: expect.stringContaining('do not log in') });
+    expect(wrong).toMatchObject({ code: 'bad-input', fix: [expect.stringContaining('do not log in')] });
     expect(
       thrownBy(() => contact.confirm({ nodeId, covered: covered('Z'), typed: readOf('A') })),
     ).toMatchObject({
@@ -127,7 +127,7 @@ describe('first contact', () => {
     for (const typed of [readOf('A').slice(0, 15), keyOf('A').fingerprint.slice(-6)])
       expect(thrownBy(() => contact.confirm({ ...read, typed }))).toMatchObject({
         code: 'bad-input',
-        fix: expect.stringContaining('first 16 characters'),
+        fix: [expect.stringContaining('first 16 characters')],
       });
     expect(pinned()).toEqual([]);
   });

@@ -234,7 +234,7 @@ describe('resuming', () => {
     await expect(readResume(rootContext(), deps, asked(first))).rejects.toMatchObject({
       code: 'run-mismatch',
       message: expect.stringContaining(`${second} (uninstall) came after it`),
-      fix: expect.stringContaining('muster resume edge'),
+      fix: [expect.stringContaining('muster resume edge')],
     });
     database.journal.claim(second, 'running', owner);
     database.journal.finishRun(second, 'done', null);
@@ -270,7 +270,7 @@ describe('what has changed since', () => {
     await expect(readResume(rootContext(), deps, asked(id))).rejects.toMatchObject({
       code: 'run-mismatch',
       detail: 'cluster.version: was v1.30.4+k3s1, is v1.30.5+k3s1',
-      fix: expect.stringContaining('muster resume edge --accept site-file'),
+      fix: [expect.stringContaining('muster resume edge --accept site-file')],
     });
     await expect(readResume(rootContext(), deps, asked(id, 'laptop'))).rejects.toMatchObject({
       code: 'run-mismatch',
@@ -310,7 +310,7 @@ describe('what has changed since', () => {
     await expect(readResume(rootContext(), deps, asked(null))).rejects.toMatchObject({
       code: 'run-mismatch',
       message: expect.stringContaining('It was worked on from test, this is other'),
-      fix: expect.stringContaining('--accept laptop'),
+      fix: [expect.stringContaining('--accept laptop')],
     });
     const offer = await readResume(rootContext(), deps, asked(null, 'laptop'));
     await (await resumeRun(rootContext(), deps, offer)).finished;

@@ -154,7 +154,7 @@ describe('the run that is rolled back', () => {
     const second = await past({ 'prepare-hosts/s1': 'unchanged', 'prepare-hosts/a1': 'done' });
     expect(thrownBy(() => readRollback(depsWith(), { what: first, limit: all }))).toMatchObject({
       code: 'run-mismatch',
-      fix: `Roll back the newer run first: muster rollback ${second}`,
+      fix: [`Roll back the newer run first: muster rollback ${second}`],
     });
   });
 
@@ -163,7 +163,7 @@ describe('the run that is rolled back', () => {
     await past({ 'uninstall-servers/s1': 'done' }, 'done', 'uninstall');
     expect(thrownBy(() => readRollback(depsWith(), { what: first, limit: all }))).toMatchObject({
       code: 'run-mismatch',
-      fix: expect.stringContaining('cannot be rolled back'),
+      fix: [expect.stringContaining('cannot be rolled back')],
     });
     expect(readRollback(depsWith(), { what: null, limit: all })).toMatchObject({ isOpen: false });
   });

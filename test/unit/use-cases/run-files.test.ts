@@ -288,7 +288,7 @@ describe('a database that is older than the files beside it', () => {
     expect(await missingEvents(deps())).toEqual([`run ${runId}: ${older}`]);
     await expect(requireNewest(deps(), runId)).rejects.toMatchObject({
       code: 'database-corrupt',
-      fix: expect.stringContaining(file('events.jsonl')),
+      fix: expect.arrayContaining([expect.stringContaining(file('events.jsonl'))]),
     });
     await rm(file('events.jsonl'));
     await requireNewest(deps(), runId);

@@ -80,7 +80,7 @@ describe('a new site file', () => {
         'login guest: user guest, keys of the ssh-agent',
         'cluster mill: bundle /media/usb/k3s, registry registry.mill user puller',
       ].join('\n'),
-      fix: expect.stringMatching(/add: --accept hosts=\w{20} --accept host-keys=\w{20} --accept logins=/),
+      fix: [expect.stringMatching(/add: --accept hosts=\w{20} --accept host-keys=\w{20} --accept logins=/)],
     });
     expect(database.stores.sites.list()).toEqual([]);
     expect(database.stores.hostKeys.all()).toEqual([]);
@@ -155,7 +155,7 @@ describe('two sites that use the same names', () => {
     const error = thrownBy(() => clusterNamed(deps(), 'mill'));
     expect(error).toMatchObject({
       message: 'More than one site has a cluster "mill".',
-      fix: expect.stringContaining('"Dock 2/3/mill"'),
+      fix: [expect.stringContaining('"Dock 2/3/mill"')],
     });
     expect(clusterNamed(deps(), 'Dock 2/3/mill').siteId).toBe(dock.site.id);
   });
@@ -312,7 +312,7 @@ it("does not accept a file that takes another site's name, and with it its store
   const renamed = edited(['10.0.0.12', '203.0.113.9']);
   const names = acceptedIn(renamed.replace('name: Mill', 'name: Lab'));
   expect(thrownBy(() => importSite(deps(), fileOf(renamed), names))).toMatchObject({
-    fix: expect.stringContaining('the existing site Mill'),
+    fix: [expect.stringContaining('the existing site Mill')],
   });
 });
 

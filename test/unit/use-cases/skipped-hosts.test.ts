@@ -147,7 +147,7 @@ describe('a run is refused without a host', () => {
   ])('%s', async (_, names, site, message) => {
     const error = await errorOf(without(names, site));
     expect(error.message).toMatch(message);
-    expect(error).toMatchObject({ code: 'bad-input', fix: expect.any(String) });
+    expect(error).toMatchObject({ code: 'bad-input', fix: expect.arrayContaining([expect.any(String)]) });
   });
 
   it('that only this laptop cannot reach, also where the cluster is removed', async () => {

@@ -60,7 +60,7 @@ describe('a stored secret', () => {
   ] as const)('%s of %s is refused with what there is', (kind: StoredSecretKind, of, message, fix) => {
     const attempt = () => storeSecret(deps(), { kind, of }, 'hunter2');
     expect(attempt).toThrow(message);
-    expect(attempt).toThrow(expect.objectContaining({ fix: expect.stringContaining(fix) }));
+    expect(attempt).toThrow(expect.objectContaining({ fix: [expect.stringContaining(fix)] }));
     expect([...sealed]).toEqual([]);
   });
 

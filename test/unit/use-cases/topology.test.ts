@@ -178,7 +178,7 @@ describe('a draft is not saved', () => {
     expect(refused(() => save(cluster, { h1: 'agent', h2: 'server' }))).toMatchObject({
       code: 'bad-input',
       message: expect.stringContaining('edge has no initial server.'),
-      fix: 'Choose a server and give it the pennant.',
+      fix: ['Choose a server and give it the pennant.'],
     });
   });
 

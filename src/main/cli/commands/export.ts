@@ -1,4 +1,5 @@
 import { MusterError } from '../../../shared/model/error.ts';
+import { commandStep } from '../../../shared/model/fix.ts';
 import { exportSite } from '../../use-cases/sites.ts';
 import type { CommandContext } from '../command-context.ts';
 import { type ExitCode, exitCodes } from '../exit-codes.ts';
@@ -15,7 +16,9 @@ export async function exportSiteFile(
     const names = deps.stores.sites.list().map(({ name }) => name);
     throw new MusterError('not-found', 'Which site is meant?', {
       fix:
-        names.length === 0 ? 'There is none yet: muster up site.yaml' : `Name one of: ${names.join(', ')}.`,
+        names.length === 0
+          ? [commandStep('There is no site yet. To install one', 'up', 'site.yaml')]
+          : `Name one of: ${names.join(', ')}.`,
     });
   }
   command.print('site-file', exportSite(deps, only.id));

@@ -1,6 +1,7 @@
 import { open, rm } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { MusterError } from '../../../shared/model/error.ts';
+import { commandStep } from '../../../shared/model/fix.ts';
 import { restrictToOwner } from '../../platform/own-directory.ts';
 import { clusterNamed } from '../../use-cases/sites.ts';
 import type { CommandContext } from '../command-context.ts';
@@ -17,7 +18,10 @@ export async function kubeconfig(
   const sealed = app.deps.vault.open({ kind: 'cluster-kubeconfig', id: cluster.id });
   if (sealed === null) {
     throw new MusterError('not-found', `No kubeconfig of cluster ${cluster.name} is kept yet.`, {
-      fix: 'It is fetched at the end of an install: muster up site.yaml',
+      fix: [
+        'Muster fetches it at the end of an install.',
+        commandStep('To install the cluster', 'up', 'site.yaml'),
+      ],
     });
   }
   // Older versions sealed the file as the host had written it, with whatever was in it.

@@ -1,10 +1,11 @@
 import {
+  continueRollback,
   type RollbackLimit,
   type RollbackPlan,
-  rollbackCommand,
   stepsToUndo,
 } from '../../../shared/model/rollback.ts';
 import { cleanupText } from '../../../shared/rules/cleanup-text.ts';
+import { commandLine } from '../../../shared/words/fixes.ts';
 import { cleanupsOfRollback } from '../../use-cases/cleanups.ts';
 import { reportPath } from '../../use-cases/reports.ts';
 import { lookBack, type RollbackOffer, readRollback, startRollback } from '../../use-cases/rollback.ts';
@@ -102,7 +103,7 @@ async function startAndFollow(
   );
   if (back.error !== null) {
     reportError(back.error, command.terminal, command.options);
-    sayHowToSkip(command, runId, rollbackCommand(offer.plan));
+    sayHowToSkip(command, runId, commandLine(continueRollback(offer.plan)));
     return back.error.code === 'cancelled' ? exitCodes.cancelled : exitCodes.stopped;
   }
   const cleanups = cleanupsOfRollback(app.deps, offer.run);

@@ -1,5 +1,6 @@
 import type { Finding } from '../../../shared/model/finding.ts';
 import { oneLine } from '../../../shared/rules/plain-text.ts';
+import { fixLines } from '../../../shared/words/fixes.ts';
 
 const marks = { block: 'BLOCKS', warn: 'warns ', ok: 'ok    ' } as const;
 const order = { block: 0, warn: 1, ok: 2 } as const;
@@ -20,7 +21,7 @@ export function findingLines(findings: readonly Finding[]): string[] {
     const names = group.map(({ subject }) => subject.name).join(', ');
     return [
       `  ${marks[finding.severity]} ${finding.rule} ${names}: ${oneLine(finding.fact)}. ${finding.why}`,
-      ...finding.fix.map((fix) => `         -> ${oneLine(fix)}`),
+      ...fixLines(finding.fix, 'cli').map((fix) => `         -> ${oneLine(fix)}`),
     ];
   });
   return held === 0 ? lines : [...lines, `  ${held} checks held.`];

@@ -1,6 +1,7 @@
 import type { WireError } from '../../../shared/model/error.ts';
 import { phaseStandings, stepWords } from '../../../shared/rules/event-line.ts';
 import { oneLine } from '../../../shared/rules/plain-text.ts';
+import { fixLines } from '../../../shared/words/fixes.ts';
 import type { RunSummary, Timeline, TimelinePhase, TimelineStep } from '../../use-cases/run-history.ts';
 import { spanText } from './span.ts';
 import { table } from './table.ts';
@@ -79,8 +80,10 @@ function noteOf({ error, waitingFor, lastReason }: TimelineStep): string {
 }
 
 function errorLines({ message, fix }: WireError, indent: string): string[] {
-  const told = [`${indent}${oneLine(message)}`];
-  return fix === undefined ? told : [...told, `${indent}-> ${oneLine(fix)}`];
+  return [
+    `${indent}${oneLine(message)}`,
+    ...fixLines(fix, 'cli').map((line) => `${indent}-> ${oneLine(line)}`),
+  ];
 }
 
 function unreadableLines(run: string | null, rows: readonly string[]): string[] {

@@ -1,4 +1,5 @@
 import { type ErrorCode, MusterError } from '../../../shared/model/error.ts';
+import type { Fix } from '../../../shared/model/fix.ts';
 import type { CallContext } from '../../platform/call-context.ts';
 import type { CheckResult } from './phase.ts';
 
@@ -62,7 +63,7 @@ export async function waitUntilMet(
   { check, pollMs, onWait }: WaitRequest,
 ): Promise<string> {
   let wait: Wait = { waitingFor: 'an answer', lastReason: 'no answer yet' };
-  let fix: string | undefined;
+  let fix: Fix | string | undefined;
   const checkOnce = async (): Promise<CheckResult> => {
     try {
       return await check(ctx);
@@ -90,7 +91,7 @@ export async function waitUntilMet(
   }
 }
 
-function explainTimeout(error: unknown, wait: Wait, fix: string | undefined): unknown {
+function explainTimeout(error: unknown, wait: Wait, fix: Fix | string | undefined): unknown {
   if (!(error instanceof MusterError) || error.code !== 'deadline') return error;
   const message = `${error.message} It was waiting for ${wait.waitingFor}; last status: ${wait.lastReason}`;
   return new MusterError('deadline', message, {

@@ -1,11 +1,12 @@
 import type { InstallStage } from '../../../shared/model/cluster.ts';
 import { MusterError, toWireError } from '../../../shared/model/error.ts';
+import type { Fix } from '../../../shared/model/fix.ts';
 import type { StepId } from '../../../shared/model/ids.ts';
 import type { PlannedPhase, PlannedStep } from '../../../shared/model/plan.ts';
 import {
+  continueRollback,
   type RollbackPhase,
   type RollbackPlan,
-  rollbackCommand,
   stepsToUndo,
 } from '../../../shared/model/rollback.ts';
 import type { RestingRunStatus, Run } from '../../../shared/model/run.ts';
@@ -242,7 +243,7 @@ function resultOfError(ctx: CallContext, { plan }: Run, error: unknown): RunResu
   if (!(error instanceof MusterError) || error.code !== 'cancelled')
     return { status: 'stopped', error: asMusterError(error) };
   if (isPauseRequested(ctx)) return { status: 'paused', error: null, pause: 'after the current steps' };
-  const fix = `To continue, run: muster resume ${plan.clusterName}`;
+  const fix: Fix = [{ action: 'resume', target: plan.clusterName }];
   const options = { fix, detail: error.detail, cause: error };
   return { status: 'cancelled', error: new MusterError('cancelled', error.message, options) };
 }
@@ -377,13 +378,13 @@ async function rollBackPhase(
 }
 
 function explainRollbackError(error: MusterError, plan: RollbackPlan, rolledBack: number): MusterError {
-  const next = `To continue the rollback, run: ${rollbackCommand(plan)}`;
+  const next = continueRollback(plan);
   const options = { detail: error.detail, cause: error };
   if (error.code === 'cancelled') {
     const message = `Rollback stopped as requested: ${rolledBack} of ${stepsToUndo(plan).length} steps are rolled back.`;
-    return new MusterError('cancelled', message, { ...options, fix: next });
+    return new MusterError('cancelled', message, { ...options, fix: [next] });
   }
-  const fix = `${error.fix ?? 'Fix the problem on the host named above.'} ${next}`;
+  const fix = [...(error.fix ?? ['Fix the problem on the host named above.']), next];
   return new MusterError(error.code, error.message, { ...options, fix });
 }
 

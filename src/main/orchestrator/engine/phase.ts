@@ -3,6 +3,7 @@ import type { Cluster, InstallStage } from '../../../shared/model/cluster.ts';
 import { MusterError } from '../../../shared/model/error.ts';
 import type { HostFacts } from '../../../shared/model/facts.ts';
 import type { Finding } from '../../../shared/model/finding.ts';
+import type { Fix } from '../../../shared/model/fix.ts';
 import type { NodeId, RunId, StepId } from '../../../shared/model/ids.ts';
 import type { Node } from '../../../shared/model/node.ts';
 import type { PlannedStep } from '../../../shared/model/plan.ts';
@@ -70,7 +71,7 @@ export type CheckResult =
       readonly waitingFor: string;
       readonly reason: string;
       /** Shown if the wait times out. */
-      readonly fix?: string;
+      readonly fix?: Fix | string;
     }
   /** Waiting longer cannot help. */
   | { readonly state: 'failed'; readonly error: MusterError };

@@ -1,4 +1,5 @@
 import { MusterError } from '../../../shared/model/error.ts';
+import { commandStep } from '../../../shared/model/fix.ts';
 import type { Node } from '../../../shared/model/node.ts';
 import { dataPathsOf, traitsOf } from '../../../shared/rules/distributions.ts';
 import { type AskedHost, clusterDataOf, existingClusters } from '../../../shared/rules/existing-cluster.ts';
@@ -90,14 +91,18 @@ async function mustJoin(ctx: CallContext, tools: ReadTools): Promise<boolean> {
     'preflight-blocked',
     `Cluster ${name} exists on ${hosts}, but it does not answer, so ${initial.hostname} cannot join it: ${live.reason}`,
     {
-      fix: `Start ${unit} on ${found.servers.join(', ') || 'its servers'}, then run: muster resume ${name}. To give up the old cluster, run: muster down ${name}`,
+      fix: [
+        `Start ${unit} on ${found.servers.join(', ') || 'its servers'}.`,
+        { action: 'resume', target: name },
+        commandStep('To remove the old cluster instead', 'down', name),
+      ],
     },
   );
 }
 
 function mayExistError(name: string, hosts: readonly string[]): MusterError {
   const { seen, fix } = mayExist(name, hosts);
-  return new MusterError('preflight-blocked', `${seen}.`, { fix: fix.join(' ') });
+  return new MusterError('preflight-blocked', `${seen}.`, { fix });
 }
 
 /** Facts of the other hosts; null for those that the run continues without. */

@@ -1,4 +1,5 @@
 import { MusterError } from '../../../shared/model/error.ts';
+import { commandStep } from '../../../shared/model/fix.ts';
 import type { Node } from '../../../shared/model/node.ts';
 import { traitsOf } from '../../../shared/rules/distributions.ts';
 import type { CallContext } from '../../platform/call-context.ts';
@@ -89,7 +90,10 @@ async function takeOut(ctx: CallContext, node: Node, tools: WriteTools): Promise
     const message = `${node.hostname} cannot be taken out of etcd: ${live.reason}`;
     throw new MusterError('cluster-api', message, {
       retryable: true,
-      fix: 'Bring another server of the cluster up, then start the same command again. To give the whole cluster up: muster down.',
+      fix: [
+        'Start another server of the cluster, then try again.',
+        commandStep('To remove the whole cluster instead', 'down', tools.desired.cluster.name),
+      ],
     });
   }
   if (isForgotten(live, node).state !== 'met') {

@@ -1,5 +1,6 @@
 import type { Bundle } from '../../../shared/model/bundle.ts';
 import { MusterError } from '../../../shared/model/error.ts';
+import { commandStep } from '../../../shared/model/fix.ts';
 import { type StepId, stepIdSchema } from '../../../shared/model/ids.ts';
 import type { Node } from '../../../shared/model/node.ts';
 import type { PlannedStep } from '../../../shared/model/plan.ts';
@@ -51,7 +52,10 @@ export function initialServerOf(desired: Pick<Desired, 'cluster' | 'nodes'>): No
   const initial = desired.nodes.find((node) => node.isInitial);
   if (initial !== undefined) return initial;
   throw new MusterError('bad-input', `Cluster ${desired.cluster.name} has no initial server.`, {
-    fix: 'Mark one of its servers in the site file (initial: true), and read the file in: muster up site.yaml',
+    fix: [
+      'Set "initial: true" for one of its servers in the site file.',
+      commandStep('To apply the change', 'up', 'site.yaml'),
+    ],
   });
 }
 

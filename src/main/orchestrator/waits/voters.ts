@@ -1,3 +1,4 @@
+import { commandStep, type Fix } from '../../../shared/model/fix.ts';
 import type { Node } from '../../../shared/model/node.ts';
 import { quorumOf, removalProblem, type Voters } from '../../../shared/rules/quorum.ts';
 import type { ClusterNode, EtcdMember } from '../../ports/cluster-api.ts';
@@ -76,9 +77,9 @@ function silentVoters(
 }
 
 /** What to do about servers that others have to wait for. */
-export function fixFor(silent: readonly string[]): string {
+function fixFor(silent: readonly string[]): Fix | string {
   const [first] = silent;
-  if (first === undefined) return 'To give the whole cluster up: muster down';
+  if (first === undefined) return [commandStep('To remove the whole cluster', 'down')];
   return `Bring ${silent.join(' and ')} up again. A server that is gone for good has to leave the cluster first, on one that answers: kubectl delete node ${first}.`;
 }
 
@@ -112,6 +113,6 @@ export function isLast(live: LiveCluster, server: Node): CheckResult {
     state: 'pending',
     waitingFor: `${server.hostname} to be the last node`,
     reason: `${other.name}${more} would be left without a cluster`,
-    fix: `Take the other nodes out first; to give the cluster up with all of them: muster down.`,
+    fix: ['Remove the other nodes first.', commandStep('To remove the whole cluster instead', 'down')],
   };
 }

@@ -1,4 +1,5 @@
 import { MusterError } from '../../../shared/model/error.ts';
+import { commandStep } from '../../../shared/model/fix.ts';
 import type { FoundLease, LeaseOwner } from '../../../shared/model/lease.ts';
 import { ageWords, isOwnLeftover, leaseHolder } from '../../../shared/rules/lease.ts';
 import { locksCluster } from '../../../shared/rules/lock-majority.ts';
@@ -313,8 +314,14 @@ function notTaken(server: HostTarget, answer: string): MusterError {
 export function lockedError(clusterName: string, found: FoundLease): MusterError {
   const message = `Cluster ${clusterName} is locked by ${leaseHolder(found)}.`;
   const fix = found.stale
-    ? `Its owner has not renewed it for ${ageWords(found.ageSeconds)}. Make sure that no run is active there, then run: muster unlock ${clusterName}`
-    : `Wait until that run has ended. Only if you know that it will not end, run: muster unlock ${clusterName}`;
+    ? [
+        `Its owner has not renewed it for ${ageWords(found.ageSeconds)}. Make sure that no run is active there.`,
+        commandStep('To release the lock', 'unlock', clusterName),
+      ]
+    : [
+        'Wait until that run has ended.',
+        commandStep('Only if you are sure that it will never end', 'unlock', clusterName),
+      ];
   return new MusterError('cluster-locked', message, { fix, retryable: !found.stale });
 }
 
@@ -342,7 +349,10 @@ function tooFew(owner: LockOwner, request: LockRequest, { stale, silent }: Obsta
 function outOfReach({ clusterName }: LockOwner, silent: readonly string[]): MusterError {
   const message = `This run cannot renew its lock on cluster ${clusterName}: ${silent.join(', ')} did not answer in time.`;
   return new MusterError('lock-lost', message, {
-    fix: `The run was stopped, because another laptop may lock the cluster now. Check the network, then run: muster resume ${clusterName}`,
+    fix: [
+      'Check the network. The run was stopped because another laptop could lock the cluster now.',
+      { action: 'resume', target: clusterName },
+    ],
   });
 }
 

@@ -181,7 +181,7 @@ function interruption(goOn: string): WireError {
   return {
     code: 'cancelled',
     message: 'The process that did this ended before the outcome was known.',
-    fix: `${goOn} (it looks at the hosts first, and goes on from what they show)`,
+    fix: [`${goOn} (it looks at the hosts first, and goes on from what they show)`],
     retryable: true,
   };
 }

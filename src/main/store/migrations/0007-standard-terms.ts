@@ -14,6 +14,12 @@ const errorTerms = [
   ['"code":"lease-lost"', '"code":"lock-lost"'],
 ] as const;
 
+/** The fix of an error was one sentence; now it is a list of steps. Findings already had a list. */
+function fixAsList(table: string, column: string, path: string): string {
+  return `UPDATE ${table} SET ${column} = json_set(${column}, '${path}', json_array(${column} -> '${path}'))
+  WHERE json_type(${column}, '${path}') = 'text'`;
+}
+
 const planTerms = [
   ['"cure":', '"fix":'],
   ['"seen":', '"fact":'],
@@ -48,7 +54,10 @@ function rebuild(table: string, definition: string, values: string): readonly st
   ];
 }
 
-/** Renames saved statuses and keys to the standard terms. The database no longer lists the operations, so adding one needs no migration. */
+/**
+ * Renames saved statuses and keys to the standard terms, and turns the fix of each error into a list.
+ * The database no longer lists the operations, so adding one needs no migration.
+ */
 export const standardTerms: Migration = {
   number: 7,
   name: 'standard terms',
@@ -71,6 +80,7 @@ export const standardTerms: Migration = {
       `id, cluster_id, operation, status, ${replaceIn('plan', planTerms)}, owner, started_at, finished_at,
   ${replaceIn('error', errorTerms)} FROM runs ORDER BY rowid`,
     ),
+    fixAsList('runs', 'error', '$.fix'),
     `CREATE UNIQUE INDEX runs_one_busy ON runs (cluster_id) WHERE status IN ('running', 'rolling-back')`,
     `CREATE INDEX runs_cluster ON runs (cluster_id, started_at)`,
     ...rebuild(
@@ -113,9 +123,11 @@ export const standardTerms: Migration = {
       `run_id, ${stepId}, ${phaseId}, position, node_id, title, ${status}, attempt, started_at, finished_at, undo_started_at,
   undo_finished_at, waiting_for, last_reason, output, ${replaceIn('error', errorTerms)}, state_before FROM run_steps`,
     ),
+    fixAsList('run_steps', 'error', '$.fix'),
     `CREATE INDEX run_steps_position ON run_steps (run_id, position)`,
     'DROP TRIGGER run_events_append_only',
     `UPDATE run_events SET body = ${replaceIn('body', eventTerms)} WHERE json_extract(body, '$.type') <> 'log' OR body LIKE '%hold-cluster%'`,
+    fixAsList('run_events', 'body', '$.error.fix'),
     `CREATE TRIGGER run_events_append_only BEFORE UPDATE ON run_events BEGIN
   SELECT RAISE(ABORT, 'run_events is append-only');
 END`,

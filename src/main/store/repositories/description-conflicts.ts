@@ -1,5 +1,6 @@
 import type { Cluster } from '../../../shared/model/cluster.ts';
 import { MusterError } from '../../../shared/model/error.ts';
+import { commandStep } from '../../../shared/model/fix.ts';
 import type { Node, NodeStatus } from '../../../shared/model/node.ts';
 import { isOccupied } from '../../../shared/rules/node-status.ts';
 
@@ -65,7 +66,10 @@ export function checkClusterEdit(existing: ExistingCluster, wanted: Cluster): vo
     'bad-input',
     `Cluster ${existing.name} runs ${existing.distribution}, the site file says ${wanted.distribution}. Muster cannot convert a cluster.`,
     {
-      fix: `To keep the cluster, set "distribution: ${existing.distribution}" in the site file. To replace it, run muster down ${existing.name} first.`,
+      fix: [
+        `To keep the cluster, set "distribution: ${existing.distribution}" in the site file.`,
+        commandStep('To remove it so that you can install a new one', 'down', existing.name),
+      ],
     },
   );
 }

@@ -1,5 +1,6 @@
 import { asc, eq } from 'drizzle-orm';
 import { findingSchema } from '../../../shared/model/finding.ts';
+import { redactFix } from '../../../shared/rules/redact-event.ts';
 import type { FindingStore } from '../../ports/stores.ts';
 import { type MusterDatabase, read, transact } from '../database.ts';
 import { readAll } from '../rows/parking.ts';
@@ -26,7 +27,7 @@ export function createFindingStore(db: MusterDatabase, options: FindingStoreOpti
               position,
               fact: options.redact(fact),
               subject: JSON.stringify(subject),
-              fix: JSON.stringify(fix.map(options.redact)),
+              fix: JSON.stringify(redactFix(fix, options.redact)),
             })
             .run();
         });

@@ -1,4 +1,5 @@
 import { MusterError } from '../../../shared/model/error.ts';
+import { commandStep } from '../../../shared/model/fix.ts';
 import type { MusterDatabase } from '../database.ts';
 import { parkedRows } from '../schema/system-tables.ts';
 import type { RawRow, RowReader } from './row-reader.ts';
@@ -27,7 +28,10 @@ export function readOne<T>(db: MusterDatabase, reader: RowReader<T>, row: RawRow
     'database-corrupt',
     `A row of the database cannot be read: ${where}, ${reading.reason}.`,
     {
-      fix: 'Run muster db verify for the whole list; put back a backup, or read the site file again to rewrite the row.',
+      fix: [
+        commandStep('To list all damaged rows', 'db verify'),
+        'Restore a backup, or load the site file again to rewrite the row.',
+      ],
     },
   );
 }

@@ -2,6 +2,7 @@ import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { MusterError } from '../../../shared/model/error.ts';
 import { type RunEvent, runEventSchema } from '../../../shared/model/event.ts';
+import { commandStep } from '../../../shared/model/fix.ts';
 import { type RunId, runIdSchema } from '../../../shared/model/ids.ts';
 import type { AppDeps } from '../deps.ts';
 import { lastLineOf } from './rotating-file.ts';
@@ -50,7 +51,11 @@ export async function requireNewest(deps: FileDeps, runId: RunId): Promise<void>
   if (ahead === null) return;
   const path = eventFile(deps, runId);
   throw new MusterError('database-corrupt', `Of run ${runId}, ${words(ahead)}.`, {
-    fix: `Put the whole database back: muster.db with its muster.db-wal, or a newer backup (muster db backup). To go on from the older one all the same, move ${path} away.`,
+    fix: [
+      'Restore the whole database: muster.db together with its muster.db-wal, or a newer backup.',
+      commandStep('To make a complete backup on the laptop that has the newer database', 'db backup', 'FILE'),
+      `To continue with the older database anyway, move ${path} to another directory.`,
+    ],
   });
 }
 

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { MusterError } from '../../../shared/model/error.ts';
+import { commandStep } from '../../../shared/model/fix.ts';
 import type { RunId } from '../../../shared/model/ids.ts';
 import type { AppDeps } from '../deps.ts';
 
@@ -11,6 +12,6 @@ import type { AppDeps } from '../deps.ts';
 export function runDirectory({ runsDirectory }: Pick<AppDeps, 'runsDirectory'>, runId: RunId): string {
   if (/^[A-Za-z0-9][\w-]*$/.test(runId)) return join(runsDirectory, runId);
   throw new MusterError('database-corrupt', `"${runId}" is no id of a run.`, {
-    fix: 'Run muster db verify; put back a backup of the database.',
+    fix: [commandStep('To find the damage', 'db verify'), 'Restore a backup of the database.'],
   });
 }

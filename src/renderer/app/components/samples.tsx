@@ -111,7 +111,7 @@ export const samples: readonly Sample[] = [
           <Note key={tone} tone={tone} mark={mark} title={words.noteTitle} tag="F-0412">
             <p className="say">{words.noteSay}</p>
             <DoThis steps={words.steps} />
-            <Fix of={{ fix: words.fix }} />
+            <Fix of={{ fix: [{ action: 'resume' }] }} />
           </Note>
         ))}
         <Note tone="ochre" mark="warns" title={words.noteTitle} folded onFold={noop} />

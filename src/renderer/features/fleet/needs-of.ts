@@ -3,7 +3,7 @@ import type { Cleanup } from '../../../shared/model/cleanup.ts';
 import type { WireError } from '../../../shared/model/error.ts';
 import type { RunId } from '../../../shared/model/ids.ts';
 import { needsPerson } from '../../../shared/model/run.ts';
-import { cleanupWords } from '../../../shared/rules/cleanup-text.ts';
+import { cleanupMessage } from '../../../shared/rules/cleanup-text.ts';
 import type { ClusterRow, FleetRows } from './fleet-rows.ts';
 
 /** Why somebody is needed, worst first. */
@@ -64,8 +64,7 @@ function keyNeed(nodes: readonly FleetNode[], siteName: string): Need {
 
 function cleanupNeed(cleanup: Cleanup): Need {
   const { nodeId, hostname, clusterName, runId } = cleanup;
-  const [message, fix] = cleanupWords(cleanup);
-  const error = { message, fix };
+  const error = { message: cleanupMessage(cleanup), fix: cleanup.fix };
   return { id: `cleanup ${nodeId}`, kind: 'cleanup', clusterName, hostname, runId, nodes: [], error };
 }
 

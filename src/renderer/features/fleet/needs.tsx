@@ -97,7 +97,7 @@ function OneNeed({
   return (
     <Note tone={tone} mark={mark} title={titleOf(need)}>
       <p className="say">{say[kind] ?? visible(error?.message ?? '')}</p>
-      <DoThis steps={error?.fix === undefined ? [] : [error.fix]} />
+      <DoThis steps={error?.fix} />
       {nodes.length === 0 ? null : (
         <button type="button" className="btn" onClick={() => onContact(nodes)}>
           {text.fleetTools.compare}

@@ -4,6 +4,7 @@ import type { Plan, PlannedPhase } from '../../../shared/model/plan.ts';
 import { operationInfo } from '../../../shared/operations/index.ts';
 import { limitText } from '../../../shared/rules/limit-text.ts';
 import { visible } from '../../../shared/rules/plain-text.ts';
+import { fixLines } from '../../../shared/words/fixes.ts';
 import { text } from '../../ui/text.ts';
 import { clockSpan } from '../../ui/time.ts';
 
@@ -87,7 +88,7 @@ export function planAsText(plan: Plan, { rows, wishes, hostOf }: TextOfPlan): st
   const findings = plan.findings
     .filter(({ severity }) => severity !== 'ok')
     .map(({ rule, subject, fact, why, fix }) =>
-      [`${rule} ${subject.name}: ${fact} ${why}`, ...fix].join('\n   '),
+      [`${rule} ${subject.name}: ${fact} ${why}`, ...fixLines(fix, 'cli')].join('\n   '),
     );
   // What hosts wrote may stand in findings and reasons: in the file nothing of it can hide or turn the text.
   return visible(`${[head, ...limit, ...phases, '', ...findings].join('\n')}\n`);

@@ -3,9 +3,9 @@ import type { RunSpans } from '../../../shared/contract/runs.ts';
 import type { WireError } from '../../../shared/model/error.ts';
 import type { NodeId } from '../../../shared/model/ids.ts';
 import type { RunStep } from '../../../shared/model/run.ts';
-import { cureInWindow } from '../../../shared/rules/cure-in-window.ts';
 import { limitText, NO_CHANGES_IN_LIMIT } from '../../../shared/rules/limit-text.ts';
 import { visible } from '../../../shared/rules/plain-text.ts';
+import { describeFix } from '../../../shared/words/fixes.ts';
 import type { RunView } from '../../stores/projections/run-projection.ts';
 import { Mark, type MarkName, type Tone } from '../../ui/mark.tsx';
 import { text } from '../../ui/text.ts';
@@ -175,7 +175,7 @@ function EndedBand({ run, appNow }: { run: RunView; appNow: number }) {
           <b>{status === 'needs-attention' ? text.run.needsAttention : text.run.stoppedAt}</b> {saidOf(error)}
         </>
       }
-      foot={error?.fix === undefined ? undefined : visible(cureInWindow(error.fix))}
+      foot={error?.fix === undefined ? undefined : visible(describeFix(error.fix, 'app'))}
     />
   );
 }

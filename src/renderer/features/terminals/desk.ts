@@ -163,7 +163,7 @@ export class Desk {
 
   /** Says why something is not done. */
   refuse({ message, fix }: { readonly message: string; readonly fix: string }): void {
-    this.state.setState({ error: { code: 'bad-input', message, fix, retryable: false } });
+    this.state.setState({ error: { code: 'bad-input', message, fix: [fix], retryable: false } });
   }
 
   /** Does what a person asked for; a click that reaches nobody is answered too. */

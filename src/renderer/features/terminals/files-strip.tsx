@@ -2,6 +2,7 @@ import { useState } from 'react';
 import { useStore } from 'zustand';
 import type { WireError } from '../../../shared/model/error.ts';
 import { visible } from '../../../shared/rules/plain-text.ts';
+import { describeFix } from '../../../shared/words/fixes.ts';
 import { Mark } from '../../ui/mark.tsx';
 import { text } from '../../ui/text.ts';
 import type { FileOnItsWay, Files } from './sending.ts';
@@ -121,7 +122,7 @@ function OnItsWay({ one, files }: RowProps) {
 }
 
 function errorText({ message, fix }: WireError): string {
-  return visible(`${message} ${fix ?? ''}`);
+  return visible(`${message} ${describeFix(fix, 'app')}`);
 }
 
 function sayOf({ status, done, file, beganMs, nowMs }: FileOnItsWay): string {

@@ -1,5 +1,6 @@
 import type { Terminal } from '../../../shared/contract/terminals.ts';
 import { visible } from '../../../shared/rules/plain-text.ts';
+import { describeFix } from '../../../shared/words/fixes.ts';
 import { text } from '../../ui/text.ts';
 import { useNow } from '../../ui/time.ts';
 import type { Desk } from './desk.ts';
@@ -40,7 +41,7 @@ function Lost({ terminal: { id, hostname, state }, desk }: PaneNoticeProps) {
         <span className="push" />
         {inSeconds === null ? null : <span className="mono">{words.tryIn(attempt, inSeconds)}</span>}
       </div>
-      <p className="say">{visible(`${error.message} ${error.fix ?? ''}`)}</p>
+      <p className="say">{visible(`${error.message} ${describeFix(error.fix, 'app')}`)}</p>
       {error.retryable ? <p className="small quiet">{words.shellGone}</p> : null}
       <div className="row">
         <button type="button" className="btn slim" onClick={() => desk.reconnect(id)}>

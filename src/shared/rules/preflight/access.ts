@@ -11,8 +11,8 @@ const reachable: Rule = {
     input.nodes.flatMap(({ node, facts, error }) => {
       if (facts !== null) return [];
       const seen = error === null ? 'no facts of this host' : error.message;
-      const fix = error?.fix ?? 'Check address, port, credential and jump host in the site file.';
-      return [{ ...block(seen, fix), subject: nodeSubject(node) }];
+      const fix = error?.fix ?? ['Check address, port, credential and jump host in the site file.'];
+      return [{ ...block(seen, ...fix), subject: nodeSubject(node) }];
     }),
 };
 

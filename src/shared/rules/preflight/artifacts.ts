@@ -1,3 +1,4 @@
+import { commandStep } from '../../model/fix.ts';
 import { bundleNeeds, unmetNeeds } from '../bundle-needs.ts';
 import { traitsOf } from '../distributions.ts';
 import type { Judgement, PreflightInput, Rule, Verdict } from './rule.ts';
@@ -12,9 +13,11 @@ const present: Rule = {
     if (input.bundle !== null) return [];
     const { bundlePath } = input.cluster;
     const seen = bundlePath === null ? 'no bundle is named' : `no usable bundle in ${bundlePath}`;
-    const fix =
-      'Name the directory with the artifacts as "bundle" in the site file and check it with: muster bundle verify DIRECTORY';
-    return [{ ...block(seen, fix), subject: clusterSubject(input) }];
+    const fix = [
+      'Set "bundle" in the site file to the directory with the artifacts.',
+      commandStep('To check the directory', 'bundle verify', 'DIRECTORY'),
+    ];
+    return [{ ...block(seen, ...fix), subject: clusterSubject(input) }];
   },
 };
 

@@ -1,5 +1,6 @@
 import type { Cluster } from '../../model/cluster.ts';
 import type { Finding } from '../../model/finding.ts';
+import { commandStep, type Fix } from '../../model/fix.ts';
 import type { Node } from '../../model/node.ts';
 import { traitsOf } from '../distributions.ts';
 import { block, findingOf, nodeSubject, type Rule, type Verdict, warn } from './rule.ts';
@@ -62,11 +63,13 @@ function runningText(installed: string, running: string | null): string {
   return running === installed ? ' and running' : `, but ${running} is running`;
 }
 
-function versionFixes(installed: string, cluster: Cluster, running: string | null): readonly string[] {
+function versionFixes(installed: string, cluster: Cluster, running: string | null): Fix {
   const present = running ?? installed;
   const back = `To keep this version, set "version: ${present}" in the site file.`;
-  const unfinished = 'If the installation never finished, run muster rollback, then install the new version.';
-  if (present === installed) return [back, unfinished];
+  if (present === installed) {
+    const purpose = 'To roll back an unfinished installation before you install the new version';
+    return [back, { action: 'rollback', purpose }];
+  }
   return [
     `The next restart starts ${installed} on this node alone. Reinstall the ${present} binary, or finish the upgrade by hand: servers first, one at a time.`,
     ...(cluster.version === present ? [] : [back]),
@@ -130,7 +133,7 @@ function verdictOn({ setting, actual, desired, kind }: SettingDifference, cluste
     case 'secret':
       return block(
         `${setting} on the host differs from the one saved in Muster (values are not shown)`,
-        'To keep the one on the host, save it in Muster: muster secret set.',
+        commandStep('To keep the value on the host and save it in Muster', 'secret set', 'KIND', 'NAME'),
         change,
       );
     case 'unreadable':

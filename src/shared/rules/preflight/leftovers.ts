@@ -1,4 +1,5 @@
 import type { InstalledDistribution } from '../../model/facts.ts';
+import { commandStep } from '../../model/fix.ts';
 import { traitsOf } from '../distributions.ts';
 import type { PreflightInput, Rule, SeenNode, Verdict } from './rule.ts';
 import { block, hostRule, isOwnInstall, isResidue, warn } from './rule.ts';
@@ -38,7 +39,8 @@ function judgeLeftovers(seen: SeenNode, input: PreflightInput): Verdict | null {
   ) {
     return block(
       `${grave.map(describe).join(', ')} was installed by Muster, but not from this database`,
-      'If the cluster is in use, work from the laptop that installed it, or restore its backup here (muster db backup).',
+      'If the cluster is in use, work from the laptop that installed it, or restore a backup of its database here.',
+      commandStep('To make that backup on the other laptop', 'db backup', 'FILE'),
       ...grave.map(fixFor),
     );
   }

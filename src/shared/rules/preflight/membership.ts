@@ -1,6 +1,7 @@
 import type { Cluster, Distribution } from '../../model/cluster.ts';
 import type { HostFacts } from '../../model/facts.ts';
 import type { Finding } from '../../model/finding.ts';
+import { commandStep, type Fix } from '../../model/fix.ts';
 import { traitsOf } from '../distributions.ts';
 import { type AskedHost, clusterDataOf, existingClusters, type FoundCluster } from '../existing-cluster.ts';
 import type { PreflightInput, Rule, SeenNode, Verdict } from './rule.ts';
@@ -34,7 +35,8 @@ export function severalClusters(distribution: Distribution, hosts: readonly Aske
   return block(
     `the hosts belong to ${clusters.length} different clusters: ${clusters.map(membersText).join('; ')}`,
     'Find out which cluster is in use: run "kubectl get nodes" on a server of each.',
-    `On the hosts of the other cluster, run ${scripts}. This deletes its data. Then run muster up: these hosts join the remaining cluster.`,
+    `On the hosts of the other cluster, run ${scripts}. This deletes its data.`,
+    commandStep('To join these hosts to the remaining cluster', 'up', 'site.yaml'),
   );
 }
 
@@ -46,7 +48,7 @@ function initialServerIsNew(initial: SeenNode, found: FoundCluster, input: Prefl
     return block(
       `${membersText(found)} ${found.agents.length === 1 ? 'belongs' : 'belong'} to a cluster, but no server has its data`,
       'If the disk of a server is not mounted, mount it and start again.',
-      giveUpText(name),
+      ...replaceClusterFix(name),
     );
   }
   const isRunning = seenNodes(input).some(
@@ -76,8 +78,11 @@ function isBootstrapping({ node: initial }: SeenNode, { cluster, nodes }: Prefli
   );
 }
 
-function giveUpText(cluster: string): string {
-  return `To give up the old cluster and install a new one, run: muster down ${cluster}. Then start again.`;
+function replaceClusterFix(cluster: string): Fix {
+  return [
+    commandStep('To remove the old cluster instead', 'down', cluster),
+    'Then start again to install a new one.',
+  ];
 }
 
 function judgeMembership(input: PreflightInput): Verdict | null {
@@ -96,7 +101,7 @@ function judgeMembership(input: PreflightInput): Verdict | null {
   return block(
     `${cluster.name} was installed here, but no server has its data`,
     'If a disk is not mounted, mount it and start again.',
-    giveUpText(cluster.name),
+    ...replaceClusterFix(cluster.name),
   );
 }
 
@@ -134,7 +139,7 @@ export function judgeSpareHosts(input: PreflightInput, hosts: readonly AskedSpar
     const verdict = block(
       `${name} would be created, but a cluster exists on hosts without a role: ${someNames(servers)}`,
       `If that cluster is ${name}, add these hosts to its servers.`,
-      `If it is another cluster, run muster up with: --new-cluster ${name}`,
+      commandStep('If it is another cluster', 'up', 'site.yaml', '--new-cluster', name),
     );
     return findingOf(newCluster, { ...verdict, subject });
   }
@@ -157,7 +162,12 @@ export function mayExist(name: string, hosts: readonly string[]): Verdict {
   return block(
     `${name} would be created, but ${hosts.join(', ')} cannot be asked and may run it already`,
     `If ${name} exists, start one of its servers, then start again.`,
-    `If it does not exist, create it: muster resume ${name} --new-cluster ${name}`,
+    {
+      action: 'resume',
+      target: name,
+      args: ['--new-cluster', name],
+      purpose: 'To create it if it does not exist',
+    },
   );
 }
 
@@ -170,7 +180,13 @@ export function replacedCluster({ name, dataDir }: Cluster, server: string): Fin
   const verdict = block(
     `${server} no longer runs the installed cluster ${name}: its certificate authority has changed`,
     `Check that the disk with ${dataDir} is mounted on ${server}. If it is not, stop the service, mount the disk and start the service again.`,
-    `If you replaced the cluster or its certificate authority on purpose, run muster up with: --new-cluster ${name}`,
+    commandStep(
+      'If you replaced the cluster or its certificate authority on purpose',
+      'up',
+      'site.yaml',
+      '--new-cluster',
+      name,
+    ),
   );
   return findingOf(rule, { ...verdict, subject: { kind: 'cluster', name } });
 }

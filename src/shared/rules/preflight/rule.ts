@@ -3,6 +3,7 @@ import type { Cluster } from '../../model/cluster.ts';
 import type { WireError } from '../../model/error.ts';
 import type { HostFacts, InstalledDistribution } from '../../model/facts.ts';
 import type { Finding, FindingSubject, Severity } from '../../model/finding.ts';
+import type { Fix } from '../../model/fix.ts';
 import type { Node } from '../../model/node.ts';
 
 /** A node and what was seen of it: facts, or why there are none. */
@@ -32,8 +33,7 @@ export interface Verdict {
   readonly severity: Exclude<Severity, 'ok'>;
   /** What was seen, one clause with the value. */
   readonly seen: string;
-  /** What to do, in order. */
-  readonly fix: readonly string[];
+  readonly fix: Fix;
 }
 
 /** A verdict and whom it concerns. */
@@ -89,11 +89,11 @@ export function clusterSubject(input: PreflightInput): FindingSubject {
   return { kind: 'cluster', name: input.cluster.name };
 }
 
-export function block(seen: string, ...fix: readonly string[]): Verdict {
+export function block(seen: string, ...fix: Fix): Verdict {
   return { severity: 'block', seen, fix };
 }
 
-export function warn(seen: string, ...fix: readonly string[]): Verdict {
+export function warn(seen: string, ...fix: Fix): Verdict {
   return { severity: 'warn', seen, fix };
 }
 
@@ -125,5 +125,5 @@ export function isResidue({ version, units, paths }: InstalledDistribution): boo
 /** Turns a judgement of a rule into a finding. */
 export function findingOf(rule: Pick<Rule, 'number' | 'why'>, judgement: Judgement): Finding {
   const { severity, subject, seen, fix } = judgement;
-  return { rule: rule.number, severity, subject, fact: seen, why: rule.why, fix: [...fix] };
+  return { rule: rule.number, severity, subject, fact: seen, why: rule.why, fix };
 }

@@ -22,7 +22,7 @@ describe('a move', () => {
     expect(moveRefusal(cluster(), { before, after })).toEqual({
       says: 'a1 is active as agent of edge.',
       why: 'Muster has no operation yet that takes a member out.',
-      fix: 'Leave it there, or take the whole cluster down first (Uninstall on its plan, or muster down).',
+      fix: 'Leave it there, or remove the whole cluster first: select "Uninstall" on its plan.',
     });
     const asServer = movedTo(before, ids('a1'), 'server');
     expect(moveRefusal(cluster(), { before, after: asServer })?.why).toContain('makes a server of a member');

@@ -107,7 +107,7 @@ describe('judgePreflight', () => {
     const error = {
       code: 'host-unreachable' as const,
       message: 'server-2 does not answer.',
-      fix: 'Switch it on.',
+      fix: ['Switch it on.'],
       retryable: true,
     };
     const silent = { ...goodHost(2), facts: null, error };

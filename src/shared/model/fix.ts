@@ -1,0 +1,58 @@
+import { z } from 'zod';
+
+/** Commands that a fix can name besides `resume` and `rollback`. They are saved with errors, so renaming one needs a migration. */
+const fixCommandSchema = z.enum([
+  'bundle trust',
+  'bundle verify',
+  'db backup',
+  'db verify',
+  'down',
+  'plan',
+  'runs',
+  'secret set',
+  'serve',
+  'show',
+  'status',
+  'unlock',
+  'up',
+  'vault passphrase set',
+]);
+export type FixCommand = z.infer<typeof fixCommandSchema>;
+
+/** The words after the command, such as `['edge', '--without', 's3']`. */
+const argsSchema = z.array(z.string()).readonly().optional();
+
+/**
+ * Something that the user does with Muster itself. Each front end says how (`words/fixes.ts`).
+ * `purpose` starts that sentence and has no final punctuation: "To find the damage", "If the cluster is lost".
+ */
+const fixActionSchema = z.discriminatedUnion('action', [
+  z.object({
+    action: z.enum(['resume', 'rollback']),
+    /** A run id or a cluster name. */
+    target: z.string().optional(),
+    args: argsSchema,
+    purpose: z.string().optional(),
+  }),
+  z.object({
+    action: z.literal('command'),
+    command: fixCommandSchema,
+    args: argsSchema,
+    purpose: z.string(),
+  }),
+  z.object({ action: z.literal('unlock-vault') }),
+]);
+export type FixAction = z.infer<typeof fixActionSchema>;
+
+/** An action, or an instruction in full sentences. An instruction never names a Muster command, because the app could not adapt it. */
+const fixStepSchema = z.union([z.string(), fixActionSchema]);
+export type FixStep = z.infer<typeof fixStepSchema>;
+
+/** What the user can do about an error or a finding, in order. */
+export const fixSchema = z.array(fixStepSchema).readonly();
+export type Fix = z.infer<typeof fixSchema>;
+
+/** The step that runs `muster COMMAND ARGS…`. */
+export function commandStep(purpose: string, command: FixCommand, ...args: readonly string[]) {
+  return { action: 'command', command, args, purpose } as const satisfies FixAction;
+}

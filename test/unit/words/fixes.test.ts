@@ -1,0 +1,107 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { MusterError, toWireError, wireErrorSchema } from '../../../src/shared/model/error.ts';
+import { commandStep, type FixStep } from '../../../src/shared/model/fix.ts';
+import { redactFix } from '../../../src/shared/rules/redact-event.ts';
+import { describeFix, fixLines } from '../../../src/shared/words/fixes.ts';
+
+const cases: readonly [step: FixStep, cli: string, app: string][] = [
+  ['Plug the cable in.', 'Plug the cable in.', 'Plug the cable in.'],
+  [
+    { action: 'resume', target: 'edge' },
+    'To continue, run `muster resume edge`.',
+    'To continue, select "Resume…" on the run screen.',
+  ],
+  [
+    { action: 'rollback' },
+    'To roll back the run, run `muster rollback`.',
+    'To roll back the run, select "Roll back…" on the run screen.',
+  ],
+  [
+    { action: 'rollback', target: 'run-1', args: ['--only-failed'], purpose: 'To remove s3' },
+    'To remove s3, run `muster rollback run-1 --only-failed`.',
+    'To remove s3, select "Roll back…" on the run screen (command line: `muster rollback run-1 --only-failed`).',
+  ],
+  [
+    { action: 'unlock-vault' },
+    'Run the command again in a terminal, and enter the passphrase when asked.',
+    'Select "Secrets" at the bottom of the window and enter the passphrase.',
+  ],
+  [
+    commandStep('To set one', 'vault passphrase set'),
+    'To set one, run `muster vault passphrase set`.',
+    'To set one, select "Secrets" at the bottom of the window.',
+  ],
+  [
+    commandStep('To remove the cluster', 'down', 'edge'),
+    'To remove the cluster, run `muster down edge`.',
+    'To remove the cluster, close Muster and run `muster down edge` in a terminal.',
+  ],
+  [
+    commandStep('To find the damage', 'db verify'),
+    'To find the damage, run `muster db verify`.',
+    'To find the damage, run `muster db verify` in a terminal.',
+  ],
+];
+const everyStep = cases.map(([step]) => step);
+
+describe('the text of a fix', () => {
+  it.each(cases)(
+    'names the command in the CLI, and the button or terminal in the app: %j',
+    (step, cli, app) => {
+      expect(fixLines([step], 'cli')).toEqual([cli]);
+      expect(fixLines([step], 'app')).toEqual([app]);
+    },
+  );
+
+  it('joins the steps in order, and is empty without a fix', () => {
+    expect(describeFix(['Start s1.', { action: 'resume' }], 'cli')).toBe(
+      'Start s1. To continue, run `muster resume`.',
+    );
+    expect(describeFix(undefined, 'app')).toBe('');
+  });
+
+  it('is used by every screen: none shows the steps of an error directly', () => {
+    const renderer = join(import.meta.dirname, '../../../src/renderer');
+    const screens = readdirSync(renderer, { recursive: true, encoding: 'utf8' }).filter((path) =>
+      path.endsWith('.tsx'),
+    );
+    expect(screens.length).toBeGreaterThan(20);
+    // Passing it as a prop is fine: `DoThis` in ui/parts.tsx renders it.
+    const raw = screens.filter((path) =>
+      /(?<!=)\{(error|live\.error|failure)\??\.fix\b/.test(readFileSync(join(renderer, path), 'utf8')),
+    );
+    expect(raw).toEqual([]);
+  });
+});
+
+describe('the fix of an error', () => {
+  it('becomes a list when it is given as a string, and is left out when it is empty', () => {
+    expect(new MusterError('sudo', 'No sudo.', { fix: 'Allow it.' }).fix).toEqual(['Allow it.']);
+    expect(toWireError(new MusterError('sudo', 'No sudo.', { fix: [] }))).not.toHaveProperty('fix');
+  });
+
+  it('keeps its actions when it is saved and read again', () => {
+    const saved = JSON.stringify(toWireError(new MusterError('sudo', 'No sudo.', { fix: everyStep })));
+    expect(wireErrorSchema.parse(JSON.parse(saved)).fix).toEqual(everyStep);
+  });
+
+  it('is redacted in every text, but keeps the names of actions and commands', () => {
+    const fix = redactFix(
+      [
+        'a',
+        { action: 'resume', target: 'b', args: ['c'], purpose: 'd' },
+        commandStep('e', 'down', 'f'),
+        { action: 'unlock-vault' },
+      ],
+      () => '*',
+    );
+    expect(fix).toEqual([
+      '*',
+      { action: 'resume', target: '*', args: ['*'], purpose: '*' },
+      commandStep('*', 'down', '*'),
+      { action: 'unlock-vault' },
+    ]);
+  });
+});
