@@ -1,7 +1,6 @@
 import { Argument, Command, CommanderError, InvalidArgumentError, Option } from 'commander';
 import type { RollbackLimit } from '../../shared/model/rollback.ts';
 import { type ResumeChangeName, resumeChangeNameSchema } from '../../shared/model/run.ts';
-import { commandLine } from '../../shared/words/fixes.ts';
 import { type StoredSecretKind, storedSecretKinds } from '../use-cases/stored-secrets.ts';
 import {
   type CommandContext,
@@ -230,7 +229,7 @@ interface RollbackOptions {
 }
 
 function addRollbackCommand(program: Command, run: Run): void {
-  const continueRollback = program
+  const rollbackCommand = program
     .command('rollback [run-or-cluster]')
     .description('roll back what a run changed; shows the list and asks first')
     .addOption(
@@ -241,7 +240,7 @@ function addRollbackCommand(program: Command, run: Run): void {
     .option('--to <phase>', 'what came after that phase; the phase itself stays')
     .option('--dry-run', 'look at the hosts and tell; changes nothing', false)
     .option('--yes <name>', "the cluster's name, typed here instead of at the question");
-  addWithoutOption(continueRollback).action(
+  addWithoutOption(rollbackCommand).action(
     (what: string | undefined, { onlyFailed, to, dryRun, yes, without }: RollbackOptions) => {
       const all: RollbackLimit = onlyFailed ? { kind: 'only-failed' } : { kind: 'all' };
       const limit: RollbackLimit = to === undefined ? all : { kind: 'to', phaseId: to };

@@ -1,7 +1,7 @@
 import { useEffect, useState } from 'react';
 import type { About } from '../../shared/contract/app.ts';
+import { text } from '../../shared/words/text.ts';
 import type { Connection } from '../api/connection.ts';
-import { text } from '../ui/text.ts';
 import { useConnection } from './use-connection.ts';
 import './about-page.css';
 

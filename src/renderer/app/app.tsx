@@ -1,6 +1,7 @@
 import { useEffect, useState } from 'react';
 import { useStore } from 'zustand';
 import type { ClusterId } from '../../shared/model/ids.ts';
+import { text } from '../../shared/words/text.ts';
 import type { Connection } from '../api/connection.ts';
 import type { ReadableFile } from '../features/site-file/read-text.ts';
 import type { Files } from '../features/terminals/sending.ts';
@@ -8,7 +9,6 @@ import type { FleetStore } from '../stores/projections/fleet-store.ts';
 import type { TopologyStore } from '../stores/view/topology-store.ts';
 import type { ViewStore } from '../stores/view/view-store.ts';
 import { DoThis, Note } from '../ui/parts.tsx';
-import { text } from '../ui/text.ts';
 import { doFix } from './do-fix.ts';
 import { chooseFiles } from './file-drop.tsx';
 import type { FleetAsk } from './fleet-asks.tsx';

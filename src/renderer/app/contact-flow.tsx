@@ -5,13 +5,13 @@ import { toWireError, type WireError } from '../../shared/model/error.ts';
 import { withPort } from '../../shared/model/host-key.ts';
 import type { NodeId } from '../../shared/model/ids.ts';
 import { sshAddressOf } from '../../shared/model/node.ts';
+import { text } from '../../shared/words/text.ts';
 import type { Client, OpenStream } from '../api/client.ts';
 import type { Connection } from '../api/connection.ts';
 import { ContactDialog } from '../features/contact/contact-dialog.tsx';
 import { askedAgain, isKnown, type MetHost, notMet, testEnded } from '../features/contact/meeting.ts';
 import { wayTo } from '../features/contact/way.ts';
 import { readText } from '../features/site-file/read-text.ts';
-import { text } from '../ui/text.ts';
 import { chooseFiles } from './file-drop.tsx';
 import { notConnected, useConnection } from './use-connection.ts';
 

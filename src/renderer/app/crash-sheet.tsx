@@ -1,6 +1,6 @@
 import { Component, type ReactNode } from 'react';
+import { text } from '../../shared/words/text.ts';
 import { Note } from '../ui/parts.tsx';
-import { text } from '../ui/text.ts';
 
 /** Catches a defect of the screens. The app behind them is another process and goes on. */
 export class CrashSheet extends Component<

@@ -1,5 +1,5 @@
 import { useEffect, useRef, useState } from 'react';
-import { text } from '../ui/text.ts';
+import { text } from '../../shared/words/text.ts';
 import { isDialogOpen } from '../ui/typing.ts';
 
 /** Asks the person for files by the browser's own dialog. */

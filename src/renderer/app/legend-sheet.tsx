@@ -1,7 +1,7 @@
+import { text } from '../../shared/words/text.ts';
 import { Dialog } from '../ui/dialog.tsx';
 import { Mark, markNames, Pennant } from '../ui/mark.tsx';
 import { Stamp } from '../ui/parts.tsx';
-import { text } from '../ui/text.ts';
 import './legend-sheet.css';
 
 const inks = ['ink', 'green', 'blue', 'ochre', 'red', 'plum'] as const;

@@ -2,8 +2,8 @@ import type { FleetSnapshot } from '../../shared/contract/fleet.ts';
 import type { ClusterId, RunId } from '../../shared/model/ids.ts';
 import { isBusy, needsPerson, type RunStatus } from '../../shared/model/run.ts';
 import { oneLine } from '../../shared/rules/plain-text.ts';
+import { text } from '../../shared/words/text.ts';
 import type { ShownRun } from '../stores/view/view-store.ts';
-import { text } from '../ui/text.ts';
 import type { Route } from './route.ts';
 
 /** The title of the window or tab: how the run that is shown stands, else what needs a person, else what is under way. Plain text. */

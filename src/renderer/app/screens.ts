@@ -1,8 +1,8 @@
 import type { FleetSnapshot } from '../../shared/contract/fleet.ts';
 import type { ClusterId } from '../../shared/model/ids.ts';
 import { isBusy } from '../../shared/model/run.ts';
+import { text } from '../../shared/words/text.ts';
 import type { ShownRun } from '../stores/view/view-store.ts';
-import { text } from '../ui/text.ts';
 import type { Route } from './route.ts';
 
 /** A screen that can be gone to now, and where it is. */

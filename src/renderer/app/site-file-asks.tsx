@@ -1,11 +1,11 @@
 import { useState } from 'react';
 import type { WireError } from '../../shared/model/error.ts';
 import type { SiteId } from '../../shared/model/ids.ts';
+import { text } from '../../shared/words/text.ts';
 import type { Connection } from '../api/connection.ts';
 import type { ReadableFile } from '../features/site-file/read-text.ts';
 import { ErrorNote } from '../ui/error-note.tsx';
 import { Question } from '../ui/question.tsx';
-import { text } from '../ui/text.ts';
 import { FileDrop } from './file-drop.tsx';
 import { SecretsFlow } from './secrets-flow.tsx';
 import { SiteFileFlow } from './site-file-flow.tsx';

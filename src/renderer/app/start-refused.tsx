@@ -1,7 +1,7 @@
 import type { WireError } from '../../shared/model/error.ts';
+import { text } from '../../shared/words/text.ts';
 import { ErrorNote } from '../ui/error-note.tsx';
 import { Question } from '../ui/question.tsx';
-import { text } from '../ui/text.ts';
 
 export interface StartRefusedProps {
   readonly clusterName: string;

@@ -1,8 +1,8 @@
 import { useStore } from 'zustand';
 import type { FleetSnapshot } from '../../shared/contract/fleet.ts';
 import { isBusy } from '../../shared/model/run.ts';
+import { text } from '../../shared/words/text.ts';
 import { type ShownRun, themes, type ViewStore } from '../stores/view/view-store.ts';
-import { text } from '../ui/text.ts';
 import { askForNotices, useNoticeState } from './notices.ts';
 import { hashOf, type Route } from './route.ts';
 import { type ScreenLink, whereOf } from './screens.ts';

@@ -2,9 +2,9 @@ import { useEffect, useState, useSyncExternalStore } from 'react';
 import type { About } from '../../shared/contract/app.ts';
 import { toWireError, type WireError } from '../../shared/model/error.ts';
 import type { RunId } from '../../shared/model/ids.ts';
+import { text } from '../../shared/words/text.ts';
 import type { Connection, ConnectionState } from '../api/connection.ts';
 import { type FollowedRun, followRun } from '../stores/projections/run-store.ts';
-import { text } from '../ui/text.ts';
 import { useShown } from '../ui/use-shown.ts';
 
 /** What a person is told whose click reaches nobody. */

@@ -1,7 +1,7 @@
 import type { WireError } from '../../shared/model/error.ts';
 import { visible } from '../../shared/rules/plain-text.ts';
+import { text } from '../../shared/words/text.ts';
 import { DoThis, Note } from './parts.tsx';
-import { text } from './text.ts';
 
 /** What was not done and what to do about it; nothing where there is no error. */
 export function ErrorNote({

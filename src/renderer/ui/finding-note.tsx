@@ -1,8 +1,8 @@
 import type { ReactNode } from 'react';
 import type { Finding } from '../../shared/model/finding.ts';
 import { visible } from '../../shared/rules/plain-text.ts';
+import { text } from '../../shared/words/text.ts';
 import { DoThis, Note, type NoteProps } from './parts.tsx';
-import { text } from './text.ts';
 
 /** Names in the head of a note; more are counted. */
 const NAME_LIMIT = 4;

@@ -1,5 +1,5 @@
 import type { QuickFix } from '../../shared/rules/fix.ts';
-import { text } from './text.ts';
+import { text } from '../../shared/words/text.ts';
 
 export interface FixItProps {
   /** Null where the window can do nothing about it. */

@@ -1,6 +1,6 @@
 import { useState } from 'react';
+import { text } from '../../shared/words/text.ts';
 import { Mark } from './mark.tsx';
-import { text } from './text.ts';
 import { moment, wordSpan } from './time.ts';
 
 /** What is said at once is not worth a word; after this long a wait is named, milliseconds. */

@@ -1,6 +1,6 @@
 import type { FleetNode } from '../../shared/contract/fleet.ts';
 import { visible } from '../../shared/rules/plain-text.ts';
-import { text } from './text.ts';
+import { text } from '../../shared/words/text.ts';
 
 /** What a host has, in the few letters a card or a row has room for; whole GiB. */
 export function hostSize(facts: FleetNode['facts']): string {

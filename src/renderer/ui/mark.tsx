@@ -1,5 +1,5 @@
 import type { ReactNode } from 'react';
-import { text } from './text.ts';
+import { text } from '../../shared/words/text.ts';
 
 /** Every state the app can draw. The silhouette says it first, the letter second, the colour third. */
 export const markNames = [

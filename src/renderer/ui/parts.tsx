@@ -2,8 +2,8 @@ import type { ReactNode } from 'react';
 import type { FixStep } from '../../shared/model/fix.ts';
 import { visible } from '../../shared/rules/plain-text.ts';
 import { describeFix, fixLines } from '../../shared/words/fixes.ts';
+import { text } from '../../shared/words/text.ts';
 import { Mark, type MarkName, type Tone } from './mark.tsx';
-import { text } from './text.ts';
 
 /** A fact with a time; never used for what can still change. */
 export function Stamp({ tone, children }: { tone: Tone; children: ReactNode }) {

@@ -1,4 +1,4 @@
-import { text } from './text.ts';
+import { text } from '../../shared/words/text.ts';
 import './terminal-button.css';
 
 export interface TerminalButtonProps {

@@ -1,6 +1,6 @@
 import type { FleetSnapshot } from '../../../shared/contract/fleet.ts';
+import { text } from '../../../shared/words/text.ts';
 import { withWay } from '../../features/contact/way.ts';
-import { text } from '../../ui/text.ts';
 import type { FleetAsk } from '../fleet-asks.tsx';
 import type { Action } from './action.ts';
 

@@ -1,6 +1,6 @@
 import type { OperationId } from '../../../shared/operations/index.ts';
 import { operationList } from '../../../shared/operations/index.ts';
-import { text } from '../../ui/text.ts';
+import { text } from '../../../shared/words/text.ts';
 import type { Action } from './action.ts';
 
 export interface PlanActionsRequest {

@@ -1,12 +1,12 @@
 import type { RunSnapshot } from '../../../shared/contract/runs.ts';
 import { type ReportFormat, reportFormatSchema } from '../../../shared/model/report.ts';
 import { isBusy, type RunStep } from '../../../shared/model/run.ts';
+import { text } from '../../../shared/words/text.ts';
 import { stepMark } from '../../features/run/matrix.ts';
 import { nextNeedy } from '../../features/run/needs.ts';
 import { isResumable } from '../../features/run/run-head.tsx';
 import { mayGoBack } from '../../features/run/way-back.ts';
 import type { SelectedCell, ViewStore } from '../../stores/view/view-store.ts';
-import { text } from '../../ui/text.ts';
 import type { Action } from './action.ts';
 
 export interface RunActionsRequest {

@@ -1,7 +1,7 @@
 import type { FleetCluster, FleetNode, FleetSnapshot } from '../../../shared/contract/fleet.ts';
 import type { ClusterId, NodeId } from '../../../shared/model/ids.ts';
+import { text } from '../../../shared/words/text.ts';
 import { themes, type ViewStore } from '../../stores/view/view-store.ts';
-import { text } from '../../ui/text.ts';
 import { askForNotices, noticeState } from '../notices.ts';
 import { go, goToTerminal } from '../route.ts';
 import type { ScreenLink } from '../screens.ts';

@@ -1,9 +1,9 @@
 import type { Terminal } from '../../../shared/contract/terminals.ts';
 import type { NodeId, TerminalId } from '../../../shared/model/ids.ts';
+import { text } from '../../../shared/words/text.ts';
 import type { TerminalAction } from '../../features/terminals/keys.ts';
 import { terminalsOf } from '../../stores/view/terminal-layout.ts';
 import { shownTab, type TerminalsState } from '../../stores/view/terminals-store.ts';
-import { text } from '../../ui/text.ts';
 import type { Action } from './action.ts';
 
 export interface TerminalActionsRequest {

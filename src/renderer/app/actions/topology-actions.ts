@@ -1,8 +1,8 @@
 import type { Template } from '../../../shared/model/template.ts';
 import { builtInTemplates } from '../../../shared/rules/placing/template.ts';
+import { text } from '../../../shared/words/text.ts';
 import type { Move } from '../../features/topology/moves.ts';
 import { redo, type TopologyStore, undo, zones } from '../../stores/view/topology-store.ts';
-import { text } from '../../ui/text.ts';
 import type { Action } from './action.ts';
 
 export interface TopologyActionsRequest {

@@ -1,7 +1,7 @@
 import { useState } from 'react';
+import { text } from '../../../shared/words/text.ts';
 import { themes } from '../../stores/view/view-store.ts';
 import { Dialog } from '../../ui/dialog.tsx';
-import { text } from '../../ui/text.ts';
 import { samples } from './samples.tsx';
 import './components.css';
 

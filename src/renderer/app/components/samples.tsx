@@ -1,8 +1,8 @@
 import type { ReactNode } from 'react';
+import { text } from '../../../shared/words/text.ts';
 import { Fresh } from '../../ui/fresh.tsx';
 import { Mark, type MarkName, markNames, Pennant, type Tone } from '../../ui/mark.tsx';
 import { DoThis, Fix, Note, Stamp } from '../../ui/parts.tsx';
-import { text } from '../../ui/text.ts';
 
 /** A component and a drawing of all its states. */
 export interface Sample {

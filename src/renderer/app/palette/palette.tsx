@@ -1,6 +1,6 @@
 import { type KeyboardEvent, useEffect, useId, useRef, useState } from 'react';
+import { text } from '../../../shared/words/text.ts';
 import { Mark } from '../../ui/mark.tsx';
-import { text } from '../../ui/text.ts';
 import type { Action, ActionRegistry } from '../actions/action.ts';
 import { findActions } from './find-actions.ts';
 import './palette.css';

@@ -6,10 +6,10 @@ import { oneLine } from '../../../shared/rules/plain-text.ts';
 import { blockingSkewMs, warningSkewMs } from '../../../shared/rules/preflight/clocks.ts';
 import { seconds } from '../../../shared/rules/preflight/units.ts';
 import { toleranceOf } from '../../../shared/rules/quorum.ts';
+import { text } from '../../../shared/words/text.ts';
 import type { FileOnItsWay } from '../../features/terminals/sending.ts';
 import { sizeText } from '../../features/terminals/sizes.ts';
 import type { MarkName } from '../../ui/mark.tsx';
-import { text } from '../../ui/text.ts';
 import { moment } from '../../ui/time.ts';
 
 /** A fixed cell at the foot of every screen: quiet when well, with a mark when not. */

@@ -2,10 +2,10 @@ import { useStore } from 'zustand';
 import type { FleetSnapshot } from '../../../shared/contract/fleet.ts';
 import type { VaultStatus } from '../../../shared/contract/vault.ts';
 import type { ClusterId } from '../../../shared/model/ids.ts';
+import { text } from '../../../shared/words/text.ts';
 import type { Files } from '../../features/terminals/sending.ts';
 import type { Live } from '../../stores/projections/live.ts';
 import { Mark } from '../../ui/mark.tsx';
-import { text } from '../../ui/text.ts';
 import { stripCells } from './strip-cells.ts';
 import './strip.css';
 

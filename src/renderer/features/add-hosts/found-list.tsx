@@ -1,6 +1,6 @@
 import { useVirtualizer } from '@tanstack/react-virtual';
 import { useRef } from 'react';
-import { text } from '../../ui/text.ts';
+import { text } from '../../../shared/words/text.ts';
 import type { FoundHost } from './scanning.ts';
 
 /** Height of a row, px. */

@@ -2,8 +2,8 @@ import { useVirtualizer } from '@tanstack/react-virtual';
 import { useRef } from 'react';
 import type { HostLine } from '../../../shared/rules/host-lines.ts';
 import { oneLine } from '../../../shared/rules/plain-text.ts';
+import { text } from '../../../shared/words/text.ts';
 import { Mark } from '../../ui/mark.tsx';
-import { text } from '../../ui/text.ts';
 
 /** Least height of a row, px; one that says why it is no host takes the lines it needs. */
 const ROW = 30;

@@ -9,11 +9,11 @@ import { isFullPath } from '../../../shared/rules/laptop-paths.ts';
 import { plainNameProblem } from '../../../shared/rules/names.ts';
 import { visible } from '../../../shared/rules/plain-text.ts';
 import { versionProblem } from '../../../shared/rules/versions.ts';
+import { text } from '../../../shared/words/text.ts';
 import { Dialog } from '../../ui/dialog.tsx';
 import { DialogFoot } from '../../ui/dialog-foot.tsx';
 import { ErrorNote } from '../../ui/error-note.tsx';
 import { Choice, Field } from '../../ui/field.tsx';
-import { text } from '../../ui/text.ts';
 
 export interface NewClusterDialogProps {
   readonly sites: readonly Site[];

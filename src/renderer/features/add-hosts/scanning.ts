@@ -2,7 +2,7 @@ import type { ScanItem, ScanRequest } from '../../../shared/contract/contact.ts'
 import type { WireError } from '../../../shared/model/error.ts';
 import { withPort } from '../../../shared/model/host-key.ts';
 import { endsOf, readScanRange, type ScanRange } from '../../../shared/rules/scan-range.ts';
-import { text } from '../../ui/text.ts';
+import { text } from '../../../shared/words/text.ts';
 import { withLine } from './draft.ts';
 
 export type FoundHost = NonNullable<ScanItem['found']>;

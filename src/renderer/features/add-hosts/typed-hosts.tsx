@@ -1,5 +1,5 @@
 import { type FormEvent, useState } from 'react';
-import { text } from '../../ui/text.ts';
+import { text } from '../../../shared/words/text.ts';
 import { withLine } from './draft.ts';
 
 export interface TypedHostsProps {

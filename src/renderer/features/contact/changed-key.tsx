@@ -1,9 +1,9 @@
 import { type FormEvent, useState } from 'react';
 import type { KeyLook } from '../../../shared/contract/contact.ts';
 import { visible } from '../../../shared/rules/plain-text.ts';
+import { text } from '../../../shared/words/text.ts';
 import { Field } from '../../ui/field.tsx';
 import { Mark } from '../../ui/mark.tsx';
-import { text } from '../../ui/text.ts';
 import { moment } from '../../ui/time.ts';
 import { differing, printGroups } from './fingerprint.ts';
 import type { MetHost } from './meeting.ts';

@@ -1,11 +1,11 @@
 import type { WireError } from '../../../shared/model/error.ts';
 import type { NodeId } from '../../../shared/model/ids.ts';
 import { visible } from '../../../shared/rules/plain-text.ts';
+import { text } from '../../../shared/words/text.ts';
 import { Dialog } from '../../ui/dialog.tsx';
 import { ErrorNote } from '../../ui/error-note.tsx';
 import { Mark } from '../../ui/mark.tsx';
 import { Stamp } from '../../ui/parts.tsx';
-import { text } from '../../ui/text.ts';
 import { timeOfDay, useNow } from '../../ui/time.ts';
 import { ChangedKey } from './changed-key.tsx';
 import { KeyWay } from './key-way.tsx';

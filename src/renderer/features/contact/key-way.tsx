@@ -1,6 +1,6 @@
 import { visible } from '../../../shared/rules/plain-text.ts';
+import { text } from '../../../shared/words/text.ts';
 import { Mark } from '../../ui/mark.tsx';
-import { text } from '../../ui/text.ts';
 import type { MetHost } from './meeting.ts';
 import { standing } from './standing.ts';
 

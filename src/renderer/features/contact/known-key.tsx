@@ -1,8 +1,8 @@
 import { useEffect, useRef } from 'react';
 import { visible } from '../../../shared/rules/plain-text.ts';
+import { text } from '../../../shared/words/text.ts';
 import { ErrorNote } from '../../ui/error-note.tsx';
 import { Mark } from '../../ui/mark.tsx';
-import { text } from '../../ui/text.ts';
 import { moment } from '../../ui/time.ts';
 import { printGroups } from './fingerprint.ts';
 import type { MetHost } from './meeting.ts';

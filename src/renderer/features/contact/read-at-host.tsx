@@ -1,7 +1,7 @@
 import { useEffect, useRef } from 'react';
 import type { KeyLook } from '../../../shared/contract/contact.ts';
 import { coveredLength, fingerprintCommand, readCharacters } from '../../../shared/rules/fingerprint.ts';
-import { text } from '../../ui/text.ts';
+import { text } from '../../../shared/words/text.ts';
 
 export interface ReadAtHostProps {
   readonly look: KeyLook;

@@ -1,5 +1,5 @@
+import { text } from '../../../shared/words/text.ts';
 import type { MarkName } from '../../ui/mark.tsx';
-import { text } from '../../ui/text.ts';
 import { isKnown, type MetHost } from './meeting.ts';
 
 const marks = { known: 'verified', unknown: 'unseen', changed: 'blocks', unreachable: 'failed' } as const;

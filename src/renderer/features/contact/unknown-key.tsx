@@ -1,7 +1,7 @@
 import { type FormEvent, useState } from 'react';
 import type { KeyLook } from '../../../shared/contract/contact.ts';
 import { coveredLength, keyType } from '../../../shared/rules/fingerprint.ts';
-import { text } from '../../ui/text.ts';
+import { text } from '../../../shared/words/text.ts';
 import { printGroups } from './fingerprint.ts';
 import { Print } from './print.tsx';
 import { isReadWhole, ReadAtHost } from './read-at-host.tsx';

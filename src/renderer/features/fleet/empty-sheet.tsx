@@ -1,7 +1,7 @@
 import type { About } from '../../../shared/contract/app.ts';
+import { text } from '../../../shared/words/text.ts';
 import { Fresh, type FreshProps } from '../../ui/fresh.tsx';
 import { Legend } from '../../ui/parts.tsx';
-import { text } from '../../ui/text.ts';
 import { statusCounts } from './fleet-rows.ts';
 import './empty-sheet.css';
 

@@ -5,11 +5,11 @@ import type { FleetNode, FleetSnapshot } from '../../../shared/contract/fleet.ts
 import type { WireError } from '../../../shared/model/error.ts';
 import type { ClusterId, RunId } from '../../../shared/model/ids.ts';
 import type { Site } from '../../../shared/model/site.ts';
+import { text } from '../../../shared/words/text.ts';
 import type { Live } from '../../stores/projections/live.ts';
 import { toggleMark, type ViewStore } from '../../stores/view/view-store.ts';
 import { Fresh } from '../../ui/fresh.tsx';
 import { Fix, Legend, Note } from '../../ui/parts.tsx';
-import { text } from '../../ui/text.ts';
 import { useNow } from '../../ui/time.ts';
 import { EmptySheet } from './empty-sheet.tsx';
 import { filterRows, racksIn } from './filter-rows.ts';

@@ -3,9 +3,9 @@ import type { About } from '../../../shared/contract/app.ts';
 import type { FleetNode } from '../../../shared/contract/fleet.ts';
 import type { RunId } from '../../../shared/model/ids.ts';
 import { visible } from '../../../shared/rules/plain-text.ts';
+import { text } from '../../../shared/words/text.ts';
 import { Mark, type MarkName } from '../../ui/mark.tsx';
 import { DoThis, Note } from '../../ui/parts.tsx';
-import { text } from '../../ui/text.ts';
 import type { Need, NeedKind } from './needs-of.ts';
 import './needs.css';
 

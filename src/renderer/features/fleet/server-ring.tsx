@@ -1,5 +1,5 @@
 import type { FleetNode } from '../../../shared/contract/fleet.ts';
-import { text } from '../../ui/text.ts';
+import { text } from '../../../shared/words/text.ts';
 import { failuresSurvived } from './fleet-rows.ts';
 
 /** More stations than this would touch. */

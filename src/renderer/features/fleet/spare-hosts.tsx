@@ -1,11 +1,11 @@
 import { type RefObject, useLayoutEffect, useRef, useState } from 'react';
 import type { FleetNode } from '../../../shared/contract/fleet.ts';
 import { sshAddressOf } from '../../../shared/model/node.ts';
+import { text } from '../../../shared/words/text.ts';
 import { HostName } from '../../ui/host-name.tsx';
 import { hostSize } from '../../ui/host-size.ts';
 import { Mark, type MarkName } from '../../ui/mark.tsx';
 import { TerminalButton } from '../../ui/terminal-button.tsx';
-import { text } from '../../ui/text.ts';
 import { useWindow } from './use-window.ts';
 import './spare-hosts.css';
 

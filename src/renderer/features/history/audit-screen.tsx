@@ -2,9 +2,9 @@ import type { OutputOf } from '../../../shared/contract/contract.ts';
 import type { AuditResult } from '../../../shared/model/audit.ts';
 import type { WireError } from '../../../shared/model/error.ts';
 import { visible } from '../../../shared/rules/plain-text.ts';
+import { text } from '../../../shared/words/text.ts';
 import { ErrorNote } from '../../ui/error-note.tsx';
 import { Mark, type MarkName } from '../../ui/mark.tsx';
-import { text } from '../../ui/text.ts';
 import { moment } from '../../ui/time.ts';
 import './history.css';
 

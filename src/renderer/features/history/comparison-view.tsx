@@ -1,8 +1,8 @@
 import type { PhaseStatus, StepStatus } from '../../../shared/model/run.ts';
 import { stepWords } from '../../../shared/rules/event-line.ts';
 import { visible } from '../../../shared/rules/plain-text.ts';
+import { text } from '../../../shared/words/text.ts';
 import { Mark, type MarkName } from '../../ui/mark.tsx';
-import { text } from '../../ui/text.ts';
 import { clockSpan, moment } from '../../ui/time.ts';
 import type { Comparison, Pair } from './compare-runs.ts';
 

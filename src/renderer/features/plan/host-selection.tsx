@@ -1,5 +1,5 @@
 import type { Node } from '../../../shared/model/node.ts';
-import { text } from '../../ui/text.ts';
+import { text } from '../../../shared/words/text.ts';
 
 export interface HostSelectionProps {
   readonly hosts: readonly Pick<Node, 'hostname' | 'role'>[];

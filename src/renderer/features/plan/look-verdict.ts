@@ -2,8 +2,8 @@ import type { LookNews } from '../../../shared/contract/runs.ts';
 import type { WireError } from '../../../shared/model/error.ts';
 import type { Finding } from '../../../shared/model/finding.ts';
 import type { DryRunLine } from '../../../shared/model/look.ts';
+import { text } from '../../../shared/words/text.ts';
 import type { Tone } from '../../ui/mark.tsx';
-import { text } from '../../ui/text.ts';
 
 /** A dry run as this window knows it. */
 export interface Look {

@@ -1,10 +1,10 @@
 import type { DryRunLine, DryRunStatus } from '../../../shared/model/look.ts';
 import { visible } from '../../../shared/rules/plain-text.ts';
+import { text } from '../../../shared/words/text.ts';
 import { ErrorNote } from '../../ui/error-note.tsx';
 import { HostName } from '../../ui/host-name.tsx';
 import { Mark, type MarkName } from '../../ui/mark.tsx';
 import { Stamp } from '../../ui/parts.tsx';
-import { text } from '../../ui/text.ts';
 import { timeOfDay, wordSpan } from '../../ui/time.ts';
 import { type Look, lookVerdict } from './look-verdict.ts';
 

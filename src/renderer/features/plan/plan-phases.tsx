@@ -1,8 +1,8 @@
 import { useState } from 'react';
 import type { RunWishesInput } from '../../../shared/contract/runs.ts';
 import type { NodeId } from '../../../shared/model/ids.ts';
+import { text } from '../../../shared/words/text.ts';
 import { Mark } from '../../ui/mark.tsx';
-import { text } from '../../ui/text.ts';
 import { type PlanRow, stepLines } from './plan-rows.ts';
 
 export interface PlanPhasesProps {

@@ -5,7 +5,7 @@ import { operationInfo } from '../../../shared/operations/index.ts';
 import { limitText } from '../../../shared/rules/limit-text.ts';
 import { visible } from '../../../shared/rules/plain-text.ts';
 import { fixLines } from '../../../shared/words/fixes.ts';
-import { text } from '../../ui/text.ts';
+import { text } from '../../../shared/words/text.ts';
 import { clockSpan } from '../../ui/time.ts';
 
 /** A phase as a row of the plan. */

@@ -1,6 +1,6 @@
 import type { CancelMode } from '../../../shared/model/run.ts';
+import { text } from '../../../shared/words/text.ts';
 import { Question } from '../../ui/question.tsx';
-import { text } from '../../ui/text.ts';
 
 export interface CancelDialogProps {
   readonly clusterName: string;

@@ -1,13 +1,13 @@
 import type { Run, RunStep } from '../../../shared/model/run.ts';
 import { type QuickFix, quickFixForError, quickFixForFinding } from '../../../shared/rules/fix.ts';
 import { visible } from '../../../shared/rules/plain-text.ts';
+import { text } from '../../../shared/words/text.ts';
 import type { RunView } from '../../stores/projections/run-projection.ts';
 import { ErrorBody } from '../../ui/error-note.tsx';
 import { FindingNote, sentence } from '../../ui/finding-note.tsx';
 import { FixIt } from '../../ui/fix-it.tsx';
 import { Mark } from '../../ui/mark.tsx';
 import { Note } from '../../ui/parts.tsx';
-import { text } from '../../ui/text.ts';
 import type { Margin, MarginNote } from './margin.ts';
 import { isResumable } from './run-head.tsx';
 

@@ -1,9 +1,9 @@
 import { memo } from 'react';
 import { useStore } from 'zustand';
 import type { PhaseStatus, RunStep } from '../../../shared/model/run.ts';
+import { text } from '../../../shared/words/text.ts';
 import type { ViewStore } from '../../stores/view/view-store.ts';
 import { Mark, type MarkName } from '../../ui/mark.tsx';
-import { text } from '../../ui/text.ts';
 import { clockSpan } from '../../ui/time.ts';
 import { type Cell, stepSpanMs } from './matrix.ts';
 

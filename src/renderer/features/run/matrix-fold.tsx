@@ -1,6 +1,6 @@
+import { text } from '../../../shared/words/text.ts';
 import type { ViewStore } from '../../stores/view/view-store.ts';
 import { Mark } from '../../ui/mark.tsx';
-import { text } from '../../ui/text.ts';
 import { firstStep, foldedMark, foldedSteps } from './fold.ts';
 import type { Row } from './matrix.ts';
 

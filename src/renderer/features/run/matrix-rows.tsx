@@ -1,8 +1,8 @@
 import type { Finding } from '../../../shared/model/finding.ts';
 import { oneLine } from '../../../shared/rules/plain-text.ts';
+import { text } from '../../../shared/words/text.ts';
 import type { ViewStore } from '../../stores/view/view-store.ts';
 import { Mark, Pennant } from '../../ui/mark.tsx';
-import { text } from '../../ui/text.ts';
 import { type Column, type Group, nodeMark, type Row } from './matrix.ts';
 import { MatrixCell, spanText } from './matrix-cell.tsx';
 import { FoldedCell, FoldedRows } from './matrix-fold.tsx';

@@ -1,6 +1,6 @@
 import { memo } from 'react';
+import { text } from '../../../shared/words/text.ts';
 import { Mark } from '../../ui/mark.tsx';
-import { text } from '../../ui/text.ts';
 import type { Column } from './matrix.ts';
 import { type Square, squareCell } from './squares.ts';
 

@@ -2,8 +2,8 @@ import { type FocusEvent, type KeyboardEvent, useCallback, useMemo, useState } f
 import { useStore } from 'zustand';
 import type { Finding } from '../../../shared/model/finding.ts';
 import type { NodeId } from '../../../shared/model/ids.ts';
+import { text } from '../../../shared/words/text.ts';
 import type { ViewStore } from '../../stores/view/view-store.ts';
-import { text } from '../../ui/text.ts';
 import { firstDrawn, foldedColumns, foldRows, MOST_COLUMNS } from './fold.ts';
 import { type Column, doorOf, type Group, type Matrix, onlyMark, type Row } from './matrix.ts';
 import { FoldedMilestone, focusStep } from './matrix-fold.tsx';

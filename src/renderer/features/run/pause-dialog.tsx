@@ -1,5 +1,5 @@
+import { text } from '../../../shared/words/text.ts';
 import { Question } from '../../ui/question.tsx';
-import { text } from '../../ui/text.ts';
 
 export interface PauseDialogProps {
   readonly clusterName: string;

@@ -1,6 +1,6 @@
 import { type ReportFormat, reportFormatSchema } from '../../../shared/model/report.ts';
+import { text } from '../../../shared/words/text.ts';
 import { Question } from '../../ui/question.tsx';
-import { text } from '../../ui/text.ts';
 
 export interface ReportDialogProps {
   readonly clusterName: string;

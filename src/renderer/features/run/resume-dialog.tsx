@@ -4,11 +4,11 @@ import type { ResumeChangeName } from '../../../shared/model/run.ts';
 import type { OperationId } from '../../../shared/operations/index.ts';
 import { operationInfo } from '../../../shared/operations/index.ts';
 import { visible } from '../../../shared/rules/plain-text.ts';
+import { text } from '../../../shared/words/text.ts';
 import { Dialog } from '../../ui/dialog.tsx';
 import { ErrorNote } from '../../ui/error-note.tsx';
 import { useKeptFor } from '../../ui/kept-for.ts';
 import { Note } from '../../ui/parts.tsx';
-import { text } from '../../ui/text.ts';
 import { isNameTyped, TypedName } from '../../ui/typed-name.tsx';
 import { WithoutNote } from './without-note.tsx';
 

@@ -1,6 +1,6 @@
 import { visible } from '../../../shared/rules/plain-text.ts';
+import { text } from '../../../shared/words/text.ts';
 import { Mark, type MarkName } from '../../ui/mark.tsx';
-import { text } from '../../ui/text.ts';
 import type { BackRow } from './way-back.ts';
 
 const marks: Readonly<Record<BackRow['verdict'], MarkName>> = {

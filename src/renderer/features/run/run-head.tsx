@@ -1,10 +1,10 @@
 import type { RunSpans } from '../../../shared/contract/runs.ts';
 import { isBusy, type RunStatus } from '../../../shared/model/run.ts';
 import { operationInfo } from '../../../shared/operations/index.ts';
+import { text } from '../../../shared/words/text.ts';
 import type { RunView } from '../../stores/projections/run-projection.ts';
 import { Mark, type MarkName, type Tone } from '../../ui/mark.tsx';
 import { Stamp } from '../../ui/parts.tsx';
-import { text } from '../../ui/text.ts';
 import { moment, timeOfDay, wordSpan } from '../../ui/time.ts';
 import { runSpanMs } from './now.ts';
 import { mayGoBack } from './way-back.ts';

@@ -1,5 +1,5 @@
+import { text } from '../../../shared/words/text.ts';
 import type { RunView } from '../../stores/projections/run-projection.ts';
-import { text } from '../../ui/text.ts';
 import { timeOfDay, wordSpan } from '../../ui/time.ts';
 import { provedSteps, runSpanMs } from './now.ts';
 

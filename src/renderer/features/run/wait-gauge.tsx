@@ -1,5 +1,5 @@
 import type { RunSpans } from '../../../shared/contract/runs.ts';
-import { text } from '../../ui/text.ts';
+import { text } from '../../../shared/words/text.ts';
 import { clockSpan } from '../../ui/time.ts';
 import type { Column } from './matrix.ts';
 

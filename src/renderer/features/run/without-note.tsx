@@ -1,5 +1,5 @@
+import { text } from '../../../shared/words/text.ts';
 import { Note } from '../../ui/parts.tsx';
-import { text } from '../../ui/text.ts';
 
 /** Says which hosts a run is to continue without; nothing where there are none. */
 export function WithoutNote({ hosts }: { readonly hosts: readonly string[] }) {

@@ -1,8 +1,8 @@
 import type { SiteChange, SitePreview } from '../../../shared/contract/sites.ts';
 import { visible } from '../../../shared/rules/plain-text.ts';
+import { text } from '../../../shared/words/text.ts';
 import { Mark, type MarkName } from '../../ui/mark.tsx';
 import { Note } from '../../ui/parts.tsx';
-import { text } from '../../ui/text.ts';
 import { ProblemList } from './problems.tsx';
 
 /** Names shown of one kind; more are counted. */

@@ -1,7 +1,7 @@
 import type { SiteProblem } from '../../../shared/contract/sites.ts';
 import { visible } from '../../../shared/rules/plain-text.ts';
+import { text } from '../../../shared/words/text.ts';
 import { Note } from '../../ui/parts.tsx';
-import { text } from '../../ui/text.ts';
 
 /** What is wrong in a file: the line, what, and what to write instead. */
 export function Problems({ fileName, problems }: { fileName: string; problems: readonly SiteProblem[] }) {

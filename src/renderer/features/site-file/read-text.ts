@@ -2,7 +2,7 @@ import { SITE_FILE_LIMIT_BYTES } from '../../../shared/contract/sites.ts';
 import type { Fix } from '../../../shared/model/fix.ts';
 import { decodeText } from '../../../shared/rules/decode-text.ts';
 import { oneLine } from '../../../shared/rules/plain-text.ts';
-import { text } from '../../ui/text.ts';
+import { text } from '../../../shared/words/text.ts';
 
 /** A file as the window has it: its text, or why it is none, in one sentence and what to do. */
 export type ReadText =

@@ -2,10 +2,10 @@ import { type FormEvent, useState } from 'react';
 import type { WantedSecret } from '../../../shared/contract/sites.ts';
 import type { WireError } from '../../../shared/model/error.ts';
 import { visible } from '../../../shared/rules/plain-text.ts';
+import { text } from '../../../shared/words/text.ts';
 import { Dialog } from '../../ui/dialog.tsx';
 import { ErrorNote } from '../../ui/error-note.tsx';
 import { Mark } from '../../ui/mark.tsx';
-import { text } from '../../ui/text.ts';
 
 export interface SecretsDialogProps {
   readonly siteName: string;

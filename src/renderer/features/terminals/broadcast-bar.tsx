@@ -1,9 +1,9 @@
 import type { FleetNode } from '../../../shared/contract/fleet.ts';
 import type { Terminal } from '../../../shared/contract/terminals.ts';
 import type { NodeId, TerminalId } from '../../../shared/model/ids.ts';
+import { text } from '../../../shared/words/text.ts';
 import { exclude, include, stopBroadcast, type TerminalsStore } from '../../stores/view/terminals-store.ts';
 import { Mark } from '../../ui/mark.tsx';
-import { text } from '../../ui/text.ts';
 
 const words = text.terminals;
 

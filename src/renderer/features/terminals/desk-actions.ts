@@ -1,5 +1,6 @@
 import type { Terminal } from '../../../shared/contract/terminals.ts';
 import type { NodeId, TerminalId } from '../../../shared/model/ids.ts';
+import { text } from '../../../shared/words/text.ts';
 import { gridOf, PANE_LIMIT, paneOf, terminalsOf } from '../../stores/view/terminal-layout.ts';
 import {
   addPane,
@@ -15,7 +16,6 @@ import {
   stopBroadcast,
   type TerminalsStore,
 } from '../../stores/view/terminals-store.ts';
-import { text } from '../../ui/text.ts';
 import { receiversOf } from './broadcast.ts';
 import type { Desk } from './desk.ts';
 import type { TerminalAction } from './keys.ts';

@@ -2,6 +2,7 @@ import { createStore, type StoreApi } from 'zustand/vanilla';
 import type { Terminal, TerminalItem, TerminalSize } from '../../../shared/contract/terminals.ts';
 import { toWireError, type WireError } from '../../../shared/model/error.ts';
 import type { NodeId, TerminalId } from '../../../shared/model/ids.ts';
+import { text } from '../../../shared/words/text.ts';
 import { fromBase64 } from '../../api/base64.ts';
 import { type Client, isConnectionLost, type OpenStream } from '../../api/client.ts';
 import type { Connection } from '../../api/connection.ts';
@@ -14,7 +15,6 @@ import {
   stopBroadcast,
   type TerminalsStore,
 } from '../../stores/view/terminals-store.ts';
-import { text } from '../../ui/text.ts';
 import { targetsOf } from './broadcast.ts';
 import { createTwice, type TerminalAction } from './keys.ts';
 import { type Pasted, pastedOf } from './paste.ts';

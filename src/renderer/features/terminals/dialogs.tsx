@@ -1,7 +1,7 @@
 import type { Terminal } from '../../../shared/contract/terminals.ts';
 import { visible } from '../../../shared/rules/plain-text.ts';
+import { text } from '../../../shared/words/text.ts';
 import { Question } from '../../ui/question.tsx';
-import { text } from '../../ui/text.ts';
 import type { Pasted } from './paste.ts';
 
 const words = text.terminals;

@@ -3,8 +3,8 @@ import { useStore } from 'zustand';
 import type { WireError } from '../../../shared/model/error.ts';
 import { visible } from '../../../shared/rules/plain-text.ts';
 import { describeFix } from '../../../shared/words/fixes.ts';
+import { text } from '../../../shared/words/text.ts';
 import { Mark } from '../../ui/mark.tsx';
-import { text } from '../../ui/text.ts';
 import type { FileOnItsWay, Files } from './sending.ts';
 import { sizeText } from './sizes.ts';
 

@@ -1,6 +1,6 @@
 import { useState } from 'react';
 import type { Terminal } from '../../../shared/contract/terminals.ts';
-import { text } from '../../ui/text.ts';
+import { text } from '../../../shared/words/text.ts';
 import type { Desk } from './desk.ts';
 
 const words = text.terminals;

@@ -2,9 +2,9 @@ import { useVirtualizer } from '@tanstack/react-virtual';
 import { type ReactNode, useRef, useState } from 'react';
 import type { FleetNode } from '../../../shared/contract/fleet.ts';
 import type { NodeId } from '../../../shared/model/ids.ts';
+import { text } from '../../../shared/words/text.ts';
 import { HostName } from '../../ui/host-name.tsx';
 import { Mark } from '../../ui/mark.tsx';
-import { text } from '../../ui/text.ts';
 import type { Place } from './place.ts';
 
 const words = text.terminals;

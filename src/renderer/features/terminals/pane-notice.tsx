@@ -1,7 +1,7 @@
 import type { Terminal } from '../../../shared/contract/terminals.ts';
 import { visible } from '../../../shared/rules/plain-text.ts';
 import { describeFix } from '../../../shared/words/fixes.ts';
-import { text } from '../../ui/text.ts';
+import { text } from '../../../shared/words/text.ts';
 import { useNow } from '../../ui/time.ts';
 import type { Desk } from './desk.ts';
 

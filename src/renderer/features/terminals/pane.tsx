@@ -1,10 +1,10 @@
 import { type DragEvent, useEffect, useRef, useState } from 'react';
 import type { FleetNode } from '../../../shared/contract/fleet.ts';
 import type { Terminal } from '../../../shared/contract/terminals.ts';
+import { text } from '../../../shared/words/text.ts';
 import type { Box } from '../../stores/view/terminal-layout.ts';
 import { HostName } from '../../ui/host-name.tsx';
 import { Mark } from '../../ui/mark.tsx';
-import { text } from '../../ui/text.ts';
 import { isDialogOpen } from '../../ui/typing.ts';
 import type { Desk } from './desk.ts';
 import { FindBox } from './find-box.tsx';

@@ -1,8 +1,8 @@
 import type { Terminal } from '../../../shared/contract/terminals.ts';
 import type { TerminalId } from '../../../shared/model/ids.ts';
+import { text } from '../../../shared/words/text.ts';
 import { type Tab, terminalsOf } from '../../stores/view/terminal-layout.ts';
 import { showTab, stepFont, type TerminalsStore } from '../../stores/view/terminals-store.ts';
-import { text } from '../../ui/text.ts';
 import type { TerminalAction } from './keys.ts';
 
 const words = text.terminals;

@@ -1,8 +1,8 @@
 import { type KeyboardEvent, memo, useMemo, useRef } from 'react';
 import { useStore } from 'zustand';
+import { text } from '../../../shared/words/text.ts';
 import type { TopologyStore } from '../../stores/view/topology-store.ts';
 import { Mark } from '../../ui/mark.tsx';
-import { text } from '../../ui/text.ts';
 import { Dots } from './dots.tsx';
 import type { Group } from './groups.ts';
 import { chooseAll, isWhole, openSquare, pickUpAll } from './square-moves.ts';

@@ -1,6 +1,6 @@
 import { type ReactNode, useLayoutEffect, useRef } from 'react';
+import { text } from '../../../shared/words/text.ts';
 import type { TopologyStore } from '../../stores/view/topology-store.ts';
-import { text } from '../../ui/text.ts';
 import { AgentSquares } from './agent-squares.tsx';
 import { byBatch, shortKey } from './groups.ts';
 import type { Sheet } from './sheet.ts';

@@ -4,12 +4,12 @@ import type { WireError } from '../../../shared/model/error.ts';
 import { traitsOf } from '../../../shared/rules/distributions.ts';
 import { isFullPath } from '../../../shared/rules/laptop-paths.ts';
 import { versionProblem } from '../../../shared/rules/versions.ts';
+import { text } from '../../../shared/words/text.ts';
 import { Dialog } from '../../ui/dialog.tsx';
 import { DialogFoot } from '../../ui/dialog-foot.tsx';
 import { ErrorNote } from '../../ui/error-note.tsx';
 import { Field } from '../../ui/field.tsx';
 import { Question } from '../../ui/question.tsx';
-import { text } from '../../ui/text.ts';
 import { useShown } from '../../ui/use-shown.ts';
 import type { TopologyAsks } from './asks.ts';
 

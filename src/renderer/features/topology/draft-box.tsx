@@ -1,9 +1,9 @@
 import { useEffect, useRef } from 'react';
 import { useStore } from 'zustand';
 import { clusterRefusal, saveRefusal } from '../../../shared/rules/placing/refusal.ts';
+import { text } from '../../../shared/words/text.ts';
 import { draw, nothingDrawn, type TopologyStore } from '../../stores/view/topology-store.ts';
 import { Fix, Note } from '../../ui/parts.tsx';
-import { text } from '../../ui/text.ts';
 import { changesOf, type Host, laidOverAgain, overtaken, type Sheet, whoOf } from './sheet.ts';
 
 export interface DraftBoxProps {

@@ -5,6 +5,7 @@ import { type Place, wishesOf, withInitial } from '../../../shared/rules/placing
 import { clusterRefusal, moveRefusal, type Refusal } from '../../../shared/rules/placing/refusal.ts';
 import { type HostEdit, realEdit, settingNames } from '../../../shared/rules/placing/settings.ts';
 import { layOut } from '../../../shared/rules/placing/template.ts';
+import { text } from '../../../shared/words/text.ts';
 import {
   draw,
   drawingOf,
@@ -13,7 +14,6 @@ import {
   type Zone,
   zoneOf,
 } from '../../stores/view/topology-store.ts';
-import { text } from '../../ui/text.ts';
 import { joinThrough } from './join-address.ts';
 import { type Host, type Sheet, whoOf } from './sheet.ts';
 

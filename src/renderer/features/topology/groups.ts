@@ -1,6 +1,6 @@
 import type { FleetNode } from '../../../shared/contract/fleet.ts';
+import { text } from '../../../shared/words/text.ts';
 import type { MarkName } from '../../ui/mark.tsx';
-import { text } from '../../ui/text.ts';
 import type { Card } from './sheet.ts';
 
 /** More agents than this are drawn as squares of dots: as cards nobody would see the whole. */

@@ -1,10 +1,10 @@
 import { type MouseEvent, memo } from 'react';
 import type { NodeId } from '../../../shared/model/ids.ts';
 import { sshAddressOf } from '../../../shared/model/node.ts';
+import { text } from '../../../shared/words/text.ts';
 import { HostName } from '../../ui/host-name.tsx';
 import { hostSize } from '../../ui/host-size.ts';
 import { Mark, Pennant } from '../../ui/mark.tsx';
-import { text } from '../../ui/text.ts';
 import { type Card, placeText } from './sheet.ts';
 
 /** What a click chooses: this one alone, this one beside the others, or all up to it. */

@@ -9,7 +9,7 @@ import {
   taintLines,
   variableLines,
 } from '../../../shared/rules/placing/settings-text.ts';
-import { text } from '../../ui/text.ts';
+import { text } from '../../../shared/words/text.ts';
 import { Lines, SettingsForm, type Typed } from './settings-form.tsx';
 
 export interface HostFormProps {

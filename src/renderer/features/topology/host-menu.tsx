@@ -2,8 +2,8 @@ import { type KeyboardEvent, type RefObject, useEffect, useLayoutEffect, useRef,
 import { useStore } from 'zustand';
 import type { FleetNode } from '../../../shared/contract/fleet.ts';
 import { type NodeId, nodeIdSchema } from '../../../shared/model/ids.ts';
+import { text } from '../../../shared/words/text.ts';
 import { choose, type TopologyStore } from '../../stores/view/topology-store.ts';
-import { text } from '../../ui/text.ts';
 import { focusAfter } from './focus-after.ts';
 import { hideMove, type Move, movesOf } from './moves.ts';
 import { type Host, type Sheet, whoOf } from './sheet.ts';

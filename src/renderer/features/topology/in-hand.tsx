@@ -1,8 +1,8 @@
 import { useLayoutEffect, useRef } from 'react';
 import { useStore } from 'zustand';
+import { text } from '../../../shared/words/text.ts';
 import type { TopologyStore } from '../../stores/view/topology-store.ts';
 import { Mark, Pennant } from '../../ui/mark.tsx';
-import { text } from '../../ui/text.ts';
 import { outcomeOver, whoIn } from './editing.ts';
 import type { Sheet } from './sheet.ts';
 

@@ -2,8 +2,8 @@ import { type RefObject, useEffect, useLayoutEffect, useRef, useState } from 're
 import { useStore } from 'zustand';
 import type { NodeId } from '../../../shared/model/ids.ts';
 import { isMoved } from '../../../shared/rules/placing/place.ts';
+import { text } from '../../../shared/words/text.ts';
 import type { TopologyStore } from '../../stores/view/topology-store.ts';
-import { text } from '../../ui/text.ts';
 import { joinThrough } from './join-address.ts';
 import { type Joiner, type JoinKind, type JoinLines, joinLines } from './join-lines.ts';
 import { type Host, type Sheet, shortName } from './sheet.ts';

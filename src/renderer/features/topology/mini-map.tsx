@@ -1,4 +1,4 @@
-import { text } from '../../ui/text.ts';
+import { text } from '../../../shared/words/text.ts';
 import type { Card, Sheet } from './sheet.ts';
 
 const CELL = { width: 9, height: 5, gap: 2 };

@@ -1,6 +1,6 @@
 import type { NodeId } from '../../../shared/model/ids.ts';
+import { text } from '../../../shared/words/text.ts';
 import type { TopologyStore, Zone } from '../../stores/view/topology-store.ts';
-import { text } from '../../ui/text.ts';
 import { letGo, makeInitial, tellJoin } from './editing.ts';
 import type { Host, Sheet } from './sheet.ts';
 

@@ -1,7 +1,7 @@
 import { useRef } from 'react';
 import { useStore } from 'zustand';
+import { text } from '../../../shared/words/text.ts';
 import type { TopologyStore } from '../../stores/view/topology-store.ts';
-import { text } from '../../ui/text.ts';
 import type { TopologyAsks } from './asks.ts';
 import { focusAfter } from './focus-after.ts';
 import { hideMove, movesOf } from './moves.ts';

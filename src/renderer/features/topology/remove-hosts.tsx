@@ -1,8 +1,8 @@
 import { useEffect } from 'react';
 import { useStore } from 'zustand';
+import { text } from '../../../shared/words/text.ts';
 import type { TopologyStore } from '../../stores/view/topology-store.ts';
 import { Question } from '../../ui/question.tsx';
-import { text } from '../../ui/text.ts';
 import type { TopologyAsks } from './asks.ts';
 import type { Host } from './sheet.ts';
 

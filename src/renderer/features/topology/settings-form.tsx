@@ -1,6 +1,6 @@
 import { type FormEvent, type ReactNode, useEffect, useRef, useState } from 'react';
 import type { ListName } from '../../../shared/rules/placing/settings-text.ts';
-import { text } from '../../ui/text.ts';
+import { text } from '../../../shared/words/text.ts';
 
 /** What stands in a field of the form, by its name; empty where there is none. */
 export type Typed = (name: string) => string;

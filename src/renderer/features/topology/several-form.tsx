@@ -10,7 +10,7 @@ import {
   type SharedSettings,
   togetherOf,
 } from '../../../shared/rules/placing/several.ts';
-import { text } from '../../ui/text.ts';
+import { text } from '../../../shared/words/text.ts';
 import { Lines, SettingsForm, type Typed } from './settings-form.tsx';
 
 export interface SeveralFormProps {

@@ -1,8 +1,8 @@
 import { useEffect, useState } from 'react';
 import type { NodeId } from '../../../shared/model/ids.ts';
 import type { Variables } from '../../../shared/model/node.ts';
+import { text } from '../../../shared/words/text.ts';
 import type { TopologyStore } from '../../stores/view/topology-store.ts';
-import { text } from '../../ui/text.ts';
 import type { TopologyAsks } from './asks.ts';
 import { drawSettings } from './editing.ts';
 import { SeveralForm } from './several-form.tsx';

@@ -17,9 +17,9 @@ import {
 } from '../../../shared/rules/placing/place.ts';
 import { realEdit, sameSetting, settingNames, withSettings } from '../../../shared/rules/placing/settings.ts';
 import { ordinal } from '../../../shared/rules/placing/survival.ts';
+import { text } from '../../../shared/words/text.ts';
 import type { Drawing, Edit, Zone } from '../../stores/view/topology-store.ts';
 import type { MarkName } from '../../ui/mark.tsx';
-import { text } from '../../ui/text.ts';
 
 export type Host = Placed<FleetNode>;
 

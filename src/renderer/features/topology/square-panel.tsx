@@ -1,9 +1,9 @@
 import { useStore } from 'zustand';
 import { visible } from '../../../shared/rules/plain-text.ts';
+import { text } from '../../../shared/words/text.ts';
 import type { TopologyStore } from '../../stores/view/topology-store.ts';
 import { Mark } from '../../ui/mark.tsx';
 import { Note } from '../../ui/parts.tsx';
-import { text } from '../../ui/text.ts';
 import { commonReason, exceptionOf, exceptionsIn, type Group } from './groups.ts';
 import { RowWindow } from './row-window.tsx';
 import type { Card } from './sheet.ts';

@@ -1,4 +1,4 @@
-import { text } from '../../ui/text.ts';
+import { text } from '../../../shared/words/text.ts';
 import { joinAddress } from './join-address.ts';
 import type { Sheet } from './sheet.ts';
 import './stations.css';

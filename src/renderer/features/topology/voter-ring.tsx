@@ -1,7 +1,7 @@
 import { useStore } from 'zustand';
 import { quorumOf, toleranceOf } from '../../../shared/rules/quorum.ts';
+import { text } from '../../../shared/words/text.ts';
 import type { TopologyStore } from '../../stores/view/topology-store.ts';
-import { text } from '../../ui/text.ts';
 import { outcomeOver } from './editing.ts';
 import { type Host, type Sheet, shortName } from './sheet.ts';
 import './voter-ring.css';

@@ -1,7 +1,7 @@
 import type { ReactNode } from 'react';
 import { useStore } from 'zustand';
+import { text } from '../../../shared/words/text.ts';
 import { choose, chooseUpTo, type TopologyStore, type Zone } from '../../stores/view/topology-store.ts';
-import { text } from '../../ui/text.ts';
 import { makeInitial } from './editing.ts';
 import type { Group } from './groups.ts';
 import { HostCard } from './host-card.tsx';

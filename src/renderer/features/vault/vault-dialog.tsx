@@ -6,9 +6,9 @@ import {
   type VaultStatus,
 } from '../../../shared/contract/vault.ts';
 import type { WireError } from '../../../shared/model/error.ts';
+import { text } from '../../../shared/words/text.ts';
 import { Dialog } from '../../ui/dialog.tsx';
 import { ErrorNote } from '../../ui/error-note.tsx';
-import { text } from '../../ui/text.ts';
 import './vault-dialog.css';
 
 export interface VaultDialogProps {

@@ -2,10 +2,9 @@ import type { RunSnapshot } from '../../../../shared/contract/runs.ts';
 import type { PlannedPhase } from '../../../../shared/model/plan.ts';
 import type { RunStep } from '../../../../shared/model/run.ts';
 import { visible } from '../../../../shared/rules/plain-text.ts';
+import { text } from '../../../../shared/words/text.ts';
 import { ErrorBody } from '../../../ui/error-note.tsx';
 import { Mark } from '../../../ui/mark.tsx';
-
-import { text } from '../../../ui/text.ts';
 import { wordSpan } from '../../../ui/time.ts';
 import { stepMark, stepSpanMs } from '../matrix.ts';
 

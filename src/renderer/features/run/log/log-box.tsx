@@ -1,9 +1,9 @@
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'react';
 import type { RunEvent } from '../../../../shared/model/event.ts';
 import { visible } from '../../../../shared/rules/plain-text.ts';
+import { text } from '../../../../shared/words/text.ts';
 import type { FollowedLog, LogState } from '../../../stores/projections/log-store.ts';
 import type { ViewStore } from '../../../stores/view/view-store.ts';
-import { text } from '../../../ui/text.ts';
 import { timeOfDay } from '../../../ui/time.ts';
 import { type LogNames, logLine, piecesOf } from './log-line.ts';
 import {

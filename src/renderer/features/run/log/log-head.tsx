@@ -1,7 +1,7 @@
 import type { RunStep } from '../../../../shared/model/run.ts';
+import { text } from '../../../../shared/words/text.ts';
 import type { RunView } from '../../../stores/projections/run-projection.ts';
 import type { SelectedCell, ViewStore } from '../../../stores/view/view-store.ts';
-import { text } from '../../../ui/text.ts';
 import type { LogServices } from './log-services.ts';
 
 /** What is shown of a cell. */

@@ -1,8 +1,8 @@
 import { type KeyboardEvent, useEffect, useRef, useState } from 'react';
 import type { RunSnapshot } from '../../../../shared/contract/runs.ts';
 import { type LogFilter, logDepthSchema } from '../../../../shared/model/log-filter.ts';
+import { text } from '../../../../shared/words/text.ts';
 import type { FollowedLog, LogState } from '../../../stores/projections/log-store.ts';
-import { text } from '../../../ui/text.ts';
 import type { LogNames } from './log-line.ts';
 import { COPY_LIMIT, textOf } from './log-text.ts';
 import type { Search } from './use-search.ts';

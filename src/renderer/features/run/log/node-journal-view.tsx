@@ -2,8 +2,8 @@ import { useEffect, useState } from 'react';
 import type { NodeJournal } from '../../../../shared/contract/log.ts';
 import { toWireError, type WireError } from '../../../../shared/model/error.ts';
 import { visible } from '../../../../shared/rules/plain-text.ts';
+import { text } from '../../../../shared/words/text.ts';
 import { Fix, Note } from '../../../ui/parts.tsx';
-import { text } from '../../../ui/text.ts';
 import { timeOfDay, useNow, wordSpan } from '../../../ui/time.ts';
 
 export interface NodeJournalViewProps {

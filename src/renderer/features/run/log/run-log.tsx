@@ -1,9 +1,9 @@
 import { useEffect, useMemo, useState } from 'react';
 import type { NodeId } from '../../../../shared/model/ids.ts';
 import type { LogFilter } from '../../../../shared/model/log-filter.ts';
+import { text } from '../../../../shared/words/text.ts';
 import type { RunView } from '../../../stores/projections/run-projection.ts';
 import type { SelectedCell, ViewStore } from '../../../stores/view/view-store.ts';
-import { text } from '../../../ui/text.ts';
 import { useSearchKey } from '../../../ui/typing.ts';
 import { CellAbout } from './cell-about.tsx';
 import { LogBox } from './log-box.tsx';

@@ -1,20 +1,20 @@
-import type { NodeStatus } from '../../shared/model/node.ts';
-import type { RunStatus } from '../../shared/model/run.ts';
+import type { NodeStatus } from '../model/node.ts';
+import type { RunStatus } from '../model/run.ts';
+import { auditText } from './audit.ts';
+import { contactText } from './contact.ts';
 import { count } from './count.ts';
-import { addHostsText, newClusterText } from './text-add-hosts.ts';
-import { auditText } from './text-audit.ts';
-import { contactText } from './text-contact.ts';
-import { fleetToolsText, glanceText, meetingText } from './text-fleet.ts';
-import { historyText } from './text-history.ts';
-import { secretsText, siteFileText } from './text-hosts.ts';
-import { logText } from './text-log.ts';
-import { planText } from './text-plan.ts';
-import { createClusterText, fixText, runMoreText, withoutText } from './text-run.ts';
-import { scanText } from './text-scan.ts';
-import { shellText } from './text-shell.ts';
-import { terminalsText } from './text-terminals.ts';
-import { topologyText } from './text-topology.ts';
-import { vaultText } from './text-vault.ts';
+import { fleetToolsText, glanceText, meetingText } from './fleet.ts';
+import { historyText } from './history.ts';
+import { addHostsText, newClusterText } from './hosts.ts';
+import { logText } from './log.ts';
+import { planText } from './plan.ts';
+import { createClusterText, fixText, runMoreText, withoutText } from './run.ts';
+import { scanText } from './scan.ts';
+import { vaultText } from './secrets.ts';
+import { shellText } from './shell.ts';
+import { secretsText, siteFileText } from './site-file.ts';
+import { terminalsText } from './terminals.ts';
+import { topologyText } from './topology.ts';
 
 const node: Readonly<Record<NodeStatus, string>> = {
   pending: 'pending',

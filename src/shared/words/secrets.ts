@@ -1,5 +1,3 @@
-import type { KeyStorageKind } from '../../shared/contract/vault.ts';
-
 /** Text of the dialog for the key that encrypts the stored secrets. */
 export const vaultText = {
   title: 'Stored secrets',
@@ -10,7 +8,7 @@ export const vaultText = {
     keychain: ['System keychain', 'on this computer, while you are logged in'],
     passphrase: ['Passphrase', 'here, and from a backup on another computer'],
     'key-file': ['Key file', 'Anyone who can read this file can read the secrets:'],
-  } satisfies Record<KeyStorageKind, readonly [name: string, opens: string]>,
+  },
   noKeychain:
     'No system keychain is used here. Only the desktop app can use one; on Linux it needs GNOME Keyring or KWallet.',
   moveToKeychain: 'To use the system keychain instead of the key file, set a passphrase.',

@@ -1,4 +1,3 @@
-import { phaseStandings } from '../../shared/rules/event-line.ts';
 import { count } from './count.ts';
 
 /** The words of the history and of comparing two runs; part of the one catalogue. */
@@ -42,5 +41,13 @@ export const historyText = {
     madeWith: 'Muster',
     same: 'Both wanted the same.',
   },
-  phases: { ...phaseStandings, pending: 'not begun' },
+  phases: {
+    pending: 'not begun',
+    running: 'under way',
+    done: 'done',
+    failed: 'failed',
+    skipped: 'left out',
+    'rolling-back': 'being rolled back',
+    'rolled-back': 'rolled back',
+  },
 } as const;
