@@ -14,6 +14,7 @@ import {
   type Wire,
 } from '../../shared/contract/wire.ts';
 import { fromWireError, MusterError } from '../../shared/model/error.ts';
+import { shellText } from '../../shared/words/shell.ts';
 
 /** What a reader of a stream is told. */
 export interface StreamReader<T> {
@@ -137,11 +138,11 @@ export function isConnectionLost(error: unknown): boolean {
 }
 
 function connectionLost(): MusterError {
-  return new MusterError('internal', 'The connection to Muster was lost.', { retryable: true });
+  return new MusterError('internal', shellText.connection.lost, { retryable: true });
 }
 
 function otherVersion(name: string): MusterError {
-  return new MusterError('internal', `Muster answered "${name}" in a way this window does not understand.`, {
-    fix: 'Reload the window, so that both are of the same version.',
+  return new MusterError('internal', shellText.connection.otherVersion(name), {
+    fix: shellText.connection.otherVersionFix,
   });
 }

@@ -7,6 +7,7 @@ import {
 } from '../../shared/contract/greeting.ts';
 import { MISUNDERSTOOD_CODE, type Wire, type WireEnd } from '../../shared/contract/wire.ts';
 import { MusterError } from '../../shared/model/error.ts';
+import { shellText } from '../../shared/words/shell.ts';
 import { toBase64 } from './base64.ts';
 
 /** What the desktop face's preload gives; the browser face has none. */
@@ -61,10 +62,7 @@ async function openSocketWire(): Promise<Wire> {
   const sessionKey = localStorage.getItem(SESSION_KEY);
   const bySession = sessionKey === null ? null : await connect('session', sessionKey);
   if (bySession !== null) return bySession;
-  throw new MusterError(
-    'unauthorized',
-    'This address was used before, has expired, or belongs to an earlier start of Muster.',
-  );
+  throw new MusterError('unauthorized', shellText.connection.linkUsed);
 }
 
 /** @returns null where the other end does not accept the key, or does not know it itself. */
@@ -114,7 +112,7 @@ function toBase64Url(buffer: ArrayBuffer): string {
 }
 
 function noAnswer(): MusterError {
-  return new MusterError('internal', 'Muster does not answer.', { retryable: true });
+  return new MusterError('internal', shellText.connection.noAnswer, { retryable: true });
 }
 
 function socketWire(socket: WebSocket): Wire {

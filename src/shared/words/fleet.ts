@@ -1,6 +1,106 @@
 import { count } from './count.ts';
 
-/** A cluster's state in a word; part of the one catalogue. */
+export const fleetText = {
+  title: 'Fleet',
+  allSites: 'All sites',
+  noSite: 'No site yet',
+  summary: (n: { sites: number; clusters: number; nodes: number; spare: number }) =>
+    [
+      count(n.sites, 'site', 'sites'),
+      count(n.clusters, 'cluster', 'clusters'),
+      count(n.nodes, 'node', 'nodes'),
+      ...(n.spare === 0 ? [] : [`${count(n.spare, 'host', 'hosts')} without cluster`]),
+    ].join(' · '),
+  columns: {
+    cluster: 'Cluster',
+    what: 'What it is',
+    servers: 'Servers',
+    agents: 'Agents',
+    survives: 'Failures survived',
+    run: 'Run',
+    seen: 'Last seen',
+  },
+  initial: 'initial server',
+  neverSeen: 'never',
+  noRun: 'none',
+  spareTitle: 'Hosts without a cluster',
+  spareSay: (n: number) => count(n, 'host', 'hosts'),
+  needsTitle: 'Needs a person now',
+  needsNobody: 'Nothing needs a person.',
+  needsNobodySay: 'What stops, blocks or waits for you is written here, next to what it concerns.',
+  install: 'Install…',
+  carryOn: 'Carry on…',
+  installPending: 'Install pending hosts…',
+  checkAgain: 'Check again…',
+  openRun: 'Open run',
+  serversZone: 'Servers',
+  serversSay: 'control plane and etcd',
+  agentsZone: 'Agents',
+  agentsSay: 'workloads',
+  noAgents: 'No agents: workloads run on the servers.',
+  via: 'behind a jump host',
+  more: (n: number) => `and ${n} more`,
+  bare: 'No host belongs to this cluster now.',
+  bareSay: 'Open its topology and give hosts of the site a role.',
+  joinAddress: 'Join address',
+  cni: 'Network',
+  recorded: 'Recorded',
+  sheet: 'Sheet',
+  initialServerAddress: 'of the initial server',
+  survives: (n: number) => `survives ${n === 0 ? 'no failure' : count(n, 'failure', 'failures')}`,
+  survivesToday: (active: number) => `${active} active now`,
+  ofServers: (n: number) => (n === 1 ? 'server' : 'servers'),
+  survivesNow: (now: number, whole: number) => (now === whole ? `${now}` : `${now} now, ${whole} when whole`),
+  survivesByDesign: '0 by design',
+  survivesLater: (whole: number) => `${whole} when installed`,
+  runPhase: (n: number, of: number) => `phase ${n} of ${of}`,
+  ago: (span: string) => `${span} ago`,
+} as const;
+
+export const distributionText = { rke2: 'RKE2', k3s: 'K3s' } as const;
+
+export const originText = { created: 'created', registered: 'adopted' } as const;
+
+/** Titles of the notes in the list of what needs attention. */
+export const needsText = {
+  stopped: (cluster: string) => `The run on ${cluster} stopped`,
+  interrupted: (cluster: string) => `The run on ${cluster} was cut off`,
+  interruptedSay:
+    'The process that walked it is gone. What is proved stays proved; carrying on begins at the first step that is not.',
+  'needs-attention': (cluster: string) => `The rollback on ${cluster} stopped`,
+  paused: (cluster: string) => `The run on ${cluster} stands still`,
+  pausedSay: 'Its plan asked for a pause here. What is proved stays proved; it goes on when you say so.',
+  nodeFailed: (host: string) => `${host} failed`,
+  cleanup: (host: string) => `${host} has to be cleaned up`,
+} as const;
+
+/** The first screen, before anything is saved. */
+export const emptyText = {
+  title: 'An empty sheet',
+  say: 'Nothing has been recorded on this laptop. Muster changes no host before you have read a plan and started it.',
+  way: 'Ways to begin',
+  hostsTitle: 'Add hosts',
+  hostsSay: 'Type or paste addresses. Each is recorded as a host without a cluster; no host is asked yet.',
+  fileTitle: 'Read a site file',
+  fileSay: 'It describes hosts, logins and clusters. Drop it anywhere on this sheet, or choose it.',
+  fileButton: 'Choose a file…',
+  route: 'The usual route',
+  stations: [
+    ['Hosts', 'seen and pinned'],
+    ['Topology', 'who has which role'],
+    ['Plan', 'read before anything'],
+    ['Run', 'stage by stage'],
+    ['Report', 'left at the site'],
+  ],
+  laptop: 'This laptop',
+  database: 'Database',
+  person: 'User',
+  version: 'Version',
+  network: 'Network',
+  noNetwork: 'only the hosts you name',
+} as const;
+
+/** A cluster's state in a word. */
 export const glanceText = {
   needs: 'needs you',
   half: 'half installed',
@@ -19,7 +119,6 @@ export const meetingText = {
   refused: 'login failed',
 } as const;
 
-/** The words of searching and narrowing the fleet. */
 export const fleetToolsText = {
   title: 'Search the fleet',
   search: 'Search',

@@ -1,6 +1,5 @@
 import { count } from './count.ts';
 
-/** The words of the history and of comparing two runs; part of the one catalogue. */
 export const historyText = {
   title: 'History',
   open: 'All runs…',
@@ -30,6 +29,7 @@ export const historyText = {
     older: (at: string) => `The older, ${at}`,
     newer: (at: string) => `The newer, ${at}`,
     difference: 'Difference',
+    change: (subject: string, older: string, newer: string) => `${subject}: ${older}, then ${newer}`,
     none: 'not in it',
     whole: 'Whole run',
     steps: 'Steps that went differently',
@@ -49,5 +49,30 @@ export const historyText = {
     skipped: 'left out',
     'rolling-back': 'being rolled back',
     'rolled-back': 'rolled back',
+  },
+} as const;
+
+export const auditText = {
+  title: 'Audit trail',
+  open: 'Open the audit trail',
+  search: 'Search the audit trail',
+  list: 'Audit trail, newest first',
+  none: 'No results.',
+  newest: (n: number) =>
+    `These are the newest ${count(n, 'entry', 'entries')}. To read older ones, search, or run muster audit --until.`,
+  columns: {
+    at: 'Time',
+    who: 'User',
+    what: 'Action',
+    subject: 'Target',
+    result: 'Result',
+    detail: 'Details',
+  },
+  results: {
+    started: 'started',
+    done: 'done',
+    paused: 'paused',
+    failed: 'failed',
+    cancelled: 'cancelled',
   },
 } as const;

@@ -1,6 +1,5 @@
 import { count } from './count.ts';
 
-/** The words of adding hosts and clusters; part of the one catalogue. */
 export const addHostsText = {
   button: 'Add hosts…',
   title: 'Add hosts',
@@ -58,7 +57,6 @@ export const addHostsText = {
   },
 } as const;
 
-/** The words of making a cluster; part of the one catalogue. */
 export const newClusterText = {
   button: 'New cluster…',
   title: 'New cluster',
@@ -81,4 +79,103 @@ export const newClusterText = {
       `The version is no good: ${problem}. Write one such as ${example}.`,
     bundle: 'Enter the full path of the directory.',
   },
+} as const;
+
+export const scanText = {
+  button: 'Look in a range…',
+  title: 'Look for hosts with SSH',
+  range: 'Network, or first and last address',
+  example: 'Such as 10.0.0.0/24 or 10.0.0.5-90. Only these addresses are asked, from this laptop.',
+  addresses: (n: number, first: string, last: string) =>
+    n === 1 ? `One address, ${first}.` : `${n} addresses, ${first} to ${last}.`,
+  mayBePublic: 'These are public addresses. They are ours, and may be looked at.',
+  look: 'Look',
+  stop: 'Stop',
+  progress: (asked: number, of: number) => (of === 0 ? 'Asking.' : `${asked} of ${of} asked,`),
+  answered: (n: number) => `${n === 1 ? '1 answers' : `${n} answer`} with SSH`,
+  stopped: '· stopped',
+  list: 'Hosts that answered',
+  taken: 'recorded already',
+  safe: 'It connects, hears the greeting and hangs up; nothing is sent.',
+  take: (n: number) => (n === 0 ? 'Take them' : `Take ${count(n, 'host', 'hosts')}`),
+} as const;
+
+export const contactText = {
+  button: 'First contact…',
+  title: 'First contact',
+  with: (host: string) => `First contact with ${host}`,
+  progress: (known: number, all: number) => `${known} of ${count(all, 'host', 'hosts')} known`,
+  hosts: 'Hosts',
+  nobody: 'None of these hosts is recorded here any more, or none ever was. Add hosts first, then meet them.',
+  onlyFirst: (n: number, of: number) =>
+    `These are the first ${n.toLocaleString('en-GB')} of ${count(of, 'host', 'hosts')}; meet the others from their own clusters.`,
+  noHosts: 'it has no hosts',
+  asking: 'asked for its key',
+  states: {
+    known: 'key is pinned',
+    unknown: 'never seen',
+    changed: 'shows another key',
+    unreachable: 'no answer',
+  },
+  tested: { ok: 'logged in', failed: 'login failed', testing: 'logging in' },
+  shows: (kind: string) => `This host shows an ${kind} key that nobody here has seen.`,
+  laptop: 'laptop',
+  passed: 'known',
+  notPassed: 'not passed',
+  compare: 'Compare it with the host itself, not with a message that came over the same cable.',
+  itShows: 'It shows',
+  covered: (n: number) => `The first ${n} characters are hidden: read them on the host`,
+  ask: 'Ask the host',
+  askSay: 'At its console or on its label:',
+  type: (n: number) => `Type the first ${n} characters after “SHA256:”`,
+  typed: (n: number, of: number) =>
+    `${n} of ${of}. Spaces, capitals, 0 or O, and 1, l or I make no difference. You can also paste the whole line.`,
+  safe: 'Nothing is proved to a host before its key is pinned.',
+  pinned: 'Pinned',
+  justPinned: 'just now, by what you read at the host',
+  pin: 'Pin this key',
+  next: 'Next host',
+  keep: 'Not now',
+  done: 'Done',
+  again: 'Ask again',
+  list: 'Compare with a list…',
+  listSay: (n: { confirmed: number; differs: number; notListed: number }) =>
+    [
+      `${count(n.confirmed, 'key is', 'keys are')} as listed and pinned`,
+      ...(n.differs === 0 ? [] : [`${n.differs} differ from the list: do not go on there`]),
+      ...(n.notListed === 0 ? [] : [`${n.notListed} are not in the list`]),
+    ].join(' · '),
+  test: 'Test the connection',
+  testing: (done: number, all: number) => `${done} of ${all} have answered`,
+  loggingIn: 'Logging in, becoming root and looking around.',
+  reached: 'Logged in.',
+  known: 'Its key is pinned. Log in once to see whether everything is right.',
+  facts: (cpus: number, gib: number, architecture: string) =>
+    `${cpus} processors, ${gib} GiB, ${architecture}`,
+  sudo: {
+    passwordless: 'becomes root without a password',
+    'with-password': 'becomes root with its password',
+    denied: 'cannot become root',
+    'is-root': 'logs in as root',
+  },
+  changedTitle: (host: string) => `${host} shows another key`,
+  stopped: (at: string) => `Stopped ${at}`,
+  changedSay: (address: string) => `No new connection to ${address} is made.`,
+  changedWhy: 'Either the host was reinstalled, or something else answers at its address.',
+  pinnedAt: (at: string) => `confirmed ${at}`,
+  shownNow: 'Shown now',
+  differ: (n: number) =>
+    `${count(n, 'character differs', 'characters differ')}, underlined; the first characters are hidden`,
+  whatWasSent: 'What it was given',
+  nothingSent: 'nothing: no password, no key, no token',
+  reinstall: 'If it was reinstalled',
+  reinstallSay: 'It made itself a new key, and somebody knows of it.',
+  goThere: 'Go to the host and compare.',
+  replaceSay: 'Replacing asks for the host name, a reason and the fingerprint read at the host.',
+  replace: 'Replace the pinned key…',
+  replaceNow: 'Replace it',
+  keepStopped: 'Keep it stopped',
+  hostName: (host: string) => `Name of the host, ${host}`,
+  reason: 'Reason, for the field log',
+  reasonExample: 'reinstalled after disk failure',
 } as const;

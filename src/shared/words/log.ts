@@ -1,6 +1,6 @@
 import { count } from './count.ts';
 
-/** The words of the log and of what is said of one cell; part of the one catalogue. */
+/** The words of the log and of what is said of one cell. */
 export const logText = {
   title: 'Log',
   whole: 'whole run',

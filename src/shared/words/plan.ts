@@ -1,6 +1,5 @@
 import { count } from './count.ts';
 
-/** The words of the plan screen; part of the one catalogue. */
 export const planText = {
   title: 'Plan',
   heading: (operation: string, cluster: string) => `${operation} ${cluster}`,

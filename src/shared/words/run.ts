@@ -1,4 +1,135 @@
-/** What the one button of a note does; part of the one catalogue. */
+import { count } from './count.ts';
+
+export const operationText = { install: 'Install', uninstall: 'Uninstall' } as const;
+
+export const runText = {
+  title: (operation: string, cluster: string) => `${operation} ${cluster}`,
+  nav: 'Run',
+  failedSteps: (n: number) => `${n} failed`,
+  started: (at: string) => `started ${at}`,
+  frozen: (at: string) => `plan frozen ${at}`,
+  cancel: 'Cancel…',
+  resume: 'Resume…',
+  rollBack: 'Roll back…',
+  rollBackOn: 'Resume rollback…',
+  report: 'Save report…',
+  nodes: (n: number) => count(n, 'node', 'nodes'),
+  phases: (n: number) => count(n, 'phase', 'phases'),
+  wholeCluster: 'Whole cluster',
+  servers: 'Servers',
+  serversSay: 'one at a time: the next starts when the last is Ready and a voter',
+  agents: 'Agents',
+  agentsSay: 'one proves the path, then batches',
+  wait: (host: string) => `Waiting for ${host}:`,
+  andMore: (n: number) => `and ${n} more`,
+  working: (title: string) => `${title}:`,
+  thenStops: 'then the run stops here and asks',
+  lastSeen: (reason: string) => `last seen: ${reason}`,
+  lastSeenUpper: (reason: string) => (reason === '' ? '' : `Last seen: ${reason}`),
+  between: 'Between two steps.',
+  doneIn: (span: string) => `Every phase is verified, in ${span}.`,
+  unchangedIn: (span: string) => `Everything held already; no host was touched. Looked for ${span}.`,
+  stoppedAt: 'Stopped.',
+  needsAttention: 'The rollback stopped.',
+  undoing: (title: string) => `Rolling back ${title}:`,
+  undoingBetween: 'Rolling back, between two steps.',
+  heldCell: 'unchanged',
+  cancelled: 'Stopped as requested. Completed steps are kept.',
+  paused: 'Stands still where it was asked to. What is proved stays proved; resume goes on from here.',
+  rolledBack: 'This run is rolled back.',
+  interrupted: 'The process that walked this run is gone. It can be carried on.',
+  notes: 'Margin notes',
+  notesNone: 'No notes.',
+  notesNoneSay: 'What waits, fails or was found stands here, joined to its row.',
+  checksHeld: (n: number) => `${count(n, 'check', 'checks')} held`,
+  waitingTitle: (host: string) => `${host} is waiting`,
+  failedTitle: (host: string, phase: string) => `${host} failed at ${phase}`,
+  undoFailedTitle: (host: string, phase: string) => `${host} was not rolled back at ${phase}`,
+  interruptedTitle: (host: string, phase: string) => `${host} was cut off at ${phase}`,
+  waitsFor: (what: string) => `It waits for ${what}.`,
+  evidence: 'Evidence',
+  attempt: (n: number) => `attempt ${n}`,
+  block: { run: 'Run', started: 'Started', plan: 'Plan', elapsed: 'Elapsed', steps: 'Steps', site: 'Site' },
+  stepsDone: (done: number, of: number) => `${done} of ${of} proved`,
+  cellLabel: (host: string, phase: string, state: string, span: string) =>
+    `${host}, ${phase}: ${state}${span === '' ? '' : `, ${span}`}`,
+  matrix: 'Phases and nodes',
+  cluster: 'cluster',
+  notFound: 'Back to the fleet',
+} as const;
+
+export const cancelText = {
+  title: (cluster: string) => `Stop the run on ${cluster}?`,
+  say: 'The steps under way can be finished first, or ended now, here and on the hosts. Completed steps are kept, and you can resume the run later. Nothing is rolled back.',
+  sayBack:
+    'The steps under way can be finished first, or ended now. Steps that are already rolled back stay rolled back. You can resume the rollback later.',
+  keep: 'Keep it running',
+  soon: 'Stop after the steps under way',
+  now: 'Stop now',
+} as const;
+
+export const resumeText = {
+  title: {
+    install: (cluster: string) => `Resume installing ${cluster}`,
+    uninstall: (cluster: string) => `Resume UNINSTALLING ${cluster}`,
+  },
+  making: 'Comparing the plan with the current settings…',
+  at: (phase: string, n: number, of: number) => `Continues in phase ${n} of ${of}, ${phase}.`,
+  step: (step: string) => `First step: ${step}.`,
+  settled: (settled: number, all: number) =>
+    `${settled} of ${all} steps are done and are not repeated; hosts are checked again.`,
+  onlyEnd: 'Every step is done; only the end of the run was not saved.',
+  uninstalls: (cluster: string) => `This uninstalls cluster ${cluster} and deletes its data`,
+  uninstallsSay: 'It cannot be undone. Hosts left to uninstall:',
+  changes: {
+    'site-file': 'The site file has changed',
+    version: 'The Muster version has changed',
+    laptop: 'The run was started on another laptop',
+  },
+  accept: 'Resume with the old plan anyway',
+  safe: 'Completed steps are not repeated.',
+  open: (n: number) => `Accept ${count(n, 'change', 'changes')} first.`,
+  starting: 'Starting…',
+  keep: 'Not now',
+  start: 'Resume',
+  uninstall: 'Uninstall',
+} as const;
+
+export const rollbackText = {
+  title: (cluster: string) => `Roll back the run on ${cluster}`,
+  nothingYet: 'nothing has been changed yet',
+  making: 'Listing what this run changed…',
+  scopes: {
+    legend: 'What to roll back',
+    onlyFailed: (hosts: readonly string[]) => `Only failed hosts: ${hosts.join(', ')}`,
+    onlyFailedSay: 'The others stay as they are.',
+    all: 'The whole run',
+    allSay: 'Everything this run changed. What was there before stays.',
+  },
+  list: 'Steps to roll back',
+  listEmpty: 'This run changed nothing that can be rolled back',
+  order: 'last step first',
+  verdicts: { undo: 'rolled back', nothing: 'stays', irreversible: 'stays, cannot be undone' },
+  stays: 'stays',
+  groups: ', then ',
+  removes: (cluster: string) => `This removes cluster ${cluster}`,
+  removesSay: 'This run created the cluster. Rolling it back deletes the cluster with all its data.',
+  evidence: 'Evidence is kept',
+  evidenceSay:
+    'The journals and configurations of these hosts (without secrets) and the events of this run are saved on this laptop first.',
+  ifFails: 'If a step fails',
+  ifFailsSay: 'The rollback stops there and says what to do. It can be resumed.',
+  typeName: (cluster: string) => `Type the name of the cluster, ${cluster}:`,
+  starting: 'Locking the cluster and saving the evidence…',
+  after: {
+    all: 'This run cannot be resumed afterwards.',
+    'only-failed': 'This run can be resumed afterwards.',
+  },
+  keep: 'Back to the run',
+  start: (steps: number) => (steps === 0 ? 'Roll back' : `Roll back ${count(steps, 'step', 'steps')}`),
+} as const;
+
+/** What the one button of a note does. */
 export const fixText = {
   does: {
     contact: 'Fix it: compare host keys…',
@@ -18,20 +149,20 @@ export const fixText = {
   },
 } as const;
 
-/** Continuing without hosts that do not answer; part of the one catalogue. */
+/** Continuing without hosts that do not answer. */
 export const withoutText = {
   title: (hosts: readonly string[]) => `Continue without ${hosts.join(', ')}`,
   say: 'All remaining steps there are skipped. Muster first checks that each host really does not answer.',
 } as const;
 
-/** Creating a cluster that a host may run already; part of the one catalogue. */
+/** Creating a cluster that a host may run already. */
 export const createClusterText = {
   title: (cluster: string) => `Continue with ${cluster} as a new cluster`,
   say: 'An earlier cluster of this name may still exist. A second cluster at the same address takes its nodes, and their data is lost.',
   start: 'Confirm and resume',
 } as const;
 
-/** Words of a run that stands still or takes its time; part of the one catalogue. */
+/** Words of a run that stands still or takes its time. */
 export const runMoreText = {
   pause: {
     button: 'Pause…',

@@ -1,3 +1,30 @@
+import { count } from './count.ts';
+
+export const secretsText = {
+  button: 'Secrets…',
+  title: (site: string) => `Secrets of ${site}`,
+  say: 'What is typed here goes to Muster on this laptop and nowhere else. It is never shown again.',
+  kinds: {
+    'credential-key': (of: string) => `Private key of ${of}`,
+    'credential-passphrase': (of: string) => `Passphrase of the key of ${of}`,
+    'credential-password': (of: string) => `Password of ${of}`,
+    'credential-sudo': (of: string) => `sudo password of ${of}`,
+    'registry-password': (of: string) => `Password for registry ${of}`,
+  },
+  kept: 'sealed in the database',
+  notKept: 'forgotten when Muster ends',
+  given: 'given',
+  missing: 'missing',
+  keyHint: 'Paste the whole file, from "-----BEGIN" to its end.',
+  give: 'Seal',
+  giveOnce: 'Give',
+  open: (n: number) =>
+    `${count(n, 'secret is', 'secrets are')} missing. Hosts that need them cannot be reached yet.`,
+  all: 'All secrets are given.',
+  later: 'Later',
+  done: 'Done',
+} as const;
+
 /** Text of the dialog for the key that encrypts the stored secrets. */
 export const vaultText = {
   title: 'Stored secrets',

@@ -1,5 +1,44 @@
-/** The words of what is around every screen: palette, legend sheet, screens and keys; part of the one catalogue. */
+/** The words of what is around every screen: palette, legend sheet, screens and keys. */
 export const shellText = {
+  product: 'Muster',
+  theme: 'Theme',
+  themes: { paper: 'Paper', slate: 'Slate', sun: 'Sun' },
+  legend: 'Legend',
+  doThis: 'Do this',
+  close: 'Close',
+  regions: 'Screens',
+  notConnected: {
+    message: 'This window has no connection to Muster, so nothing was asked of it.',
+    fix: 'Wait until the corner at the foot says "now", and try again.',
+  },
+  fresh: {
+    now: 'now',
+    recorded: (at: string) => `recorded ${at}`,
+    lost: (span: string) => `no connection to Muster for ${span}`,
+    asking: (span: string) => `asking Muster, ${span}`,
+  },
+  refused: {
+    title: 'This link works only once',
+    say: 'It was already used, has expired (after 10 minutes), or belongs to an earlier start of Muster. Nothing was changed.',
+    fix: ['Go to where muster serve runs.', 'Start it again.', 'Open the address it prints.'],
+  },
+  misunderstood: {
+    title: 'This window and Muster do not understand each other',
+    say: 'The connection was closed, so nothing here is up to date any more. Probably the two are of different versions. A run that is under way goes on.',
+  },
+  crashed: {
+    title: 'This window has a defect',
+    say: 'A run that is under way goes on; only its picture stopped.',
+    reload: 'Reload the window',
+  },
+  connection: {
+    lost: 'The connection to Muster was lost.',
+    noAnswer: 'Muster does not answer.',
+    linkUsed: 'This address was used before, has expired, or belongs to an earlier start of Muster.',
+    otherVersion: (request: string) =>
+      `Muster answered "${request}" in a way this window does not understand.`,
+    otherVersionFix: 'Reload the window, so that both are of the same version.',
+  },
   palette: {
     title: 'Find or do',
     keys: 'Ctrl K',

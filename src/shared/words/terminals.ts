@@ -1,6 +1,5 @@
 import { count } from './count.ts';
 
-/** Words of the terminals' screen. */
 export const terminalsText = {
   title: 'Terminals',
   of: (place: string) => `Terminals of ${place}`,

@@ -1,6 +1,5 @@
 import { count } from './count.ts';
 
-/** The words of the topology screen; part of the one catalogue. */
 export const topologyText = {
   title: 'Topology',
   heading: (cluster: string) => `Topology of ${cluster}`,

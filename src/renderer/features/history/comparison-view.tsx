@@ -46,17 +46,20 @@ export function ComparisonView({ comparison, nowMs }: ComparisonViewProps) {
         </tbody>
       </table>
       <Differing title={words.steps} none={words.stepsNone}>
-        {steps.map(
-          ({ title, status }) => `${title}: ${stepText(status.older)}, then ${stepText(status.newer)}`,
+        {steps.map(({ title, status }) =>
+          words.change(title, stepText(status.older), stepText(status.newer)),
         )}
       </Differing>
       <Differing title={words.findings} none={words.findingsNone}>
         {findings.map(({ said, only }) => `${said} (${words.onlyIn[only]})`)}
       </Differing>
       <Differing title={words.versions} none={words.same}>
-        {wanted.map(
-          ({ name, value }) =>
-            `${name === 'madeWith' ? words.madeWith : name}: ${value.older ?? words.none}, then ${value.newer ?? words.none}`,
+        {wanted.map(({ name, value }) =>
+          words.change(
+            name === 'madeWith' ? words.madeWith : name,
+            value.older ?? words.none,
+            value.newer ?? words.none,
+          ),
         )}
       </Differing>
     </section>
