@@ -11,7 +11,7 @@ test('a connection that is lost comes back by itself, and nothing of the run is 
   served.app.start();
   await page.goto(served.face.url);
   await page.getByRole('link', { name: 'Run' }).click();
-  await expect(page.locator('[data-step="join-servers/km7-s3"]')).toHaveClass(/verified/);
+  await expect(page.locator('[data-step="join-servers/km7-s3"]')).toHaveClass(/done/);
   wire.cut();
   served.app.goOn();
   await expect(page.locator('[data-run-status="done"]')).toBeVisible();
@@ -24,7 +24,7 @@ test('an event that gets lost is noticed, and the run is asked for anew', async 
   served.app.start();
   await page.goto(served.face.url);
   await page.getByRole('link', { name: 'Run' }).click();
-  await expect(page.locator('[data-step="join-servers/km7-s3"]')).toHaveClass(/verified/);
+  await expect(page.locator('[data-step="join-servers/km7-s3"]')).toHaveClass(/done/);
   let swallowed = 0;
   wire.swallow = (message) => {
     // Only what tells of the first agent, so that what comes after it leaves a gap.
@@ -35,7 +35,7 @@ test('an event that gets lost is noticed, and the run is asked for anew', async 
   served.app.goOn();
   await expect(page.locator('[data-run-status="done"]')).toBeVisible();
   expect(swallowed).toBe(1);
-  await expect(page.locator('[data-step="join-first-agent/km7-a1"]')).toHaveClass(/verified/);
+  await expect(page.locator('[data-step="join-first-agent/km7-a1"]')).toHaveClass(/done/);
   expect(wire.opened).toBe(1);
 });
 
@@ -50,7 +50,7 @@ test('two windows show the same run, and one that is closed disturbs nothing', a
   const second = await context.newPage();
   await second.goto(page.url());
   for (const window of [page, second])
-    await expect(window.locator('[data-step="join-servers/km7-s3"]')).toHaveClass(/verified/);
+    await expect(window.locator('[data-step="join-servers/km7-s3"]')).toHaveClass(/done/);
   await second.close();
   served.app.goOn();
   await expect(page.locator('[data-run-status="done"]')).toBeVisible();

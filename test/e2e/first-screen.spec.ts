@@ -150,7 +150,7 @@ test.describe('a run that failed', () => {
     await expect(page.locator('.needs')).toContainText('The run on km7 stopped');
     await expect(page.locator('.needs')).toContainText('Do this');
     await page.locator('.needs').getByRole('button', { name: 'Open run' }).click();
-    await expect(page.locator('[data-run-status]')).toHaveText(/stopped \d\d:\d\d$/);
+    await expect(page.locator('[data-run-status]')).toHaveText(/failed \d\d:\d\d$/);
     const note = page.locator('[data-note="join-agents/km7-a3"]');
     await expect(note).toContainText('token CA hash does not match');
     await expect(page.locator('.leaders path')).toHaveCount(1);
@@ -238,7 +238,7 @@ test.describe('a run that is rolled back', () => {
     served.app.start();
     await page.goto(served.face.url);
     await page.locator('.needs').getByRole('button', { name: 'Open run' }).click();
-    await expect(page.locator('[data-run-status]')).toHaveText(/stopped \d/);
+    await expect(page.locator('[data-run-status]')).toHaveText(/failed \d/);
   });
 
   test('shows its list first, wants the name typed, and is watched to its end, with keys alone', async ({

@@ -89,7 +89,7 @@ test.describe('a run of two thousand nodes', () => {
     await first.focus();
     await page.keyboard.press('Enter');
     await expect(first).toBeFocused();
-    await expect(screen.step('connect/r01-n79')).toHaveClass(/verified/);
+    await expect(screen.step('connect/r01-n79')).toHaveClass(/done/);
     // The row has moved out of sight, and its line has gone with it.
     await expect(page.locator('.leaders path')).toHaveCount(0);
     await page.keyboard.press('ArrowRight');
@@ -100,10 +100,7 @@ test.describe('a run of two thousand nodes', () => {
     await first.focus();
     await page.keyboard.press('Enter');
     await expect(screen.step('connect/r01-n79')).toHaveCount(0);
-    await page
-      .locator('.legend')
-      .getByRole('button', { name: /^verified/ })
-      .click();
+    await page.locator('.legend').getByRole('button', { name: /^done/ }).click();
     await expect(squares).toHaveCount(24);
     expect(await page.locator('.matrix tbody td').count()).toBeLessThan(600);
   });

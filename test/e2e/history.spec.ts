@@ -20,12 +20,12 @@ test.describe('the history of runs', () => {
     app.start();
     // Nobody reloads: a run that begins and one that ends are told.
     await expect(rows).toHaveCount(2);
-    await expect(rows.first()).toContainText('stopped');
+    await expect(rows.first()).toContainText('failed');
     await expect(rows.last()).toContainText('interrupted');
     await rows.first().getByRole('checkbox').check();
     await rows.last().getByRole('checkbox').check();
     const comparison = page.getByRole('region', { name: 'Two runs beside each other' });
-    await expect(comparison.getByRole('row', { name: /^Stage bundle not begun done/ })).toBeVisible();
+    await expect(comparison.getByRole('row', { name: /^Stage bundle pending done/ })).toBeVisible();
     await expect(comparison).toContainText(
       'F207 km7-s3: fsync takes 14 ms at p99, wanted below 10 (only the newer)',
     );

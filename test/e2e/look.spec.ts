@@ -17,7 +17,7 @@ test.describe('how it looks', () => {
     await page.getByRole('link', { name: 'All components' }).click();
     await expect(page.getByRole('heading', { name: 'Components' })).toBeVisible();
     for (const theme of ['Paper', 'Slate', 'Sun'])
-      await expect(page.getByRole('region', { name: theme, exact: true })).toContainText('already held');
+      await expect(page.getByRole('region', { name: theme, exact: true })).toContainText('no change');
     await expectAccessible(page, 'components');
     await page.screenshot({ path: info.outputPath('components.png') });
     await page.reload();
@@ -32,8 +32,8 @@ test.describe('how it looks', () => {
     served.app.start();
     await page.goto(served.face.url);
     await page.getByRole('link', { name: 'Run' }).click();
-    await expect(page.locator('[data-run-status]')).toHaveText(/stopped \d/);
-    await expect(page.locator('.log-line').last()).toContainText('run stopped');
+    await expect(page.locator('[data-run-status]')).toHaveText(/failed \d/);
+    await expect(page.locator('.log-line').last()).toContainText('run failed');
     const button = page.getByRole('button', { name: /^Roll back/ });
     const words = await wordsOf(page);
     await page.keyboard.press('Control+Alt+t');

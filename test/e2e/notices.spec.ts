@@ -55,8 +55,8 @@ test.describe('what is told outside the window', () => {
     await page.evaluate(() => Object.assign(globalThis, { unseen: true }));
     expect(await titles()).toEqual([]);
     served.app.goOn();
-    await expect(page).toHaveTitle('km7: stopped – Muster');
-    expect(await titles()).toEqual(['Install of km7 stopped and needs you']);
+    await expect(page).toHaveTitle('km7: failed – Muster');
+    expect(await titles()).toEqual(['Install of km7: failed']);
     await page.evaluate(() => Reflect.get(globalThis, 'told')[0].click());
     await expect(new MusterPage(page).state('stopped')).toBeVisible();
 
@@ -68,7 +68,7 @@ test.describe('what is told outside the window', () => {
       'href',
       `#/run/${second}`,
     );
-    await expect(page).toHaveTitle('km7: stopped – Muster');
+    await expect(page).toHaveTitle('km7: failed – Muster');
     expect(await titles()).toHaveLength(1);
   });
 });

@@ -62,7 +62,7 @@ test.describe('find or do', () => {
     served.app.start();
     await expect(page.getByRole('link', { name: 'Run' })).toBeVisible();
     await page.keyboard.press('Alt+4');
-    await expect(page.locator('[data-run-status]')).toHaveText(/stopped \d/);
+    await expect(page.locator('[data-run-status]')).toHaveText(/failed \d/);
     await page.keyboard.press('Control+k');
     await page.keyboard.type('@a3 cell');
     await page.keyboard.press('Enter');
@@ -91,7 +91,7 @@ test.describe('find or do', () => {
     await expect(page.getByRole('heading', { name: 'Fleet' })).toBeVisible();
     await page.keyboard.press('?');
     const sheet = page.getByRole('dialog', { name: 'Legend' });
-    await expect(sheet.getByRole('listitem').filter({ hasText: 'already held' })).toBeVisible();
+    await expect(sheet.getByRole('listitem').filter({ hasText: 'no change' })).toBeVisible();
     await expect(sheet.getByRole('button', { name: /Close/ })).toBeFocused();
     await expectAccessible(page, 'the legend');
     await page.screenshot({ path: info.outputPath('legend.png') });

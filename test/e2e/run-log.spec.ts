@@ -32,7 +32,7 @@ test('a log of any length is followed, read from its beginning and searched', as
   const box = page.locator('.log-lines');
   await box.evaluate((element) => element.scrollTo({ top: 0 }));
   await expect(page.getByRole('button', { name: /stands still/ })).toBeVisible();
-  await expect(lines.first()).toContainText('run begins');
+  await expect(lines.first()).toContainText('run running');
   await page.keyboard.press('/');
   await expect(page.getByRole('searchbox')).toBeFocused();
   await page.keyboard.type('NEEDLE');

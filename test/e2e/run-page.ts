@@ -77,15 +77,15 @@ export class MusterPage {
    * @param goOn lets a run go on that was held until here.
    */
   async watchToEnd(reloadAt: string, deadlineMs: number, goOn: () => void = () => undefined): Promise<void> {
-    await expect(this.step(reloadAt)).toHaveClass(/verified|unchanged/, { timeout: deadlineMs });
+    await expect(this.step(reloadAt)).toHaveClass(/done|unchanged/, { timeout: deadlineMs });
     await expect(this.state('running')).toBeVisible();
-    const before = await this.count('verified');
+    const before = await this.count('done');
     const address = this.page.url();
     await this.page.reload();
     expect(this.page.url()).toBe(address);
-    await expect(this.step(reloadAt)).toHaveClass(/verified|unchanged/);
+    await expect(this.step(reloadAt)).toHaveClass(/done|unchanged/);
     // A resumed run proves some steps again, so the count may fall for a moment by itself.
-    await expect.poll(() => this.count('verified')).toBeGreaterThanOrEqual(before);
+    await expect.poll(() => this.count('done')).toBeGreaterThanOrEqual(before);
     goOn();
     await expect(this.state('done')).toBeVisible({ timeout: deadlineMs });
     for (const mark of ['pending', 'queued', 'running', 'waiting', 'failed'])

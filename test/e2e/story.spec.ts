@@ -66,7 +66,7 @@ test.describe('the whole story on real hosts', () => {
       await page.getByRole('link', { name: 'Fleet' }).click();
       const screen = new MusterPage(page);
       await screen.startInstall();
-      await expect(screen.step(`prepare-hosts/${agent}`)).toHaveClass(/verified/, { timeout: INSTALL_MS });
+      await expect(screen.step(`prepare-hosts/${agent}`)).toHaveClass(/done/, { timeout: INSTALL_MS });
       // Until its playbook starts, the initial server still asks the agent whether a cluster exists.
       await expect
         .poll(() => lab.sh(server, 'ls /etc/rancher/rke2 || true'), { timeout: INSTALL_MS, intervals: [200] })

@@ -1,6 +1,7 @@
 import type { Node } from '../../shared/model/node.ts';
 import type { PlannedPhase } from '../../shared/model/plan.ts';
 import type { RunPhase, RunStep, StepStatus } from '../../shared/model/run.ts';
+import { phaseStatusText, stepStatusText } from '../../shared/words/status.ts';
 import { between, count } from './format.ts';
 import type { Block, Cell, Tone } from './page.ts';
 import { heading } from './page.ts';
@@ -13,29 +14,23 @@ export interface Walked {
   readonly nodes: readonly Node[];
 }
 
-const phaseWords: Readonly<Record<RunPhase['status'], { readonly state: string; readonly tone: Tone }>> = {
-  pending: { state: 'not begun', tone: 'quiet' },
-  running: { state: 'running', tone: 'moving' },
-  done: { state: 'done', tone: 'good' },
-  failed: { state: 'failed', tone: 'bad' },
-  skipped: { state: 'left out', tone: 'quiet' },
-  'rolling-back': { state: 'rolling back', tone: 'moving' },
-  'rolled-back': { state: 'rolled back', tone: 'quiet' },
+const tones: Readonly<Record<StepStatus, Tone>> = {
+  pending: 'quiet',
+  running: 'moving',
+  waiting: 'waits',
+  unchanged: 'unchanged',
+  done: 'good',
+  failed: 'bad',
+  interrupted: 'waits',
+  skipped: 'quiet',
+  'rolling-back': 'moving',
+  'rolled-back': 'quiet',
+  'rollback-failed': 'bad',
 };
 
-const stepWords: Readonly<Record<StepStatus, { readonly state: string; readonly tone: Tone }>> = {
-  pending: { state: 'not begun', tone: 'quiet' },
-  running: { state: 'running', tone: 'moving' },
-  waiting: { state: 'waiting', tone: 'waits' },
-  unchanged: { state: 'already so', tone: 'unchanged' },
-  done: { state: 'done', tone: 'good' },
-  failed: { state: 'failed', tone: 'bad' },
-  interrupted: { state: 'interrupted', tone: 'waits' },
-  skipped: { state: 'left out', tone: 'quiet' },
-  'rolling-back': { state: 'rolling back', tone: 'moving' },
-  'rolled-back': { state: 'rolled back', tone: 'quiet' },
-  'rollback-failed': { state: 'not rolled back', tone: 'bad' },
-};
+export function stepStatusCell(status: StepStatus): Cell {
+  return { state: stepStatusText[status], tone: tones[status] };
+}
 
 /** The phases in order with their times, then what happened on each node. */
 export function phasesSection(walked: Walked): readonly Block[] {
@@ -52,10 +47,11 @@ export function phasesSection(walked: Walked): readonly Block[] {
 function phaseRow(walked: Walked, planned: PlannedPhase, index: number): readonly Cell[] {
   const phase = walked.phases.find(({ phaseId }) => phaseId === planned.id);
   const steps = walked.steps.filter(({ phaseId }) => phaseId === planned.id);
+  const status = phase?.status ?? 'pending';
   return [
     String(index + 1),
     planned.title,
-    phaseWords[phase?.status ?? 'pending'],
+    { state: phaseStatusText[status], tone: tones[status] },
     tookText(phase),
     stepCounts(steps),
   ];
@@ -71,7 +67,7 @@ function tookText(phase: RunPhase | undefined): string {
 function stepCounts(steps: readonly RunStep[]): string {
   const counts = new Map<string, number>();
   for (const { status } of steps) {
-    const { state } = stepWords[status];
+    const state = stepStatusText[status];
     counts.set(state, (counts.get(state) ?? 0) + 1);
   }
   if (counts.size === 0) return count(0, 'step');
@@ -88,7 +84,7 @@ function stepsOf(walked: Walked, planned: PlannedPhase): readonly Block[] {
   };
   const rows = steps.map((step) => [
     nameOf(step),
-    stepWords[step.status],
+    stepStatusCell(step.status),
     between(step.startedAt, step.finishedAt),
     evidenceOf(step),
   ]);

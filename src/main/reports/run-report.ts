@@ -1,9 +1,10 @@
 import type { WireError } from '../../shared/model/error.ts';
-import type { RunStatus } from '../../shared/model/run.ts';
+import { isPartlyRolledBack, type RunStatus } from '../../shared/model/run.ts';
 import { operationInfo } from '../../shared/operations/index.ts';
 import { traitsOf } from '../../shared/rules/distributions.ts';
 import { limitText, NO_CHANGES_IN_LIMIT } from '../../shared/rules/limit-text.ts';
 import { fixLines } from '../../shared/words/fixes.ts';
+import { capitalize, describeRunStatus } from '../../shared/words/status.ts';
 import type { RunReportInput } from '../ports/reports.ts';
 import { findingsSection } from './findings-section.ts';
 import { between, count, moment, sentence } from './format.ts';
@@ -14,17 +15,18 @@ import { phasesSection } from './phases-section.ts';
 import { takenBackSection } from './taken-back-section.ts';
 import { clusterSection, topologySection } from './topology.ts';
 
-const outcomes: Readonly<Record<RunStatus, { readonly title: string; readonly tone: Tone }>> = {
-  running: { title: 'Still running when this was written', tone: 'moving' },
-  interrupted: { title: 'Interrupted: the process that ran it ended', tone: 'waits' },
-  cancelled: { title: 'Stopped by a person', tone: 'waits' },
-  stopped: { title: 'Stopped: a step failed', tone: 'bad' },
-  done: { title: 'Done, and every step proved', tone: 'good' },
-  unchanged: { title: 'Nothing changed: everything was there already', tone: 'good' },
-  paused: { title: 'Paused, as the plan asked', tone: 'waits' },
-  'rolling-back': { title: 'Still rolling back when this was written', tone: 'moving' },
-  'needs-attention': { title: 'The rollback stopped and needs attention', tone: 'bad' },
-  'rolled-back': { title: 'Rolled back', tone: 'good' },
+/** The detail follows the status in the title, where the status alone does not say enough. */
+const outcomes: Readonly<Record<RunStatus, { readonly detail: string | null; readonly tone: Tone }>> = {
+  running: { detail: 'the run had not ended when this was written', tone: 'moving' },
+  interrupted: { detail: 'the process that ran it ended', tone: 'waits' },
+  cancelled: { detail: null, tone: 'waits' },
+  stopped: { detail: null, tone: 'bad' },
+  done: { detail: null, tone: 'good' },
+  unchanged: { detail: 'everything was there already', tone: 'good' },
+  paused: { detail: null, tone: 'waits' },
+  'rolling-back': { detail: 'the rollback had not ended when this was written', tone: 'moving' },
+  'needs-attention': { detail: 'the rollback stopped', tone: 'bad' },
+  'rolled-back': { detail: null, tone: 'good' },
 };
 
 /** What happened in one run, for whoever looks after the cluster from now on. */
@@ -60,12 +62,12 @@ function leadOf({ cluster, nodes: all, run }: RunReportInput): string {
 }
 
 /** Taken back in part, a run stands still in good order. */
-const partlyBack = { title: 'Partly rolled back; it can be resumed', tone: 'waits' } as const;
+const partlyBack = { detail: 'it can be resumed', tone: 'waits' } as const;
 
-function outcomeNote({ run, steps }: RunReportInput): Block {
-  const inPart =
-    run.status === 'stopped' && run.error === null && steps.some(({ status }) => status === 'rolled-back');
-  const { title, tone } = inPart ? partlyBack : outcomes[run.status];
+function outcomeNote({ run }: RunReportInput): Block {
+  const { detail, tone } = isPartlyRolledBack(run) ? partlyBack : outcomes[run.status];
+  const status = capitalize(describeRunStatus(run));
+  const title = detail === null ? status : `${status}: ${detail}`;
   const began = `Started ${moment(run.startedAt)}`;
   const ended =
     run.finishedAt === null

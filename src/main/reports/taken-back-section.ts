@@ -1,6 +1,7 @@
 import type { RunReportInput } from '../ports/reports.ts';
 import { between, moment } from './format.ts';
 import { type Block, type Cell, heading } from './page.ts';
+import { stepStatusCell } from './phases-section.ts';
 
 /** What was taken back, in the order it was, with what was seen then; nothing where the run was never taken back. */
 export function takenBackSection({ steps, nodes, run }: RunReportInput): readonly Block[] {
@@ -14,9 +15,7 @@ export function takenBackSection({ steps, nodes, run }: RunReportInput): readonl
     return [
       node === undefined ? 'cluster' : { machine: node.hostname },
       titles.get(step.phaseId) ?? step.phaseId,
-      step.status === 'rolled-back'
-        ? { state: 'rolled back', tone: 'quiet' }
-        : { state: 'not rolled back', tone: 'bad' },
+      stepStatusCell(step.status),
       step.undoFinishedAt === null ? '' : moment(step.undoFinishedAt),
       between(step.undoStartedAt, step.undoFinishedAt),
       step.error?.message ?? step.output ?? '',

@@ -2,6 +2,7 @@ import type { Bundle } from '../../shared/model/bundle.ts';
 import type { Cluster } from '../../shared/model/cluster.ts';
 import type { Node, NodeStatus } from '../../shared/model/node.ts';
 import { traitsOf } from '../../shared/rules/distributions.ts';
+import { nodeStatusText } from '../../shared/words/status.ts';
 import { gibibytes, moment } from './format.ts';
 import type { Block, Cell, Tone } from './page.ts';
 import { heading } from './page.ts';
@@ -74,7 +75,7 @@ function topologyRow(node: Node): readonly Cell[] {
     facts === null ? 'not seen' : `${facts.os.name}, ${facts.architecture}, kernel ${facts.kernel}`,
     facts === null ? '–' : String(facts.cpus),
     facts === null ? '–' : gibibytes(facts.memoryBytes),
-    { state: node.status, tone: statusTones[node.status] },
+    { state: nodeStatusText[node.status], tone: statusTones[node.status] },
   ];
 }
 

@@ -1,7 +1,8 @@
 import type { FleetSnapshot } from '../../shared/contract/fleet.ts';
 import type { ClusterId, RunId } from '../../shared/model/ids.ts';
-import { isBusy, needsPerson, type RunStatus } from '../../shared/model/run.ts';
+import { isBusy, needsPerson, type RunOutcome } from '../../shared/model/run.ts';
 import { oneLine } from '../../shared/rules/plain-text.ts';
+import { describeRunStatus } from '../../shared/words/status.ts';
 import { text } from '../../shared/words/text.ts';
 import type { ShownRun } from '../stores/view/view-store.ts';
 import type { Route } from './route.ts';
@@ -15,7 +16,7 @@ export function pageTitle(route: Route, fleet: FleetSnapshot | null, shownRun: S
       : (runs.find(({ status }) => needsPerson(status)) ?? runs.find(isBusy));
   if (told === undefined) return text.product;
   const name = fleet?.clusters.find(({ id }) => id === told.clusterId)?.name ?? '';
-  return oneLine(`${name}: ${text.runStatus[told.status]} – ${text.product}`);
+  return oneLine(`${name}: ${describeRunStatus(told)} – ${text.product}`);
 }
 
 /** On the screen of a run the title speaks of no other one, also before that run is known. */
@@ -23,8 +24,7 @@ function runOf(runId: RunId, runs: readonly TitledRun[], shownRun: ShownRun | nu
   return shownRun?.runId === runId ? shownRun : runs.find(({ id }) => id === runId);
 }
 
-interface TitledRun {
+interface TitledRun extends RunOutcome {
   readonly id?: RunId;
   readonly clusterId: ClusterId;
-  readonly status: RunStatus;
 }

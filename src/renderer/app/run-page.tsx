@@ -73,12 +73,13 @@ function FollowedPage({
     [run, pausing, busy, goesBack, setAsking, open, view, onCell],
   );
 
-  const status = run?.run.status;
-  const clusterId = run?.run.clusterId;
+  const header = run?.run;
+  const status = header?.status;
   useEffect(() => {
-    if (status !== undefined && clusterId !== undefined)
-      view.setState({ shownRun: { runId, clusterId, status } });
-  }, [view, runId, clusterId, status]);
+    if (header === undefined) return;
+    const { id, clusterId, error } = header;
+    view.setState({ shownRun: { runId: id, clusterId, status: header.status, error } });
+  }, [view, header]);
   // The pause that was asked for is over with the walk: a run that goes on can be paused again.
   useEffect(() => {
     if (status !== 'running') setPausing(false);

@@ -1,4 +1,5 @@
 import type { ReactNode } from 'react';
+import { isPartlyRolledBack, type RunOutcome, type RunStatus } from '../../shared/model/run.ts';
 import { text } from '../../shared/words/text.ts';
 
 /** Every state the app can draw. The silhouette says it first, the letter second, the colour third. */
@@ -7,7 +8,7 @@ export const markNames = [
   'queued',
   'unseen',
   'active',
-  'verified',
+  'done',
   'unchanged',
   'running',
   'installing',
@@ -25,6 +26,23 @@ export const markNames = [
   'leaves',
 ] as const;
 export type MarkName = (typeof markNames)[number];
+
+const runMarks: Readonly<Record<RunStatus, MarkName>> = {
+  running: 'running',
+  interrupted: 'interrupted',
+  paused: 'waiting',
+  cancelled: 'removed',
+  stopped: 'failed',
+  done: 'done',
+  unchanged: 'unchanged',
+  'rolling-back': 'rolling-back',
+  'needs-attention': 'blocks',
+  'rolled-back': 'rolled-back',
+};
+
+export function runMark(run: RunOutcome): MarkName {
+  return isPartlyRolledBack(run) ? 'rolled-back' : runMarks[run.status];
+}
 
 /** Colour of a state; the third carrier, never the only one. */
 export type Tone = 'green' | 'blue' | 'ochre' | 'red' | 'plum' | 'ink';
@@ -57,7 +75,7 @@ const drawings: Readonly<Record<MarkName, Drawing>> = {
   queued: { shape: diamond, colour: 'var(--ink3)', style: 'dashed', letter: 'Q', at: [10, 13.5], size: 10 },
   unseen: { shape: circle, colour: 'var(--ink3)', style: 'dashed', letter: '?', at: [10, 14] },
   active: { shape: circle, colour: 'var(--green)', style: 'filled', letter: 'A', at: [10, 14] },
-  verified: { shape: circle, colour: 'var(--green)', style: 'filled', letter: 'V', at: [10, 14] },
+  done: { shape: circle, colour: 'var(--green)', style: 'filled', letter: '✓', at: [10, 14] },
   unchanged: { shape: circle, colour: 'var(--green)', style: 'hollow', letter: '=', at: [10, 14] },
   running: { shape: onwards, colour: 'var(--blue)', style: 'filled', letter: 'R', at: [8.6, 14] },
   // Coming up, as draining goes down.
@@ -86,6 +104,7 @@ const drawings: Readonly<Record<MarkName, Drawing>> = {
 
 /** Letters that are drawn: a font's own stand too high or too low in a shape. */
 const signs: Readonly<Record<string, string>> = {
+  '✓': 'm6 10.300 2.800 2.900L14 7.200',
   '=': 'M6.2 8h7.600M6.2 12.200h7.6',
   '+': 'M10 5.800v8.400M5.800 10h8.4',
   '-': 'M5.800 10h8.4',
@@ -101,6 +120,7 @@ export function toneOf(mark: MarkName): Tone {
 /** A state as a shape. `label` replaces the state's name for people who hear the page; an empty one hides the mark from them. */
 export function Mark({ name, size = 18, label }: { name: MarkName; size?: number; label?: string }) {
   const { shape, colour, style, letter, at, size: letterSize = 12 } = drawings[name];
+  const letterColour = style === 'filled' ? 'var(--paper)' : colour;
   const spoken = label ?? text.marks[name];
   return (
     <svg
@@ -121,15 +141,9 @@ export function Mark({ name, size = 18, label }: { name: MarkName; size?: number
         {shape}
       </g>
       {signs[letter] !== undefined ? (
-        <path d={signs[letter]} stroke={colour} strokeWidth={2.2} />
+        <path d={signs[letter]} fill="none" stroke={letterColour} strokeWidth={2.2} />
       ) : (
-        <text
-          x={at[0]}
-          y={at[1]}
-          textAnchor="middle"
-          fontSize={letterSize}
-          fill={style === 'filled' ? 'var(--paper)' : colour}
-        >
+        <text x={at[0]} y={at[1]} textAnchor="middle" fontSize={letterSize} fill={letterColour}>
           {letter}
         </text>
       )}

@@ -46,6 +46,17 @@ export function needsPerson(status: RunStatus): status is NeedyRunStatus {
   return needyRunStatuses.some((needy) => needy === status);
 }
 
+/** The status of a run with its error, in any form; null if there is none. */
+export interface RunOutcome {
+  readonly status: RunStatus;
+  readonly error: object | string | null;
+}
+
+/** A partial rollback leaves a run `stopped` without an error. Every other `stopped` run has failed. */
+export function isPartlyRolledBack({ status, error }: RunOutcome): boolean {
+  return status === 'stopped' && error === null;
+}
+
 /** How a run can be left by its process. */
 export type RestingRunStatus = Exclude<RunStatus, BusyRunStatus>;
 

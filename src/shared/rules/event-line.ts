@@ -3,6 +3,7 @@ import type { LogLevel, RunEvent, RunEventBody } from '../model/event.ts';
 import type { NodeId } from '../model/ids.ts';
 import type { PhaseStatus, RunStatus, StepStatus } from '../model/run.ts';
 import { fixLines } from '../words/fixes.ts';
+import { describeRunStatus, nodeStatusText, phaseStatusText, stepStatusText } from '../words/status.ts';
 import { oneLine, visible } from './plain-text.ts';
 
 /** An event as a line of a log: what it is about, how much it matters, and in words what happened. */
@@ -47,12 +48,12 @@ function tell(body: RunEventBody): Told {
     case 'log':
       return { level: body.level, phaseId: body.phaseId, nodeId: body.nodeId, text: body.text };
     case 'run':
-      return { level: runLevels[body.status], ...withError(`run ${runWords[body.status]}`, body.error) };
+      return { level: runLevels[body.status], ...withError(`run ${describeRunStatus(body)}`, body.error) };
     case 'phase':
       return {
         level: phaseLevels[body.status],
         phaseId: body.phaseId,
-        text: `phase ${phaseWords[body.status]}`,
+        text: `phase ${phaseStatusText[body.status]}`,
       };
     case 'step':
       return tellStep(body);
@@ -65,7 +66,7 @@ function tell(body: RunEventBody): Told {
       };
     }
     case 'node':
-      return { level: 'info', nodeId: body.nodeId, text: `node is ${body.status} now` };
+      return { level: 'info', nodeId: body.nodeId, text: `node is ${nodeStatusText[body.status]} now` };
     case 'cluster':
       return { level: 'info', text: `cluster has reached ${body.installStage}` };
   }
@@ -82,7 +83,7 @@ function tellStep(body: Extract<RunEventBody, { type: 'step' }>): Told {
     };
   }
   const again = status === 'running' && attempt > 1 ? `, attempt ${attempt}` : '';
-  return { ...about, ...withError(`step ${stepWords[status]}${again}`, error) };
+  return { ...about, ...withError(`step ${stepStatusText[status]}${again}`, error) };
 }
 
 function withError(text: string, error: WireError | null): Pick<Told, 'text' | 'more'> {
@@ -106,20 +107,6 @@ export function formatEventLine(line: EventLine, nodeName: (id: NodeId) => strin
   ].join('\n');
 }
 
-/** A run in words that fit behind "run". */
-export const runWords: Readonly<Record<RunStatus, string>> = {
-  running: 'begins or goes on',
-  interrupted: 'interrupted',
-  paused: 'paused',
-  cancelled: 'cancelled',
-  stopped: 'stopped',
-  done: 'done',
-  unchanged: 'unchanged: everything held already',
-  'rolling-back': 'is being rolled back',
-  'needs-attention': 'needs attention',
-  'rolled-back': 'rolled back',
-};
-
 const runLevels: Readonly<Record<RunStatus, LogLevel>> = {
   running: 'info',
   interrupted: 'warn',
@@ -133,24 +120,6 @@ const runLevels: Readonly<Record<RunStatus, LogLevel>> = {
   'rolled-back': 'success',
 };
 
-/** How a phase stands, in words that stand by themselves. */
-export const phaseStandings: Readonly<Record<PhaseStatus, string>> = {
-  pending: 'pending',
-  running: 'under way',
-  done: 'done',
-  failed: 'failed',
-  skipped: 'left out',
-  'rolling-back': 'being rolled back',
-  'rolled-back': 'rolled back',
-};
-
-/** The same behind "phase", at the moment it came to that. */
-const phaseWords: Readonly<Record<PhaseStatus, string>> = {
-  ...phaseStandings,
-  running: 'begins',
-  'rolling-back': 'is being rolled back',
-};
-
 const phaseLevels: Readonly<Record<PhaseStatus, LogLevel>> = {
   pending: 'debug',
   running: 'info',
@@ -159,21 +128,6 @@ const phaseLevels: Readonly<Record<PhaseStatus, LogLevel>> = {
   skipped: 'info',
   'rolling-back': 'info',
   'rolled-back': 'success',
-};
-
-/** A step in words that fit behind "step". */
-export const stepWords: Readonly<Record<StepStatus, string>> = {
-  pending: 'pending',
-  running: 'begins',
-  waiting: 'waits',
-  unchanged: 'already so',
-  done: 'proved',
-  failed: 'failed',
-  interrupted: 'interrupted',
-  skipped: 'left out',
-  'rolling-back': 'is being rolled back',
-  'rolled-back': 'rolled back',
-  'rollback-failed': 'not rolled back',
 };
 
 const stepLevels: Readonly<Record<StepStatus, LogLevel>> = {

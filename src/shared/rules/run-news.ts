@@ -1,6 +1,7 @@
 import type { RunStatus } from '../model/run.ts';
-import type { OperationId } from '../operations/index.ts';
-import { operationInfo } from '../operations/index.ts';
+import { type OperationId, operationInfo } from '../operations/index.ts';
+import { notificationText } from '../words/run.ts';
+import { describeRunStatus } from '../words/status.ts';
 import { oneLine } from './plain-text.ts';
 
 /** What is told of a run outside Muster's own window. Plain text on one line each, whatever hosts have said. */
@@ -18,30 +19,16 @@ export interface RestingRun {
   readonly reason: string | null;
 }
 
-/** The end of the title, and what is said where there is no reason; null for what goes on by itself. */
-const words: Readonly<Record<RunStatus, readonly [string, string] | null>> = {
-  running: null,
-  'rolling-back': null,
-  done: ['is done', 'Every phase is verified.'],
-  unchanged: ['changed nothing', 'Everything held already.'],
-  'rolled-back': ['is rolled back', 'Everything that existed before this run is kept.'],
-  cancelled: ['was stopped', 'It can be resumed.'],
-  paused: ['stands still', 'It goes on when you say so.'],
-  stopped: ['stopped and needs you', 'A step failed.'],
-  interrupted: ['was cut off', 'It can be carried on.'],
-  'needs-attention': ['needs attention', 'The rollback stopped.'],
-};
-
 /** Systems cut longer texts anyhow, and where they do is theirs to choose. */
 const MOST_CHARACTERS = 200;
 
 /** What to tell of a run; null where nobody has to know. Pure. */
 export function runNews({ operation, status, clusterName, reason }: RestingRun): RunNews | null {
-  const said = words[status];
-  if (said === null) return null;
-  const [end, body] = said;
+  const outcome = { status, error: reason };
+  const body = notificationText[status];
+  if (body === null) return null;
   return {
-    title: short(`${operationInfo(operation).title} of ${clusterName} ${end}`),
+    title: short(`${operationInfo(operation).title} of ${clusterName}: ${describeRunStatus(outcome)}`),
     body: short(reason ?? body),
   };
 }

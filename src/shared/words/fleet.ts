@@ -1,4 +1,5 @@
 import { count } from './count.ts';
+import { runStatusText } from './status.ts';
 
 export const fleetText = {
   title: 'Fleet',
@@ -102,7 +103,7 @@ export const emptyText = {
 
 /** A cluster's state in a word. */
 export const glanceText = {
-  needs: 'needs you',
+  needs: runStatusText['needs-attention'],
   half: 'half installed',
   degraded: 'degraded',
   running: 'running',

@@ -41,15 +41,6 @@ export const historyText = {
     madeWith: 'Muster',
     same: 'Both wanted the same.',
   },
-  phases: {
-    pending: 'not begun',
-    running: 'under way',
-    done: 'done',
-    failed: 'failed',
-    skipped: 'left out',
-    'rolling-back': 'being rolled back',
-    'rolled-back': 'rolled back',
-  },
 } as const;
 
 export const auditText = {

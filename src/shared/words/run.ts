@@ -1,6 +1,5 @@
+import type { RunStatus } from '../model/run.ts';
 import { count } from './count.ts';
-
-export const operationText = { install: 'Install', uninstall: 'Uninstall' } as const;
 
 export const runText = {
   title: (operation: string, cluster: string) => `${operation} ${cluster}`,
@@ -29,11 +28,9 @@ export const runText = {
   between: 'Between two steps.',
   doneIn: (span: string) => `Every phase is verified, in ${span}.`,
   unchangedIn: (span: string) => `Everything held already; no host was touched. Looked for ${span}.`,
-  stoppedAt: 'Stopped.',
   needsAttention: 'The rollback stopped.',
   undoing: (title: string) => `Rolling back ${title}:`,
   undoingBetween: 'Rolling back, between two steps.',
-  heldCell: 'unchanged',
   cancelled: 'Stopped as requested. Completed steps are kept.',
   paused: 'Stands still where it was asked to. What is proved stays proved; resume goes on from here.',
   rolledBack: 'This run is rolled back.',
@@ -50,7 +47,7 @@ export const runText = {
   evidence: 'Evidence',
   attempt: (n: number) => `attempt ${n}`,
   block: { run: 'Run', started: 'Started', plan: 'Plan', elapsed: 'Elapsed', steps: 'Steps', site: 'Site' },
-  stepsDone: (done: number, of: number) => `${done} of ${of} proved`,
+  stepsDone: (done: number, of: number) => `${done} of ${of} done`,
   cellLabel: (host: string, phase: string, state: string, span: string) =>
     `${host}, ${phase}: ${state}${span === '' ? '' : `, ${span}`}`,
   matrix: 'Phases and nodes',
@@ -69,10 +66,6 @@ export const cancelText = {
 } as const;
 
 export const resumeText = {
-  title: {
-    install: (cluster: string) => `Resume installing ${cluster}`,
-    uninstall: (cluster: string) => `Resume UNINSTALLING ${cluster}`,
-  },
   making: 'Comparing the plan with the current settings…',
   at: (phase: string, n: number, of: number) => `Continues in phase ${n} of ${of}, ${phase}.`,
   step: (step: string) => `First step: ${step}.`,
@@ -184,7 +177,7 @@ export const runMoreText = {
     range: (n: number) => `1–${n}`,
     done: (done: number, of: number) => `${done} of ${of}`,
     cell: (host: string, phases: string, done: string) => `${host}, phases ${phases}: ${done}, unfold them`,
-    rows: (n: number) => `${n} nodes verified`,
+    rows: (n: number) => `${n} nodes done`,
     palette: (all: boolean) => (all ? 'Run: fold the phases that are passed' : 'Run: show every phase'),
   },
   square: {
@@ -206,3 +199,17 @@ export const runMoreText = {
   expected: (least: string, most: string) =>
     least === most ? `usually ${least}` : `usually ${least} to ${most}`,
 } as const;
+
+/** The body of a system notification about a run that has no error; null if the status needs no notification. */
+export const notificationText: Readonly<Record<RunStatus, string | null>> = {
+  running: null,
+  'rolling-back': null,
+  done: 'Every phase is verified.',
+  unchanged: 'Everything held already.',
+  'rolled-back': 'Everything that existed before this run is kept.',
+  cancelled: 'It can be resumed.',
+  paused: 'It goes on when you say so.',
+  stopped: 'It can be resumed.',
+  interrupted: 'It can be carried on.',
+  'needs-attention': 'The rollback stopped.',
+};

@@ -9,7 +9,7 @@ export const shellText = {
   regions: 'Screens',
   notConnected: {
     message: 'This window has no connection to Muster, so nothing was asked of it.',
-    fix: 'Wait until the corner at the foot says "now", and try again.',
+    fix: ['Wait until the corner at the foot says "now", and try again.'],
   },
   fresh: {
     now: 'now',
@@ -183,7 +183,7 @@ export const shellText = {
     stamp: 'a stamp: a fact with a time, never what can still change',
     inkNames: {
       ink: 'recorded or chosen',
-      green: 'proved',
+      green: 'done',
       blue: 'in motion',
       ochre: 'waits or asks',
       red: 'failed, blocks, no way back',

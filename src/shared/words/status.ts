@@ -1,5 +1,46 @@
 import type { NodeStatus } from '../model/node.ts';
-import type { RunStatus } from '../model/run.ts';
+import {
+  isPartlyRolledBack,
+  type PhaseStatus,
+  type RunOutcome,
+  type RunStatus,
+  type StepStatus,
+} from '../model/run.ts';
+
+export const stepStatusText: Readonly<Record<StepStatus, string>> = {
+  pending: 'pending',
+  running: 'running',
+  waiting: 'waiting',
+  unchanged: 'no change',
+  done: 'done',
+  failed: 'failed',
+  interrupted: 'interrupted',
+  skipped: 'skipped',
+  'rolling-back': 'rolling back',
+  'rolled-back': 'rolled back',
+  'rollback-failed': 'rollback failed',
+};
+
+/** Every status of a phase is also a status of a step. */
+export const phaseStatusText: Readonly<Record<PhaseStatus, string>> = stepStatusText;
+
+/** Use `describeRunStatus` wherever the run's error is known. */
+export const runStatusText: Readonly<Record<RunStatus, string>> = {
+  running: 'running',
+  interrupted: 'interrupted',
+  paused: 'paused',
+  cancelled: 'cancelled',
+  stopped: 'failed',
+  done: 'done',
+  unchanged: 'no change',
+  'rolling-back': 'rolling back',
+  'needs-attention': 'needs attention',
+  'rolled-back': 'rolled back',
+};
+
+export function describeRunStatus(run: RunOutcome): string {
+  return isPartlyRolledBack(run) ? 'partly rolled back' : runStatusText[run.status];
+}
 
 export const nodeStatusText: Readonly<Record<NodeStatus, string>> = {
   pending: 'pending',
@@ -10,38 +51,19 @@ export const nodeStatusText: Readonly<Record<NodeStatus, string>> = {
   removed: 'removed',
 };
 
-export const runStatusText: Readonly<Record<RunStatus, string>> = {
-  running: 'running',
-  interrupted: 'interrupted',
-  cancelled: 'cancelled',
-  stopped: 'stopped',
-  done: 'done',
-  unchanged: 'nothing changed',
-  paused: 'paused',
-  'rolling-back': 'rolling back',
-  'needs-attention': 'needs you',
-  'rolled-back': 'rolled back',
-};
-
+/** Labels of the marks on the screens. A mark that shows a status has the name and the term of that status. */
 export const markText = {
-  pending: 'pending',
+  ...nodeStatusText,
+  ...stepStatusText,
   queued: 'queued',
   unseen: 'not seen yet',
-  active: 'active',
-  verified: 'verified',
-  unchanged: 'already held',
-  running: 'running',
-  installing: 'installing',
-  draining: 'draining',
-  interrupted: 'interrupted',
-  waiting: 'waiting',
-  failed: 'failed',
-  removed: 'removed',
-  skipped: 'left out',
-  'rolling-back': 'rolling back',
-  'rolled-back': 'rolled back',
-  warns: 'needs you',
+  warns: runStatusText['needs-attention'],
   blocks: 'blocks',
   adds: 'draft: add',
   leaves: 'draft: out',
 } as const;
+
+/** A status at the start of a sentence or a title. */
+export function capitalize(status: string): string {
+  return `${status.charAt(0).toUpperCase()}${status.slice(1)}`;
+}

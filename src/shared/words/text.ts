@@ -16,7 +16,6 @@ import {
   cancelText,
   createClusterText,
   fixText,
-  operationText,
   resumeText,
   rollbackText,
   runMoreText,
@@ -26,7 +25,7 @@ import {
 import { secretsText, vaultText } from './secrets.ts';
 import { shellText } from './shell.ts';
 import { siteFileText } from './site-file.ts';
-import { markText, nodeStatusText, runStatusText } from './status.ts';
+import { markText, nodeStatusText } from './status.ts';
 import { terminalsText } from './terminals.ts';
 import { topologyText } from './topology.ts';
 
@@ -35,7 +34,6 @@ export const text = {
   ...shellText,
   marks: markText,
   nodeStatus: nodeStatusText,
-  runStatus: runStatusText,
 
   fleet: fleetText,
   distribution: distributionText,
@@ -57,7 +55,6 @@ export const text = {
   topology: topologyText,
   plan: planText,
 
-  operation: operationText,
   run: runText,
   cancel: cancelText,
   resume: resumeText,

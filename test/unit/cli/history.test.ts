@@ -130,7 +130,7 @@ describe('muster runs', () => {
     expect((await muster('runs')).out.split('\n')).toEqual([
       'run    cluster  operation  status   started                   took  where it stopped',
       'run-2  lab      install    running  2026-03-01T08:01:13.400Z  -     Do prepare',
-      'run-1  lab      install    stopped  2026-03-01T08:00:00.000Z  13 s  Do prepare: server-2 broke [U+001B][2J',
+      'run-1  lab      install    failed   2026-03-01T08:00:00.000Z  13 s  Do prepare: server-2 broke [U+001B][2J',
       '',
     ]);
     expect((await muster('runs', 'lab', '--limit', '1')).out).not.toContain('run-1');
@@ -165,14 +165,14 @@ describe('muster show', () => {
     stoppedRun();
     const owner = currentHolder();
     expect((await muster('show', 'run-1')).out.split('\n')).toEqual([
-      'Run run-1: install of cluster lab, stopped',
+      'Run run-1: install of cluster lab, failed',
       `  started 2026-03-01T08:00:00.000Z, by process ${owner.pid} on ${owner.host}; took 13 s`,
       '  server-2 broke [U+001B][2J',
       '  -> Mend it.',
       '',
       '  phase         node      status   took   attempts',
       ' 1. Do prepare            failed   13 s',
-      '                server-1  proved   0.4 s  1',
+      '                server-1  done     0.4 s  1',
       '                server-2  failed   12 s   2         server-2 broke [U+001B][2J',
       ' 2. Do report             pending  -',
       '',
@@ -202,7 +202,7 @@ describe('muster show', () => {
     journal.finishRun(runId, 'needs-attention', error);
     const { out } = await muster('show');
     expect(out).toMatch(/server-1 +rolled back +0\.4 s \+ 2\.0 s back/);
-    expect(out).toMatch(/server-2 +not rolled back +12 s \+ 2\.0 s back +2 +sudo refused/);
+    expect(out).toMatch(/server-2 +rollback failed +12 s \+ 2\.0 s back +2 +sudo refused/);
   });
 
   it('names a run that is not there', async () => {
@@ -219,17 +219,17 @@ describe('muster logs', () => {
     stoppedRun();
     const { out } = await muster('logs');
     expect(out.split('\n').map((line) => line.replace(/^2026-03-01T/, ''))).toEqual([
-      '08:00:00.000Z  info      -  -  run begins or goes on',
-      '08:00:00.000Z  info      prepare  -  phase begins',
-      '08:00:00.000Z  info      prepare  server-1  step begins',
-      '08:00:00.000Z  info      prepare  server-2  step begins',
-      '08:00:00.400Z  success   prepare  server-1  step proved',
+      '08:00:00.000Z  info      -  -  run running',
+      '08:00:00.000Z  info      prepare  -  phase running',
+      '08:00:00.000Z  info      prepare  server-1  step running',
+      '08:00:00.000Z  info      prepare  server-2  step running',
+      '08:00:00.400Z  success   prepare  server-1  step done',
       '08:00:01.400Z  progress  prepare  server-2  waits for the unit: starting',
-      '08:00:01.400Z  info      prepare  server-2  step begins, attempt 2',
+      '08:00:01.400Z  info      prepare  server-2  step running, attempt 2',
       '08:00:13.400Z  error     prepare  server-2  step failed: server-2 broke [U+001B][2J',
       '    Mend it.',
       '08:00:13.400Z  error     prepare  -  phase failed',
-      '08:00:13.400Z  error     -  -  run stopped: server-2 broke [U+001B][2J',
+      '08:00:13.400Z  error     -  -  run failed: server-2 broke [U+001B][2J',
       '    Mend it.',
       '',
     ]);
@@ -260,15 +260,15 @@ describe('muster logs', () => {
     const following = musterHere(database.directory, ['logs', '--follow'], (text) => {
       seen += text;
     });
-    await expect.poll(() => seen).toContain('run begins');
+    await expect.poll(() => seen).toContain('run running');
     journal.setPhase(runId, 'prepare', 'running');
-    await expect.poll(() => seen).toContain('phase begins');
+    await expect.poll(() => seen).toContain('phase running');
     journal.finishRun(runId, 'cancelled', null);
     journal.append(runId, [{ type: 'log', level: 'info', phaseId: null, nodeId: null, text: 'a last word' }]);
     const { code, out } = await following;
     expect(code).toBe(0);
     expect(out).toContain('a last word');
-    expect(out.split('run begins')).toHaveLength(2);
+    expect(out.split('run running')).toHaveLength(2);
   });
 
   it('stops following a run whose process is gone', async () => {

@@ -80,7 +80,7 @@ it('says once, with the reason, that a phase is left out', () => {
     [],
     [step('one/a', 'skipped'), step('one/b', 'skipped'), phaseIs('one', 'skipped')],
   );
-  expect(text).toBe('[1/1] ONE  left out: by hand\n');
+  expect(text).toBe('[1/1] ONE  skipped: by hand\n');
 });
 
 it('tells of phases that are taken back, in the order they are', () => {
@@ -114,7 +114,7 @@ it('tells of what is taken back in a phase that this run had left out', () => {
   expect(told(phases, [], bodies).split('\n')).toEqual([
     '[1/1] Rolling back: ONE',
     '      a  rolled back',
-    '      b  NOT ROLLED BACK',
+    '      b  ROLLBACK FAILED',
     '',
   ]);
 });

@@ -41,7 +41,7 @@ describe('what is told outside the window', () => {
     ];
     expect(noticesOf(bodies.map(event), (id) => app.journal.run(id))).toEqual([
       {
-        title: 'Install of km7 stopped and needs you',
+        title: 'Install of km7: failed',
         body: 'a[U+001B]]0;x[U+0007]',
         place: `#/run/${runId}`,
       },

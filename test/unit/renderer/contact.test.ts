@@ -74,7 +74,7 @@ describe('meeting hosts', () => {
     ['never seen', host('a', 'unknown'), 'unseen'],
     ['changed', host('a', 'changed'), 'blocks'],
     ['silent', host('a', 'unreachable'), 'failed'],
-    ['pinned', host('a', 'changed', { pinned: 'SHA256:x' }), 'verified'],
+    ['pinned', host('a', 'changed', { pinned: 'SHA256:x' }), 'done'],
     ['logging in', host('a', 'known', { test: 'testing' }), 'running'],
     ['logged in to', host('a', 'known', { test: loggedIn }), 'active'],
     ['changed since a login', host('a', 'changed', { test: loggedIn }), 'blocks'],

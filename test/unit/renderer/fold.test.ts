@@ -109,7 +109,7 @@ describe('finished rows', () => {
     ];
     const group = { ...agents, rows: [...odd, ...rest] };
     expect(foldRows(matrix, group, { ...none, found: new Set(['found']) }).shown).toEqual(odd);
-    expect(foldedMark(third, 9)).toBe('verified');
+    expect(foldedMark(third, 9)).toBe('done');
     expect(odd[2] && foldedMark(odd[2], 9)).toBe('skipped');
   });
 
@@ -118,7 +118,7 @@ describe('finished rows', () => {
     const { shown, folded } = foldRows(matrix, of(matrix, 'agents'), none);
     expect(shown.length).toBeGreaterThan(0);
     for (const { cells } of folded)
-      for (const cell of cells) if (cell !== null) expect(['verified', 'unchanged']).toContain(cell.mark);
+      for (const cell of cells) if (cell !== null) expect(['done', 'unchanged']).toContain(cell.mark);
     expect(shown.some(({ cells }) => cells.some((cell) => cell?.mark === 'failed'))).toBe(true);
     // The line of the cluster is not one of many.
     expect(foldRows(matrix, of(matrix, 'cluster'), none).folded).toEqual([]);

@@ -70,7 +70,7 @@ describe('the list of runs', () => {
     const { run } = await endedRun('fails');
     const listed = [{ ...run.run, clusterName: 'km7' }];
     expect(fitting(listed, 'KM')).toHaveLength(1);
-    expect(fitting(listed, 'stopp')).toHaveLength(1);
+    expect(fitting(listed, 'fail')).toHaveLength(1);
     expect(fitting(listed, 'rolled back')).toEqual([]);
   });
 

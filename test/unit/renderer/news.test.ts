@@ -19,16 +19,16 @@ function fleet(status: RunStatus | null, name = 'km7'): FleetSnapshot {
   const clusters = known.clusters.map((cluster) =>
     cluster.id === run.run.clusterId ? { ...cluster, name } : cluster,
   );
-  const runs = status === null ? [] : [{ ...run, run: { ...run.run, id: runId, status } }];
+  const error =
+    status === 'stopped' ? ({ code: 'internal', message: 'It broke.', retryable: false } as const) : null;
+  const runs = status === null ? [] : [{ ...run, run: { ...run.run, id: runId, status, error } }];
   return { ...known, clusters, runs };
 }
 
 describe('news of the fleet', () => {
   it('are what came to rest since, and not what was at rest before', () => {
     const [running, stopped, none] = [fleet('running'), fleet('stopped'), fleet(null)];
-    expect(newsBetween(running, stopped).map(({ title }) => title)).toEqual([
-      'Install of km7 stopped and needs you',
-    ]);
+    expect(newsBetween(running, stopped).map(({ title }) => title)).toEqual(['Install of km7: failed']);
     expect(newsBetween(stopped, stopped)).toEqual([]);
     expect(newsBetween(null, stopped)).toEqual([]);
     expect(newsBetween(none, running)).toEqual([]);
@@ -46,6 +46,6 @@ describe('the title of the page', () => {
     expect(pageTitle(run, fleet('done'), null)).toBe('km7: done – Muster');
     expect(pageTitle(home, fleet('done'), null)).toBe('Muster');
     expect(pageTitle(home, fleet('running'), null)).toBe('km7: running – Muster');
-    expect(pageTitle(home, fleet('stopped', 'k\u202em'), null)).toBe('k[U+202E]m: stopped – Muster');
+    expect(pageTitle(home, fleet('stopped', 'k\u202em'), null)).toBe('k[U+202E]m: failed – Muster');
   });
 });

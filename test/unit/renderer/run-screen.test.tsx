@@ -52,7 +52,7 @@ describe('matrix', () => {
     ['pending', 'pending', 'pending'],
     ['pending', 'running', 'queued'],
     ['running', 'running', 'running'],
-    ['done', 'done', 'verified'],
+    ['done', 'done', 'done'],
     ['unchanged', 'done', 'unchanged'],
     ['failed', 'failed', 'failed'],
   ] as const)('draws a %s step of a %s phase as %s', (status, phase, mark) => {
@@ -138,9 +138,16 @@ describe('a run that is taken back', () => {
   it('is not drawn as one that stopped', () => {
     const html = draw(viewAfter([back, stepBody('connect', 'km7-s1', 'rolling-back')]));
     expect(html).toMatch(/Rolling back [^:]+:<\/b> km7-s1/);
-    expect(html).not.toContain('Stopped.');
+    expect(html).not.toContain('Failed.');
     expect(html).toContain('Cancel…');
     expect(html).not.toContain('Roll back…');
+    expect(html).not.toContain('band-red');
+  });
+
+  it('is not shown as failed after a partial rollback', () => {
+    const html = draw(viewAfter([back, { type: 'run', status: 'stopped', error: null }]));
+    expect(html).toContain('Partly rolled back.');
+    expect(html).toContain('Resume…');
     expect(html).not.toContain('band-red');
   });
 
@@ -267,7 +274,7 @@ describe('run screen', () => {
   it('marks a run that has stopped, says why, and offers to resume', async () => {
     const { run } = await endedRun('fails');
     const html = draw(runViewOf(run));
-    expect(html).toMatch(/data-run-status="stopped"><svg.*?<\/svg> stopped \d\d:\d\d</);
+    expect(html).toMatch(/data-run-status="stopped"><svg.*?<\/svg> failed \d\d:\d\d</);
     expect(html).not.toContain('class="stamp');
     expect(html).toContain('km7-a3 failed at Other agents');
     expect(html).toContain('>Resume…<');

@@ -28,13 +28,13 @@ describe('the way to the run', () => {
   it('leads from an older run, which the fleet does not hold, to the screens of its own cluster', () => {
     const older = runIdSchema.parse('run-older');
     const route: Route = { screen: 'run', runId: older };
-    const shownRun = { runId: older, clusterId: cam, status: 'stopped' } as const;
+    const shownRun = { runId: older, clusterId: cam, status: 'stopped', error: 'It broke.' } as const;
     const screens = screensOf({ route, fleet, chosen: km7, shownRun });
     expect(screens.flatMap((link) => ('clusterId' in link.route ? [link.route.clusterId] : []))).toEqual([
       cam,
       cam,
     ]);
-    expect(pageTitle(route, fleet, shownRun)).toBe('km7-cam: stopped – Muster');
+    expect(pageTitle(route, fleet, shownRun)).toBe('km7-cam: failed – Muster');
     expect(pageTitle(route, fleet, null)).toBe('Muster');
   });
 });

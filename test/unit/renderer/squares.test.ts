@@ -9,7 +9,7 @@ const [step] = freshRun().steps;
 const [node] = freshRun().nodes;
 if (step === undefined || node === undefined) throw new Error('an empty run');
 
-const marks = { done: 'verified', failed: 'failed', running: 'running', waiting: 'waiting' } as const;
+const marks = { done: 'done', failed: 'failed', running: 'running', waiting: 'waiting' } as const;
 
 function cell(host: string, status: keyof typeof marks): Cell {
   const own: RunStep = { ...step, stepId: stepIdSchema.parse(`connect/${host}`), status } as RunStep;

@@ -113,7 +113,7 @@ describe('marks', () => {
       'installing',
       'draining',
       'waiting',
-      'verified',
+      'done',
       'failed',
       'warns',
       'interrupted',
@@ -123,7 +123,7 @@ describe('marks', () => {
   });
 
   it('are spoken, unless the words beside them are', () => {
-    expect(drawn('unchanged').html).toContain('aria-label="already held"');
+    expect(drawn('unchanged').html).toContain('aria-label="no change"');
     expect(renderToStaticMarkup(<Mark name="unchanged" label="" />)).toContain('aria-hidden="true"');
     expect(toneOf('failed')).toBe('red');
     expect(toneOf('pending')).toBe('ink');

@@ -43,7 +43,7 @@ describe('the report of a run that was taken back', () => {
     const { markdown } = createReportRenderer().run(takenBack('stopped'), asItIs);
     expect(markdown).toContain('Partly rolled back');
     expect(markdown).toContain('muster resume');
-    expect(markdown).not.toContain('a step failed');
+    expect(markdown).not.toContain('**Failed');
   });
 
   it('has no such section where nothing was taken back', () => {

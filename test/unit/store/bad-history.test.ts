@@ -70,7 +70,7 @@ describe('a damaged row of the journal', () => {
     damage(`UPDATE runs SET plan = ${plan} WHERE id = 'run-2'`);
     const runs = await muster('runs');
     expect(runs.code).toBe(0);
-    expect(runs.out).toMatch(/run-2 +lab +install +stopped .*cannot be read: /);
+    expect(runs.out).toMatch(/run-2 +lab +install +failed .*cannot be read: /);
     expect(runs.out).toMatch(/run-1 +lab +install +done/);
     const show = await muster('show', 'run-2');
     expect(show.out).toMatch(/1\. prepare +failed/);
@@ -78,7 +78,7 @@ describe('a damaged row of the journal', () => {
     expect(show.out).toMatch(/the run itself: [\s\S]*-> muster db verify/);
     expect((await muster('show', 'run-1')).out).not.toContain('Cannot be read');
     expect((await muster('logs', 'run-2')).out).toContain('step failed: It broke.');
-    expect((await muster('status')).out).toContain('last run: install stopped');
+    expect((await muster('status')).out).toContain('last run: install failed');
     const verify = await muster('db', 'verify');
     expect(verify).toMatchObject({ code: 6, out: expect.stringContaining('runs run-2') });
     expect(count('runs')).toBe(2);
@@ -88,7 +88,7 @@ describe('a damaged row of the journal', () => {
   it('the error of a step: the others are shown, and it is named', async () => {
     damage(`UPDATE run_steps SET error = '{"code":' WHERE run_id = 'run-2' AND step_id = 'prepare/server-1'`);
     const { out } = await muster('show');
-    expect(out).toMatch(/server-2 +proved/);
+    expect(out).toMatch(/server-2 +done/);
     expect(out).toMatch(/Cannot be read[\s\S]*step prepare\/server-1: error: [\s\S]*muster db verify/);
     expect((await muster('runs')).code).toBe(0);
     expect((await muster('db', 'verify')).out).toContain('run_steps run-2 prepare/server-1');
@@ -102,7 +102,7 @@ describe('a damaged row of the journal', () => {
     const { code, out } = await muster('logs', 'run-2');
     expect(code).toBe(0);
     expect(out).toMatch(/error +- +- +Event 3 of this run cannot be read/);
-    expect(out).toContain('run stopped');
+    expect(out).toContain('run failed');
     expect((await muster('show', 'run-2')).code).toBe(0);
     expect((await muster('db', 'verify')).out).toContain('run_events run-2 3');
     expect(count('run_events')).toBe(total);
@@ -130,9 +130,9 @@ describe('a damaged row of the journal', () => {
 it('a run of a plan version that this program does not know is shown like any other', async () => {
   twoRuns();
   damage(`UPDATE runs SET plan = json_set(plan, '$.version', 99) WHERE id = 'run-2'`);
-  expect((await muster('runs')).out).toMatch(/run-2 .*stopped .*Do prepare: It broke/);
+  expect((await muster('runs')).out).toMatch(/run-2 .*failed .*Do prepare: It broke/);
   expect((await muster('show', 'run-2')).out).toContain('1. Do prepare');
-  expect((await muster('logs', 'run-2')).out).toContain('run stopped');
+  expect((await muster('logs', 'run-2')).out).toContain('run failed');
 });
 
 it('a clock that goes back takes no order and no time away', async () => {
@@ -152,8 +152,8 @@ it('a clock that goes back takes no order and no time away', async () => {
   expect(out).toContain("took 0.0 s (the laptop's clock went back meanwhile)");
   const logs = (await muster('logs', 'run-b')).out.trimEnd().split('\n');
   expect(logs.map((line) => line.split('  ').at(-1))).toEqual([
-    'run begins or goes on',
-    'phase begins',
+    'run running',
+    'phase running',
     'phase done',
     'run done',
   ]);

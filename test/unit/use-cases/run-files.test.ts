@@ -85,9 +85,9 @@ describe('the files of a run', () => {
     expect(events.map((line) => JSON.parse(line))).toEqual(JSON.parse(clean));
     expect(await readFile(file('log.txt'), 'utf8')).toBe(
       [
-        '2026-03-01T08:00:00.000Z  info      -  -  run begins or goes on',
-        '2026-03-01T08:00:00.000Z  info      prepare  -  phase begins',
-        '2026-03-01T08:00:00.000Z  info      prepare  server-1  step begins',
+        '2026-03-01T08:00:00.000Z  info      -  -  run running',
+        '2026-03-01T08:00:00.000Z  info      prepare  -  phase running',
+        '2026-03-01T08:00:00.000Z  info      prepare  server-1  step running',
         '2026-03-01T08:00:00.000Z  info      -  -  a password: *',
         '',
       ].join('\n'),
@@ -119,7 +119,7 @@ describe('the files of a run', () => {
     expect(await sequences()).toEqual([1, 2, 3, 4, 5]);
     const lines = (await readFile(file('log.txt'), 'utf8')).trimEnd().split('\n');
     expect(lines.map((line) => line.split('  -  -  ')[1])).toEqual([
-      'run begins or goes on',
+      'run running',
       'two',
       'three',
       'four',

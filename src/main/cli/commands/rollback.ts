@@ -6,6 +6,7 @@ import {
 } from '../../../shared/model/rollback.ts';
 import { cleanupText } from '../../../shared/rules/cleanup-text.ts';
 import { commandLine } from '../../../shared/words/fixes.ts';
+import { describeRunStatus } from '../../../shared/words/status.ts';
 import { cleanupsOfRollback } from '../../use-cases/cleanups.ts';
 import { reportPath } from '../../use-cases/reports.ts';
 import { lookBack, type RollbackOffer, readRollback, startRollback } from '../../use-cases/rollback.ts';
@@ -32,9 +33,8 @@ export interface RollbackArguments {
 export async function rollback(command: CommandContext, args: RollbackArguments): Promise<ExitCode> {
   const offer = readRollback(command.app.deps, args);
   const { run, plan } = offer;
-  const { operation, status } = run;
   command.say(
-    `Rollback plan for run ${run.id} (${operation}, ${status}) of cluster ${plan.clusterName}:`,
+    `Rollback plan for run ${run.id} (${run.operation}, ${describeRunStatus(run)}) of cluster ${plan.clusterName}:`,
     '',
   );
   if (args.dryRun) return dryRun(command, offer);

@@ -1,5 +1,6 @@
 import { cleanupText } from '../../../shared/rules/cleanup-text.ts';
 import { oneLine } from '../../../shared/rules/plain-text.ts';
+import { nodeStatusText } from '../../../shared/words/status.ts';
 import { fleetStatus } from '../../use-cases/status.ts';
 import type { CommandContext } from '../command-context.ts';
 import { type ExitCode, exitCodes } from '../exit-codes.ts';
@@ -22,7 +23,7 @@ export async function status(command: CommandContext): Promise<ExitCode> {
       const role = node.isInitial ? 'server, initial' : (node.role ?? 'no role');
       const error = node.installationError === null ? '' : `  ${oneLine(node.installationError)}`;
       command.say(
-        `  ${node.hostname.padEnd(20)} ${role.padEnd(16)} ${node.internalIp.padEnd(16)} ${node.status}${error}`,
+        `  ${node.hostname.padEnd(20)} ${role.padEnd(16)} ${node.internalIp.padEnd(16)} ${nodeStatusText[node.status]}${error}`,
       );
     }
     for (const cleanup of cleanups) command.say(`  To clean up: ${oneLine(cleanupText(cleanup))}`);

@@ -1,11 +1,12 @@
 import { oneLine } from '../../../shared/rules/plain-text.ts';
+import { describeRunStatus } from '../../../shared/words/status.ts';
 import type { ResumeOffer } from '../../use-cases/resume.ts';
 
 /** Where a run goes on and why, for people. */
 export function resumeLines({ run, point, changes, uninstalls }: ResumeOffer): string[] {
   return [
     `Run ${run.id}: ${run.operation} of cluster ${run.plan.clusterName}, started ${run.startedAt}.`,
-    `It is ${run.status}: ${whyStopped(run)}`,
+    `Its status is ${describeRunStatus(run)}: ${whyStopped(run)}`,
     ...pointLines(point, run.plan.phases.length),
     ...changes.map((change) => `Accepted (${change.name}): ${oneLine(change.what)}`),
     ...changes.flatMap(({ details }) => details.map((detail) => `  ${oneLine(detail)}`)),

@@ -3,6 +3,7 @@ import type { NodeId, StepId } from '../../../shared/model/ids.ts';
 import type { Plan, PlannedPhase } from '../../../shared/model/plan.ts';
 import type { StepStatus } from '../../../shared/model/run.ts';
 import { visible } from '../../../shared/rules/plain-text.ts';
+import { phaseStatusText, stepStatusText } from '../../../shared/words/status.ts';
 
 /** What the progress of a run is drawn from. */
 export interface ProgressOptions {
@@ -32,16 +33,6 @@ interface Wait {
   readonly name: string;
   readonly text: string;
 }
-
-const words = {
-  unchanged: 'already so',
-  done: 'done',
-  failed: 'FAILED',
-  interrupted: 'interrupted',
-  skipped: 'left out',
-  'rolled-back': 'rolled back',
-  'rollback-failed': 'NOT ROLLED BACK',
-} as const;
 
 export function createRunProgress(options: ProgressOptions): RunProgress {
   const { plan, nodeName, write, redraws } = options;
@@ -75,7 +66,7 @@ export function createRunProgress(options: ProgressOptions): RunProgress {
     if (body.status === 'pending' || isToldByPhase(body, leftOut)) return;
     const took = since === undefined ? '' : `  ${seconds(options.now() - since)}`;
     const error = errorText(body);
-    line(`      ${name}  ${words[body.status]}${took}${error}`);
+    line(`      ${name}  ${resultText(body.status)}${took}${error}`);
   };
 
   return {
@@ -117,7 +108,7 @@ function phaseTeller(
       shown = { phaseId, since: now() };
       line(`[${index + 1}/${plan.phases.length}] Rolling back: ${phase.title}`);
     }
-    if (status === 'skipped') line(`${head}  left out: ${phase.skip ?? ''}`);
+    if (status === 'skipped') line(`${head}  ${phaseStatusText.skipped}: ${phase.skip ?? ''}`);
     // A phase that a process before this one brought to its end is only written down as done.
     const ends = status === 'done' || status === 'rolled-back';
     if (ends && shown?.phaseId === phaseId) line(`      ${seconds(now() - shown.since)}`);
@@ -145,6 +136,12 @@ type StepBody = Extract<RunEvent['body'], { type: 'step' }>;
 
 function waitText({ waitingFor, lastReason }: StepBody): string {
   return waitingFor === null ? 'working' : `waits for ${waitingFor} (${lastReason ?? '…'})`;
+}
+
+/** Failures are in capitals, so that they stand out in a long list. */
+function resultText(status: StepStatus): string {
+  const term = stepStatusText[status];
+  return status === 'failed' || status === 'rollback-failed' ? term.toUpperCase() : term;
 }
 
 function errorText({ error }: StepBody): string {

@@ -1,16 +1,30 @@
 import type { WireError } from '../../../shared/model/error.ts';
-import { phaseStandings, stepWords } from '../../../shared/rules/event-line.ts';
+import { runStatusSchema } from '../../../shared/model/run.ts';
 import { oneLine } from '../../../shared/rules/plain-text.ts';
 import { fixLines } from '../../../shared/words/fixes.ts';
+import {
+  describeRunStatus,
+  phaseStatusText,
+  runStatusText,
+  stepStatusText,
+} from '../../../shared/words/status.ts';
 import type { RunSummary, Timeline, TimelinePhase, TimelineStep } from '../../use-cases/run-history.ts';
 import { spanText } from './span.ts';
 import { table } from './table.ts';
 
 /** The state of a run in words, and what became of the process that had it. */
-export function standingText({ status, owner }: Pick<RunSummary, 'status' | 'owner'>): string {
-  if (owner === null || owner === 'alive') return oneLine(status);
-  if (owner === 'elsewhere') return `${oneLine(status)} on another machine, as far as is recorded`;
-  return `${status === 'needs-attention' ? 'needs attention' : oneLine(status)}, its process is gone`;
+export function standingText(run: RunSummary): string {
+  const status = statusText(run);
+  if (run.owner === null || run.owner === 'alive') return status;
+  if (run.owner === 'elsewhere') return `${status} on another machine, as far as is recorded`;
+  return `${status}, its process is gone`;
+}
+
+/** A row that cannot be read may hold any status, and its error is unknown. */
+function statusText({ status, error, unreadable }: RunSummary): string {
+  const known = runStatusSchema.safeParse(status);
+  if (!known.success) return oneLine(status);
+  return unreadable === null ? describeRunStatus({ status: known.data, error }) : runStatusText[known.data];
 }
 
 /** Runs, one a line: which, what, how it stands, when, how long, where it stopped. */
@@ -57,17 +71,16 @@ function phaseRows(phase: TimelinePhase, index: number): string[][] {
   const title = `${String(index + 1).padStart(2)}. ${oneLine(phase.title)}`;
   const why = phase.skip === null ? '' : oneLine(phase.skip);
   const untouched = phase.status === 'pending' && phase.steps.every(({ status }) => status === 'pending');
-  const head = [title, '', phaseStandings[phase.status], spanText(phase.tookMs), '', why];
+  const head = [title, '', phaseStatusText[phase.status], spanText(phase.tookMs), '', why];
   return [head, ...(untouched ? [] : phase.steps.map(stepRow))];
 }
 
 function stepRow(step: TimelineStep): string[] {
-  const status = step.status === 'running' ? 'under way' : stepWords[step.status];
   const back = step.undoTookMs === null ? '' : ` + ${spanText(step.undoTookMs)} back`;
   return [
     '',
     oneLine(step.node ?? 'cluster'),
-    status,
+    stepStatusText[step.status],
     `${spanText(step.tookMs)}${back}`,
     step.attempt === 0 ? '' : String(step.attempt),
     noteOf(step),

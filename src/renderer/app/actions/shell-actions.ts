@@ -1,5 +1,6 @@
 import type { FleetCluster, FleetNode, FleetSnapshot } from '../../../shared/contract/fleet.ts';
 import type { ClusterId, NodeId } from '../../../shared/model/ids.ts';
+import { describeRunStatus } from '../../../shared/words/status.ts';
 import { text } from '../../../shared/words/text.ts';
 import { themes, type ViewStore } from '../../stores/view/view-store.ts';
 import { askForNotices, noticeState } from '../notices.ts';
@@ -130,7 +131,7 @@ function clusterActions(
             id: `run ${id}`,
             group: 'go',
             title: text.palette.runOf(name),
-            say: `${run.id} · ${text.runStatus[run.status]}`,
+            say: `${run.id} · ${describeRunStatus(run)}`,
             run: () => go({ screen: 'run', runId: run.id }),
           },
         ];

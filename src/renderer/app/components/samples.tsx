@@ -21,7 +21,7 @@ const atMs = Date.parse(at);
 const notes: readonly (readonly [Tone, MarkName])[] = [
   ['red', 'failed'],
   ['ochre', 'waiting'],
-  ['green', 'verified'],
+  ['green', 'done'],
 ];
 
 /** All components of `ui/`, each in every state it can have. */

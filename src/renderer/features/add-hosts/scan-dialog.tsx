@@ -110,7 +110,7 @@ function Progress({ scanning }: { scanning: Scanning }) {
   const words = text.scan;
   return (
     <p className="row scan-progress" role="status">
-      <Mark name={state === 'looking' ? 'running' : state === 'done' ? 'verified' : 'interrupted'} label="" />
+      <Mark name={state === 'looking' ? 'running' : state === 'done' ? 'done' : 'interrupted'} label="" />
       {words.progress(asked, of)} <b>{words.answered(found.length)}</b>
       {state === 'stopped' ? words.stopped : ''}
     </p>

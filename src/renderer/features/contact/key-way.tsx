@@ -15,7 +15,7 @@ export function KeyWay({ host }: { host: MetHost }) {
       {host.way.map((jump) => (
         <span className="row" key={jump}>
           <span className={reached ? 'key-line' : 'key-line open'} />
-          <Mark name={reached ? 'verified' : 'unseen'} label="" />
+          <Mark name={reached ? 'done' : 'unseen'} label="" />
           <span className="host">{visible(jump)}</span>
           <span className="small quiet">{reached ? words.passed : words.notPassed}</span>
         </span>

@@ -64,7 +64,7 @@ function Tested({ host }: { host: MetHost }) {
   const { os, cpus, memoryBytes, architecture, sudo } = test.facts;
   return (
     <p className="say" data-tested={host.hostname}>
-      <Mark name={sudo === 'denied' ? 'warns' : 'verified'} label="" /> <b>{words.reached}</b> {visible(os)},{' '}
+      <Mark name={sudo === 'denied' ? 'warns' : 'done'} label="" /> <b>{words.reached}</b> {visible(os)},{' '}
       {words.facts(cpus, Math.round(memoryBytes / 2 ** 30), visible(architecture))}; {words.sudo[sudo]}.
     </p>
   );

@@ -2,7 +2,7 @@ import { text } from '../../../shared/words/text.ts';
 import type { MarkName } from '../../ui/mark.tsx';
 import { isKnown, type MetHost } from './meeting.ts';
 
-const marks = { known: 'verified', unknown: 'unseen', changed: 'blocks', unreachable: 'failed' } as const;
+const marks = { known: 'done', unknown: 'unseen', changed: 'blocks', unreachable: 'failed' } as const;
 
 /** How far a host has come, as a shape and in words. Pure. */
 export function standing(host: MetHost): readonly [MarkName, string] {
@@ -13,7 +13,7 @@ export function standing(host: MetHost): readonly [MarkName, string] {
   if (test === 'testing') return ['running', words.tested.testing];
   if (test !== null)
     return test.error === null ? ['active', words.tested.ok] : ['failed', words.tested.failed];
-  if (isKnown(host)) return ['verified', words.states.known];
+  if (isKnown(host)) return ['done', words.states.known];
   if (look === null) return ['queued', words.asking];
   return [marks[look.state], words.states[look.state]];
 }

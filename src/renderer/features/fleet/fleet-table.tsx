@@ -4,6 +4,7 @@ import type { FleetNode } from '../../../shared/contract/fleet.ts';
 import type { ClusterId, RunId } from '../../../shared/model/ids.ts';
 import { isBusy } from '../../../shared/model/run.ts';
 import type { Site } from '../../../shared/model/site.ts';
+import { describeRunStatus } from '../../../shared/words/status.ts';
 import { text } from '../../../shared/words/text.ts';
 import type { ViewStore } from '../../stores/view/view-store.ts';
 import { Mark, type MarkName } from '../../ui/mark.tsx';
@@ -251,7 +252,7 @@ function runText({ run }: ClusterRow, now: number) {
   const { status, finishedAt, startedAt } = run.run;
   const index = run.phases.findIndex((phase) => phase.status === 'running');
   const phase = run.phases[index];
-  const state = <b className={`run-${status}`}>{text.runStatus[status]}</b>;
+  const state = <b className={`run-${status}`}>{describeRunStatus(run.run)}</b>;
   if (status === 'rolling-back') return state;
   if (status !== 'running') {
     return (

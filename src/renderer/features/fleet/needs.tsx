@@ -34,7 +34,7 @@ export function Needs({ needs, asked, about, onOpenRun, onContact }: NeedsProps)
       </div>
       {asked && needs.length === 0 ? (
         <p className="say">
-          <Mark name="verified" label="" /> <b>{text.fleet.needsNobody}</b> {text.fleet.needsNobodySay}
+          <Mark name="done" label="" /> <b>{text.fleet.needsNobody}</b> {text.fleet.needsNobodySay}
         </p>
       ) : null}
       {needs.slice(0, isWhole ? needs.length : MOST_NOTES).map((need) => (

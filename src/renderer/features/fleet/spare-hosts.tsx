@@ -85,7 +85,7 @@ function standing({ meeting, facts }: FleetNode): readonly [MarkName, string] {
   if (meeting === 'changed') return ['blocks', say];
   if (meeting === 'silent') return ['failed', say];
   if (meeting === 'refused') return ['warns', say];
-  if (facts === null) return [meeting === 'known' ? 'verified' : 'unseen', say];
+  if (facts === null) return [meeting === 'known' ? 'done' : 'unseen', say];
   return ['pending', hostSize(facts)];
 }
 

@@ -19,7 +19,7 @@ export interface AuditScreenProps {
 
 const marks: Readonly<Record<AuditResult, MarkName>> = {
   started: 'running',
-  done: 'verified',
+  done: 'done',
   paused: 'waiting',
   failed: 'failed',
   cancelled: 'skipped',

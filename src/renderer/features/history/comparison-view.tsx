@@ -1,8 +1,8 @@
 import type { PhaseStatus, StepStatus } from '../../../shared/model/run.ts';
-import { stepWords } from '../../../shared/rules/event-line.ts';
 import { visible } from '../../../shared/rules/plain-text.ts';
+import { phaseStatusText, stepStatusText } from '../../../shared/words/status.ts';
 import { text } from '../../../shared/words/text.ts';
-import { Mark, type MarkName } from '../../ui/mark.tsx';
+import { Mark } from '../../ui/mark.tsx';
 import { clockSpan, moment } from '../../ui/time.ts';
 import type { Comparison, Pair } from './compare-runs.ts';
 
@@ -66,22 +66,12 @@ export function ComparisonView({ comparison, nowMs }: ComparisonViewProps) {
   );
 }
 
-const phaseMarks: Readonly<Record<PhaseStatus, MarkName>> = {
-  pending: 'pending',
-  running: 'running',
-  done: 'verified',
-  failed: 'failed',
-  skipped: 'skipped',
-  'rolling-back': 'rolling-back',
-  'rolled-back': 'rolled-back',
-};
-
 function PhaseCell({ status, ms }: { readonly status: PhaseStatus | null; readonly ms: number | null }) {
   if (status === null) return <td className="quiet">{text.history.compare.none}</td>;
   return (
     <td>
       <span className="row">
-        <Mark name={phaseMarks[status]} size={16} label="" /> {text.history.phases[status]}
+        <Mark name={status} size={16} label="" /> {phaseStatusText[status]}
         <span className="mono quiet">{ms === null ? '' : clockSpan(ms)}</span>
       </span>
     </td>
@@ -89,7 +79,7 @@ function PhaseCell({ status, ms }: { readonly status: PhaseStatus | null; readon
 }
 
 function stepText(status: StepStatus | null): string {
-  return status === null ? '' : stepWords[status];
+  return status === null ? '' : stepStatusText[status];
 }
 
 function difference({ older, newer }: Pair<number>): string {

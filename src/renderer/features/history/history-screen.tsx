@@ -2,12 +2,13 @@ import { useState } from 'react';
 import type { RunHeader } from '../../../shared/contract/runs.ts';
 import type { WireError } from '../../../shared/model/error.ts';
 import type { RunId } from '../../../shared/model/ids.ts';
-import { isBusy, type RunStatus } from '../../../shared/model/run.ts';
+import { isBusy } from '../../../shared/model/run.ts';
 import { operationInfo } from '../../../shared/operations/index.ts';
 import { visible } from '../../../shared/rules/plain-text.ts';
+import { describeRunStatus } from '../../../shared/words/status.ts';
 import { text } from '../../../shared/words/text.ts';
 import { ErrorNote } from '../../ui/error-note.tsx';
-import { Mark, type MarkName } from '../../ui/mark.tsx';
+import { Mark, runMark } from '../../ui/mark.tsx';
 import { moment, wordSpan } from '../../ui/time.ts';
 import type { Comparison } from './compare-runs.ts';
 import { ComparisonView } from './comparison-view.tsx';
@@ -34,25 +35,12 @@ export interface HistoryScreenProps {
 /** Runs that fit what was typed: a part of the cluster's name, of the operation or of the state. Pure. */
 export function fitting(runs: readonly ListedRun[], typed: string): readonly ListedRun[] {
   const wanted = typed.trim().toLowerCase();
-  return runs.filter(({ clusterName, operation, status, id }) =>
-    [clusterName, operationInfo(operation).title, text.runStatus[status], id].some((part) =>
+  return runs.filter(({ clusterName, operation, status, error, id }) =>
+    [clusterName, operationInfo(operation).title, describeRunStatus({ status, error }), id].some((part) =>
       part.toLowerCase().includes(wanted),
     ),
   );
 }
-
-const marks: Readonly<Record<RunStatus, MarkName>> = {
-  running: 'running',
-  interrupted: 'interrupted',
-  cancelled: 'skipped',
-  stopped: 'failed',
-  done: 'verified',
-  unchanged: 'unchanged',
-  paused: 'waiting',
-  'rolling-back': 'rolling-back',
-  'needs-attention': 'blocks',
-  'rolled-back': 'rolled-back',
-};
 
 /** Every run of this laptop, and two of them beside each other. */
 export function HistoryScreen(props: HistoryScreenProps) {
@@ -135,7 +123,7 @@ function Runs({
             <td className="host">{run.clusterName}</td>
             <td>
               <span className="row">
-                <Mark name={marks[run.status]} size={16} label="" /> {text.runStatus[run.status]}
+                <Mark name={runMark(run)} size={16} label="" /> {describeRunStatus(run)}
               </span>
             </td>
             <td className="mono">{moment(run.startedAt, nowMs)}</td>

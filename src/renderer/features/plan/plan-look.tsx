@@ -17,7 +17,7 @@ export interface PlanLookProps {
 }
 
 const marks: Readonly<Record<DryRunStatus, MarkName>> = {
-  passed: 'verified',
+  passed: 'done',
   unchanged: 'unchanged',
   'would-change': 'running',
   unknown: 'unseen',

@@ -9,7 +9,7 @@ export const MOST_COLUMNS = 12;
 export const MOST_ROWS = 24;
 
 /** Nothing more is to come of a cell with one of these. What failed, waits or is under way is never folded. */
-const settled: ReadonlySet<MarkName> = new Set(['verified', 'unchanged', 'skipped']);
+const settled: ReadonlySet<MarkName> = new Set(['done', 'unchanged', 'skipped']);
 
 export interface FoldRequest {
   /** Phases that stay, because somebody has chosen a cell of them or the focus is there. */
@@ -70,7 +70,7 @@ export function foldRows(matrix: Matrix, group: Group, { keep, found }: FoldRows
 /** The cell that stands for those of a row that are folded: left out, where one of them was. Pure. */
 export function foldedMark({ cells }: Row, count: number): MarkName {
   const isLeftOut = cells.slice(0, count).some((cell) => cell?.mark === 'skipped');
-  return isLeftOut ? 'skipped' : 'verified';
+  return isLeftOut ? 'skipped' : 'done';
 }
 
 /** The first step of a row, among the phases from that one on. */

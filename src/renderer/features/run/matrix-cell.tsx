@@ -56,7 +56,7 @@ export const MatrixCell = memo(function MatrixCell(props: MatrixCellProps) {
 
 /** How long a cell took, or takes by now, in words; `appNow` is the app's clock, milliseconds. */
 export function spanText({ step, mark }: Cell, appNow: number): string {
-  if (mark === 'unchanged') return text.run.heldCell;
+  if (mark === 'unchanged') return text.marks.unchanged;
   if (mark === 'skipped') return '';
   if (step.status === 'rolling-back' || step.status === 'rolled-back' || step.status === 'rollback-failed') {
     const ms = stepSpanMs({ startedAt: step.undoStartedAt, finishedAt: step.undoFinishedAt }, appNow);

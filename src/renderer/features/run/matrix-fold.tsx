@@ -95,7 +95,7 @@ export function FoldedRows({
     <tr className="group folded-rows">
       <th colSpan={columns}>
         <button type="button" className="row" aria-expanded={false} onClick={onUnfold}>
-          <Mark name="verified" size={16} label="" /> {text.runMore.fold.rows(count)}
+          <Mark name="done" size={16} label="" /> {text.runMore.fold.rows(count)}
           <span className="small quiet">{text.runMore.fold.unfold}</span>
         </button>
       </th>

@@ -3,7 +3,7 @@ import { oneLine } from '../../../shared/rules/plain-text.ts';
 import { text } from '../../../shared/words/text.ts';
 import type { ViewStore } from '../../stores/view/view-store.ts';
 import { Mark, Pennant } from '../../ui/mark.tsx';
-import { type Column, type Group, nodeMark, type Row } from './matrix.ts';
+import type { Column, Group, Row } from './matrix.ts';
 import { MatrixCell, spanText } from './matrix-cell.tsx';
 import { FoldedCell, FoldedRows } from './matrix-fold.tsx';
 import { SquareRow } from './matrix-square.tsx';
@@ -112,7 +112,7 @@ function RowName({
   return (
     <th scope="row">
       <span className="row">
-        {node === null ? null : <Mark name={nodeMark(node.status)} />}
+        {node === null ? null : <Mark name={node.status} />}
         <span className="host">{name}</span>
         {node?.isInitial === true ? (
           // The word would push the host's own name out of its column; the legend of a pennant is in its title.

@@ -1,6 +1,5 @@
 import type { RunNode, RunSnapshot } from '../../../shared/contract/runs.ts';
 import type { NodeId } from '../../../shared/model/ids.ts';
-import type { NodeStatus } from '../../../shared/model/node.ts';
 import type { PlannedPhase } from '../../../shared/model/plan.ts';
 import type { PhaseStatus, RunStep } from '../../../shared/model/run.ts';
 import type { MarkName } from '../../ui/mark.tsx';
@@ -93,19 +92,13 @@ function cellOf(step: RunStep | undefined, column: Column): Cell | null {
 /** The mark of a step: one that has not begun in a phase that has is queued. */
 export function stepMark({ status }: Pick<RunStep, 'status'>, phase: PhaseStatus): MarkName {
   if (status === 'pending') return phase === 'running' ? 'queued' : 'pending';
-  if (status === 'done') return 'verified';
   return status === 'rollback-failed' ? 'failed' : status;
-}
-
-/** The mark of a node's recorded status. */
-export function nodeMark(status: NodeStatus): MarkName {
-  return status;
 }
 
 /** How often each mark stands in the matrix; the usual ones are there with 0 as well. */
 export function markCounts({ groups }: Matrix): ReadonlyMap<MarkName, number> {
   const usual: MarkName[] = [
-    'verified',
+    'done',
     'unchanged',
     'running',
     'waiting',

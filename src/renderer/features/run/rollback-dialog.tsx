@@ -153,7 +153,7 @@ function Promises({ plan: { removesCluster, clusterName } }: Pick<RollbackPrevie
           <p className="say">{words.removesSay}</p>
         </Note>
       ) : null}
-      <Note tone="green" mark="verified" title={words.evidence}>
+      <Note tone="green" mark="done" title={words.evidence}>
         <p className="say">{words.evidenceSay}</p>
       </Note>
       <Note tone="ochre" mark="warns" title={words.ifFails}>

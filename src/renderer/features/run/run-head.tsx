@@ -1,9 +1,10 @@
-import type { RunSpans } from '../../../shared/contract/runs.ts';
+import type { RunHeader, RunSpans } from '../../../shared/contract/runs.ts';
 import { isBusy, type RunStatus } from '../../../shared/model/run.ts';
 import { operationInfo } from '../../../shared/operations/index.ts';
+import { describeRunStatus } from '../../../shared/words/status.ts';
 import { text } from '../../../shared/words/text.ts';
 import type { RunView } from '../../stores/projections/run-projection.ts';
-import { Mark, type MarkName, type Tone } from '../../ui/mark.tsx';
+import { Mark, runMark, type Tone } from '../../ui/mark.tsx';
 import { Stamp } from '../../ui/parts.tsx';
 import { moment, timeOfDay, wordSpan } from '../../ui/time.ts';
 import { runSpanMs } from './now.ts';
@@ -15,17 +16,6 @@ const stampTone = {
   unchanged: 'green',
   'rolled-back': 'ink',
 } as const satisfies Partial<Record<RunStatus, Tone>>;
-
-/** What can still become something else. */
-const marks: Readonly<Record<Exclude<RunStatus, keyof typeof stampTone>, MarkName>> = {
-  running: 'running',
-  'rolling-back': 'rolling-back',
-  interrupted: 'interrupted',
-  cancelled: 'removed',
-  stopped: 'failed',
-  paused: 'waiting',
-  'needs-attention': 'blocks',
-};
 
 /** Under way no more, and not at its end: the same run can go on. */
 const resumable: ReadonlySet<RunStatus> = new Set(['stopped', 'interrupted', 'cancelled', 'paused']);
@@ -58,7 +48,7 @@ export function RunHead({ run, appNow, spans, ...actions }: RunHeadProps) {
   return (
     <header className="run-head" data-region="head">
       <h1>{text.run.title(operationInfo(row.operation).title, clusterName)}</h1>
-      <RunState status={row.status} finishedAt={row.finishedAt} />
+      <RunState run={row} />
       {failed === 0 ? null : (
         <b className="row">
           <Mark name="failed" label="" /> {text.run.failedSteps(failed)}
@@ -126,9 +116,10 @@ function RunActions({
 }
 
 /** What can still become something else has a mark; what is at its end has a stamp. */
-function RunState({ status, finishedAt }: { status: RunStatus; finishedAt: string | null }) {
+function RunState({ run }: { run: RunHeader }) {
+  const { status, finishedAt } = run;
   const since = finishedAt === null ? '' : ` ${timeOfDay(finishedAt).slice(0, 5)}`;
-  const words = `${text.runStatus[status]}${since}`;
+  const words = `${describeRunStatus(run)}${since}`;
   if (status === 'done' || status === 'unchanged' || status === 'rolled-back') {
     return (
       <span data-run-status={status}>
@@ -138,7 +129,7 @@ function RunState({ status, finishedAt }: { status: RunStatus; finishedAt: strin
   }
   return (
     <b className="row" data-run-status={status}>
-      <Mark name={marks[status]} label="" /> {words}
+      <Mark name={runMark(run)} label="" /> {words}
     </b>
   );
 }

@@ -77,7 +77,7 @@ const worstFirst: readonly MarkName[] = [
   'pending',
   'rolled-back',
   'skipped',
-  'verified',
+  'done',
 ];
 
 /** A phase on the rows of a square; null where it concerns none, or none with the only mark that is shown. Pure. */

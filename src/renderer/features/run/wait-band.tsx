@@ -2,13 +2,14 @@ import type { ReactNode } from 'react';
 import type { RunSpans } from '../../../shared/contract/runs.ts';
 import type { WireError } from '../../../shared/model/error.ts';
 import type { NodeId } from '../../../shared/model/ids.ts';
-import type { RunStep } from '../../../shared/model/run.ts';
+import { isPartlyRolledBack, type RunStep } from '../../../shared/model/run.ts';
 import { limitText, NO_CHANGES_IN_LIMIT } from '../../../shared/rules/limit-text.ts';
 import { visible } from '../../../shared/rules/plain-text.ts';
 import { describeFix } from '../../../shared/words/fixes.ts';
+import { capitalize, describeRunStatus } from '../../../shared/words/status.ts';
 import { text } from '../../../shared/words/text.ts';
 import type { RunView } from '../../stores/projections/run-projection.ts';
-import { Mark, type MarkName, type Tone } from '../../ui/mark.tsx';
+import { Mark, type MarkName, runMark, type Tone } from '../../ui/mark.tsx';
 import { wordSpan } from '../../ui/time.ts';
 import type { Column } from './matrix.ts';
 import { readRunState, runSpanMs } from './now.ts';
@@ -153,7 +154,7 @@ function SuccessBand({ run, appNow }: { run: RunView; appNow: number }) {
   const limit = plan.limit && limitText(plan.limit);
   const span = wordSpan(runSpanMs(run, appNow));
   if (status === 'done')
-    return <Band tone="green" mark="verified" sentence={text.run.doneIn(span)} foot={limit} />;
+    return <Band tone="green" mark="done" sentence={text.run.doneIn(span)} foot={limit} />;
   const sentence = limit === undefined ? text.run.unchangedIn(span) : NO_CHANGES_IN_LIMIT;
   return <Band tone="green" mark="unchanged" sentence={sentence} foot={limit} />;
 }
@@ -166,13 +167,16 @@ function EndedBand({ run, appNow }: { run: RunView; appNow: number }) {
   if (status === 'rolled-back') return <Band tone="ink" mark="rolled-back" sentence={text.run.rolledBack} />;
   if (status === 'interrupted')
     return <Band tone="ochre" mark="interrupted" sentence={text.run.interrupted} />;
+  const outcome = `${capitalize(describeRunStatus({ status, error }))}.`;
+  if (isPartlyRolledBack({ status, error }))
+    return <Band tone="ochre" mark="rolled-back" sentence={outcome} />;
   return (
     <Band
       tone="red"
-      mark={status === 'needs-attention' ? 'blocks' : 'failed'}
+      mark={runMark({ status, error })}
       sentence={
         <>
-          <b>{status === 'needs-attention' ? text.run.needsAttention : text.run.stoppedAt}</b> {saidOf(error)}
+          <b>{status === 'needs-attention' ? text.run.needsAttention : outcome}</b> {saidOf(error)}
         </>
       }
       foot={error?.fix === undefined ? undefined : visible(describeFix(error.fix, 'app'))}

@@ -65,7 +65,7 @@ function SecretField({ secret, onGive }: { secret: WantedSecret } & Pick<Secrets
   return (
     <form className="secret" onSubmit={give} data-secret={kind}>
       <div className="row">
-        <Mark name={isGiven ? 'verified' : 'warns'} label="" />
+        <Mark name={isGiven ? 'done' : 'warns'} label="" />
         <b>{label}</b>
         <span className="small quiet">
           {isGiven ? words.given : words.missing}, {isKept ? words.kept : words.notKept}

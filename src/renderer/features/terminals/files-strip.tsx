@@ -87,7 +87,7 @@ function Asking({ one, files }: RowProps) {
 
 const marks = {
   sending: 'running',
-  whole: 'verified',
+  whole: 'done',
   off: 'rolled-back',
   failed: 'failed',
   asking: 'pending',

@@ -1,6 +1,6 @@
 import { createStore, type StoreApi } from 'zustand/vanilla';
 import type { ClusterId, NodeId, RunId } from '../../../shared/model/ids.ts';
-import type { RunStatus } from '../../../shared/model/run.ts';
+import type { RunOutcome } from '../../../shared/model/run.ts';
 import { type FleetFilter, wholeFleet } from './fleet-filter.ts';
 import type { HostsDraft } from './hosts-draft.ts';
 
@@ -14,10 +14,9 @@ export interface SelectedCell {
 }
 
 /** A run, and whose it is. */
-export interface ShownRun {
+export interface ShownRun extends RunOutcome {
   readonly runId: RunId;
   readonly clusterId: ClusterId;
-  readonly status: RunStatus;
 }
 
 /** What a person has chosen to see. Nothing of it is known to the app. */
