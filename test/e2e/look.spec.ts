@@ -5,7 +5,7 @@ import { expect, test } from './served-app.ts';
 test.describe('how it looks', () => {
   test.use({ options: { script: 'fails', pace: 5, empty: false } });
 
-  test('every component is on one page, and the licences on another', async ({ page, served }, info) => {
+  test('the About page lists the licences and stays open after a reload', async ({ page, served }, info) => {
     await page.goto(served.face.url);
     await page.keyboard.press('Control+k');
     await page.keyboard.type('about');
@@ -14,14 +14,8 @@ test.describe('how it looks', () => {
     await expect(page.locator('pre')).toContainText('react 19 (MIT)');
     await expectAccessible(page, 'about');
     await page.screenshot({ path: info.outputPath('about.png') });
-    await page.getByRole('link', { name: 'All components' }).click();
-    await expect(page.getByRole('heading', { name: 'Components' })).toBeVisible();
-    for (const theme of ['Paper', 'Slate', 'Sun'])
-      await expect(page.getByRole('region', { name: theme, exact: true })).toContainText('no change');
-    await expectAccessible(page, 'components');
-    await page.screenshot({ path: info.outputPath('components.png') });
     await page.reload();
-    await expect(page.getByRole('heading', { name: 'Components' })).toBeVisible();
+    await expect(page.getByRole('heading', { name: 'About Muster' })).toBeVisible();
   });
 
   test('touch mode makes things large, keeps the words, and wants what is dangerous held', async ({

@@ -43,16 +43,13 @@ test('a plan, the palette and the legend', async ({ page, show }) => {
   await expectPictures(page, 'legend');
 });
 
-test('components and about', async ({ page, show }) => {
+test('the About page', async ({ page, show }) => {
   await show();
   await page.evaluate(() => {
     location.hash = '#/about';
   });
   await expect(page.locator('pre')).toContainText('react 19 (MIT)');
   await expectPictures(page, 'about');
-  await page.getByRole('link', { name: 'All components' }).click();
-  await expect(page.getByRole('heading', { name: 'Components' })).toBeVisible();
-  await expectPicture(page, 'components');
 });
 
 test('first contact', async ({ page, show }) => {

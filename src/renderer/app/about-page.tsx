@@ -30,7 +30,6 @@ export function AboutPage({ about, connection }: AboutPageProps) {
           <dd>{text.empty.noNetwork}</dd>
         </dl>
         <p className="say">{words.closing}</p>
-        <a href="#/components">{words.components}</a>
       </section>
       <section aria-label={words.licences} data-region="licences">
         <h2>{words.licences}</h2>

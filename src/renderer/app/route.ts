@@ -15,7 +15,7 @@ import { fromPercent } from '../../shared/rules/percent.ts';
 
 /** Where the window is; kept in the address, so that a reload comes back to it. */
 export type Route =
-  | { readonly screen: 'fleet' | 'history' | 'audit' | 'about' | 'components' | 'open' }
+  | { readonly screen: 'fleet' | 'history' | 'audit' | 'about' | 'open' }
   | { readonly screen: 'topology'; readonly clusterId: ClusterId }
   /** An install, where nothing else is said. */
   | { readonly screen: 'plan'; readonly clusterId: ClusterId; readonly operation?: OperationId }
@@ -24,7 +24,7 @@ export type Route =
   | { readonly screen: 'terminals'; readonly placeId: string; readonly nodeId: NodeId | null };
 
 /** Screens that are the same whatever is recorded. `open` is the fleet with the question about the file the system asked to open. */
-const sheets = ['history', 'audit', 'about', 'components', 'open'] as const;
+const sheets = ['history', 'audit', 'about', 'open'] as const;
 
 /** The route an address means; anything unknown is the fleet. */
 export function routeOf(hash: string): Route {

@@ -13,7 +13,6 @@ import type { TopologyStore } from '../stores/view/topology-store.ts';
 import type { ViewStore } from '../stores/view/view-store.ts';
 import { AboutPage, type AboutPageProps } from './about-page.tsx';
 import { AuditPage } from './audit-page.tsx';
-import { ComponentsPage } from './components/components-page.tsx';
 import type { FleetAsk } from './fleet-asks.tsx';
 import { FleetPage } from './fleet-page.tsx';
 import { HistoryPage, type HistoryPageProps } from './history-page.tsx';
@@ -124,7 +123,7 @@ export function ScreenOfRoute({
 }
 
 interface GlobalScreenProps extends HistoryPageProps, AboutPageProps {
-  readonly screen: 'history' | 'audit' | 'about' | 'components';
+  readonly screen: 'history' | 'audit' | 'about';
 }
 
 /** A screen that belongs to no cluster. */
@@ -136,7 +135,5 @@ function GlobalScreen({ screen, about, connection, fleet }: GlobalScreenProps) {
       return <AuditPage connection={connection} fleet={fleet} />;
     case 'about':
       return <AboutPage about={about} connection={connection} />;
-    case 'components':
-      return <ComponentsPage />;
   }
 }

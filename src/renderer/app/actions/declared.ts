@@ -10,7 +10,6 @@ export const declaredActions = [
   'history',
   'audit',
   'about',
-  'components',
   'legend',
   'topology',
   'run',

@@ -94,12 +94,6 @@ function sheetActions({ onLegend }: ShellActionsRequest): readonly Action[] {
       run: () => go({ screen: 'about' }),
     },
     {
-      id: 'components',
-      group: 'read',
-      title: text.about.components,
-      run: () => go({ screen: 'components' }),
-    },
-    {
       id: 'legend',
       group: 'read',
       title: text.legendSheet.open,

@@ -1,8 +1,34 @@
 import type { ReactNode } from 'react';
-import { text } from '../../../shared/words/text.ts';
-import { Fresh } from '../../ui/fresh.tsx';
-import { Mark, type MarkName, markNames, Pennant, type Tone } from '../../ui/mark.tsx';
-import { DoThis, Fix, Note, Stamp } from '../../ui/parts.tsx';
+import { Fresh } from '../../src/renderer/ui/fresh.tsx';
+import { Mark, type MarkName, markNames, Pennant, type Tone } from '../../src/renderer/ui/mark.tsx';
+import { DoThis, Fix, Note, Stamp } from '../../src/renderer/ui/parts.tsx';
+import { text } from '../../src/shared/words/text.ts';
+
+/** Sample text. It is not part of the product, so it is not in the catalogue. */
+export const words = {
+  title: 'Components',
+  say: 'Every component in every state and theme.',
+  dialog: 'Show a dialog',
+  dialogSay: 'The safe button has the focus; Esc closes; nothing behind it can be reached.',
+  names: {
+    marks: 'Marks',
+    inks: 'Inks on their grounds',
+    voices: 'Three voices',
+    buttons: 'Buttons',
+    stamps: 'Stamps, tags, keys, pennant',
+    notes: 'Notes',
+    fresh: 'How fresh',
+  },
+  speaks: 'The app speaks',
+  labels: 'The instrument labels',
+  button: 'Do it',
+  disabled: 'Resume: not in reach',
+  focused: 'Has the focus',
+  noteTitle: 'km7-a2 cannot join',
+  noteSay: 'The token CA hash does not match: the initial server was reinstalled.',
+  steps: ['Give km7-a2 the token of the new CA.', 'Try the step again.'],
+  fix: 'Go on with: muster resume',
+} as const;
 
 /** A component and a drawing of all its states. */
 export interface Sample {
@@ -12,7 +38,6 @@ export interface Sample {
 
 const tones: readonly Tone[] = ['ink', 'green', 'blue', 'ochre', 'red', 'plum'];
 const grounds = ['paper', 'sheet', 'sunk', 'selw'] as const;
-const words = text.components;
 const noop = () => undefined;
 /** A moment long ago, so that it has its day. */
 const at = '2026-11-18T16:20:00.000Z';

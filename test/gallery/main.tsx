@@ -1,14 +1,15 @@
+import '../../src/renderer/app/styles.ts';
 import { useState } from 'react';
-import { text } from '../../../shared/words/text.ts';
-import { themes } from '../../stores/view/view-store.ts';
-import { Dialog } from '../../ui/dialog.tsx';
-import { samples } from './samples.tsx';
-import './components.css';
+import { createRoot } from 'react-dom/client';
+import { themes } from '../../src/renderer/stores/view/view-store.ts';
+import { Dialog } from '../../src/renderer/ui/dialog.tsx';
+import { text } from '../../src/shared/words/text.ts';
+import { samples, words } from './samples.tsx';
+import './gallery.css';
 
-/** Every component in every state, in the three themes beside each other; what is drawn anew is compared here first. */
-export function ComponentsPage() {
+/** Every component in every state, with the three themes side by side. */
+function Gallery() {
   const [asking, setAsking] = useState(false);
-  const words = text.components;
   return (
     <>
       <main className="components" aria-label={words.title} data-region="list">
@@ -55,3 +56,7 @@ export function ComponentsPage() {
     </>
   );
 }
+
+const root = document.getElementById('root');
+if (root === null) throw new Error('the page has no root element');
+createRoot(root).render(<Gallery />);

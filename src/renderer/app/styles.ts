@@ -1,0 +1,20 @@
+// Fonts and global styles, for the app and for the component gallery. Import this before any component.
+import '@fontsource/cabin/latin-400.css';
+import '@fontsource/cabin/latin-500.css';
+import '@fontsource/cabin/latin-600.css';
+import '@fontsource/cabin/latin-700.css';
+import '@fontsource/cabin/latin-ext-400.css';
+import '@fontsource/cabin/latin-ext-700.css';
+import '@fontsource/charis-sil/latin-400.css';
+import '@fontsource/charis-sil/latin-700.css';
+import '@fontsource/charis-sil/latin-ext-400.css';
+import '@fontsource/charis-sil/latin-ext-700.css';
+import '@fontsource/jetbrains-mono/latin-400.css';
+import '@fontsource/jetbrains-mono/latin-500.css';
+import '@fontsource/jetbrains-mono/latin-700.css';
+import '../ui/tokens.css';
+import '../ui/base.css';
+import '../ui/ui.css';
+import '../ui/dialog.css';
+import './app.css';
+import './touch.css';
