@@ -59,7 +59,7 @@ test.describe('a run that waits', () => {
     await expect(band).toContainText(/last seen: raft index .* entries behind/);
     await expect(band).toContainText(/phase deadline \d+:\d\d/);
     await expect(page.locator('.band-span')).toHaveText(/^([3-9]|\d\d) s$/);
-    await expect(page.locator('.leaders path')).toHaveCount(1);
+    await expect(page.locator('.margin')).toContainText('km7-s2 is waiting');
   });
 
   test('is cancelled only after a question, and can then go on', async ({ page }) => {
@@ -151,9 +151,8 @@ test.describe('a run that failed', () => {
     await expect(page.locator('.needs')).toContainText('Do this');
     await page.locator('.needs').getByRole('button', { name: 'Open run' }).click();
     await expect(page.locator('[data-run-status]')).toHaveText(/failed \d\d:\d\d$/);
-    const note = page.locator('[data-note="join-agents/km7-a3"]');
+    const note = page.locator('.margin .note', { hasText: 'km7-a3 failed at Other agents' });
     await expect(note).toContainText('token CA hash does not match');
-    await expect(page.locator('.leaders path')).toHaveCount(1);
     await page.keyboard.press('n');
     await expect(page.locator('[data-step="join-agents/km7-a3"] button')).toBeFocused();
     await expect(page.locator('.log-head')).toContainText('km7-a3');

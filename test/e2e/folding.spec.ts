@@ -81,7 +81,7 @@ test.describe('a run of two thousand nodes', () => {
     await expect(squares.nth(2)).toContainText('83/84');
     const down = screen.step('connect/r03-n05');
     await expect(down).toHaveClass(/failed/);
-    await expect(page.locator('.leaders path')).toHaveCount(1);
+    await expect(page.locator('.margin')).toContainText('r03-n05 failed at');
     await page.screenshot({ path: info.outputPath('squares.png') });
     await expectAccessible(page, 'a run of squares');
 
@@ -90,8 +90,6 @@ test.describe('a run of two thousand nodes', () => {
     await page.keyboard.press('Enter');
     await expect(first).toBeFocused();
     await expect(screen.step('connect/r01-n79')).toHaveClass(/done/);
-    // The row has moved out of sight, and its line has gone with it.
-    await expect(page.locator('.leaders path')).toHaveCount(0);
     await page.keyboard.press('ArrowRight');
     await page.keyboard.press('ArrowDown');
     await expect(screen.step('connect/km7-a1').getByRole('button')).toBeFocused();

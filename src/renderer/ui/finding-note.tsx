@@ -7,7 +7,7 @@ import { DoThis, Note, type NoteProps } from './parts.tsx';
 /** Names in the head of a note; more are counted. */
 const NAME_LIMIT = 4;
 
-export interface FindingNoteProps extends Pick<NoteProps, 'anchor' | 'folded' | 'onFold'> {
+export interface FindingNoteProps extends Pick<NoteProps, 'folded' | 'onFold'> {
   readonly finding: Finding;
   /** Names of all it was found on; null where the note stands with its subject. */
   readonly subjects: readonly string[] | null;

@@ -110,13 +110,6 @@ const signs: Readonly<Record<string, string>> = {
   '-': 'M5.800 10h8.4',
 };
 
-/** The tone a state is spoken in. */
-export function toneOf(mark: MarkName): Tone {
-  const { colour } = drawings[mark];
-  const tones = ['green', 'blue', 'ochre', 'red', 'plum'] as const;
-  return tones.find((tone) => colour === `var(--${tone})`) ?? 'ink';
-}
-
 /** A state as a shape. `label` replaces the state's name for people who hear the page; an empty one hides the mark from them. */
 export function Mark({ name, size = 18, label }: { name: MarkName; size?: number; label?: string }) {
   const { shape, colour, style, letter, at, size: letterSize = 12 } = drawings[name];

@@ -15,8 +15,6 @@ export interface NoteProps {
   readonly mark: MarkName;
   readonly title: ReactNode;
   readonly tag?: string | undefined;
-  /** Where lines from the sheet end. */
-  readonly anchor?: string | undefined;
   /** Folded to one line. */
   readonly folded?: boolean | undefined;
   /** A note that can be folded is unfolded and folded by its head, which keeps the focus. */
@@ -25,7 +23,7 @@ export interface NoteProps {
 }
 
 /** A margin note: what is seen, why it matters, what to do. */
-export function Note({ tone, mark, title, tag, anchor, folded = false, onFold, children }: NoteProps) {
+export function Note({ tone, mark, title, tag, folded = false, onFold, children }: NoteProps) {
   const head = (
     <>
       <Mark name={mark} label="" />
@@ -35,7 +33,7 @@ export function Note({ tone, mark, title, tag, anchor, folded = false, onFold, c
     </>
   );
   return (
-    <section className={`note tone-${tone}`} data-note={anchor}>
+    <section className={`note tone-${tone}`}>
       {onFold === undefined ? (
         <div className="note-head">{head}</div>
       ) : (

@@ -46,8 +46,6 @@ export const fleetText = {
   joinAddress: 'Join address',
   cni: 'Network',
   recorded: 'Recorded',
-  sheet: 'Sheet',
-  initialServerAddress: 'of the initial server',
   survives: (n: number) => `survives ${n === 0 ? 'no failure' : count(n, 'failure', 'failures')}`,
   survivesToday: (active: number) => `${active} active now`,
   ofServers: (n: number) => (n === 1 ? 'server' : 'servers'),

@@ -7,7 +7,6 @@ export const addHostsText = {
   pasteSay:
     'An address, a name, then port=2222 or jump=gate where it needs one. A table with a head is read too.',
   placeholder: '10.0.0.11 node1\n10.0.0.12 node2 port=2222\n10.0.0.13 node3 jump=gate',
-  byHand: 'By hand',
   address: 'Address',
   name: 'Name',
   putIn: 'Put it in',

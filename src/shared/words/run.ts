@@ -37,7 +37,7 @@ export const runText = {
   interrupted: 'The process that walked this run is gone. It can be carried on.',
   notes: 'Margin notes',
   notesNone: 'No notes.',
-  notesNoneSay: 'What waits, fails or was found stands here, joined to its row.',
+  notesNoneSay: 'What waits, fails or was found stands here.',
   checksHeld: (n: number) => `${count(n, 'check', 'checks')} held`,
   waitingTitle: (host: string) => `${host} is waiting`,
   failedTitle: (host: string, phase: string) => `${host} failed at ${phase}`,
@@ -46,8 +46,7 @@ export const runText = {
   waitsFor: (what: string) => `It waits for ${what}.`,
   evidence: 'Evidence',
   attempt: (n: number) => `attempt ${n}`,
-  block: { run: 'Run', started: 'Started', plan: 'Plan', elapsed: 'Elapsed', steps: 'Steps', site: 'Site' },
-  stepsDone: (done: number, of: number) => `${done} of ${of} done`,
+  stepsDone: (done: number, of: number) => `${done} of ${of} steps done`,
   cellLabel: (host: string, phase: string, state: string, span: string) =>
     `${host}, ${phase}: ${state}${span === '' ? '' : `, ${span}`}`,
   matrix: 'Phases and nodes',

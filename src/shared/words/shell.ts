@@ -80,7 +80,6 @@ export const shellText = {
     draft: 'what is drawn of this topology',
     follow: 'Log: follow the end',
     unfollow: 'Log: stay where it is',
-    onlyMark: (name: string) => `Show only: ${name}`,
     notNow: {
       nothingToUndo: 'nothing to undo',
       nothingToRedo: 'nothing to redo',

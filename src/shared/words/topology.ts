@@ -210,10 +210,7 @@ export const topologyText = {
     back: 'All squares',
     together: (n: number) => `${n} failed for the same reason`,
   },
-  sheet: 'Sheet',
   version: 'Version',
-  miniMap: (servers: number, agents: number) =>
-    `The whole sheet: ${count(servers, 'server', 'servers')}, ${count(agents, 'agent', 'agents')}`,
   joinThrough: (who: string, n: number, through: string) =>
     `${who} ${n === 1 ? 'joins' : 'join'} through ${through}`,
   joiners: { agents: 'agents', all: 'servers and agents' },

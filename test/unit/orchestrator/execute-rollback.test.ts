@@ -220,7 +220,7 @@ describe('somebody who stops it', () => {
     });
     expect(result).toMatchObject({ status: 'needs-attention', error: { code: 'cancelled' } });
     expect(result.error?.message).toBe('Rollback stopped as requested: 3 of 8 steps are rolled back.');
-    expect(result.error?.fix).toEqual([expect.stringContaining(`muster rollback ${id}`)]);
+    expect(result.error?.fix).toMatchObject([{ action: 'rollback', target: id }]);
     expect(statuses(id)).toMatchObject({ 'servers/s1': 'done', 'servers/s2': 'rolled-back' });
     expect((await rollback(world, id, operationOf(phases))).status).toBe('rolled-back');
     expect(toys.log).toEqual(reverse);

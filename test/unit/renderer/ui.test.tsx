@@ -4,7 +4,7 @@ import { renderToStaticMarkup } from 'react-dom/server';
 import { describe, expect, it } from 'vitest';
 import { hashOf, routeOf } from '../../../src/renderer/app/route.ts';
 import { hostSize } from '../../../src/renderer/ui/host-size.ts';
-import { Mark, markNames, toneOf } from '../../../src/renderer/ui/mark.tsx';
+import { Mark, markNames } from '../../../src/renderer/ui/mark.tsx';
 import { Note } from '../../../src/renderer/ui/parts.tsx';
 import { clockSpan, moment, wordSpan } from '../../../src/renderer/ui/time.ts';
 import { runIdSchema } from '../../../src/shared/model/ids.ts';
@@ -125,8 +125,6 @@ describe('marks', () => {
   it('are spoken, unless the words beside them are', () => {
     expect(drawn('unchanged').html).toContain('aria-label="no change"');
     expect(renderToStaticMarkup(<Mark name="unchanged" label="" />)).toContain('aria-hidden="true"');
-    expect(toneOf('failed')).toBe('red');
-    expect(toneOf('pending')).toBe('ink');
   });
 });
 

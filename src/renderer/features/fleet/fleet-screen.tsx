@@ -119,7 +119,6 @@ function Recorded({ fleet, now, mark, ...props }: RecordedProps) {
           asked={fleet !== null}
           onOpenRun={props.onOpenRun}
           onContact={props.onContact}
-          about={props.about}
         />
       </main>
       <Legend counts={statusCounts(rows)} only={mark} onToggle={(name) => toggleMark(view, name)}>

@@ -1,5 +1,4 @@
 import { useState } from 'react';
-import type { About } from '../../../shared/contract/app.ts';
 import type { FleetNode } from '../../../shared/contract/fleet.ts';
 import type { RunId } from '../../../shared/model/ids.ts';
 import { visible } from '../../../shared/rules/plain-text.ts';
@@ -13,7 +12,6 @@ export interface NeedsProps {
   readonly needs: readonly Need[];
   /** Whether the app has been heard; before that nobody knows whether all is well. */
   readonly asked: boolean;
-  readonly about: About | null;
   readonly onOpenRun: (runId: RunId) => void;
   readonly onContact: (nodes: readonly FleetNode[]) => void;
 }
@@ -22,7 +20,7 @@ export interface NeedsProps {
 const MOST_NOTES = 20;
 
 /** What does not go on without a person, worst first, each with one way on. */
-export function Needs({ needs, asked, about, onOpenRun, onContact }: NeedsProps) {
+export function Needs({ needs, asked, onOpenRun, onContact }: NeedsProps) {
   const [isWhole, setWhole] = useState(false);
   const more = isWhole ? 0 : needs.length - MOST_NOTES;
   return (
@@ -45,24 +43,6 @@ export function Needs({ needs, asked, about, onOpenRun, onContact }: NeedsProps)
           {text.fleetTools.moreNeeds(more)}
         </button>
       ) : null}
-      {about === null ? null : (
-        <dl className="title-block">
-          <div>
-            <dt className="cap">{text.empty.version}</dt>
-            <dd>{about.version}</dd>
-          </div>
-          <div>
-            <dt className="cap">{text.empty.person}</dt>
-            <dd>{about.person}</dd>
-          </div>
-          <div className="wide">
-            <dt className="cap">{text.empty.database}</dt>
-            <dd className="mono" title={about.databasePath}>
-              {about.databasePath}
-            </dd>
-          </div>
-        </dl>
-      )}
     </aside>
   );
 }

@@ -65,9 +65,9 @@ interface OneNoteProps extends Pick<MarginNotesProps, 'run' | 'onFix'> {
 
 function OneNote({ note, run, fold, onFix }: OneNoteProps) {
   if (note.kind === 'finding') {
-    const { finding, subjects, id } = note;
+    const { finding, subjects } = note;
     return (
-      <FindingNote finding={finding} subjects={subjects} anchor={id} {...fold}>
+      <FindingNote finding={finding} subjects={subjects} {...fold}>
         <FixIt quickFix={quickFixForFinding(finding, subjects)} onFix={onFix} />
       </FindingNote>
     );
@@ -86,13 +86,12 @@ function StepNote({ step, run, fold, onFix }: StepNoteProps) {
   const { snapshot } = run;
   const host = snapshot.nodes.find(({ id }) => id === step.nodeId)?.hostname ?? snapshot.clusterName;
   const phase = snapshot.run.plan.phases.find(({ id }) => id === step.phaseId)?.title ?? step.phaseId;
-  const rest = { anchor: step.stepId, ...fold };
   const fixIt = fixesOfStep(step, host, snapshot.run).map((quickFix) => (
     <FixIt key={quickFix.kind} quickFix={quickFix} onFix={onFix} />
   ));
   if (step.status === 'waiting') {
     return (
-      <Note tone="ochre" mark="waiting" title={text.run.waitingTitle(host)} {...rest}>
+      <Note tone="ochre" mark="waiting" title={text.run.waitingTitle(host)} {...fold}>
         <p className="say">
           <b>{text.run.waitsFor(visible(step.waitingFor ?? ''))}</b>{' '}
           {sentence(text.run.lastSeenUpper(visible(step.lastReason ?? '')))}
@@ -102,7 +101,7 @@ function StepNote({ step, run, fold, onFix }: StepNoteProps) {
   }
   if (step.status === 'interrupted') {
     return (
-      <Note tone="ochre" mark="interrupted" title={text.run.interruptedTitle(host, phase)} {...rest}>
+      <Note tone="ochre" mark="interrupted" title={text.run.interruptedTitle(host, phase)} {...fold}>
         <ErrorBody error={step.error} />
         {fixIt}
       </Note>
@@ -113,7 +112,7 @@ function StepNote({ step, run, fold, onFix }: StepNoteProps) {
       ? text.run.undoFailedTitle(host, phase)
       : text.run.failedTitle(host, phase);
   return (
-    <Note tone="red" mark="failed" title={title} tag={step.error?.code} {...rest}>
+    <Note tone="red" mark="failed" title={title} tag={step.error?.code} {...fold}>
       <ErrorBody error={step.error} />
       {fixIt}
     </Note>

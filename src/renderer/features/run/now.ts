@@ -1,6 +1,5 @@
 import { isBusy, type RunStep } from '../../../shared/model/run.ts';
 import type { RunView } from '../../stores/projections/run-projection.ts';
-import { isProved } from './matrix.ts';
 
 /** Where a run stands, for the band above the matrix. */
 export type RunState =
@@ -32,9 +31,4 @@ export function readRunState({ snapshot, waitingSince }: RunView): RunState {
 export function runSpanMs({ snapshot }: RunView, appNowMs: number): number {
   const { startedAt, finishedAt } = snapshot.run;
   return Math.max(0, (finishedAt === null ? appNowMs : Date.parse(finishedAt)) - Date.parse(startedAt));
-}
-
-/** Steps proved, of all. */
-export function provedSteps({ snapshot }: RunView): { readonly done: number; readonly total: number } {
-  return { done: snapshot.steps.filter(isProved).length, total: snapshot.steps.length };
 }

@@ -10,15 +10,13 @@ import { Fresh } from '../../ui/fresh.tsx';
 import type { MarkName } from '../../ui/mark.tsx';
 import { Fix, Legend, Note } from '../../ui/parts.tsx';
 import { useNow } from '../../ui/time.ts';
-import { LeaderLines } from './leader-lines.tsx';
 import type { LogServices } from './log/log-services.ts';
 import { RunLog } from './log/run-log.tsx';
 import { marginOf } from './margin.ts';
 import { MarginNotes } from './margin-notes.tsx';
-import { markCounts, matrixOf } from './matrix.ts';
+import { isProved, markCounts, matrixOf } from './matrix.ts';
 import { MatrixTable } from './matrix-table.tsx';
 import { RunHead } from './run-head.tsx';
-import { TitleBlock } from './title-block.tsx';
 import { WaitBand } from './wait-band.tsx';
 import './matrix.css';
 import './run.css';
@@ -81,25 +79,23 @@ export function RunScreen(props: RunScreenProps) {
             </Note>
           )}
           <MarginNotes run={run} margin={margin} open={open} onOpen={setOpen} onFix={props.onFix} />
-          <TitleBlock run={run} appNow={appNow} />
+          <RunSummary run={run} />
         </aside>
-        <LeaderLines
-          notes={margin.notes}
-          version={[
-            run.snapshot.lastSequence,
-            tall,
-            chosen.allPhases,
-            chosen.touch,
-            chosen.mark,
-            chosen.cell?.phaseId,
-          ].join()}
-          open={open}
-        />
       </main>
       <Legend counts={counts} only={chosen.mark} onToggle={(mark) => toggleMark(view, mark)}>
         <Fresh live={live} takenAt={run.snapshot.takenAt} nowMs={now} />
       </Legend>
     </>
+  );
+}
+
+function RunSummary({ run: { snapshot } }: { readonly run: RunView }) {
+  const { steps, run } = snapshot;
+  return (
+    <p className="small quiet run-summary">
+      <span>{text.run.stepsDone(steps.filter(isProved).length, steps.length)}</span>
+      <span className="mono">{run.id}</span>
+    </p>
   );
 }
 

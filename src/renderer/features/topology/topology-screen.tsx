@@ -9,7 +9,7 @@ import { toggleMark, type ViewStore } from '../../stores/view/view-store.ts';
 import { Fresh } from '../../ui/fresh.tsx';
 import { Missing } from '../../ui/missing.tsx';
 import { Legend } from '../../ui/parts.tsx';
-import { moment, useNow } from '../../ui/time.ts';
+import { useNow } from '../../ui/time.ts';
 import { AgentZone } from './agent-zone.tsx';
 import type { TopologyAsks } from './asks.ts';
 import { ClusterSettings } from './cluster-settings.tsx';
@@ -19,7 +19,6 @@ import { HostMenu } from './host-menu.tsx';
 import { InHand } from './in-hand.tsx';
 import { joinAddress } from './join-address.ts';
 import { Joins } from './joins.tsx';
-import { MiniMap } from './mini-map.tsx';
 import { Properties } from './properties.tsx';
 import { isDrawn, markCounts, type Sheet, sheetOf } from './sheet.ts';
 import { showWholeSheet } from './square-moves.ts';
@@ -82,11 +81,10 @@ type DrawnProps = TopologyScreenProps & {
 };
 
 function Drawn(props: DrawnProps) {
-  const { sheet, store, only, now, live, view, ask, onSave, onPlan, onSiteFile, onLeave } = props;
+  const { sheet, store, only, now, view, ask, onSave, onPlan, onSiteFile, onLeave } = props;
   const settings = useStore(store, (state) => state.asked === 'settings');
   // Who goes away from the sheet has answered nothing.
   useEffect(() => () => store.setState({ asked: null }), [store]);
-  const takenAt = live.known?.takenAt ?? null;
   const root = useRef<HTMLElement>(null);
   const place = useRef<{ x: number; y: number }>({ x: 0, y: 0 });
   const grouping = useGroups(sheet, store, only);
@@ -125,7 +123,7 @@ function Drawn(props: DrawnProps) {
           <BalancerStation sheet={sheet} />
           <AgentZone {...zone} grouping={grouping} theme={theme} head={<ZoneName name="agent" />} />
           <Joins sheet={sheet} store={store} only={only} root={root} />
-          <SheetFoot sheet={sheet} recordedAt={takenAt} now={now} />
+          <SheetFoot sheet={sheet} />
         </Graticule>
       </div>
       <aside className="properties" data-region="margin" aria-label={words.properties}>
@@ -201,41 +199,24 @@ function SheetHead({ sheet, store, root, onSiteFile, onSettings }: SheetHeadProp
   );
 }
 
-interface FootProps {
-  readonly sheet: Sheet;
-  readonly recordedAt: string | null;
-  readonly now: number;
-}
-
-/** What a map says of itself in its corner: which sheet, through what its members join, and how old its ink is. */
-function SheetFoot({ sheet, recordedAt, now }: FootProps) {
+/** Cluster settings that no host card shows. */
+function SheetFoot({ sheet }: { readonly sheet: Sheet }) {
   const words = text.topology;
   return (
     <div className="map-foot">
       <dl className="corner-block map-block">
         <div>
-          <dt className="cap">{words.sheet}</dt>
-          <dd>
-            {sheet.site?.name} / {sheet.cluster.name}
-          </dd>
-        </div>
-        <div>
           <dt className="cap">{words.joinAddress}</dt>
           <dd className="mono">{joinAddress(sheet) ?? words.unknown}</dd>
         </div>
-        <div className="map-block-wide">
+        <div>
           <dt className="cap">{words.version}</dt>
           <dd>
             {text.distribution[sheet.cluster.distribution]} {sheet.cluster.version}
           </dd>
         </div>
-        <div className="map-block-wide">
-          <dt className="cap">{words.columns.recorded}</dt>
-          <dd>{recordedAt === null ? words.unknown : moment(recordedAt, now)}</dd>
-        </div>
       </dl>
       <RegistryStation hosts={sheet.cluster.registries} />
-      <MiniMap sheet={sheet} />
     </div>
   );
 }

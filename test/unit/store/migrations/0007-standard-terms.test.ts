@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import Database from 'better-sqlite3';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { planRollback } from '../../../../src/main/orchestrator/engine/plan-rollback.ts';
-import { install } from '../../../../src/main/orchestrator/operations/install.ts';
+import { install } from '../../../../src/main/orchestrator/operations/install/index.ts';
 import type { Journal } from '../../../../src/main/ports/journal.ts';
 import { createStores } from '../../../../src/main/store/create-stores.ts';
 import type { MusterDatabase, StoreNotice } from '../../../../src/main/store/database.ts';
@@ -284,8 +284,8 @@ test('keeps findings and cleanups', () => {
 
 test('lets an interrupted run be resumed', () => {
   const stepId = stepIdSchema.parse('install-initial-server/s1');
-  journal.adopt(runId, { ...owner, pid: 42 });
-  journal.startStep(runId, stepId);
+  journal.claim(runId, 'running', { ...owner, pid: 42 });
+  journal.setStep(runId, stepId, { status: 'running' });
   expect(migratedRun()).toMatchObject({ status: 'running', error: null });
   expect(journal.steps(runId).find((step) => step.stepId === stepId)).toMatchObject({
     status: 'running',
@@ -298,7 +298,7 @@ test('lets an interrupted run be resumed', () => {
 test('lets an interrupted run be rolled back', () => {
   const past = { run: migratedRun(), steps: journal.steps(runId) };
   const rollback = planRollback({ past, operation: install, limit: { kind: 'all' }, initialServer: null });
-  expect(rollbackItems(rollback).map(({ stepId, verdict }) => `${stepId} ${verdict}`)).toEqual([
+  expect(rollbackItems(rollback).map(({ stepId, action }) => `${stepId} ${action}`)).toEqual([
     'join-agents/a3 undo',
     'join-agents/a2 nothing',
     'join-first-agent/a1 undo',
@@ -306,7 +306,7 @@ test('lets an interrupted run be rolled back', () => {
     'stage-bundle/a1 undo',
     'stage-bundle/s1 nothing',
   ]);
-  journal.beginRollback(runId, owner);
+  journal.claim(runId, 'rolling-back', owner);
   expect(migratedRun().status).toBe('rolling-back');
 });
 
