@@ -51,7 +51,7 @@ export async function floodFigures(
   } finally {
     await browser.close();
     await face.close();
-    for (const { id } of at.app.services.terminals.list()) await at.app.services.terminals.close(id);
+    for (const { id } of at.app.terminals.list()) await at.app.terminals.close(id);
   }
 }
 
@@ -99,7 +99,8 @@ async function floodSeconds(page: UndrivenPage): Promise<number> {
 
 /** The same bytes through the same shell, read by nobody but this program: what the host, SSH and the app take before a window has any part in it. */
 async function unseenSeconds(ctx: CallContext, at: TerminalsApp): Promise<number> {
-  const { terminals, stores } = at.app.services;
+  const { terminals } = at.app;
+  const { stores } = at.app.deps;
   const host = stores.sites
     .list()
     .flatMap(({ id }) => stores.nodes.ofSite(id))

@@ -1,22 +1,17 @@
-import { readFile } from 'node:fs/promises';
 import { userInfo } from 'node:os';
 import { dirname, join } from 'node:path';
-import { toWireError } from '../shared/model/error.ts';
 import type { Run } from '../shared/model/run.ts';
 import { exportInventory } from './ansible/inventory.ts';
 import { createPlaybookRunner } from './ansible/playbook-runner.ts';
 import { compareSettings } from './ansible/variables/compare-settings.ts';
-import type { ContactServices } from './api/contact-services.ts';
-import type { HostServices } from './api/host-services.ts';
-import type { AppServices } from './api/services.ts';
-import type { SiteServices } from './api/site-services.ts';
+import { createHandlers } from './api/handlers.ts';
+import type { Handlers } from './api/router.ts';
 import { createBundleLibrary } from './bundles/bundle-library.ts';
 import { createClusterAccess } from './kube/cluster-access.ts';
 import { rewriteKubeconfig } from './kube/kubeconfig.ts';
 import { type CrashHook, noCrash } from './orchestrator/engine/crash-points.ts';
 import type { CallContext } from './platform/call-context.ts';
-import { isoNow, systemClock } from './platform/clock.ts';
-import { createListeners } from './platform/listeners.ts';
+import { systemClock } from './platform/clock.ts';
 import { createLogger, type LogSink } from './platform/log.ts';
 import { defaultDataDirectory, shippedDirectory } from './platform/resource-paths.ts';
 import { appVersion } from './platform/version.ts';
@@ -40,33 +35,16 @@ import { openDatabase } from './store/open-database.ts';
 import { createSealedSecretStore } from './store/repositories/sealed-secret-store.ts';
 import { verifyDatabase } from './store/verify.ts';
 import { createTerminals, type Terminals } from './terminals/terminals.ts';
-import { type ActiveRuns, createActiveRuns } from './use-cases/active-runs.ts';
-import { addCluster, addHosts, loginChoices } from './use-cases/add-hosts.ts';
+import { createActiveRuns } from './use-cases/active-runs.ts';
 import { auditedShells } from './use-cases/audit.ts';
-import { editCluster, removeCluster, removeHosts } from './use-cases/change-recorded.ts';
 import type { AppDeps } from './use-cases/deps.ts';
 import { targetsOf } from './use-cases/desired.ts';
-import { dryRun } from './use-cases/dry-run.ts';
 import { auditedDecider, createFirstContact } from './use-cases/first-contact.ts';
-import { readNodeJournal } from './use-cases/node-journal.ts';
-import { reportOfRun } from './use-cases/reports.ts';
-import { lookAtResume, resumePreview } from './use-cases/resume.ts';
-import { readRollback } from './use-cases/rollback.ts';
 import { missingEvents } from './use-cases/run-files/older-database.ts';
 import { keepRunFiles } from './use-cases/run-files/run-files.ts';
-import { runSpans } from './use-cases/run-spans.ts';
-import { planRun, requireTypedName, skippablePhases, startRequest } from './use-cases/runs.ts';
-import { oneScanAtATime, scanForSsh } from './use-cases/scan.ts';
-import { seenOf } from './use-cases/seen-plan.ts';
-import { siteFileName } from './use-cases/site-file-read.ts';
-import { type OfferedSiteFile, offeredSiteFile } from './use-cases/site-file-text.ts';
-import { previewSite, recordSite } from './use-cases/site-import.ts';
-import { exportSite } from './use-cases/sites.ts';
-import { dropTemplate, keepTemplate, keptTemplates } from './use-cases/templates.ts';
+import { offeredSiteFile } from './use-cases/site-file-text.ts';
 import { recordingDirectoryOf, targetOfNode } from './use-cases/terminal-hosts.ts';
-import { saveTopology } from './use-cases/topology.ts';
 import { auditedVaultKey } from './use-cases/vault-key.ts';
-import { giveSecret, wantedSecrets } from './use-cases/wanted-secrets.ts';
 
 /** What a face says when it opens the app. */
 export interface AppOptions {
@@ -89,7 +67,10 @@ export interface AppOptions {
 /** The app, the same for every face. */
 export interface App {
   readonly deps: AppDeps;
-  readonly services: AppServices;
+  /** Implements the contract for the desktop and browser windows. */
+  readonly handlers: Handlers;
+  readonly terminals: Terminals;
+  readonly vaultKey: VaultKeyControl;
   readonly database: {
     backup(ctx: CallContext, path: string): Promise<void>;
     /** What is wrong, a sentence each. */
@@ -149,7 +130,7 @@ function assemble(options: AppOptions, home: string, database: MusterDatabase): 
     journal,
     owner,
   });
-  const active = createActiveRuns(deps);
+  const activeRuns = createActiveRuns(deps);
   const offered = offeredSiteFile();
   const terminals = createTerminals({
     hosts: auditedShells(deps, deps.hosts),
@@ -159,9 +140,14 @@ function assemble(options: AppOptions, home: string, database: MusterDatabase): 
     targetOf: (nodeId) => targetOfNode(deps, nodeId),
     recordingDirectory: (nodeId) => recordingDirectoryOf(deps, nodeId, join(home, 'recordings')),
   });
+  const vaultKey = auditedVaultKey(deps, key);
+  const contact = createFirstContact(deps);
+  const about = { version: appVersion, databasePath: database.path, person: userInfo().username };
   return {
     deps,
-    services: servicesOf(deps, { active, terminals, offered, key }, database.path),
+    handlers: createHandlers({ deps, about, activeRuns, contact, offered, terminals, vaultKey }),
+    terminals,
+    vaultKey,
     offerSiteFile: offered.offer,
     database: {
       backup: (ctx, path) => backupDatabase(ctx, database, path),
@@ -172,7 +158,7 @@ function assemble(options: AppOptions, home: string, database: MusterDatabase): 
     },
     rendererDirectory: join(dirname(shippedDirectory('playbooks', 'ansible.cfg')), 'out', 'renderer'),
     close: async () => {
-      await Promise.all([active.close(), terminals.closeAll()]);
+      await Promise.all([activeRuns.close(), terminals.closeAll()]);
       await deps.clusterAccess.close();
       await deps.hosts.close();
       await runFiles?.close();
@@ -240,122 +226,6 @@ function createDeps(request: DepsRequest): AppDeps {
         bundleDirectory: bundles.stagingDirectory,
       });
     },
-  };
-}
-
-interface Living {
-  readonly active: ActiveRuns;
-  readonly terminals: Terminals;
-  readonly offered: OfferedSiteFile;
-  readonly key: VaultKeyControl;
-}
-
-function servicesOf(
-  deps: AppDeps,
-  { active, terminals, offered, key }: Living,
-  databasePath: string,
-): AppServices {
-  const recorded = createListeners<string>();
-  const tell = () => recorded.tell(isoNow(deps.clock));
-  return {
-    stores: deps.stores,
-    journal: deps.journal,
-    clock: deps.clock,
-    terminals,
-    about: { version: appVersion, databasePath, person: userInfo().username },
-    sites: { offered: () => offered.read(), ...siteServices(deps, tell) },
-    hosts: hostServices(deps, tell),
-    contact: contactServices(deps, tell),
-    planRun: async (ctx, request) => {
-      const { plan } = await planRun(ctx, deps, startRequest(request));
-      return { ...plan, seen: seenOf(plan) };
-    },
-    startRun: async (ctx, { typedName, seen, ...request }) => {
-      requireTypedName(deps, request, typedName);
-      return active.start(ctx, { ...startRequest(request), seen });
-    },
-    skippable: skippablePhases,
-    runSpans: (clusterId, operation) => runSpans(deps, clusterId, operation),
-    dryRun: async (ctx, request, onLine) => {
-      const { summary, findings, error } = await dryRun(ctx, deps, startRequest(request), onLine);
-      return { summary, findings: [...findings], error: error === null ? null : toWireError(error) };
-    },
-    licences: () =>
-      readFile(join(shippedDirectory('resources', 'THIRD-PARTY.txt'), 'THIRD-PARTY.txt'), 'utf8'),
-    vaultKey: auditedVaultKey(deps, key),
-    planResume: async (ctx, runId) => resumePreview(await lookAtResume(ctx, deps, runId)),
-    resumeRun: (ctx, { runId, ...confirmed }) => active.resume(ctx, { what: runId, ...confirmed }),
-    planRollback: async (_ctx, runId, limit) => readRollback(deps, { what: runId, limit }),
-    rollbackRun: (ctx, { runId, ...confirmed }) => active.rollback(ctx, { what: runId, ...confirmed }),
-    nodeJournal: (ctx, request) => readNodeJournal(ctx, deps, request),
-    cancelRun: (_ctx, runId, mode) => Promise.resolve(active.cancel(runId, mode)),
-    runReport: (_ctx, runId, format) => reportOfRun(deps, runId, format),
-    saveTopology: async (_ctx, draft) => {
-      try {
-        saveTopology(deps, draft);
-      } finally {
-        // Also after a refusal: a window that shows an older record asks again only when it is told, and could never save until then.
-        tell();
-      }
-    },
-    siteFile: async (_ctx, siteId) => ({
-      fileName: siteFileName(deps, siteId),
-      text: exportSite(deps, siteId),
-    }),
-    templates: () => keptTemplates(deps),
-    keepTemplate: (template) => keepTemplate(deps, template),
-    dropTemplate: (name) => dropTemplate(deps, name),
-    onDidRecord: recorded.add,
-  };
-}
-
-/** Hands on what an act gave after the windows were told of it; one that threw has recorded nothing to tell of. */
-function andTell<T>(recorded: () => void, made: T): T {
-  recorded();
-  return made;
-}
-
-/** @param recorded tells the windows that what is wanted was recorded anew. */
-function siteServices(deps: AppDeps, recorded: () => void): Omit<SiteServices, 'offered'> {
-  return {
-    preview: async (_ctx, file) => previewSite(deps, file),
-    record: async (_ctx, file) => andTell(recorded, recordSite(deps, file)),
-    secrets: async (_ctx, siteId) => wantedSecrets(deps, siteId),
-    giveSecret: async (_ctx, secret) => giveSecret(deps, secret),
-  };
-}
-
-/** @param recorded tells the windows that what is wanted was recorded anew. */
-function hostServices(deps: AppDeps, recorded: () => void): HostServices {
-  return {
-    add: async (_ctx, request) => andTell(recorded, addHosts(deps, request)),
-    logins: async (_ctx, siteId) => loginChoices(deps, siteId),
-    addCluster: async (_ctx, wanted) => andTell(recorded, addCluster(deps, wanted)),
-    remove: async (_ctx, nodeIds) => andTell(recorded, removeHosts(deps, nodeIds)),
-    editCluster: async (_ctx, edit) => andTell(recorded, editCluster(deps, edit)),
-    removeCluster: async (_ctx, clusterId) => andTell(recorded, removeCluster(deps, clusterId)),
-  };
-}
-
-/** @param recorded tells the windows that facts or keys were recorded. */
-function contactServices(deps: AppDeps, recorded: () => void): ContactServices {
-  const contact = createFirstContact(deps);
-  const scan = oneScanAtATime(scanForSsh);
-  async function* telling<T>(items: AsyncIterable<T>): AsyncGenerator<T> {
-    try {
-      yield* items;
-    } finally {
-      recorded();
-    }
-  }
-  return {
-    scan: (ctx, request) => scan(ctx, deps, request),
-    keys: (ctx, nodeIds) => telling(contact.keys(ctx, nodeIds)),
-    confirm: async (_ctx, read) => andTell(recorded, contact.confirm(read)),
-    replace: async (_ctx, wanted) => andTell(recorded, contact.replace(wanted)),
-    confirmList: async (_ctx, nodeIds, text) => andTell(recorded, contact.confirmList(nodeIds, text)),
-    test: (ctx, nodeIds) => telling(contact.test(ctx, nodeIds)),
-    meetings: contact.meetings,
   };
 }
 

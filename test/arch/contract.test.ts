@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { handlers } from '../../src/main/api/handlers/index.ts';
 import { contract } from '../../src/shared/contract/contract.ts';
 import { sourceFiles } from './source-files.ts';
 
@@ -15,10 +14,6 @@ describe('the contract', () => {
     expect(typeof entry.input.safeParse).toBe('function');
     const out = entry.kind === 'stream' ? entry.item : entry.output;
     expect(typeof out.safeParse).toBe('function');
-  });
-
-  it('has a handler for each entry and none besides', () => {
-    expect(Object.keys(handlers).sort()).toEqual(Object.keys(contract).sort());
   });
 
   it.each(entries)('%s is called by a test', (name) => {

@@ -60,7 +60,7 @@ export const importTable: readonly ImportRule[] = [
   { folder: 'src/main/reports', imports: adapterBase, packages: ['node:', 'pdfmake', 'fontkit'] },
   { folder: 'src/main/site-file', imports: adapterBase, packages: ['node:', 'yaml', 'zod'] },
 
-  { folder: 'src/main/api', imports: [...adapterBase], packages: ['zod'] },
+  { folder: 'src/main/api', imports: [...adapterBase, 'src/main/use-cases'], packages: ['zod'] },
   {
     folder: 'src/main/app.ts',
     imports: [

@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import type { Handlers } from '../../src/main/api/router.ts';
 import { rootContext } from '../../src/main/platform/call-context.ts';
 import { createServeFace } from '../../src/main/serve/create-serve-face.ts';
 import { MusterPage } from './run-page.ts';
@@ -169,19 +170,19 @@ test.describe('an uninstall that stopped', () => {
 
   test('is resumed only after the name of the cluster was typed again', async ({ page, served }) => {
     served.app.start();
-    const { services } = served.app;
+    const { handlers } = served.app;
     const names: string[] = [];
-    const planResume = services.planResume.bind(services);
-    Object.assign(services, {
-      planResume: async (...asked: Parameters<typeof planResume>) => ({
-        ...(await planResume(...asked)),
+    const planResume = handlers['runs.resumePlan'];
+    Object.assign(handlers, {
+      'runs.resumePlan': async (request) => ({
+        ...(await planResume(request)),
         uninstalls: ['km7-a1', 'km7-s1'],
       }),
-      resumeRun: async (_ctx: unknown, { runId, typedName }: { runId: string; typedName: string }) => {
+      'runs.resume': ({ input: { runId, typedName } }) => {
         names.push(typedName);
-        return runId;
+        return { runId };
       },
-    });
+    } satisfies Partial<Handlers>);
     await page.goto(served.face.url);
     await page.locator('.needs').getByRole('button', { name: 'Open run' }).click();
     await page.getByRole('button', { name: 'Resume…' }).click();
@@ -217,10 +218,10 @@ test.describe('a run whose site file was edited since', () => {
     await page.keyboard.press('Space');
     await expect(goOn).toBeDisabled();
     await page.keyboard.press('Space');
-    const { services } = served.app;
-    const shown = await services.planResume(rootContext(), runId);
+    const { handlers } = served.app;
+    const shown = await handlers['runs.resumePlan']({ ctx: rootContext(), input: { runId } });
     const other = shown.changes.map((change) => ({ ...change, details: ['cluster.cni: canal -> calico'] }));
-    Object.assign(services, { planResume: async () => ({ ...shown, changes: other, seen: 'another' }) });
+    Object.assign(handlers, { 'runs.resumePlan': () => ({ ...shown, changes: other }) });
     await goOn.click();
     // A tick was for the change that was read; the other one is shown with the reason, and not accepted.
     await expect(dialog).toContainText('cluster.cni: canal -> calico');
@@ -335,7 +336,7 @@ test.describe('another address', () => {
     await expect(stranger.getByText('This link works only once')).toBeVisible();
     await served.face.close();
     const rendererDirectory = join(import.meta.dirname, '../../out/renderer');
-    const again = await createServeFace({ services: served.app.services, rendererDirectory, port: 0 });
+    const again = await createServeFace({ handlers: served.app.handlers, rendererDirectory, port: 0 });
     await stranger.goto(again.url);
     await expect(stranger.getByRole('heading', { name: 'Fleet' })).toBeVisible();
     expect(stranger.url()).not.toContain('token');

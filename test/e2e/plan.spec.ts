@@ -45,8 +45,9 @@ test.describe('a plan', () => {
     // A refusal is of what was asked for then: it goes with it, and does not hide what is said of the next.
     await page.getByRole('button', { name: 'Start', exact: true }).click();
     await expect(page.locator('.plan-notes')).toContainText('Cluster km7 has a run under way.');
-    Object.assign(served.app.services, {
-      planRun: () => Promise.reject(new MusterError('bundle-unreadable', 'There is no bundle in /media.')),
+    Object.assign(served.app.handlers, {
+      'runs.plan': () =>
+        Promise.reject(new MusterError('bundle-unreadable', 'There is no bundle in /media.')),
     });
     await page.getByLabel('Stand still after each group of hosts that was changed').check();
     await expect(page.locator('.plan-notes')).toContainText('There is no bundle in /media.');

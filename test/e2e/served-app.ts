@@ -40,7 +40,7 @@ export const test = base.extend<{ options: ServedOptions; served: ServedApp }>({
   served: async ({ options, page }, use) => {
     const app = scriptedApp(options);
     const rendererDirectory = join(import.meta.dirname, '../../out/renderer');
-    const face = await createServeFace({ services: app.services, rendererDirectory, port: 0 });
+    const face = await createServeFace({ handlers: app.handlers, rendererDirectory, port: 0 });
     const faults = watchFaults(page, face.host);
     if (options.folds !== true) await showEveryPhase(page);
     await use({ app, face });

@@ -37,7 +37,7 @@ export const test = base.extend<{ show: Show }>({
       const still = stillApp(options);
       for (const end of stories) still.tell(end);
       const rendererDirectory = join(import.meta.dirname, '../../out/renderer');
-      const face = await createServeFace({ services: still.app.services, rendererDirectory, port: 0 });
+      const face = await createServeFace({ handlers: still.app.handlers, rendererDirectory, port: 0 });
       const faults = watchFaults(page, face.host);
       ends.push(async () => {
         await face.close();

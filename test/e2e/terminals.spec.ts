@@ -24,7 +24,7 @@ test.describe('terminals on real hosts', () => {
     sheet = new TerminalsSheet(page);
   });
   test.afterEach(async () => {
-    for (const { id } of at.app.services.terminals.list()) await at.app.services.terminals.close(id);
+    for (const { id } of at.app.terminals.list()) await at.app.terminals.close(id);
     await face.close();
     expect(faults).toEqual([]);
   });
@@ -40,7 +40,7 @@ test.describe('terminals on real hosts', () => {
     await expect(sheet.shown('server-1')).toContainText('server-1 has 42');
     await sheet.type('server-1', 'echo still $((20 + 3))');
     await expect(sheet.shown('server-1')).toContainText('still 23');
-    expect(at.app.services.terminals.list()).toHaveLength(1);
+    expect(at.app.terminals.list()).toHaveLength(1);
   });
 
   test('keys go to the chosen hosts only: one is excluded with a click, one that fails by itself, and Esc Esc stops', async ({
@@ -148,7 +148,7 @@ test.describe('terminals on real hosts', () => {
     await page.keyboard.press('Control+Shift+R');
     await page.getByRole('button', { name: 'Record', exact: true }).last().click();
     await expect(sheet.pane('agent-1')).toContainText('Records what is on the screen');
-    const [{ recording } = { recording: null }] = at.app.services.terminals.list();
+    const [{ recording } = { recording: null }] = at.app.terminals.list();
     await sheet.drop('agent-1', 'notes.txt', 'x'.repeat(300_000));
     await page.getByRole('button', { name: 'Send', exact: true }).click();
     // It goes on without the screen it was begun on, and the foot of every screen tells.

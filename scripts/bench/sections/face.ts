@@ -96,7 +96,7 @@ async function eventDelays(browser: Browser): Promise<readonly number[]> {
   // A pace of days: the run stands at its first phase and says only what is appended here.
   const app = scriptedApp({ pace: 100_000_000 });
   const served = await createServeFace({
-    services: app.services,
+    handlers: app.handlers,
     rendererDirectory: join(root, 'out/renderer'),
     port: 0,
   });

@@ -55,7 +55,7 @@ async function fairness(ctx: CallContext, at: TerminalsApp, browser: Browser): P
   const beside = await keyLatencies(sheet, 'server-2');
   await face.close();
   await page.close();
-  for (const { id } of at.app.services.terminals.list()) await at.app.services.terminals.close(id);
+  for (const { id } of at.app.terminals.list()) await at.app.terminals.close(id);
   ctx.progress({
     text: `a key: ${median(alone).toFixed(0)} ms alone, ${median(beside).toFixed(0)} ms beside a flood`,
   });

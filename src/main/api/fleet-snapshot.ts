@@ -3,23 +3,50 @@ import {
   type FleetSnapshot,
   fleetSnapshotSchema,
   isTelling,
+  type Meeting,
 } from '../../shared/contract/fleet.ts';
+import { type HostDetails, hostDetailsSchema } from '../../shared/contract/topology.ts';
 import type { Cleanup } from '../../shared/model/cleanup.ts';
-import type { ClusterId } from '../../shared/model/ids.ts';
+import { MusterError } from '../../shared/model/error.ts';
+import type { Finding } from '../../shared/model/finding.ts';
+import type { ClusterId, NodeId } from '../../shared/model/ids.ts';
+import type { Node } from '../../shared/model/node.ts';
 import type { Run } from '../../shared/model/run.ts';
 import { withCommand } from '../../shared/rules/cleanup-text.ts';
 import { registryHosts } from '../../shared/rules/registry-hosts.ts';
 import { votesSeen } from '../../shared/rules/votes-seen.ts';
-import { isoNow } from '../platform/clock.ts';
-import type { AppServices, ReadJournal } from './services.ts';
+import { type Clock, isoNow } from '../platform/clock.ts';
+import type { Journal } from '../ports/journal.ts';
+import type { Stores } from '../ports/stores.ts';
+
+/** The read-only parts of the app from which snapshots and streams are made. */
+export interface SnapshotSources {
+  readonly stores: {
+    readonly sites: Pick<Stores['sites'], 'list' | 'revision'>;
+    readonly clusters: Pick<Stores['clusters'], 'list' | 'byId'>;
+    readonly nodes: Pick<Stores['nodes'], 'ofSite' | 'ofCluster' | 'byId'>;
+    readonly findings: Pick<Stores['findings'], 'ofRun'>;
+    readonly audit: Pick<Stores['audit'], 'list'>;
+    readonly cleanups: Pick<Stores['cleanups'], 'list'>;
+  };
+  readonly journal: ReadJournal;
+  readonly clock: Clock;
+  /** Returns a lookup for the current connection status of each host. */
+  readonly meetings: () => (node: Node) => Meeting;
+}
+
+export type ReadJournal = Pick<
+  Journal,
+  'run' | 'runsOf' | 'listed' | 'currentRun' | 'phases' | 'steps' | 'events' | 'lastSequence' | 'onDidAppend'
+>;
 
 /**
  * Everything recorded, or one cluster with its nodes. Parsing drops what the contract does not name, so what a screen must not
  * know cannot slip through.
  */
-export function fleetSnapshot(services: AppServices, clusterId: ClusterId | null): FleetSnapshot {
-  const { stores, journal, clock } = services;
-  const sites = stores.sites.list();
+export function fleetSnapshot(sources: SnapshotSources, clusterId: ClusterId | null): FleetSnapshot {
+  const { stores, journal, clock } = sources;
+  const sites = stores.sites.list().map((site) => ({ ...site, revision: stores.sites.revision(site.id) }));
   const clusters = stores.clusters
     .list()
     .filter(({ id }) => clusterId === null || id === clusterId)
@@ -27,7 +54,7 @@ export function fleetSnapshot(services: AppServices, clusterId: ClusterId | null
   const nodes = sites
     .flatMap((site) => stores.nodes.ofSite(site.id))
     .filter((node) => clusterId === null || node.clusterId === clusterId);
-  const meetingOf = services.contact.meetings();
+  const meetingOf = sources.meetings();
   const runs = clusters.flatMap((cluster) => {
     const shown = journal.currentRun(cluster.id);
     return shown === null ? [] : [fleetRun(journal, shown)];
@@ -38,11 +65,11 @@ export function fleetSnapshot(services: AppServices, clusterId: ClusterId | null
     clusters,
     nodes: nodes.map((node) => ({ ...node, meeting: meetingOf(node) })),
     runs,
-    cleanups: clusterId === null ? cleanups(services) : [],
+    cleanups: clusterId === null ? cleanups(sources) : [],
   });
 }
 
-function cleanups({ stores, journal }: AppServices): readonly Cleanup[] {
+function cleanups({ stores, journal }: SnapshotSources): readonly Cleanup[] {
   return stores.cleanups.list().map((saved) => {
     const node = stores.nodes.byId(saved.nodeId);
     const cluster = node === null || node.clusterId === null ? null : stores.clusters.byId(node.clusterId);
@@ -63,4 +90,26 @@ function fleetRun(journal: ReadJournal, run: Run): FleetRun {
     votes: votes === null ? null : { ...votes, nodeIds: [...votes.nodeIds] },
     lastSequence: journal.lastSequence(run.id),
   };
+}
+
+/** What is known of one host. Parsing drops what the contract does not name. @throws MusterError `not-found`. */
+export function hostDetails(sources: SnapshotSources, nodeId: NodeId): HostDetails {
+  const node = sources.stores.nodes.byId(nodeId);
+  if (node === null) throw new MusterError('not-found', 'There is no such host in the database.');
+  return hostDetailsSchema.parse({
+    variables: node.variables,
+    facts: node.facts,
+    findings: findingsOf(sources, node),
+  });
+}
+
+function findingsOf({ stores, journal }: SnapshotSources, node: Node): readonly Finding[] {
+  const run = node.clusterId === null ? null : journal.currentRun(node.clusterId);
+  if (run === null) return [];
+  return stores.findings
+    .ofRun(run.id)
+    .filter(
+      ({ subject, severity }) =>
+        severity !== 'ok' && subject.kind === 'node' && subject.name === node.hostname,
+    );
 }

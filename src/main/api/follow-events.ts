@@ -1,8 +1,8 @@
 import type { RunEvent } from '../../shared/model/event.ts';
 import type { RunId } from '../../shared/model/ids.ts';
 import { createBell } from './bell.ts';
+import type { ReadJournal } from './fleet-snapshot.ts';
 import { noRun } from './no-run.ts';
-import type { ReadJournal } from './services.ts';
 
 /** Events in one item of a stream; a screen redraws once for each item. */
 const GROUP = 200;

@@ -6,8 +6,8 @@ import type { LogFilter, SequenceRange } from '../../shared/model/log-filter.ts'
 import { createLogFilter } from '../../shared/rules/log-filter.ts';
 import type { Clock } from '../platform/clock.ts';
 import { createBell } from './bell.ts';
+import type { ReadJournal } from './fleet-snapshot.ts';
 import { noRun } from './no-run.ts';
-import type { ReadJournal } from './services.ts';
 
 /** Events looked at before others get their turn; a group takes some ten milliseconds. */
 const GROUP = 1000;

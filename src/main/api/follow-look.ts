@@ -1,9 +1,8 @@
-import type { LookNews, PlanRequest } from '../../shared/contract/runs.ts';
+import type { LookNews } from '../../shared/contract/runs.ts';
 import { MusterError } from '../../shared/model/error.ts';
 import type { DryRunLine } from '../../shared/model/look.ts';
 import type { CallContext } from '../platform/call-context.ts';
 import { createBell } from './bell.ts';
-import type { AppServices } from './services.ts';
 
 /**
  * A look ahead as a stream: its lines in groups, then its end. A window that goes away ends the look.
@@ -11,14 +10,13 @@ import type { AppServices } from './services.ts';
  */
 export async function* followLook(
   ctx: CallContext,
-  { dryRun }: Pick<AppServices, 'dryRun'>,
-  request: PlanRequest,
+  dryRun: (onLine: (line: DryRunLine) => void) => Promise<NonNullable<LookNews['end']>>,
 ): AsyncGenerator<LookNews> {
   const bell = createBell(ctx.signal);
   let lines: DryRunLine[] = [];
   let end: LookNews['end'] = null;
   let failure: unknown = null;
-  const looking = dryRun(ctx, request, (line) => {
+  const looking = dryRun((line) => {
     lines.push(line);
     bell.ring();
   }).then(

@@ -1,28 +1,46 @@
-import { contract, isEntryName } from '../../shared/contract/contract.ts';
+import {
+  type CallName,
+  contract,
+  type ItemOf,
+  isEntryName,
+  type OutputOf,
+  type ParsedInputOf,
+  type StreamName,
+} from '../../shared/contract/contract.ts';
 import type { Entry } from '../../shared/contract/entry.ts';
 import type { ClientMessage, ServerMessage, Wire } from '../../shared/contract/wire.ts';
 import { clientMessageSchema } from '../../shared/contract/wire.ts';
 import { MusterError, toWireError, type WireError } from '../../shared/model/error.ts';
 import { type CallContext, rootContext } from '../platform/call-context.ts';
 import type { Logger } from '../platform/log.ts';
-import { createCredit } from './credit.ts';
-import { handlers } from './handlers/index.ts';
-import type { AppServices } from './services.ts';
+
+/** The context of one call and its parsed input. The context's signal aborts when the front end disconnects. */
+interface Request<I> {
+  readonly ctx: CallContext;
+  readonly input: I;
+}
+
+/** One handler for each entry of the contract. A handler throws a MusterError for problems that the user can fix. */
+export type Handlers = {
+  readonly [N in CallName]: (request: Request<ParsedInputOf<N>>) => OutputOf<N> | Promise<OutputOf<N>>;
+} & {
+  readonly [N in StreamName]: (request: Request<ParsedInputOf<N>>) => AsyncIterable<ItemOf<N>>;
+};
 
 /** Calls and streams one face may have open; a face that needs more is broken. */
 const OPEN_LIMIT = 128;
 
 type Opening = Extract<ClientMessage, { type: 'call' | 'open' }>;
 /** The shape all handlers share once the entry's own schema has parsed the input. */
-type AnyHandler = (request: { ctx: CallContext; services: AppServices; input: unknown }) => unknown;
+type AnyHandler = (request: Request<unknown>) => unknown;
 
 interface OpenEntry {
   readonly stop: () => void;
   readonly grant: (count: number) => void;
 }
 
-export interface WireService {
-  readonly services: AppServices;
+export interface RouterOptions {
+  readonly handlers: Handlers;
   readonly log: Logger;
 }
 
@@ -30,7 +48,7 @@ export interface WireService {
  * Answers one face over one wire until it closes: parses what comes, calls the handler, serialises what it gives or throws. A
  * message that does not parse closes the wire, because nothing can be answered to it.
  */
-export function serveWire(wire: Wire, { services, log }: WireService): void {
+export function serveWire(wire: Wire, { handlers, log }: RouterOptions): void {
   const open = new Map<number, OpenEntry>();
   const send = (message: ServerMessage) => wire.send(message);
 
@@ -38,10 +56,10 @@ export function serveWire(wire: Wire, { services, log }: WireService): void {
     const stopped = new AbortController();
     const credit = createCredit(message.type === 'open' ? message.credit : 0, stopped.signal);
     open.set(message.id, { stop: () => stopped.abort(), grant: credit.grant });
-    const ctx = rootContext({ signal: stopped.signal, log, clock: services.clock });
+    const ctx = rootContext({ signal: stopped.signal, log });
     try {
-      const { entry, handler, input } = resolve(message);
-      const answer = handler({ ctx, services, input });
+      const { entry, handler, input } = resolve(handlers, message);
+      const answer = handler({ ctx, input });
       if (entry.kind === 'stream') {
         for await (const item of asItems(answer)) {
           await credit.take();
@@ -81,7 +99,10 @@ function isOpening(message: ClientMessage): message is Opening {
   return message.type === 'call' || message.type === 'open';
 }
 
-function resolve(message: Opening): { entry: Entry; handler: AnyHandler; input: unknown } {
+function resolve(
+  handlers: Handlers,
+  message: Opening,
+): { entry: Entry; handler: AnyHandler; input: unknown } {
   const { name } = message;
   if (!isEntryName(name)) throw outside(`There is no "${name}".`);
   const entry: Entry = contract[name];
@@ -113,4 +134,26 @@ function told(error: unknown, { name }: Opening, log: Logger): WireError {
   log.error(`${name} failed: ${wire.detail ?? wire.message}`);
   const { detail: _stack, ...rest } = wire;
   return rest;
+}
+
+/** Counts the items that a stream's reader still accepts. `take` waits for a grant, or until the signal aborts. */
+function createCredit(initial: number, signal: AbortSignal) {
+  let left = initial;
+  let wake: (() => void) | null = null;
+  signal.addEventListener('abort', () => wake?.(), { once: true });
+  return {
+    grant: (count: number) => {
+      left += count;
+      wake?.();
+    },
+    take: async () => {
+      while (left <= 0 && !signal.aborted) {
+        await new Promise<void>((resolve) => {
+          wake = resolve;
+        });
+      }
+      wake = null;
+      left -= 1;
+    },
+  };
 }

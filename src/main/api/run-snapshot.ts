@@ -4,16 +4,16 @@ import type { ClusterId, RunId } from '../../shared/model/ids.ts';
 import type { Node } from '../../shared/model/node.ts';
 import type { Run } from '../../shared/model/run.ts';
 import { isoNow } from '../platform/clock.ts';
+import type { SnapshotSources } from './fleet-snapshot.ts';
 import { noRun } from './no-run.ts';
-import type { AppServices } from './services.ts';
 import { waitsSince } from './waits-since.ts';
 
 /** One run as it stands now. @throws MusterError `not-found`. */
-export function runSnapshot(services: AppServices, runId: RunId): RunSnapshot {
-  const { stores, journal, clock } = services;
+export function runSnapshot(sources: SnapshotSources, runId: RunId): RunSnapshot {
+  const { stores, journal, clock } = sources;
   const run = journal.run(runId);
   if (run === null) throw noRun(runId);
-  const site = siteOf(services, run);
+  const site = siteOf(sources, run);
   const steps = journal.steps(runId);
   return runSnapshotSchema.parse({
     takenAt: isoNow(clock),
@@ -31,15 +31,15 @@ export function runSnapshot(services: AppServices, runId: RunId): RunSnapshot {
 
 /** Runs of a cluster, or all, newest first, and whether there are older ones. */
 export function listRuns(
-  services: AppServices,
+  sources: SnapshotSources,
   clusterId: ClusterId | null,
   limit: number,
 ): OutputOf<'runs.list'> {
-  const { runs, more } = services.journal.listed(clusterId, limit);
+  const { runs, more } = sources.journal.listed(clusterId, limit);
   return { runs: [...runs], more };
 }
 
-function siteOf({ stores }: AppServices, run: Run) {
+function siteOf({ stores }: SnapshotSources, run: Run) {
   const siteId = stores.clusters.byId(run.clusterId)?.siteId;
   return stores.sites.list().find(({ id }) => id === siteId);
 }

@@ -1,7 +1,7 @@
 import type { RunEvent } from '../../shared/model/event.ts';
 import type { RunId, StepId } from '../../shared/model/ids.ts';
 import type { RunStep } from '../../shared/model/run.ts';
-import type { ReadJournal } from './services.ts';
+import type { ReadJournal } from './fleet-snapshot.ts';
 
 /** Events read at a time. */
 const GROUP = 1000;

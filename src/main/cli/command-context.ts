@@ -68,7 +68,7 @@ export async function runCommand(
       logSink: () => undefined,
     });
     try {
-      const before = app.services.vaultKey.status();
+      const before = app.vaultKey.status();
       const exit = await work({
         terminal,
         options,
@@ -85,8 +85,7 @@ export async function runCommand(
         say: (...lines) =>
           !options.json && lines.length > 0 && terminal.out(`${visible(lines.join('\n'))}\n`),
       });
-      if (before.state === 'empty' && !options.json)
-        offerPassphrase(terminal, app.services.vaultKey.status());
+      if (before.state === 'empty' && !options.json) offerPassphrase(terminal, app.vaultKey.status());
       return exit;
     } finally {
       await app.close();

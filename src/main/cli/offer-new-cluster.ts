@@ -19,6 +19,6 @@ export async function offerNewCluster(command: CommandContext, run: FollowedRun)
     'If it does not exist, type its name to create it. Press Enter to stop: ',
   );
   if (newCluster.trim() !== plan.clusterName) return run;
-  const offer = await readResume(ctx, app.deps, { what: runId, accept: [], newCluster, seen: null });
+  const offer = await readResume(ctx, app.deps, { what: runId, accept: [], newCluster, shown: null });
   return follow(command, (working) => resumeRun(working, app.deps, offer), offer.state);
 }

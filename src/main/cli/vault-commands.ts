@@ -30,7 +30,7 @@ export function addVaultCommands(program: Command, run: Run): void {
 }
 
 function showStatus(command: CommandContext): Promise<ExitCode> {
-  const status = command.app.services.vaultKey.status();
+  const status = command.app.vaultKey.status();
   command.say(...describeStatus(status));
   command.json({ type: 'vault', ...status });
   return Promise.resolve(exitCodes.ok);
@@ -39,14 +39,14 @@ function showStatus(command: CommandContext): Promise<ExitCode> {
 async function setPassphrase(command: CommandContext, keepKeyFile: boolean): Promise<ExitCode> {
   const { app, ctx } = command;
   await app.deps.vault.requireKey(ctx);
-  app.services.vaultKey.setPassphrase({ passphrase: await newPassphrase(command), keepKeyFile });
+  app.vaultKey.setPassphrase({ passphrase: await newPassphrase(command), keepKeyFile });
   return showStatus(command);
 }
 
 async function removePassphrase(command: CommandContext): Promise<ExitCode> {
   const { app, ctx } = command;
   await app.deps.vault.requireKey(ctx);
-  app.services.vaultKey.removePassphrase();
+  app.vaultKey.removePassphrase();
   return showStatus(command);
 }
 

@@ -66,7 +66,7 @@ async function start(): Promise<void> {
   lockSession(session.defaultSession, join(import.meta.dirname, '../renderer'));
   offer = muster.offerSiteFile;
   if (asked.kind === 'site-file') offer(asked.path);
-  window = openMainWindow({ services: muster.services, log, place: placeOf(asked) });
+  window = openMainWindow({ handlers: muster.handlers, sources: muster.deps, log, place: placeOf(asked) });
   app.on('window-all-closed', () => app.quit());
   let isClosing = false;
   // Each time: who asks again while runs are brought to their end must not cut that off.

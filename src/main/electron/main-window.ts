@@ -1,8 +1,8 @@
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { app, BrowserWindow, dialog, ipcMain, Notification, screen } from 'electron';
-import { serveWire } from '../api/router.ts';
-import type { AppServices } from '../api/services.ts';
+import type { SnapshotSources } from '../api/fleet-snapshot.ts';
+import { type Handlers, serveWire } from '../api/router.ts';
 import type { Logger } from '../platform/log.ts';
 import { closingAnswer, closingQuestion, runsUnderWay } from './closing.ts';
 import { crashQuestion, createCrashWatch } from './crashes.ts';
@@ -11,8 +11,12 @@ import { isUnseen, noticeBody, noticesOf } from './notices.ts';
 import { PAGE_URL, windowOptions } from './window-options.ts';
 import { boundsOn, placeIn, readWindowState, type WindowState } from './window-state.ts';
 
+type RunSources = Pick<SnapshotSources, 'stores' | 'journal'>;
+
 export interface MainWindowOptions {
-  readonly services: AppServices;
+  readonly handlers: Handlers;
+  /** Tells the window which runs are in progress. */
+  readonly sources: RunSources;
   readonly log: Logger;
   /** A place of the page to open at, before the one the window was at last. */
   readonly place: string | null;
@@ -25,7 +29,7 @@ export interface MainWindow {
 }
 
 /** Opens the window where it was, and keeps where it is. It asks before it closes over a run, and stays away while one goes on. */
-export function openMainWindow({ services, log, place }: MainWindowOptions): MainWindow {
+export function openMainWindow({ handlers, sources, log, place }: MainWindowOptions): MainWindow {
   const statePath = join(app.getPath('userData'), 'window.json');
   const kept = readWindowState(contentOf(statePath));
   const displays = screen.getAllDisplays().map(({ workArea }) => workArea);
@@ -34,7 +38,7 @@ export function openMainWindow({ services, log, place }: MainWindowOptions): Mai
     ...(kept === null ? {} : boundsOn(displays, kept)),
   });
   if (kept?.maximized === true) window.maximize();
-  ipcWires(ipcMain, window.webContents, (wire) => serveWire(wire, { services, log }));
+  ipcWires(ipcMain, window.webContents, (wire) => serveWire(wire, { handlers, log }));
   const show = (next: string | null) => {
     // Muster is ending, and brings its runs to their end first.
     if (window.isDestroyed()) return;
@@ -44,8 +48,8 @@ export function openMainWindow({ services, log, place }: MainWindowOptions): Mai
     if (next !== null) load(window, next);
   };
   // Before the window comes back by itself: then somebody sees it.
-  tellOutside(window, services, show);
-  askBeforeClosing(window, services);
+  tellOutside(window, sources, show);
+  askBeforeClosing(window, sources);
   keepState(window, statePath, log);
   comeBackFromCrashes(window);
   window.once('ready-to-show', () => window.show());
@@ -56,7 +60,7 @@ export function openMainWindow({ services, log, place }: MainWindowOptions): Mai
 /** What a run comes to is told by the system while nobody sees the window; a click on it brings the run's screen. */
 function tellOutside(
   window: BrowserWindow,
-  { journal }: AppServices,
+  { journal }: RunSources,
   show: (place: string | null) => void,
 ): void {
   // A notice that nothing holds is gone before it is clicked.
@@ -104,8 +108,7 @@ function keepState(window: BrowserWindow, path: string, log: Logger): void {
   window.on('close', keep);
 }
 
-function askBeforeClosing(window: BrowserWindow, services: AppServices): void {
-  const { journal, stores } = services;
+function askBeforeClosing(window: BrowserWindow, { journal, stores }: RunSources): void {
   const under = () =>
     runsUnderWay(
       stores.clusters.list().flatMap(({ id }) => journal.currentRun(id) ?? []),

@@ -1,4 +1,5 @@
 import { existsSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { dirname, isAbsolute, join } from 'node:path';
 
@@ -14,6 +15,11 @@ export function shippedDirectory(name: string, witness: string): string {
     }
   }
   throw new Error(`this installation of Muster lacks its directory ${name}`);
+}
+
+/** Reads the licences of all third-party software that ships with Muster. */
+export function readLicences(): Promise<string> {
+  return readFile(join(shippedDirectory('resources', 'THIRD-PARTY.txt'), 'THIRD-PARTY.txt'), 'utf8');
 }
 
 /** Where this user's data lies when nothing else is said (XDG base directories; Application Support on macOS; AppData on Windows). */

@@ -17,6 +17,8 @@ import type { Site } from '../../shared/model/site.ts';
 export interface SiteStore {
   list(): readonly Site[];
   byName(name: string): Site | null;
+  /** Increases with each `descriptions.apply`, and with nothing else. 0 if the site does not exist. */
+  revision(id: SiteId): number;
 }
 
 export interface ClusterStore {

@@ -4,8 +4,7 @@ import type { Duplex } from 'node:stream';
 import { WebSocketServer } from 'ws';
 import { REFUSED_CODE } from '../../shared/contract/greeting.ts';
 import { MusterError } from '../../shared/model/error.ts';
-import { serveWire } from '../api/router.ts';
-import type { AppServices } from '../api/services.ts';
+import { type Handlers, serveWire } from '../api/router.ts';
 import { type Logger, silentLogger } from '../platform/log.ts';
 import { answer } from './http.ts';
 import { isOurHost, isOurOrigin, loopbackAddress } from './origin.ts';
@@ -20,7 +19,7 @@ const MESSAGE_LIMIT_BYTES = 4 * 1024 * 1024;
 const WINDOW_LIMIT = 32;
 
 export interface ServeOptions {
-  readonly services: AppServices;
+  readonly handlers: Handlers;
   /** The built renderer. */
   readonly rendererDirectory: string;
   /** 0 lets the system choose. */
@@ -42,7 +41,7 @@ export interface ServeFace {
  * @throws MusterError `bad-input` when the port is taken, `unsupported` when the renderer is not built.
  */
 export async function createServeFace(options: ServeOptions): Promise<ServeFace> {
-  const { services, log = silentLogger } = options;
+  const { handlers, log = silentLogger } = options;
   const files = await loadStaticFiles(options.rendererDirectory);
   const server = createServer();
   const ownHost = await listen(server, options.port);
@@ -69,7 +68,7 @@ export async function createServeFace(options: ServeOptions): Promise<ServeFace>
     sockets.handleUpgrade(request, socket, head, (client) => {
       const wire = socketWire(client, log);
       void session.admit(client).then((admitted) => {
-        if (admitted) serveWire(wire, { services, log });
+        if (admitted) serveWire(wire, { handlers, log });
         else client.close(REFUSED_CODE, 'no valid key');
       });
     });

@@ -1,13 +1,10 @@
 import type { SiteFileProblem, SiteFileReading } from '../ports/site-file.ts';
-import { checkNames } from './check-names.ts';
-import { checkReferences } from './check-references.ts';
+import { checkSite } from './check-site.ts';
+import { toDescription } from './convert.ts';
 import { acceptOldWords, readLabelsAsText } from './old-words.ts';
-import { explainIssues } from './problems/explain-issue.ts';
-import { mostProblems, type Trouble } from './problems/problem.ts';
-import { type SiteFile, siteFileSchema } from './schema/site-file-schema.ts';
-import { toDescription } from './to-description.ts';
+import { mostProblems } from './problems/problem.ts';
 import { checkNodes } from './yaml/check-nodes.ts';
-import { placed, type ReadFile } from './yaml/places.ts';
+import { placed } from './yaml/places.ts';
 import { readDocument } from './yaml/read-document.ts';
 
 /** A text and what to call it in sentences. */
@@ -16,18 +13,6 @@ export interface SiteFileText {
   readonly fileName: string;
   /** When its host keys count as confirmed (ISO 8601). */
   readonly now: string;
-}
-
-type Checked =
-  | { readonly ok: true; readonly data: SiteFile }
-  | { readonly ok: false; readonly troubles: readonly Trouble[] };
-
-function check(file: ReadFile): Checked {
-  const data: unknown = file.document.toJS({ maxAliasCount: 0 });
-  const read = siteFileSchema.safeParse(data);
-  if (!read.success) return { ok: false, troubles: explainIssues(read.error.issues, data) };
-  const troubles = [...checkNames(read.data), ...checkReferences(read.data)];
-  return troubles.length === 0 ? { ok: true, data: read.data } : { ok: false, troubles };
 }
 
 /** In the order of the file, each once, and no more than anybody would mend in one go. */
@@ -51,8 +36,8 @@ export function parseSiteFile({ text, fileName, now }: SiteFileText): SiteFileRe
   if (odd.length > 0) return { ok: false, problems: inOrder(odd) };
   const notes = acceptOldWords(file);
   readLabelsAsText(file);
-  const checked = check(file);
+  const checked = checkSite(file.document.toJS({ maxAliasCount: 0 }));
   return checked.ok
-    ? { ok: true, description: toDescription(checked.data, now), notes }
+    ? { ok: true, description: toDescription(checked.site, now), notes }
     : { ok: false, problems: inOrder(checked.troubles.map((trouble) => placed(file, trouble))) };
 }

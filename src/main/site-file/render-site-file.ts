@@ -1,6 +1,6 @@
 import { Document, isMap, isScalar, visit } from 'yaml';
 import type { SiteDescription } from '../ports/stores.ts';
-import { fromDescription } from './from-description.ts';
+import { fromDescription } from './convert.ts';
 
 /** Puts an empty line before each part of the file but the first two, which belong together. */
 function spaceParts(document: Document): void {

@@ -1,5 +1,6 @@
 import { type Clock, isoNow, systemClock } from '../platform/clock.ts';
 import type { SiteFileCodec } from '../ports/site-file.ts';
+import { checkDescription } from './convert.ts';
 import { parseSiteFile } from './parse-site-file.ts';
 import { renderSiteFile } from './render-site-file.ts';
 
@@ -7,6 +8,7 @@ import { renderSiteFile } from './render-site-file.ts';
 export function createSiteFileCodec(clock: Clock): SiteFileCodec {
   return {
     parse: (file) => parseSiteFile({ ...file, now: isoNow(clock) }),
+    check: (description) => checkDescription(description, isoNow(clock)),
     render: renderSiteFile,
   };
 }

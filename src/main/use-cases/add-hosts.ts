@@ -27,7 +27,7 @@ import type { SiteDescription } from '../ports/stores.ts';
 import { absolutePath } from './absolute-path.ts';
 import { recordAct } from './audit.ts';
 import type { AppDeps } from './deps.ts';
-import { describeSite, descriptionOf } from './described.ts';
+import { descriptionOf, saveSite } from './edit-site.ts';
 
 type AddDeps = Pick<AppDeps, 'stores' | 'siteFile' | 'clock'>;
 
@@ -51,8 +51,7 @@ export function addHosts(deps: AddDeps, { site, login, hosts }: AddHosts): SiteI
   const added = hosts.map((host) =>
     newNode(host, { siteId: before.site.id, credentialId: credentials.chosen, ids }),
   );
-  checkWays([...before.nodes, ...added]);
-  const stored = describeSite(deps, {
+  const stored = saveSite(deps, {
     ...before,
     credentials: credentials.all,
     nodes: [...before.nodes, ...added],
@@ -77,7 +76,7 @@ export function addCluster(
     });
   }
   const cluster = newCluster(wanted, before);
-  const stored = describeSite(deps, { ...before, clusters: [...before.clusters, cluster] });
+  const stored = saveSite(deps, { ...before, clusters: [...before.clusters, cluster] });
   const made = stored.clusters.find(({ name }) => name === wanted.name);
   if (made === undefined)
     throw new MusterError('internal', `Cluster ${wanted.name} vanished while it was written.`);
@@ -152,30 +151,6 @@ function authOf(login: LoginMethod): AuthMethod {
       return { method: 'key', key: { from: 'stored' } };
     case 'password':
       return { method: 'password', password: { from: 'stored' } };
-  }
-}
-
-/** @throws MusterError `bad-input` where hosts go through each other: no way would lead to them. */
-function checkWays(nodes: readonly Node[]): void {
-  const byId = new Map(nodes.map((node) => [node.id, node]));
-  const open = new Set<NodeId>();
-  for (const node of nodes) {
-    const way: Node[] = [];
-    for (
-      let at: Node | undefined = node;
-      at !== undefined && !open.has(at.id);
-      at = byId.get(at.jumpHostId ?? at.id)
-    ) {
-      if (way.includes(at)) {
-        const names = [...way.slice(way.indexOf(at)), at].map(({ hostname }) => hostname);
-        throw new MusterError('bad-input', `The way to ${node.hostname} is a circle: ${names.join(' → ')}.`, {
-          fix: 'Remove one jump of the circle.',
-        });
-      }
-      way.push(at);
-      if (at.jumpHostId === null) break;
-    }
-    for (const { id } of way) open.add(id);
   }
 }
 

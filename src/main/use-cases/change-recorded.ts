@@ -8,27 +8,19 @@ import { isOccupied } from '../../shared/rules/node-status.ts';
 import { absolutePath } from './absolute-path.ts';
 import { recordAct } from './audit.ts';
 import type { AppDeps } from './deps.ts';
-import { describeSite, descriptionOf } from './described.ts';
+import { descriptionOf, requireRevision, saveSite } from './edit-site.ts';
 import { clusterById } from './sites.ts';
 
 type ChangeDeps = Pick<AppDeps, 'stores' | 'journal' | 'siteFile' | 'clock'>;
 
 /**
  * Records another version or other artifacts of a cluster. No host is touched.
- * @throws MusterError `not-found`; `run-locked` under a run; `bad-input` where it is recorded otherwise by now, for another version of what
+ * @throws MusterError `not-found`; `run-locked` under a run; `bad-input` for a stale revision, for another version of what
  * is installed, and what reading the site file would say.
  */
-export function editCluster(deps: ChangeDeps, { clusterId, was, version, bundle }: ClusterEdit): void {
+export function editCluster(deps: ChangeDeps, { clusterId, revision, version, bundle }: ClusterEdit): void {
   const cluster = freeCluster(deps, clusterId);
-  if (cluster.version !== was.version || cluster.bundlePath !== was.bundle) {
-    throw new MusterError(
-      'bad-input',
-      `${cluster.name} is recorded otherwise by now than this window last saw it.`,
-      {
-        fix: 'Look at what is recorded again and change what is still wanted.',
-      },
-    );
-  }
+  requireRevision(deps, cluster.siteId, revision);
   if (version !== cluster.version && cluster.installStage !== 'none') {
     throw new MusterError(
       'bad-input',
@@ -38,9 +30,10 @@ export function editCluster(deps: ChangeDeps, { clusterId, was, version, bundle 
       },
     );
   }
-  const bundlePath = bundle === null || bundle === was.bundle ? bundle : absolutePath(bundle, 'the bundle');
+  const bundlePath =
+    bundle === null || bundle === cluster.bundlePath ? bundle : absolutePath(bundle, 'the bundle');
   const before = descriptionOf(deps, cluster.siteId);
-  describeSite(deps, {
+  saveSite(deps, {
     ...before,
     clusters: before.clusters.map((one) => (one.id === clusterId ? { ...one, version, bundlePath } : one)),
   });
@@ -66,7 +59,7 @@ export function removeCluster(deps: ChangeDeps, clusterId: ClusterId): void {
     });
   }
   const before = descriptionOf(deps, cluster.siteId);
-  describeSite(deps, {
+  saveSite(deps, {
     ...before,
     clusters: before.clusters.filter(({ id }) => id !== clusterId),
     nodes: before.nodes.map((node) =>
@@ -130,7 +123,7 @@ export function removeHosts(deps: ChangeDeps, nodeIds: readonly NodeId[]): void 
     );
   }
   const before = descriptionOf(deps, first.siteId);
-  describeSite(deps, { ...before, nodes: before.nodes.filter(({ id }) => !gone.has(id)) });
+  saveSite(deps, { ...before, nodes: before.nodes.filter(({ id }) => !gone.has(id)) });
   recordAct(deps, {
     what: hosts.length === 1 ? 'remove host' : `remove ${hosts.length} hosts`,
     subject: namesOf(hosts),

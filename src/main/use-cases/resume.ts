@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { isDeepStrictEqual } from 'node:util';
 import type { ResumePreview } from '../../shared/contract/runs.ts';
 import { MusterError } from '../../shared/model/error.ts';
 import type { NodeId } from '../../shared/model/ids.ts';
@@ -44,8 +44,8 @@ export interface ResumeRequest {
   readonly without?: readonly string[];
   /** Name of the cluster, typed to create it although hosts that may run it are skipped; nothing was typed when absent. */
   readonly newCluster?: string | undefined;
-  /** What stood for the offer that a person has read, of {@link resumePreview}; null where nobody was shown one before. */
-  readonly seen: string | null;
+  /** The preview that the user confirmed; null if none was shown. */
+  readonly shown: ResumePreview | null;
 }
 
 /** A run that may go on: where, why it stopped, and what is not as it was. */
@@ -62,6 +62,8 @@ export interface ResumeOffer {
   readonly returning: readonly NodeId[];
   /** Hosts that it will still uninstall; null for a run that deletes no cluster. */
   readonly uninstalls: readonly string[] | null;
+  /** The revision of the site when it was read. */
+  readonly revision: number;
 }
 
 /**
@@ -72,10 +74,10 @@ export interface ResumeOffer {
 export async function readResume(
   ctx: CallContext,
   deps: AppDeps,
-  { what, accept, without = [], newCluster, seen }: ResumeRequest,
+  { what, accept, without = [], newCluster, shown }: ResumeRequest,
 ): Promise<ResumeOffer> {
   const offer = await lookAtResume(ctx, deps, what);
-  if (seen !== null) requireSeenOffer(offer, seen);
+  if (shown !== null) requireShownOffer(offer, shown);
   const { run, changes, state, reading } = offer;
   checkAccepted(run.plan, changes, accept);
   const desired = await withoutHosts(ctx, deps, reading.desired, {
@@ -101,6 +103,7 @@ export async function lookAtResume(
   await requireNewest(deps, run.id);
   const standing = readRunState(deps.journal, run);
   const { siteId } = clusterById(deps, run.clusterId);
+  const revision = deps.stores.sites.revision(siteId);
   const returning = returningNodes(deps, run, siteFileReadAt(deps, siteId));
   const read = await readDesired(ctx, deps, run.clusterId, {
     withoutBundle: !operations[run.operation].needsBundle,
@@ -120,7 +123,16 @@ export async function lookAtResume(
     },
   });
   const uninstalls = hostsToUninstall(deps, run, standing);
-  return { run, point: resumePoint(run, standing), changes, reading, state: standing, returning, uninstalls };
+  return {
+    run,
+    point: resumePoint(run, standing),
+    changes,
+    reading,
+    state: standing,
+    returning,
+    uninstalls,
+    revision,
+  };
 }
 
 function hostsToUninstall(
@@ -142,12 +154,11 @@ function hostsToUninstall(
 
 /** The offer in the words of the contract. */
 export function resumePreview(offer: ResumeOffer): ResumePreview {
-  const { run, point, changes } = offer;
+  const { run, point, changes, revision } = offer;
   const uninstalls = offer.uninstalls === null ? null : [...offer.uninstalls];
-  const seen = seenOfOffer(offer);
   const phases = run.plan.phases.length;
   const told = changes.map(({ name, what, details }) => ({ name, what, details: [...details] }));
-  if (point === null) return { point, changes: told, uninstalls, seen };
+  if (point === null) return { point, changes: told, uninstalls, revision };
   const { phase, number, step, completedSteps, totalSteps } = point;
   return {
     point: {
@@ -160,23 +171,17 @@ export function resumePreview(offer: ResumeOffer): ResumePreview {
     },
     changes: told,
     uninstalls,
-    seen,
+    revision,
   };
 }
 
-/** What an offer that a person has read stands for: a tick is for the change that was shown, not for any of its name. */
-function seenOfOffer({ run, point, changes }: Pick<ResumeOffer, 'run' | 'point' | 'changes'>): string {
-  const told = changes.map(({ name, what, details }) => [name, what, ...details]);
-  const said = [run.id, point === null ? null : point.step.id, told];
-  return createHash('sha256').update(JSON.stringify(said)).digest('hex');
-}
-
-function requireSeenOffer(offer: ResumeOffer, seen: string): void {
-  if (seenOfOffer(offer) === seen) return;
+/** Compares the whole preview, because the revision covers neither the run's progress nor the site file on disk. */
+function requireShownOffer(offer: ResumeOffer, shown: ResumePreview): void {
+  if (isDeepStrictEqual(resumePreview(offer), shown)) return;
   throw new MusterError(
     'run-mismatch',
-    `Where the run on ${offer.run.plan.clusterName} goes on, or what has changed since, is not what was shown any more; nothing was begun.`,
-    { fix: 'Read it again, and accept what has changed now.' },
+    `The site or the run on ${offer.run.plan.clusterName} has changed since the preview was shown. Nothing was started.`,
+    { fix: 'Review the changes, then resume.' },
   );
 }
 

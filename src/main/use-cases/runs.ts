@@ -1,4 +1,5 @@
-import type { PlanRequest } from '../../shared/contract/runs.ts';
+import { isDeepStrictEqual } from 'node:util';
+import { outlineOf, type PlanOutline, type PlanRequest, type ShownPlan } from '../../shared/contract/runs.ts';
 import { MusterError } from '../../shared/model/error.ts';
 import type { Finding } from '../../shared/model/finding.ts';
 import { type ClusterId, type NodeId, type RunId, runIdSchema } from '../../shared/model/ids.ts';
@@ -19,7 +20,6 @@ import { nodesToClean } from './cleanups.ts';
 import type { AppDeps } from './deps.ts';
 import { type DesiredReading, readDesired } from './desired.ts';
 import { withRunTools } from './run-tools.ts';
-import { requireSeen } from './seen-plan.ts';
 import { clusterById } from './sites.ts';
 import { withoutHosts } from './skipped-hosts.ts';
 
@@ -42,8 +42,8 @@ export interface StartRequest {
   readonly without?: readonly string[];
   /** Name of the cluster, typed to create it although hosts that may run it are skipped; nothing was typed when absent. */
   readonly newCluster?: string;
-  /** What the plan that a person has read stands for; without one, whatever the plan comes to is begun. */
-  readonly seen?: string;
+  /** The plan that the user confirmed. If absent, the current plan is started without a comparison. */
+  readonly shown?: PlanOutline;
 }
 
 /** What a face asks for, in the engine's words. */
@@ -129,6 +129,27 @@ export async function planRun(
   return { ...reading, plan, operation, returning };
 }
 
+/** Makes a plan for the user to confirm. */
+export async function previewRun(ctx: CallContext, deps: AppDeps, request: StartRequest): Promise<ShownPlan> {
+  // Read first: an edit that is saved while the bundle is verified must make this plan stale.
+  const revision = revisionOf(deps, request.clusterId);
+  return { ...(await planRun(ctx, deps, request)).plan, revision };
+}
+
+function revisionOf(deps: Pick<AppDeps, 'stores'>, clusterId: ClusterId): number {
+  return deps.stores.sites.revision(clusterById(deps, clusterId).siteId);
+}
+
+/** @throws MusterError `run-mismatch` if the current plan differs from the one that the user confirmed. */
+export function requireShownPlan(current: ShownPlan, shown: PlanOutline): void {
+  if (isDeepStrictEqual(outlineOf(current), shown)) return;
+  throw new MusterError(
+    'run-mismatch',
+    `The site or the plan for ${current.clusterName} has changed since the plan was shown. Nothing was started.`,
+    { fix: 'Review the new plan, then start it.' },
+  );
+}
+
 /** That nothing to install from is named is known before any host is looked at. */
 function missingBundle(
   { desired: { cluster, bundle } }: DesiredReading,
@@ -148,7 +169,9 @@ function missingBundle(
 export async function startRun(ctx: CallContext, deps: AppDeps, request: StartRequest): Promise<StartedRun> {
   await deps.playbooks.check();
   const reading = await planRun(ctx, deps, request);
-  if (request.seen !== undefined) requireSeen(reading.plan, request.seen);
+  if (request.shown !== undefined) {
+    requireShownPlan({ ...reading.plan, revision: revisionOf(deps, request.clusterId) }, request.shown);
+  }
   await requireSecrets(ctx, deps, request.operation);
   const run: Run = {
     id: runIdSchema.parse(newId('run', deps.clock.now())),

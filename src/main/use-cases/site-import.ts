@@ -1,6 +1,6 @@
-import { createHash } from 'node:crypto';
 import { isAbsolute } from 'node:path';
-import type { SiteChange, SiteFileText, SitePreview } from '../../shared/contract/sites.ts';
+import { isDeepStrictEqual } from 'node:util';
+import type { ConfirmedImport, SiteChange, SiteFileText, SitePreview } from '../../shared/contract/sites.ts';
 import type { AuthMethod, SecretSource } from '../../shared/model/credential.ts';
 import { MusterError, toWireError, type WireError } from '../../shared/model/error.ts';
 import type { SiteId } from '../../shared/model/ids.ts';
@@ -23,25 +23,19 @@ export function previewSite(deps: ImportDeps, file: SiteFileText): SitePreview {
   const { description } = reading;
   const known = deps.stores.sites.byName(description.site.name);
   const { changes, refused } = changesOf(deps, description, known?.id ?? null);
-  const trustBeside = (directory: string | null) => trustRequest(deps, description, directory).changes;
+  const trust = trustRequest(deps, description, file.directory).changes;
   return {
     read: true,
     siteName: description.site.name,
     isNew: known === null,
     hosts: description.nodes.length,
     clusters: description.clusters.map(({ name }) => name),
-    changes: [...changes, ...trustBeside(file.directory).map(trustChange)],
+    changes: [...changes, ...trust.map(trustChange)],
     notes: [...reading.notes],
     besideIt: [...besideFile(description)],
     directory: known === null ? null : siteDirectory(deps, known.id),
     refused,
-    seen: sumOf({
-      changes,
-      // Where a dropped file lies is typed after its changes were shown.
-      trust: trustBeside(null),
-      recorded: recordedText(deps, known?.id ?? null),
-      file: file.text,
-    }),
+    revision: known === null ? 0 : deps.stores.sites.revision(known.id),
   };
 }
 
@@ -49,12 +43,12 @@ export function previewSite(deps: ImportDeps, file: SiteFileText): SitePreview {
  * Records what a preview showed. @throws MusterError `site-file` for a file that cannot be read, `run-locked` under a run, `bad-input`
  * where what is recorded is another by now, or a path in the file is beside it and nobody said where that is.
  */
-export function recordSite(deps: ImportDeps, file: SiteFileText & { readonly seen: string }): SiteId {
+export function recordSite(deps: ImportDeps, file: ConfirmedImport): SiteId {
   const preview = previewSite(deps, file);
   if (preview.read) {
     if (preview.refused !== null)
       throw new MusterError(preview.refused.code, preview.refused.message, preview.refused);
-    requireSeen(preview.seen, file.seen);
+    requireShown(preview, file);
     requireDirectory(preview.besideIt, file);
   }
   // The preview listed everything that is newly trusted.
@@ -62,10 +56,19 @@ export function recordSite(deps: ImportDeps, file: SiteFileText & { readonly see
   return importSite(deps, file, shown).description.site.id;
 }
 
-function requireSeen(now: string, seen: string): void {
-  if (now === seen) return;
-  throw new MusterError('bad-input', 'What is recorded has changed since these changes were shown.', {
-    fix: 'Read the changes again, and record them if they are still wanted.',
+type Shown = Pick<ConfirmedImport, 'revision' | 'changes'>;
+
+/**
+ * Compares the changes too, because they depend on node statuses and pinned host keys, which the revision does not cover. Trusted logins
+ * and clusters are not compared: they depend only on the saved site, and their paths change when the user enters the file's directory.
+ */
+function requireShown(current: Shown, shown: Shown): void {
+  const comparable = ({ changes }: Shown) =>
+    changes.filter(({ kind, what }) => kind !== 'trusts' || (what !== 'credential' && what !== 'cluster'));
+  if (current.revision === shown.revision && isDeepStrictEqual(comparable(current), comparable(shown)))
+    return;
+  throw new MusterError('bad-input', 'The saved site has changed since this preview was shown.', {
+    fix: 'Review the changes, then import the file again.',
   });
 }
 
@@ -135,22 +138,6 @@ const trusted = {
 function trustChange({ kind, name, says, was }: TrustChange): SiteChange {
   const before = was === null ? [] : [`before: ${was.join(', ')}`];
   return { kind: 'trusts', what: trusted[kind], name, says: [says.join(', '), ...before] };
-}
-
-/** What a person has seen, and what it stands for: of some changes the sentences say only that there is one. */
-function sumOf(seen: {
-  readonly changes: readonly SiteChange[];
-  readonly trust: readonly TrustChange[];
-  readonly recorded: string;
-  readonly file: string;
-}): string {
-  return createHash('sha256').update(JSON.stringify(seen)).digest('hex');
-}
-
-/** What is wanted of the site now, as its site file would say it; empty for a new one. */
-function recordedText({ siteFile, stores }: ImportDeps, siteId: SiteId | null): string {
-  const recorded = siteId === null ? null : stores.descriptions.load(siteId);
-  return recorded === null ? '' : siteFile.render(recorded);
 }
 
 /** Paths that mean something only beside the file. */

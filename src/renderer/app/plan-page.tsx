@@ -1,6 +1,6 @@
-import { useEffect, useState } from 'react';
+import { useEffect, useMemo, useState } from 'react';
 import type { FleetSnapshot } from '../../shared/contract/fleet.ts';
-import type { PlanRequest, RunWishesInput } from '../../shared/contract/runs.ts';
+import { outlineOf, type PlanRequest, type RunWishesInput } from '../../shared/contract/runs.ts';
 import type { WireError } from '../../shared/model/error.ts';
 import type { ClusterId, NodeId, RunId } from '../../shared/model/ids.ts';
 import type { Plan } from '../../shared/model/plan.ts';
@@ -74,6 +74,7 @@ export function PlanPage({
   const skip = wishes.skip.filter(({ reason }) => reason.trim() !== '');
   const request: PlanRequest = { clusterId, operation, wishes: { ...wishes, skip } };
   const { plan, making, error, again } = usePlan(client, request);
+  const planKey = useMemo(() => (plan === null ? null : JSON.stringify(outlineOf(plan))), [plan]);
   const { spans, questions } = useAids(client, clusterId, operation);
   const { look, begin, stop, forget } = useLook(client, request);
   const asked = JSON.stringify(request);
@@ -94,7 +95,7 @@ export function PlanPage({
     if (plan === null || making) return;
     setStarting(true);
     setRefusal(null);
-    client.call('runs.start', { ...request, typedName, seen: plan.seen }).then(({ runId }) => {
+    client.call('runs.start', { ...request, typedName, shown: outlineOf(plan) }).then(({ runId }) => {
       // A user who has opened another screen stays there.
       if (shown.current) onStarted(runId);
     }, tellFailure);
@@ -124,7 +125,7 @@ export function PlanPage({
       operation={operation}
       onOperation={onOperation}
       plan={plan}
-      seen={plan?.seen ?? null}
+      planKey={planKey}
       error={error ?? refusal}
       spans={spans}
       votes={votes}

@@ -82,8 +82,9 @@ export function SiteFileFlow({
     setRecording(true);
     setError(null);
     const { fileName, text: content } = read;
+    const { revision, changes } = preview;
     const known = directory ?? preview.directory;
-    client.call('sites.record', { fileName, text: content, directory: known, seen: preview.seen }).then(
+    client.call('sites.record', { fileName, text: content, directory: known, revision, changes }).then(
       // Who has closed the dialog is asked nothing more.
       ({ siteId }) => shown.current && onRecorded(siteId, preview.siteName),
       tellFailure,

@@ -5,7 +5,7 @@ import { hostFactsSchema } from '../model/facts.ts';
 import { clusterIdSchema, nodeIdSchema } from '../model/ids.ts';
 import { nodeSchema } from '../model/node.ts';
 import { runPhaseSchema, runStepSchema, type StepStatus } from '../model/run.ts';
-import { siteSchema } from '../model/site.ts';
+import { revisionSchema, siteSchema } from '../model/site.ts';
 import { query } from './entry.ts';
 import { runHeaderSchema } from './runs.ts';
 
@@ -97,7 +97,7 @@ export type FleetRun = z.infer<typeof fleetRunSchema>;
 /** Everything recorded, at one moment. */
 export const fleetSnapshotSchema = z.object({
   takenAt: z.string(),
-  sites: z.array(siteSchema),
+  sites: z.array(siteSchema.extend({ revision: revisionSchema })),
   clusters: z.array(fleetClusterSchema),
   nodes: z.array(fleetNodeSchema),
   /** At most one for each cluster. */

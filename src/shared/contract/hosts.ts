@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { distributionSchema } from '../model/cluster.ts';
 import { clusterIdSchema, nodeIdSchema, siteIdSchema } from '../model/ids.ts';
+import { revisionSchema } from '../model/site.ts';
 import { command, query } from './entry.ts';
 
 /** Hosts that one call adds at most. */
@@ -68,16 +69,13 @@ export const newClusterSchema = z.object({
 });
 export type NewCluster = z.infer<typeof newClusterSchema>;
 
-const clusterWantsSchema = z.object({
+/** A new version or bundle for a cluster. */
+export const clusterEditSchema = z.object({
+  clusterId: clusterIdSchema,
+  revision: revisionSchema,
   version: z.string().min(1).max(100),
   /** Directory with its artifacts; null where none is named. */
   bundle: z.string().min(1).max(1024).nullable(),
-});
-
-/** What a cluster is made from, changed: beside what it was as the window last saw it. */
-export const clusterEditSchema = clusterWantsSchema.extend({
-  clusterId: clusterIdSchema,
-  was: clusterWantsSchema,
 });
 export type ClusterEdit = z.infer<typeof clusterEditSchema>;
 

@@ -15,6 +15,7 @@ import {
   runSchema,
   runStepSchema,
 } from '../model/run.ts';
+import { revisionSchema } from '../model/site.ts';
 import { defaultOperation } from '../operations/index.ts';
 import { command, query, stream } from './entry.ts';
 
@@ -78,8 +79,7 @@ export const resumePreviewSchema = z.object({
   ),
   /** Hosts that will still be uninstalled; null for a run that deletes no cluster. Where there are any, the cluster's name is typed. */
   uninstalls: z.array(z.string()).nullable(),
-  /** Stands for this point and these changes: who goes on names it. */
-  seen: z.string(),
+  revision: revisionSchema,
 });
 export type ResumePreview = z.infer<typeof resumePreviewSchema>;
 
@@ -126,9 +126,44 @@ export const planRequestSchema = z.object({
 });
 export type PlanRequest = z.infer<typeof planRequestSchema>;
 
-/** A plan that a person reads, and what stands for it: who starts it names that. */
-export const shownPlanSchema = planSchema.extend({ seen: z.string() });
+/** A plan, with the revision of the site that it was made from. */
+export const shownPlanSchema = planSchema.extend({ revision: revisionSchema });
 export type ShownPlan = z.infer<typeof shownPlanSchema>;
+
+/**
+ * The parts of a plan that the user confirms. The revision covers all settings. Steps and findings are listed because they also depend
+ * on the run's options, on node statuses and on the bundle's files. The whole plan of a large cluster would not fit in a message.
+ */
+export const planOutlineSchema = shownPlanSchema
+  .pick({ revision: true, clusterId: true, operation: true, madeWith: true, pauseBetween: true })
+  .extend({
+    phases: z.array(
+      z.object({
+        id: z.string(),
+        skip: z.string().nullable(),
+        pauseBefore: z.boolean(),
+        batches: z.array(z.array(stepIdSchema)),
+      }),
+    ),
+    /** Rule, severity and subject of each warning or blocker. The wording is left out because it may contain times. */
+    findings: z.array(z.string()),
+  });
+export type PlanOutline = z.infer<typeof planOutlineSchema>;
+
+export function outlineOf(plan: ShownPlan): PlanOutline {
+  const { revision, clusterId, operation, madeWith, pauseBetween } = plan;
+  const phases = plan.phases.map(({ id, skip, pauseBefore, batches }) => ({
+    id,
+    skip,
+    pauseBefore,
+    batches: batches.map((batch) => batch.map((step) => step.id)),
+  }));
+  const findings = plan.findings
+    .filter(({ severity }) => severity !== 'ok')
+    .map(({ rule, severity, subject }) => `${rule} ${severity} ${subject.kind} ${subject.name}`)
+    .toSorted();
+  return { revision, clusterId, operation, madeWith, pauseBetween, phases, findings };
+}
 
 /** From the shortest to the longest of earlier runs, milliseconds. */
 const rangeSchema = z.object({ leastMs: z.number().nonnegative(), mostMs: z.number().nonnegative() });
@@ -187,7 +222,7 @@ export const runsEntries = {
    * for the cluster's name, typed.
    */
   'runs.start': command(
-    planRequestSchema.extend({ seen: z.string().max(100), typedName: typedNameSchema }),
+    planRequestSchema.extend({ shown: planOutlineSchema, typedName: typedNameSchema }),
     z.object({ runId: runIdSchema }),
   ),
   'runs.cancel': command(
@@ -207,7 +242,7 @@ export const runsEntries = {
       without: withoutSchema,
       /** Name of the cluster, typed to create it although a host that cannot be asked may run it already. */
       newCluster: z.string().max(300).optional(),
-      seen: z.string().max(100),
+      shown: resumePreviewSchema,
       typedName: typedNameSchema,
     }),
     z.object({ runId: runIdSchema }),

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { wireErrorSchema } from '../model/error.ts';
 import { siteIdSchema } from '../model/ids.ts';
+import { revisionSchema } from '../model/site.ts';
 import { command, query } from './entry.ts';
 
 /** Longest site file that is sent at all, bytes. Reading has a limit of its own, with a sentence about what to do. */
@@ -57,11 +58,17 @@ export const sitePreviewSchema = z.discriminatedUnion('read', [
     directory: z.string().nullable(),
     /** Why it cannot be recorded now. */
     refused: wireErrorSchema.nullable(),
-    /** Stands for these changes: who confirms them names it. */
-    seen: z.string(),
+    revision: revisionSchema,
   }),
 ]);
 export type SitePreview = z.infer<typeof sitePreviewSchema>;
+
+/** A site file to import, with the revision and the changes that its preview showed. */
+export const confirmedImportSchema = siteFileTextSchema.extend({
+  revision: revisionSchema,
+  changes: z.array(siteChangeSchema),
+});
+export type ConfirmedImport = z.infer<typeof confirmedImportSchema>;
 
 /** Secrets that a person can give in a window. */
 export const givenSecretKindSchema = z.enum([
@@ -104,10 +111,7 @@ export const sitesEntries = {
   /** What a site file says, what is wrong in it, and what recording it would change; changes nothing. */
   'sites.preview': query(siteFileTextSchema, sitePreviewSchema),
   /** Records exactly what a preview showed; where that is another by now, the call fails and nothing is recorded. */
-  'sites.record': command(
-    siteFileTextSchema.extend({ seen: z.string() }),
-    z.object({ siteId: siteIdSchema }),
-  ),
+  'sites.record': command(confirmedImportSchema, z.object({ siteId: siteIdSchema })),
   /** The secrets that a person has to give, given ones included. */
   'sites.secrets': query(z.object({ siteId: siteIdSchema }), z.array(wantedSecretSchema)),
   /** Gives a secret to the vault. */

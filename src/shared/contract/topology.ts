@@ -3,6 +3,7 @@ import { hostFactsSchema } from '../model/facts.ts';
 import { findingSchema } from '../model/finding.ts';
 import { clusterIdSchema, nodeIdSchema, siteIdSchema } from '../model/ids.ts';
 import { nodeRoleSchema, nodeSchema } from '../model/node.ts';
+import { revisionSchema } from '../model/site.ts';
 import { templateSchema } from '../model/template.ts';
 import { command, query, stream } from './entry.ts';
 
@@ -12,8 +13,6 @@ export const placeSchema = z.object({ role: nodeRoleSchema.nullable(), isInitial
 /** One host that is to stand elsewhere. */
 export const placeChangeSchema = z.object({
   nodeId: nodeIdSchema,
-  /** Where it stood as this window last saw it: a host that stands elsewhere by now is not moved. */
-  was: placeSchema,
   wanted: placeSchema,
 });
 export type PlaceChange = z.infer<typeof placeChangeSchema>;
@@ -34,9 +33,12 @@ export const hostEditSchema = nodeSchema
 /** One host that is to be set otherwise. */
 export const hostChangeSchema = z.object({
   nodeId: nodeIdSchema,
-  /** The same settings as this window last saw them: one that says something else by now is not overwritten. */
-  was: hostEditSchema,
   wanted: hostEditSchema,
+  /**
+   * The variables that `wanted.variables` replaces. The fleet snapshot has no variables, so a window cannot see that they were changed
+   * while its draft was open, even at the latest revision.
+   */
+  previousVariables: hostEditSchema.shape.variables,
 });
 export type HostChange = z.infer<typeof hostChangeSchema>;
 
@@ -44,6 +46,8 @@ export type HostChange = z.infer<typeof hostChangeSchema>;
 export const topologyDraftSchema = z
   .object({
     clusterId: clusterIdSchema,
+    /** The revision of the snapshot in which the window found no conflict with this draft. */
+    revision: revisionSchema,
     changes: z.array(placeChangeSchema).max(5000),
     hosts: z.array(hostChangeSchema).max(5000).optional(),
   })
@@ -65,7 +69,7 @@ export type HostDetails = z.infer<typeof hostDetailsSchema>;
 /** Entries about what is wanted of a site. */
 export const topologyEntries = {
   /** Records the draft as what is wanted; no host is touched. All of it or nothing. */
-  'topology.save': command(topologyDraftSchema, z.object({})),
+  'topology.save': command(topologyDraftSchema, z.object({ revision: revisionSchema })),
   /** The site as the site file that would be read again. */
   'topology.siteFile': query(
     z.object({ siteId: siteIdSchema }),

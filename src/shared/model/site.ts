@@ -8,3 +8,6 @@ export const siteSchema = z.object({
   notes: z.string(),
 });
 export type Site = z.infer<typeof siteSchema>;
+
+/** Counts the saves of a site; 0 before the first. An edit names the revision it is based on, and is refused if the site has a newer one. */
+export const revisionSchema = z.number().int().nonnegative();

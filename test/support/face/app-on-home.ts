@@ -31,7 +31,7 @@ export async function openAppOnHome(directory: string = tmpdir()): Promise<AppOn
     app,
     home,
     serve: async () => {
-      const face = await createServeFace({ services: app.services, rendererDirectory, port: 0 });
+      const face = await createServeFace({ handlers: app.handlers, rendererDirectory, port: 0 });
       faces.push(face);
       return face;
     },

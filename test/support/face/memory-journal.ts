@@ -1,4 +1,4 @@
-import type { ReadJournal } from '../../../src/main/api/services.ts';
+import type { ReadJournal } from '../../../src/main/api/fleet-snapshot.ts';
 import type { RunEvent, RunEventBody } from '../../../src/shared/model/event.ts';
 import type { Finding } from '../../../src/shared/model/finding.ts';
 import type { RunId } from '../../../src/shared/model/ids.ts';

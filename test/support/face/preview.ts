@@ -18,5 +18,5 @@ const script = scripts.find((name) => name === values.script) ?? 'good';
 const app = scriptedApp({ pace: Number(values.pace), script, empty: values.empty });
 if (values.start) app.start();
 const rendererDirectory = join(import.meta.dirname, '../../../out/renderer');
-const face = await createServeFace({ services: app.services, rendererDirectory, port: Number(values.port) });
+const face = await createServeFace({ handlers: app.handlers, rendererDirectory, port: Number(values.port) });
 process.stdout.write(`${face.url}\n`);

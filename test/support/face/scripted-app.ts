@@ -1,10 +1,18 @@
-import type { ContactServices } from '../../../src/main/api/contact-services.ts';
-import type { AppServices } from '../../../src/main/api/services.ts';
+import type { SnapshotSources } from '../../../src/main/api/fleet-snapshot.ts';
+import { followLook } from '../../../src/main/api/follow-look.ts';
+import {
+  followSaves,
+  readHandlers,
+  terminalHandlers,
+  vaultHandlers,
+} from '../../../src/main/api/handlers.ts';
+import type { Handlers } from '../../../src/main/api/router.ts';
 import { planRollback } from '../../../src/main/orchestrator/engine/plan-rollback.ts';
 import { operations } from '../../../src/main/orchestrator/operations/index.ts';
 import { systemClock } from '../../../src/main/platform/clock.ts';
+import { createListeners } from '../../../src/main/platform/listeners.ts';
 import type { TerminalServices } from '../../../src/main/ports/terminals.ts';
-import { requireSeen, seenOf } from '../../../src/main/use-cases/seen-plan.ts';
+import { requireShownPlan, skippablePhases } from '../../../src/main/use-cases/runs.ts';
 import type { VaultStatus } from '../../../src/shared/contract/vault.ts';
 import { MusterError } from '../../../src/shared/model/error.ts';
 import { type ClusterId, type RunId, runIdSchema } from '../../../src/shared/model/ids.ts';
@@ -13,7 +21,6 @@ import { reportFiles } from '../../../src/shared/model/report.ts';
 import { stepsToUndo } from '../../../src/shared/model/rollback.ts';
 import type { Run } from '../../../src/shared/model/run.ts';
 import { type MemoryJournal, memoryJournal } from './memory-journal.ts';
-import { noContact, noHosts, noSites } from './no-sites.ts';
 import { noTerminals } from './no-terminals.ts';
 import { DIED, playInstall, type Script } from './play-install.ts';
 import { playRollback } from './play-rollback.ts';
@@ -29,7 +36,9 @@ import { scriptedVaultKey } from './scripted-vault-key.ts';
 
 /** An app whose installs are a script: for looking at screens and for tests of faces, never for tests of the product. */
 export interface ScriptedApp {
-  readonly services: AppServices;
+  /** The real handlers for reading, and scripted ones for commands. Tests may replace single handlers. */
+  readonly handlers: Handlers;
+  readonly sources: SnapshotSources;
   readonly journal: MemoryJournal;
   /** The hosts, for who says what happens instead of a script. */
   readonly nodes: SampleNodes;
@@ -57,8 +66,8 @@ export interface ScriptedAppOptions {
   readonly hasStations?: boolean;
   /** Terminals, where there are to be any. */
   readonly terminals?: TerminalServices;
-  /** Keys of hosts, where somebody asks for them. */
-  readonly contact?: ContactServices;
+  /** Answers requests for host keys. By default, no host answers. */
+  readonly hostKeys?: Handlers['hosts.keys'];
   /** Id of a step that does not let itself be taken back. */
   readonly sticks?: string;
   /** What protects the stored secrets. */
@@ -111,9 +120,9 @@ export function scriptedApp(options: ScriptedAppOptions): ScriptedApp {
     if (run === null) throw new MusterError('not-found', `There is no run ${runId} in the database.`);
     return run;
   };
-  const services: AppServices = {
+  const sources: SnapshotSources = {
     stores: {
-      sites: { list: () => sites },
+      sites: { list: () => sites, revision: () => 1 },
       clusters: {
         list: () =>
           options.empty === true
@@ -132,20 +141,28 @@ export function scriptedApp(options: ScriptedAppOptions): ScriptedApp {
     },
     journal,
     clock: { ...systemClock, now: nowMs },
-    licences: async () => 'react 19 (MIT)\n',
-    vaultKey: scriptedVaultKey(options.vault),
-    about: { version: '0.1.0', databasePath: '/home/mika/.local/share/muster/muster.db', person: 'mika' },
-    sites: noSites,
-    hosts: noHosts,
-    contact: options.contact ?? noContact,
-    planRun: async (_ctx, { clusterId, operation, wishes }) => {
+    meetings: () => () => 'known',
+  };
+  const handlers: Handlers = {
+    ...readHandlers(sources),
+    ...terminalHandlers(options.terminals ?? noTerminals),
+    ...vaultHandlers(scriptedVaultKey(options.vault)),
+    ...readOnlySite,
+    'hosts.keys': options.hostKeys ?? noItems,
+    'app.licences': () => ({ text: 'react 19 (MIT)\n' }),
+    'app.about': () => ({
+      version: '0.1.0',
+      databasePath: '/home/mika/.local/share/muster/muster.db',
+      person: 'mika',
+    }),
+    'runs.plan': ({ input: { clusterId, operation, wishes } }) => {
       const cluster = clusters.find(({ id }) => id === clusterId);
       if (cluster === undefined)
         throw new MusterError('not-found', `There is no cluster ${clusterId} in the database.`);
       const plan = stillPlan(samplePlan(cluster, nodes.ofCluster(clusterId), { operation, wishes }));
-      return { ...plan, seen: seenOf(plan) };
+      return { ...plan, revision: 1 };
     },
-    startRun: async (ctx, { typedName, seen, ...request }) => {
+    'runs.start': async ({ ctx, input: { typedName, shown, ...request } }) => {
       const { clusterId, operation } = request;
       if (options.holdBefore === 'start') {
         await opened;
@@ -156,14 +173,11 @@ export function scriptedApp(options: ScriptedAppOptions): ScriptedApp {
       const cluster = clusters.find(({ id }) => id === clusterId);
       if (operation === 'uninstall' && typedName !== cluster?.name)
         throw new MusterError('bad-input', 'The name of the cluster was not typed.');
-      requireSeen(await services.planRun(ctx, request), seen);
-      return start(clusterId);
+      requireShownPlan(await handlers['runs.plan']({ ctx, input: request }), shown);
+      return { runId: start(clusterId) };
     },
-    skippable: (operation) =>
-      operations[operation].phases.flatMap(({ id, skipWarning }) =>
-        skipWarning === undefined ? [] : [{ phaseId: id, question: skipWarning }],
-      ),
-    runSpans: () => ({
+    'runs.skippable': ({ input }) => [...skippablePhases(input.operation)],
+    'runs.spans': () => ({
       runs: 3,
       whole: { leastMs: 18 * 60_000, mostMs: 26 * 60_000 },
       phases: [
@@ -171,12 +185,13 @@ export function scriptedApp(options: ScriptedAppOptions): ScriptedApp {
         { phaseId: 'join-servers', leastMs: 20_000, mostMs: 55_000 },
       ],
     }),
-    dryRun: async (_ctx, { clusterId }, onLine) => {
-      for (const line of sampleLook(nodes.ofCluster(clusterId))) onLine(line);
-      const findings = options.script === 'fails' ? sampleFindings : [];
-      return { summary: { unchanged: 1, wouldChange: 1, unknown: 1 }, findings, error: null };
-    },
-    planResume: async () => ({
+    'runs.dryRun': ({ ctx, input: { clusterId } }) =>
+      followLook(ctx, async (onLine) => {
+        for (const line of sampleLook(nodes.ofCluster(clusterId))) onLine(line);
+        const findings = options.script === 'fails' ? sampleFindings : [];
+        return { summary: { unchanged: 1, wouldChange: 1, unknown: 1 }, findings, error: null };
+      }),
+    'runs.resumePlan': () => ({
       point: {
         phase: 'First agent',
         number: 9,
@@ -196,12 +211,12 @@ export function scriptedApp(options: ScriptedAppOptions): ScriptedApp {
             ]
           : [],
       uninstalls: null,
-      seen: 'as it was',
+      revision: 1,
     }),
-    resumeRun: async (_ctx, { runId }) => {
+    'runs.resume': ({ input: { runId } }) => {
       throw new MusterError('run-mismatch', `Run ${runId} follows a script: it cannot go on.`);
     },
-    planRollback: async (_ctx, runId, limit) => {
+    'runs.rollbackPlan': ({ input: { runId, limit } }) => {
       const run = runNamed(runId);
       const past = { run, steps: journal.steps(runId) };
       const initialServer = nodes.ofCluster(run.clusterId).find(({ isInitial }) => isInitial)?.id ?? null;
@@ -209,8 +224,8 @@ export function scriptedApp(options: ScriptedAppOptions): ScriptedApp {
       const isOpen = stepsToUndo(plan).length > 0 || run.status === 'needs-attention';
       return { plan, touchesHosts: stepsToUndo(plan).length > 0, isOpen };
     },
-    rollbackRun: async (ctx, { runId, limit, steps }) => {
-      const { plan } = await services.planRollback(ctx, runId, limit);
+    'runs.rollback': async ({ ctx, input: { runId, limit, steps } }) => {
+      const { plan } = await handlers['runs.rollbackPlan']({ ctx, input: { runId, limit } });
       if (
         stepsToUndo(plan)
           .map(({ stepId }) => stepId)
@@ -225,34 +240,64 @@ export function scriptedApp(options: ScriptedAppOptions): ScriptedApp {
       stops.set(runId, stop);
       const { pace, sticks = null } = options;
       void playRollback({ run: runNamed(runId), plan, journal, nodes, pace, sticks, signal: stop.signal });
-      return runId;
+      return { runId };
     },
-    cancelRun: async (_ctx, runId) => {
+    'runs.cancel': ({ input: { runId } }) => {
       const stop = stops.get(runId);
       if (stop === undefined) throw new MusterError('not-found', `Run ${runId} is not running.`);
       stop.abort();
+      return {};
     },
-    nodeJournal: async (_ctx, { nodeId, lines }) => ({
+    'log.nodeJournal': ({ input: { nodeId, lines } }) => ({
       host: nodes.all().find(({ id }) => id === nodeId)?.hostname ?? nodeId,
       unit: 'rke2-agent',
       readAt: new Date().toISOString(),
       lines: Array.from({ length: Math.min(lines, 60) }, (_, index) => `rke2[4127]: line ${index}`),
     }),
-    saveTopology: () => Promise.reject(new MusterError('unsupported', 'A script records nothing.')),
-    siteFile: () => Promise.reject(new MusterError('unsupported', 'A script has no site file.')),
-    terminals: options.terminals ?? noTerminals,
-    templates: () => [],
-    keepTemplate: () => undefined,
-    dropTemplate: () => undefined,
-    onDidRecord: () => () => undefined,
-    runReport: async (_ctx, runId, format) => ({
+    'runs.report': ({ input: { runId, format } }) => ({
       fileName: `km7-${runId}.${reportFiles[format].ending}`,
       mediaType: reportFiles[format].mediaType,
-      content: Buffer.from(`${format} of ${runId}`),
+      content: Buffer.from(`${format} of ${runId}`).toString('base64'),
     }),
   };
-  return { services, journal, nodes, start, goOn, kill: (runId) => stops.get(runId)?.abort(DIED) };
+  return { handlers, sources, journal, nodes, start, goOn, kill: (runId) => stops.get(runId)?.abort(DIED) };
 }
+
+function refuseEdit(): never {
+  throw new MusterError('unsupported', 'A script records nothing.');
+}
+
+async function* noItems(): AsyncGenerator<never> {
+  yield* [];
+}
+
+/** The sample site cannot be edited, and its hosts do not answer. */
+const readOnlySite = {
+  'sites.offered': () => null,
+  'sites.preview': refuseEdit,
+  'sites.record': refuseEdit,
+  'sites.secrets': () => [],
+  'sites.giveSecret': refuseEdit,
+  'hosts.add': refuseEdit,
+  'hosts.logins': () => [],
+  'hosts.remove': refuseEdit,
+  'hosts.scan': noItems,
+  'hosts.test': noItems,
+  'hosts.confirmKey': refuseEdit,
+  'hosts.replaceKey': refuseEdit,
+  'hosts.confirmList': refuseEdit,
+  'clusters.add': refuseEdit,
+  'clusters.edit': refuseEdit,
+  'clusters.remove': refuseEdit,
+  'topology.save': refuseEdit,
+  'topology.siteFile': () => {
+    throw new MusterError('unsupported', 'A script has no site file.');
+  },
+  'topology.templates': () => ({ templates: [] }),
+  'topology.keepTemplate': () => ({}),
+  'topology.dropTemplate': () => ({}),
+  'topology.recorded': ({ ctx }) => followSaves(createListeners(), ctx.signal),
+} satisfies Partial<Handlers>;
 
 function clustersOf({ hasStations = false }: ScriptedAppOptions) {
   const [first, second] = sampleSite.clusters;

@@ -1,7 +1,6 @@
-import type { ContactServices } from '../../../src/main/api/contact-services.ts';
+import type { Handlers } from '../../../src/main/api/router.ts';
 import type { KeyLook } from '../../../src/shared/contract/contact.ts';
 import type { NodeId } from '../../../src/shared/model/ids.ts';
-import { noContact } from './no-sites.ts';
 
 const pinned = 'SHA256:q0Yl2Zr7mHd4TnWcA8sVxEoKp1JfGbUi6RtNh3LyXwM';
 const states: Readonly<Record<string, KeyLook['state']>> = {
@@ -11,7 +10,7 @@ const states: Readonly<Record<string, KeyLook['state']>> = {
 };
 
 /** Hosts that show always the same keys, for pictures: one never seen, one with another key than before, one that does not answer. */
-export function stillContact(nowMs: () => number): ContactServices {
+export function stillContact(nowMs: () => number): Handlers['hosts.keys'] {
   const lookAt = (nodeId: NodeId): KeyLook => {
     const state = states[nodeId] ?? 'known';
     const fresh = state === 'unknown' || state === 'changed';
@@ -33,10 +32,7 @@ export function stillContact(nowMs: () => number): ContactServices {
           : null,
     };
   };
-  return {
-    ...noContact,
-    keys: async function* (_ctx, nodeIds) {
-      for (const nodeId of nodeIds) yield lookAt(nodeId);
-    },
+  return async function* ({ input }) {
+    for (const nodeId of input.nodeIds) yield lookAt(nodeId);
   };
 }

@@ -35,8 +35,8 @@ const FAILS_AT = 'join-agents/km7-a3';
 export function stillApp(options: StillOptions = {}): StillApp {
   let now = BEGINS;
   const terminals = stillTerminals(new Date(BEGINS).toISOString());
-  const contact = stillContact(() => now);
-  const app = scriptedApp({ pace: 0, script: 'still', stillAt: () => now, terminals, contact, ...options });
+  const hostKeys = stillContact(() => now);
+  const app = scriptedApp({ pace: 0, script: 'still', stillAt: () => now, terminals, hostKeys, ...options });
   const pass = (ms: number) => {
     now += ms;
   };

@@ -1,21 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import type { ContactServices } from '../../../src/main/api/contact-services.ts';
-import { serveWire } from '../../../src/main/api/router.ts';
-import { createLogger } from '../../../src/main/platform/log.ts';
-import { createClient } from '../../../src/renderer/api/client.ts';
 import type { KeyLook } from '../../../src/shared/contract/contact.ts';
-import { wirePair } from '../../../src/shared/contract/wire.ts';
 import { nodeIdSchema } from '../../../src/shared/model/ids.ts';
-import { noContact } from '../../support/face/no-sites.ts';
-import { scriptedApp } from '../../support/face/scripted-app.ts';
-
-function client(contact: Partial<ContactServices>) {
-  const log = createLogger({ sink: () => undefined, redact: (text) => text });
-  const [face, main] = wirePair();
-  const { services } = scriptedApp({ pace: 1 });
-  serveWire(main, { services: { ...services, contact: { ...noContact, ...contact } }, log });
-  return createClient(face);
-}
+import { scriptedClient } from '../../support/face/scripted-client.ts';
 
 const nodeId = nodeIdSchema.parse('node-1');
 const typed = 'abcd efgh jkmn pqrs';
@@ -32,12 +18,12 @@ describe('meeting hosts over the wire', () => {
       pinned: [],
       error: null,
     };
-    const face = client({
-      async *keys() {
+    const face = scriptedClient({
+      async *'hosts.keys'() {
         yield { ...look, ...{ fingerprint: 'SHA256:Aabcdef' } };
       },
-      async *test(_ctx, ids) {
-        for (const id of ids) yield { nodeId: id, error: null, facts: null };
+      async *'hosts.test'({ input }) {
+        for (const id of input.nodeIds) yield { nodeId: id, error: null, facts: null };
       },
     });
     const items: unknown[] = [];
@@ -56,8 +42,8 @@ describe('meeting hosts over the wire', () => {
 
   it('gives how far a look through a range has come, and refuses what is no port', async () => {
     const item = { asked: 1, of: 2, found: { index: 0, address: '10.0.0.1', greeting: 'SSH-2.0-x' } };
-    const face = client({
-      async *scan() {
+    const face = scriptedClient({
+      async *'hosts.scan'() {
         yield { ...item, ...{ socket: 'kept here' } };
       },
     });
@@ -76,10 +62,10 @@ describe('meeting hosts over the wire', () => {
   });
 
   it('takes what was read at the host, and for a changed key name and reason', async () => {
-    const face = client({
-      confirm: async (_ctx, request) => request.typed,
-      replace: async (_ctx, { reason }) => reason,
-      confirmList: async (_ctx, ids) => ids.map((id) => ({ nodeId: id, outcome: 'differs' })),
+    const face = scriptedClient({
+      'hosts.confirmKey': ({ input }) => ({ fingerprint: input.typed }),
+      'hosts.replaceKey': ({ input }) => ({ fingerprint: input.reason }),
+      'hosts.confirmList': ({ input }) => input.nodeIds.map((id) => ({ nodeId: id, outcome: 'differs' })),
     });
     expect(await face.call('hosts.confirmKey', read)).toEqual({ fingerprint: typed });
     const wanted = { ...read, hostname: 'node1', reason: ' reinstalled ' };

@@ -1,21 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import type { HostServices } from '../../../src/main/api/host-services.ts';
-import { serveWire } from '../../../src/main/api/router.ts';
-import { createLogger } from '../../../src/main/platform/log.ts';
-import { createClient } from '../../../src/renderer/api/client.ts';
 import { type AddHosts, MOST_HOSTS } from '../../../src/shared/contract/hosts.ts';
-import { wirePair } from '../../../src/shared/contract/wire.ts';
 import { clusterIdSchema, nodeIdSchema, siteIdSchema } from '../../../src/shared/model/ids.ts';
-import { noHosts } from '../../support/face/no-sites.ts';
-import { scriptedApp } from '../../support/face/scripted-app.ts';
-
-function client(hosts: Partial<HostServices>) {
-  const log = createLogger({ sink: () => undefined, redact: (text) => text });
-  const [face, main] = wirePair();
-  const { services } = scriptedApp({ pace: 1 });
-  serveWire(main, { services: { ...services, hosts: { ...noHosts, ...hosts } }, log });
-  return createClient(face);
-}
+import { scriptedClient } from '../../support/face/scripted-client.ts';
 
 const siteId = siteIdSchema.parse('site-1');
 const host = { hostname: 'n', address: '10.0.0.1', port: 22, jump: null };
@@ -24,10 +10,10 @@ const request: AddHosts = { site: { siteId }, login: { credential: 'field' }, ho
 describe('hosts over the wire', () => {
   it('are added as they were typed', async () => {
     const asked: AddHosts[] = [];
-    const face = client({
-      add: async (_ctx, wanted) => {
-        asked.push(wanted);
-        return siteId;
+    const face = scriptedClient({
+      'hosts.add': ({ input }) => {
+        asked.push(input);
+        return { siteId };
       },
     });
     expect(await face.call('hosts.add', request)).toEqual({ siteId });
@@ -41,27 +27,30 @@ describe('hosts over the wire', () => {
     ['a password beside the login', { ...request, login: { credential: 'field', password: 'hunter2' } }],
     ['two sites', { ...request, site: { siteId, newSite: 'Mill' } }],
   ])('are refused with %s', async (_what, wrong) => {
-    const face = client({ add: () => Promise.reject(new Error('reached')) });
+    const face = scriptedClient({ 'hosts.add': () => Promise.reject(new Error('reached')) });
     await expect(face.call('hosts.add', wrong)).rejects.toMatchObject({ code: 'bad-input' });
   });
 
   it('are removed, and clusters changed and removed, as was asked', async () => {
     const asked: unknown[] = [];
-    const take = async (_ctx: unknown, what: unknown) => void asked.push(what);
-    const face = client({ remove: take, editCluster: take, removeCluster: take });
+    const take = ({ input }: { input: unknown }) => {
+      asked.push(input);
+      return {};
+    };
+    const face = scriptedClient({ 'hosts.remove': take, 'clusters.edit': take, 'clusters.remove': take });
     const clusterId = clusterIdSchema.parse('cluster-1');
     const wanted = { version: 'v1.36.4+k3s1', bundle: '/media/stick' };
-    const edit = { clusterId, ...wanted, was: { ...wanted, bundle: null } };
+    const edit = { clusterId, ...wanted, revision: 1 };
     expect(await face.call('hosts.remove', { nodeIds: [nodeIdSchema.parse('node-1')] })).toEqual({});
     expect(await face.call('clusters.edit', edit)).toEqual({});
     expect(await face.call('clusters.remove', { clusterId })).toEqual({});
-    expect(asked).toEqual([['node-1'], edit, clusterId]);
+    expect(asked).toEqual([{ nodeIds: ['node-1'] }, edit, { clusterId }]);
     await expect(face.call('hosts.remove', { nodeIds: [] })).rejects.toMatchObject({ code: 'bad-input' });
   });
 
   it('show the logins of a site without secrets', async () => {
-    const face = client({
-      logins: async () => [{ name: 'field', user: 'muster', method: 'agent', ...{ password: 'x' } }],
+    const face = scriptedClient({
+      'hosts.logins': async () => [{ name: 'field', user: 'muster', method: 'agent', ...{ password: 'x' } }],
     });
     expect(await face.call('hosts.logins', { siteId })).toEqual([
       { name: 'field', user: 'muster', method: 'agent' },
@@ -70,7 +59,7 @@ describe('hosts over the wire', () => {
 
   it('get a cluster to be in', async () => {
     const clusterId = clusterIdSchema.parse('cluster-1');
-    const face = client({ addCluster: async () => ({ siteId, clusterId }) });
+    const face = scriptedClient({ 'clusters.add': async () => ({ siteId, clusterId }) });
     const wanted = {
       site: { newSite: 'Mill' },
       name: 'mill',

@@ -1,24 +1,18 @@
 import { describe, expect, it } from 'vitest';
-import { serveWire } from '../../../src/main/api/router.ts';
-import { silentLogger } from '../../../src/main/platform/log.ts';
-import { createClient } from '../../../src/renderer/api/client.ts';
-import { wirePair } from '../../../src/shared/contract/wire.ts';
+import { readHandlers } from '../../../src/main/api/handlers.ts';
 import { testDatabase } from '../../support/database.ts';
 import { scriptedApp } from '../../support/face/scripted-app.ts';
+import { connectClient, scriptedClient } from '../../support/face/scripted-client.ts';
 
 describe('the app about itself', () => {
   it('gives the licences as a text', async () => {
-    const [left, right] = wirePair();
-    serveWire(right, { services: scriptedApp({ pace: 1 }).services, log: silentLogger });
-    const client = createClient(left);
+    const client = scriptedClient();
     expect((await client.call('app.licences', {})).text).toContain('react');
   });
 
   it('unlocks the stored secrets, and sets and removes their passphrase', async () => {
-    const [left, right] = wirePair();
-    const { services } = scriptedApp({ pace: 1, vault: { state: 'locked', keyStorage: ['passphrase'] } });
-    serveWire(right, { services, log: silentLogger });
-    const client = createClient(left);
+    const { handlers } = scriptedApp({ pace: 1, vault: { state: 'locked', keyStorage: ['passphrase'] } });
+    const client = connectClient(handlers);
     expect(await client.call('vault.status', {})).toMatchObject({ state: 'locked' });
     const passphrase = 'four random words here';
     expect(await client.call('vault.unlock', { passphrase })).toMatchObject({ state: 'unlocked' });
@@ -33,11 +27,9 @@ describe('the app about itself', () => {
     const at = '2026-12-20T10:00:00.000Z';
     for (const subject of ['s1', 's2', 's3'])
       database.stores.audit.record({ at, what: 'open terminal', subject });
-    const { services } = scriptedApp({ pace: 1 });
-    const [left, right] = wirePair();
-    const stores = { ...services.stores, audit: database.stores.audit };
-    serveWire(right, { services: { ...services, stores }, log: silentLogger });
-    const client = createClient(left);
+    const { sources } = scriptedApp({ pace: 1 });
+    const stores = { ...sources.stores, audit: database.stores.audit };
+    const client = scriptedClient(readHandlers({ ...sources, stores }));
     const { entries, more } = await client.call('app.audit', { search: 'terminal', limit: 2 });
     expect(entries.map(({ subject }) => subject)).toEqual(['s3', 's2']);
     expect(more).toBe(true);

@@ -1,27 +1,21 @@
 import { describe, expect, it } from 'vitest';
-import { serveWire } from '../../../src/main/api/router.ts';
-import type { AppServices } from '../../../src/main/api/services.ts';
-import { silentLogger } from '../../../src/main/platform/log.ts';
-import { createClient } from '../../../src/renderer/api/client.ts';
 import type { InputOf, ItemOf } from '../../../src/shared/contract/contract.ts';
 import type { RunNews } from '../../../src/shared/contract/runs.ts';
-import { wirePair } from '../../../src/shared/contract/wire.ts';
 import type { RunEventBody } from '../../../src/shared/model/event.ts';
 import { nodeIdSchema } from '../../../src/shared/model/ids.ts';
 import { scriptedApp } from '../../support/face/scripted-app.ts';
+import { connectClient } from '../../support/face/scripted-client.ts';
 
 /** A run that rests at its beginning, and a client that looks at it. */
-async function rested(services: Partial<AppServices> = {}) {
+async function rested() {
   const app = scriptedApp({ pace: 1_000_000 });
   const runId = app.start();
-  const [face, main] = wirePair();
-  serveWire(main, { services: { ...app.services, ...services }, log: silentLogger });
   const say = (...texts: string[]) =>
     app.journal.append(
       runId,
       texts.map((text): RunEventBody => ({ type: 'log', level: 'info', phaseId: null, nodeId: null, text })),
     );
-  return { app, runId, client: createClient(face), say, first: app.journal.lastSequence(runId) + 1 };
+  return { app, runId, client: connectClient(app.handlers), say, first: app.journal.lastSequence(runId) + 1 };
 }
 
 type Filter = InputOf<'log.matches'>['filter'];

@@ -1,21 +1,22 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { serveWire } from '../../../src/main/api/router.ts';
+import { readHandlers } from '../../../src/main/api/handlers.ts';
+import { type Handlers, serveWire } from '../../../src/main/api/router.ts';
 import { createLogger, type LogRecord } from '../../../src/main/platform/log.ts';
 import { createClient } from '../../../src/renderer/api/client.ts';
-import type { LookNews } from '../../../src/shared/contract/runs.ts';
+import { type LookNews, outlineOf } from '../../../src/shared/contract/runs.ts';
 import { wirePair } from '../../../src/shared/contract/wire.ts';
 import { MusterError } from '../../../src/shared/model/error.ts';
 import type { RunEvent } from '../../../src/shared/model/event.ts';
 import { stepsToUndo } from '../../../src/shared/model/rollback.ts';
 import { scriptedApp } from '../../support/face/scripted-app.ts';
 
-function open(overrides: Partial<ReturnType<typeof scriptedApp>['services']> = {}) {
+function open(overrides: Partial<Handlers> = {}) {
   const app = scriptedApp({ pace: 1 });
   const records: LogRecord[] = [];
   const log = createLogger({ sink: (record) => records.push(record), redact: (text) => text });
   const [face, main] = wirePair();
-  serveWire(main, { services: { ...app.services, ...overrides }, log });
+  serveWire(main, { handlers: { ...app.handlers, ...overrides }, log });
   return { app, face, records };
 }
 
@@ -44,9 +45,10 @@ describe('router', () => {
   it('starts, lists, cancels and reports a run', async () => {
     const { app, face } = open();
     const client = createClient(face);
-    const { phases, seen } = await client.call('runs.plan', { clusterId: 'cluster-km7' });
-    expect(phases.map(({ id }) => id)).toContain('join-servers');
-    const { runId } = await client.call('runs.start', { clusterId: 'cluster-km7', seen });
+    const plan = await client.call('runs.plan', { clusterId: 'cluster-km7' });
+    const shown = outlineOf(plan);
+    expect(plan.phases.map(({ id }) => id)).toContain('join-servers');
+    const { runId } = await client.call('runs.start', { clusterId: 'cluster-km7', shown });
     expect(await client.call('runs.list', { clusterId: 'cluster-km7' })).toMatchObject({
       runs: [{ id: runId }],
       more: false,
@@ -66,8 +68,8 @@ describe('router', () => {
     const { app, face } = open();
     const client = createClient(face);
     const wishes = { pauseBetween: true };
-    const { seen } = await client.call('runs.plan', { clusterId: 'cluster-km7', wishes });
-    await expect(client.call('runs.start', { clusterId: 'cluster-km7', seen })).rejects.toMatchObject({
+    const shown = outlineOf(await client.call('runs.plan', { clusterId: 'cluster-km7', wishes }));
+    await expect(client.call('runs.start', { clusterId: 'cluster-km7', shown })).rejects.toMatchObject({
       code: 'run-mismatch',
     });
     expect(app.journal.runsOf(null)).toEqual([]);
@@ -93,28 +95,34 @@ describe('router', () => {
       client.stream('runs.dryRun', { clusterId: 'cluster-km7' }, { onItem, onEnd: () => resolve() });
     });
     expect(lines).toHaveLength(4);
-    await expect(
-      client.call('runs.start', { clusterId: 'cluster-km7', operation: 'uninstall', seen: 'x' }),
-    ).rejects.toMatchObject({ code: 'bad-input' });
+    const uninstall = { clusterId: 'cluster-km7', operation: 'uninstall' } as const;
+    const shown = outlineOf(await client.call('runs.plan', uninstall));
+    await expect(client.call('runs.start', { ...uninstall, shown })).rejects.toMatchObject({
+      code: 'bad-input',
+    });
   });
 
   it('stops a run soon unless asked to stop it now, and hands on what is accepted of a run that goes on', async () => {
     const asked: string[] = [];
     const { face } = open({
-      cancelRun: async (_ctx, runId, mode) => void asked.push(`${runId} ${mode}`),
-      resumeRun: async (_ctx, { runId, accept, seen }) => {
-        asked.push(`${runId} ${accept.join(' ')} ${seen}`);
-        return runId;
+      'runs.cancel': ({ input: { runId, mode } }) => {
+        asked.push(`${runId} ${mode}`);
+        return {};
+      },
+      'runs.resume': ({ input: { runId, accept, shown } }) => {
+        asked.push(`${runId} ${accept.join(' ')} ${shown.revision}`);
+        return { runId };
       },
     });
     const client = createClient(face);
-    expect((await client.call('runs.resumePlan', { runId: 'run-1' })).point?.number).toBe(9);
+    const shown = await client.call('runs.resumePlan', { runId: 'run-1' });
+    expect(shown.point?.number).toBe(9);
     await client.call('runs.cancel', { runId: 'run-1' });
     await client.call('runs.cancel', { runId: 'run-1', mode: 'now' });
-    expect(await client.call('runs.resume', { runId: 'run-1', accept: ['version'], seen: 'x' })).toEqual({
+    expect(await client.call('runs.resume', { runId: 'run-1', accept: ['version'], shown })).toEqual({
       runId: 'run-1',
     });
-    expect(asked).toEqual(['run-1 soon', 'run-1 now', 'run-1 version x']);
+    expect(asked).toEqual(['run-1 soon', 'run-1 now', 'run-1 version 1']);
   });
 
   it('shows what taking a run back comes to, and takes back exactly that', async () => {
@@ -148,7 +156,7 @@ describe('router', () => {
 
   it('tells of a defect without its stack, and logs the stack', async () => {
     const boom = () => Promise.reject(new TypeError('x is not a function'));
-    const { face, records } = open({ planRun: boom });
+    const { face, records } = open({ 'runs.plan': boom });
     const { said } = listen(face);
     face.send({ type: 'call', id: 1, name: 'runs.plan', input: { clusterId: 'cluster-km7' } });
     await settled();
@@ -157,9 +165,8 @@ describe('router', () => {
   });
 
   it('drops what the contract does not name, so that a new column cannot leak', async () => {
-    const { app } = open();
-    const leaky = { ...app.services.about, vaultKey: 'secret' };
-    const { face } = open({ about: leaky });
+    const leaky = { version: '0.1.0', databasePath: '/muster.db', person: 'mika', vaultKey: 'secret' };
+    const { face } = open({ 'app.about': () => leaky });
     const { said } = listen(face);
     face.send({ type: 'call', id: 1, name: 'app.about', input: {} });
     face.send({ type: 'call', id: 2, name: 'fleet.snapshot', input: {} });
@@ -295,10 +302,10 @@ describe('streams', () => {
   it('stops listening to the journal when the reader goes away', async () => {
     const { app, face } = open();
     const runId = app.start();
-    const before = app.services.journal.onDidAppend;
+    const before = app.journal.onDidAppend;
     let listeners = 0;
     const counted = {
-      ...app.services.journal,
+      ...app.journal,
       onDidAppend: (listener: (events: readonly RunEvent[]) => void) => {
         listeners += 1;
         const stop = before(listener);
@@ -308,7 +315,7 @@ describe('streams', () => {
         };
       },
     };
-    const second = open({ journal: counted });
+    const second = open(readHandlers({ ...app.sources, journal: counted }));
     const client = createClient(second.face);
     const reader = { onItem: () => undefined, onEnd: () => undefined };
     const stream = client.stream('runs.events', { runId: null, afterSequence: 0 }, reader);
@@ -363,7 +370,7 @@ describe('streams', () => {
 describe('client', () => {
   it('rejects what is under way when the wire closes, and what is asked after', async () => {
     const never = () => new Promise<never>(() => undefined);
-    const { face } = open({ planRun: never });
+    const { face } = open({ 'runs.plan': never });
     const client = createClient(face);
     const ends: (MusterError | null)[] = [];
     client.stream(

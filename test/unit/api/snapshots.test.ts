@@ -9,11 +9,11 @@ import { applyRunEvents, stepBody } from '../renderer/samples.ts';
 
 describe('fleet snapshot', () => {
   it('holds the newest run of each cluster, with only the steps that have something to say', async () => {
-    const { services, journal, start } = scriptedApp({ pace: 1, script: 'fails' });
+    const { sources, journal, start } = scriptedApp({ pace: 1, script: 'fails' });
     start();
     const newest = start();
     await expect.poll(() => journal.run(newest)?.status).toBe('stopped');
-    const { runs } = fleetSnapshot(services, null);
+    const { runs } = fleetSnapshot(sources, null);
     expect(runs.map(({ run }) => run.id)).toEqual([newest]);
     expect(runs[0]?.steps.map(({ stepId, status }) => [stepId, status])).toContainEqual([
       'join-agents/km7-a3',
@@ -25,8 +25,8 @@ describe('fleet snapshot', () => {
   });
 
   it('can be of one cluster, with its own nodes only', () => {
-    const { services } = scriptedApp({ pace: 1 });
-    const one = fleetSnapshot(services, clusterIdSchema.parse('cluster-km7-cam'));
+    const { sources } = scriptedApp({ pace: 1 });
+    const one = fleetSnapshot(sources, clusterIdSchema.parse('cluster-km7-cam'));
     expect(one.clusters.map(({ name }) => name)).toEqual(['km7-cam']);
     expect(one.nodes.map(({ hostname }) => hostname)).toEqual(['cam-s1', 'cam-a1']);
   });
@@ -34,8 +34,8 @@ describe('fleet snapshot', () => {
 
 describe('run snapshot', () => {
   it('orders nodes as people read them: initial server, servers, agents by number', () => {
-    const { services, start } = scriptedApp({ pace: 1000 });
-    const { nodes, siteName } = runSnapshot(services, start());
+    const { sources, start } = scriptedApp({ pace: 1000 });
+    const { nodes, siteName } = runSnapshot(sources, start());
     expect(nodes.map(({ hostname }) => hostname)).toEqual([
       'km7-s1',
       'km7-s2',
@@ -53,9 +53,9 @@ describe('run snapshot', () => {
     let second = 0;
     const at = (seconds: number) => new Date(Date.UTC(2026, 10, 20, 12, 0, seconds)).toISOString();
     const stillAt = () => Date.UTC(2026, 10, 20, 12, 0, second);
-    const { services, journal, start } = scriptedApp({ pace: 1000, script: 'still', stillAt });
+    const { sources, journal, start } = scriptedApp({ pace: 1000, script: 'still', stillAt });
     const runId = start();
-    let view = runViewOf(runSnapshot(services, runId));
+    let view = runViewOf(runSnapshot(sources, runId));
     const tell = (host: string, status: StepStatus, waitingFor?: string, lastReason?: string) => {
       second += 1;
       const body = stepBody('connect', host, status, {
@@ -71,7 +71,7 @@ describe('run snapshot', () => {
     tell('km7-s2', 'waiting', 'an answer', 'refused');
     tell('km7-s1', 'waiting', 'a login', 'no key');
     tell('km7-s1', 'waiting', 'a login', 'wrong key');
-    const waits = new Map(runSnapshot(services, runId).waits.map(({ stepId, since }) => [stepId, since]));
+    const waits = new Map(runSnapshot(sources, runId).waits.map(({ stepId, since }) => [stepId, since]));
     expect(waits).toEqual(
       new Map([
         ['connect/km7-s1', at(4)],
@@ -81,17 +81,17 @@ describe('run snapshot', () => {
     expect(waits).toEqual(view.waitingSince);
     tell('km7-s1', 'done');
     tell('km7-s2', 'failed');
-    expect(runSnapshot(services, runId).waits).toEqual([]);
+    expect(runSnapshot(sources, runId).waits).toEqual([]);
   });
 
   it('lists runs newest first and no more than asked for', () => {
-    const { services, start } = scriptedApp({ pace: 1000 });
+    const { sources, start } = scriptedApp({ pace: 1000 });
     start();
     const second = start();
-    expect(listRuns(services, null, 1)).toMatchObject({
+    expect(listRuns(sources, null, 1)).toMatchObject({
       runs: [{ id: second, clusterName: 'km7' }],
       more: true,
     });
-    expect(listRuns(services, null, 2)).toMatchObject({ runs: [{ id: second }, {}], more: false });
+    expect(listRuns(sources, null, 2)).toMatchObject({ runs: [{ id: second }, {}], more: false });
   });
 });

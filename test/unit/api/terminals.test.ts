@@ -1,20 +1,14 @@
 import { describe, expect, it } from 'vitest';
-import { serveWire } from '../../../src/main/api/router.ts';
-import { createLogger } from '../../../src/main/platform/log.ts';
+import { terminalHandlers } from '../../../src/main/api/handlers.ts';
 import type { TerminalServices } from '../../../src/main/ports/terminals.ts';
-import { createClient } from '../../../src/renderer/api/client.ts';
 import type { TerminalItem } from '../../../src/shared/contract/terminals.ts';
-import { STREAM_CREDIT, wirePair } from '../../../src/shared/contract/wire.ts';
+import { STREAM_CREDIT } from '../../../src/shared/contract/wire.ts';
 import { sendingIdSchema, terminalIdSchema } from '../../../src/shared/model/ids.ts';
 import { noTerminals } from '../../support/face/no-terminals.ts';
-import { scriptedApp } from '../../support/face/scripted-app.ts';
+import { scriptedClient } from '../../support/face/scripted-client.ts';
 
 function client(terminals: Partial<TerminalServices>) {
-  const log = createLogger({ sink: () => undefined, redact: (text) => text });
-  const [face, main] = wirePair();
-  const { services } = scriptedApp({ pace: 1 });
-  serveWire(main, { services: { ...services, terminals: { ...noTerminals, ...terminals } }, log });
-  return createClient(face);
+  return scriptedClient(terminalHandlers({ ...noTerminals, ...terminals }));
 }
 
 const id = terminalIdSchema.parse('terminal-1');

@@ -1,57 +1,56 @@
 import { describe, expect, it } from 'vitest';
-import { serveWire } from '../../../src/main/api/router.ts';
-import type { AppServices } from '../../../src/main/api/services.ts';
-import { createApp } from '../../../src/main/app.ts';
-import { rootContext } from '../../../src/main/platform/call-context.ts';
+import { followSaves } from '../../../src/main/api/handlers.ts';
 import { createListeners } from '../../../src/main/platform/listeners.ts';
-import { createLogger } from '../../../src/main/platform/log.ts';
-import { createClient } from '../../../src/renderer/api/client.ts';
-import { type TopologyDraft, topologyDraftSchema } from '../../../src/shared/contract/topology.ts';
-import { wirePair } from '../../../src/shared/contract/wire.ts';
+import type { TopologyDraft } from '../../../src/shared/contract/topology.ts';
 import { nodeIdSchema } from '../../../src/shared/model/ids.ts';
 import type { Template } from '../../../src/shared/model/template.ts';
-import { testDirectory } from '../../support/database.ts';
-import { scriptedApp } from '../../support/face/scripted-app.ts';
+import { scriptedClient } from '../../support/face/scripted-client.ts';
 
-function client(services: Partial<AppServices>) {
-  const log = createLogger({ sink: () => undefined, redact: (text) => text });
-  const [face, main] = wirePair();
-  serveWire(main, { services: { ...scriptedApp({ pace: 1 }).services, ...services }, log });
-  return createClient(face);
-}
-
-const nowhere = { role: null, isInitial: false };
-const change = { nodeId: 'node-1', was: nowhere, wanted: { role: 'server', isInitial: true } } as const;
+const change = { nodeId: 'node-1', wanted: { role: 'server', isInitial: true } } as const;
 
 describe('a topology over the wire', () => {
   it('is saved as it was drawn', async () => {
     const drafts: TopologyDraft[] = [];
-    const face = client({ saveTopology: async (_ctx, draft) => void drafts.push(draft) });
-    const draft = { clusterId: 'cluster-1', changes: [change] };
-    expect(await face.call('topology.save', draft)).toEqual({});
+    const face = scriptedClient({
+      'topology.save': ({ input }) => {
+        drafts.push(input);
+        return { revision: 2 };
+      },
+    });
+    const draft = { clusterId: 'cluster-1', revision: 1, changes: [change] };
+    expect(await face.call('topology.save', draft)).toEqual({ revision: 2 });
     expect(drafts).toEqual([draft]);
   });
 
   it.each([
-    ['no change', { clusterId: 'cluster-1', changes: [] }],
+    ['no change', { clusterId: 'cluster-1', revision: 1, changes: [] }],
     [
       'a role that is none',
-      { clusterId: 'c', changes: [{ ...change, wanted: { role: 'king', isInitial: true } }] },
+      { clusterId: 'c', revision: 1, changes: [{ ...change, wanted: { role: 'king', isInitial: true } }] },
     ],
-    ['a change without its past', { clusterId: 'c', changes: [{ nodeId: 'n', wanted: nowhere }] }],
-    ['changes without end', { clusterId: 'c', changes: Array.from({ length: 5001 }, () => change) }],
+    ['no revision', { clusterId: 'c', changes: [change] }],
+    [
+      'changes without end',
+      { clusterId: 'c', revision: 1, changes: Array.from({ length: 5001 }, () => change) },
+    ],
   ])('is refused with %s', async (_what, draft) => {
-    const face = client({ saveTopology: () => Promise.reject(new Error('reached')) });
+    const face = scriptedClient({ 'topology.save': () => Promise.reject(new Error('reached')) });
     // What a face of another version may send.
     await expect(face.call('topology.save', draft as never)).rejects.toMatchObject({ code: 'bad-input' });
   });
 
   it('has shapes that are kept and dropped', async () => {
     const kept: Template[] = [];
-    const face = client({
-      templates: () => kept,
-      keepTemplate: (template) => void kept.push(template),
-      dropTemplate: (name) => void kept.splice(0, name === 'mast' ? 1 : 0),
+    const face = scriptedClient({
+      'topology.templates': () => ({ templates: kept }),
+      'topology.keepTemplate': ({ input }) => {
+        kept.push(input);
+        return {};
+      },
+      'topology.dropTemplate': ({ input }) => {
+        kept.splice(0, input.name === 'mast' ? 1 : 0);
+        return {};
+      },
     });
     const mast = { name: 'mast', servers: 3, agents: null };
     await face.call('topology.keepTemplate', mast);
@@ -68,7 +67,7 @@ describe('a topology over the wire', () => {
   });
 
   it('tells of one host what the fleet does not, and nothing of one that is not there', async () => {
-    const face = client({});
+    const face = scriptedClient({});
     const nodeId = nodeIdSchema.parse('node-km7-a1');
     expect(await face.call('topology.host', { nodeId })).toMatchObject({ variables: {}, findings: [] });
     const stranger = nodeIdSchema.parse('nobody');
@@ -78,8 +77,8 @@ describe('a topology over the wire', () => {
   });
 
   it('comes back as a site file', async () => {
-    const face = client({
-      siteFile: async (_ctx, siteId) => ({ fileName: `${siteId}.yaml`, text: 'muster: 1\n' }),
+    const face = scriptedClient({
+      'topology.siteFile': ({ input: { siteId } }) => ({ fileName: `${siteId}.yaml`, text: 'muster: 1\n' }),
     });
     expect(await face.call('topology.siteFile', { siteId: 'mill' })).toEqual({
       fileName: 'mill.yaml',
@@ -90,7 +89,7 @@ describe('a topology over the wire', () => {
   it('says when something was recorded, for as long as somebody listens', async () => {
     const recorded = createListeners<string>();
     let listening = 0;
-    const onDidRecord = (listener: (at: string) => void) => {
+    const add = (listener: (at: string) => void) => {
       listening += 1;
       const stop = recorded.add(listener);
       return () => {
@@ -100,11 +99,9 @@ describe('a topology over the wire', () => {
     };
     const heard: string[] = [];
     const turn = () => new Promise((resolve) => setTimeout(resolve, 5));
-    const open = client({ onDidRecord }).stream(
-      'topology.recorded',
-      {},
-      { onItem: ({ at }) => void heard.push(at), onEnd: () => undefined },
-    );
+    const open = scriptedClient({
+      'topology.recorded': ({ ctx }) => followSaves({ add }, ctx.signal),
+    }).stream('topology.recorded', {}, { onItem: ({ at }) => void heard.push(at), onEnd: () => undefined });
     await turn();
     recorded.tell('2026-03-01T08:00:00.000Z');
     await turn();
@@ -113,30 +110,5 @@ describe('a topology over the wire', () => {
     open.close();
     await turn();
     expect(listening).toBe(0);
-  });
-
-  it('says so of a draft that was refused too, since whoever drew it may look at an older record', async () => {
-    const home = testDirectory();
-    const app = await createApp({
-      home: home.path,
-      readOnly: false,
-      prompt: null,
-      decider: { confirm: () => Promise.resolve(false) },
-      logSink: () => undefined,
-    });
-    try {
-      let told = 0;
-      app.services.onDidRecord(() => {
-        told += 1;
-      });
-      const draft = topologyDraftSchema.parse({ clusterId: 'cluster-gone', changes: [change] });
-      await expect(app.services.saveTopology(rootContext(), draft)).rejects.toMatchObject({
-        code: 'not-found',
-      });
-      expect(told).toBe(1);
-    } finally {
-      await app.close();
-      home.dispose();
-    }
   });
 });

@@ -97,7 +97,7 @@ it('opens a backup on another computer with the passphrase alone', async () => {
   renameSync(backup, join(home, 'muster.db'));
   const app = await openApp();
   try {
-    app.services.vaultKey.unlock(PASSPHRASE);
+    app.vaultKey.unlock(PASSPHRASE);
     expect(app.deps.vault.open({ kind: 'credential-sudo', id: 'credential-ops' })).toBe('sudo password');
   } finally {
     await app.close();

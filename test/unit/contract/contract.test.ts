@@ -1,21 +1,15 @@
 import { describe, expect, it } from 'vitest';
-import { handlers } from '../../../src/main/api/handlers/index.ts';
 import { contract, type EntryName, isEntryName } from '../../../src/shared/contract/contract.ts';
 import { fleetClusterSchema, fleetNodeSchema } from '../../../src/shared/contract/fleet.ts';
 import { runSnapshotSchema } from '../../../src/shared/contract/runs.ts';
 import { clientMessageSchema, serverMessageSchema, wirePair } from '../../../src/shared/contract/wire.ts';
 
 describe('contract', () => {
-  it.each(Object.keys(contract))('%s has a schema each way and a handler', (name) => {
+  it.each(Object.keys(contract))('%s has a schema each way', (name) => {
     expect(isEntryName(name)).toBe(true);
     const entry = contract[name as EntryName];
     expect(entry.input.safeParse(undefined).success).toBe(false);
-    expect(typeof handlers[name as EntryName]).toBe('function');
     expect('item' in entry || 'output' in entry).toBe(true);
-  });
-
-  it('has no handler beside its entries', () => {
-    expect(Object.keys(handlers).sort()).toEqual(Object.keys(contract).sort());
   });
 
   it('does not take an inherited name for an entry', () => {

@@ -162,7 +162,7 @@ describe('the keys of the screen', () => {
 });
 
 describe('the hosts of a place', () => {
-  const place = placeOf(fleetSnapshot(scriptedApp({ pace: 1_000_000 }).services, null), 'cluster-km7');
+  const place = placeOf(fleetSnapshot(scriptedApp({ pace: 1_000_000 }).sources, null), 'cluster-km7');
 
   it('are found by parts of their names', () => {
     if (place === null) throw new Error('There is no such cluster.');

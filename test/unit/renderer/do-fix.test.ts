@@ -9,7 +9,7 @@ const km7 = clusterIdSchema.parse('cluster-km7');
 
 describe('mending what speaks against a run', () => {
   it('compares keys of hosts of that cluster, and first of the jump hosts on the way', () => {
-    const known = fleetSnapshot(scriptedApp({ pace: 1 }).services, null);
+    const known = fleetSnapshot(scriptedApp({ pace: 1 }).sources, null);
     const gate = known.nodes.find(({ hostname }) => hostname === 'km7-h7')?.id ?? null;
     const nodes = known.nodes.map((node) =>
       node.hostname === 'km7-s2' ? { ...node, jumpHostId: gate } : { ...node, jumpHostId: null },

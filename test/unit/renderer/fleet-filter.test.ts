@@ -10,7 +10,7 @@ import type { FleetNode, FleetSnapshot } from '../../../src/shared/contract/flee
 import { scriptedApp } from '../../support/face/scripted-app.ts';
 import { endedRun } from './samples.ts';
 
-const fresh = () => fleetSnapshot(scriptedApp({ pace: 1 }).services, null);
+const fresh = () => fleetSnapshot(scriptedApp({ pace: 1 }).sources, null);
 
 function changed(fleet: FleetSnapshot, hostname: string, part: Partial<FleetNode>): FleetSnapshot {
   const nodes = fleet.nodes.map((node) => (node.hostname === hostname ? { ...node, ...part } : node));

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { fleetSnapshot } from '../../../src/main/api/fleet-snapshot.ts';
-import { applyFleetEvents } from '../../../src/renderer/stores/projections/fleet-projection.ts';
+import { applyFleetEvents } from '../../../src/renderer/stores/projections/fleet-store.ts';
 import { runIdSchema } from '../../../src/shared/model/ids.ts';
 import { scriptedApp } from '../../support/face/scripted-app.ts';
 import { endedRun, eventsOf, stepBody } from './samples.ts';
@@ -25,9 +25,9 @@ describe('fleet projection', () => {
   );
 
   it('asks for a new snapshot when an unknown run speaks', () => {
-    const { services } = scriptedApp({ pace: 1 });
+    const { sources } = scriptedApp({ pace: 1 });
     const events = eventsOf(runIdSchema.parse('run-new'), [{ type: 'run', status: 'running', error: null }]);
-    expect(applyFleetEvents(fleetSnapshot(services, null), events)).toBeNull();
+    expect(applyFleetEvents(fleetSnapshot(sources, null), events)).toBeNull();
   });
 
   it('passes over what the snapshot already holds', async () => {
@@ -38,7 +38,7 @@ describe('fleet projection', () => {
   it('keeps a step only while it has something to say', () => {
     const app = scriptedApp({ pace: 1_000_000 });
     const runId = app.start();
-    const fleet = fleetSnapshot(app.services, null);
+    const fleet = fleetSnapshot(app.sources, null);
     const from = (fleet.runs[0]?.lastSequence ?? 0) + 1;
     const events = eventsOf(
       runId,
@@ -60,7 +60,7 @@ describe('fleet projection', () => {
   ] as const)('has the same to say of a step that is %s as the snapshot of the app', (status, told) => {
     const app = scriptedApp({ pace: 1_000_000 });
     const runId = app.start();
-    const before = fleetSnapshot(app.services, null);
+    const before = fleetSnapshot(app.sources, null);
     const bodies = [
       { type: 'run', status: 'rolling-back', error: null } as const,
       stepBody('connect', 'km7-a1', status),
@@ -70,7 +70,7 @@ describe('fleet projection', () => {
     const speaks = (fleet: typeof before | null) =>
       fleet?.runs[0]?.steps.some(({ stepId }) => stepId === 'connect/km7-a1');
     expect(speaks(applyFleetEvents(before, events))).toBe(told);
-    expect(speaks(fleetSnapshot(app.services, null))).toBe(told);
+    expect(speaks(fleetSnapshot(app.sources, null))).toBe(told);
     expect(applyFleetEvents(before, events)?.runs[0]?.run.finishedAt).toBeNull();
   });
 });

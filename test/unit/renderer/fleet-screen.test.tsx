@@ -21,7 +21,7 @@ import { clusterIdSchema, nodeIdSchema } from '../../../src/shared/model/ids.ts'
 import { scriptedApp } from '../../support/face/scripted-app.ts';
 import { endedRun } from './samples.ts';
 
-const fresh = () => fleetSnapshot(scriptedApp({ pace: 1 }).services, null);
+const fresh = () => fleetSnapshot(scriptedApp({ pace: 1 }).sources, null);
 
 describe('fleet rows', () => {
   it('sort nodes by role, the initial server leading, and keep hosts without a cluster apart', () => {
@@ -182,7 +182,7 @@ describe('fleet screen', () => {
   });
 
   it('says on an empty sheet what would be there and how to get it', () => {
-    const empty = fleetSnapshot(scriptedApp({ pace: 1, empty: true }).services, null);
+    const empty = fleetSnapshot(scriptedApp({ pace: 1, empty: true }).sources, null);
     const html = draw(freshlyKnown(empty, empty.takenAt, Date.now()));
     expect(html).toContain('An empty sheet');
     expect(html).toContain('Choose a file…');

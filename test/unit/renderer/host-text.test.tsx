@@ -94,7 +94,7 @@ function files(): string {
 }
 
 function square(): string {
-  const fleet = fleetSnapshot(scriptedApp({ pace: 1 }).services, null);
+  const fleet = fleetSnapshot(scriptedApp({ pace: 1 }).sources, null);
   const broken = { status: 'failed', installationError: NASTY } as const;
   const nodes = fleet.nodes.map((node) => (node.role === 'agent' ? { ...node, ...broken } : node));
   const sheet = sheetOf({ ...fleet, nodes }, clusterIdSchema.parse('cluster-km7'), nothingDrawn);
@@ -104,7 +104,7 @@ function square(): string {
 }
 
 function facts(): string {
-  const fleet = fleetSnapshot(scriptedApp({ pace: 1 }).services, null);
+  const fleet = fleetSnapshot(scriptedApp({ pace: 1 }).sources, null);
   const sheet = sheetOf(fleet, clusterIdSchema.parse('cluster-km7'), nothingDrawn);
   const seen = sampleFacts();
   const details = {
@@ -179,7 +179,7 @@ describe('what a host has written', () => {
               point: null,
               uninstalls: [NASTY],
               changes: [{ name: 'site-file', what: NASTY, details: [NASTY] }],
-              seen: '',
+              revision: 1,
             }}
             error={null}
             starting={false}

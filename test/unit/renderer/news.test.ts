@@ -11,7 +11,7 @@ const runId = runIdSchema.parse('run-1');
 
 const app = scriptedApp({ pace: 1_000_000 });
 app.start();
-const known = fleetSnapshot(app.services, null);
+const known = fleetSnapshot(app.sources, null);
 
 function fleet(status: RunStatus | null, name = 'km7'): FleetSnapshot {
   const [run] = known.runs;

@@ -22,7 +22,7 @@ function draw(props: Partial<ComponentProps<typeof PlanScreen>>): string {
       operation="install"
       onOperation={noop}
       plan={planFor('install')}
-      seen="s"
+      planKey="s"
       error={null}
       spans={null}
       votes={[]}

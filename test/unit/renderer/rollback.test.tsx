@@ -70,7 +70,10 @@ describe('a way back', () => {
 describe('the dialog', () => {
   async function preview(limit: 'all' | 'only-failed') {
     const { app, run } = await endedRun('fails');
-    return app.services.planRollback(rootContext(), run.run.id, { kind: limit });
+    return app.handlers['runs.rollbackPlan']({
+      ctx: rootContext(),
+      input: { runId: run.run.id, limit: { kind: limit } },
+    });
   }
 
   const draw = (given: Partial<Parameters<typeof RollbackDialog>[0]>) =>

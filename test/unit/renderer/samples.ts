@@ -14,7 +14,7 @@ import { scriptedApp } from '../../support/face/scripted-app.ts';
 /** A run that has just begun, and whose events a test writes itself. */
 export function freshRun(): RunSnapshot {
   const app = scriptedApp({ pace: 1_000_000 });
-  const snapshot = runSnapshot(app.services, app.start());
+  const snapshot = runSnapshot(app.sources, app.start());
   const steps = snapshot.steps.map((step) => ({
     ...step,
     status: 'pending' as const,
@@ -29,15 +29,15 @@ export function freshRun(): RunSnapshot {
 export async function endedRun(script: Script) {
   const app = scriptedApp({ pace: 1, script });
   const before = app.start();
-  const fresh = { run: runSnapshot(app.services, before), fleet: fleetSnapshot(app.services, null) };
+  const fresh = { run: runSnapshot(app.sources, before), fleet: fleetSnapshot(app.sources, null) };
   await new Promise<void>((resolve) => {
     app.journal.onDidAppend((events) => {
       if (events.some(({ body }) => body.type === 'run' && body.status !== 'running')) resolve();
     });
   });
   const events = app.journal.events(before, 0, 100_000);
-  const run = runSnapshot(app.services, before);
-  return { app, fresh, events, run, fleet: fleetSnapshot(app.services, null) };
+  const run = runSnapshot(app.sources, before);
+  return { app, fresh, events, run, fleet: fleetSnapshot(app.sources, null) };
 }
 
 /** Lays events over a view as the app would send them together. */

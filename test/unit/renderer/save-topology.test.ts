@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { createStore } from 'zustand/vanilla';
 import { fleetSnapshot } from '../../../src/main/api/fleet-snapshot.ts';
 import type { Client } from '../../../src/renderer/api/client.ts';
-import { saveTopology } from '../../../src/renderer/app/save-topology.ts';
+import { saveTopology } from '../../../src/renderer/app/topology-page.tsx';
 import { drawPlaces, drawSettings } from '../../../src/renderer/features/topology/editing.ts';
 import { sheetOf } from '../../../src/renderer/features/topology/sheet.ts';
 import { freshlyKnown, type Live } from '../../../src/renderer/stores/projections/live.ts';
@@ -17,7 +17,7 @@ const moved = nodeIdSchema.parse('node-km7-a1');
 
 /** A window in which an agent is drawn as a spare host, with a label, and that saves it. */
 function saving() {
-  const before = fleetSnapshot(scriptedApp({ pace: 1 }).services, null);
+  const before = fleetSnapshot(scriptedApp({ pace: 1 }).sources, null);
   const fleet = createStore<Live<FleetSnapshot>>(() => freshlyKnown(before, before.takenAt, 0));
   const store = createTopologyStore({ read: () => null, write: () => undefined });
   const sheet = sheetOf(before, clusterId, store.getState());
@@ -25,7 +25,7 @@ function saving() {
   if (sheet === null || there === undefined) throw new Error('no such cluster');
   drawPlaces(store, movedTo(sheet.hosts, new Set([moved]), null));
   drawSettings(store, new Map([[moved, { there, edit: { labels: { rack: '9' } } }]]));
-  const client = { call: () => Promise.resolve({}) } as unknown as Client;
+  const client = { call: () => Promise.resolve({ revision: 2 }) } as unknown as Client;
   const done = vi.fn();
   void saveTopology({
     clusterId,
@@ -33,10 +33,11 @@ function saving() {
     fleet,
     store,
   }).then(done);
-  const know = (changes: Partial<FleetNode>) =>
+  const know = (changes: Partial<FleetNode>, revision = 2) =>
     fleet.setState({
       known: {
         ...before,
+        sites: before.sites.map((site) => ({ ...site, revision })),
         nodes: before.nodes.map((node) => (node.id === moved ? { ...node, ...changes } : node)),
       },
     });
@@ -52,9 +53,9 @@ describe('a topology that is saved', () => {
   it('is a draft until the window knows it as recorded, whatever else it is told before', async () => {
     const { store, done, know } = saving();
     await vi.advanceTimersByTimeAsync(10);
-    know({});
+    know({}, 1);
     await vi.advanceTimersByTimeAsync(10);
-    know({ ...asSaved, labels: {} });
+    know({ ...asSaved, labels: {} }, 1);
     await vi.advanceTimersByTimeAsync(10);
     expect(done).not.toHaveBeenCalled();
     expect(store.getState().saving).toBe(true);
@@ -84,10 +85,16 @@ describe('a topology that is saved', () => {
     expect(edits.get(moved)?.wanted.labels).toEqual(there.labels);
   });
 
+  it('stops waiting when no new snapshot arrives', async () => {
+    const { done } = saving();
+    await vi.advanceTimersByTimeAsync(60_000);
+    expect(done).toHaveBeenCalledWith(true);
+  });
+
   it('leaves no wish behind where another window has saved over it by then', async () => {
     const { store, done, know } = saving();
-    know({ labels: { rack: '3' } });
-    await vi.advanceTimersByTimeAsync(60_000);
+    know({ labels: { rack: '3' } }, 3);
+    await vi.advanceTimersByTimeAsync(10);
     expect(done).toHaveBeenCalledWith(true);
     expect(store.getState()).toMatchObject({ wishes: new Map(), edits: new Map() });
   });

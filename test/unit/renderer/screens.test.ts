@@ -12,7 +12,7 @@ const cam = clusterIdSchema.parse('cluster-km7-cam');
 describe('the way to the run', () => {
   const app = scriptedApp({ pace: 1_000_000 });
   const runId = app.start();
-  const fleet = fleetSnapshot(app.services, null);
+  const fleet = fleetSnapshot(app.sources, null);
   const runFrom = (route: Route) =>
     screensOf({ route, fleet, chosen: null, shownRun: null }).find(({ number }) => number === 4);
 

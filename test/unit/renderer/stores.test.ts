@@ -1,4 +1,6 @@
 import { describe, expect, it, vi } from 'vitest';
+import type { ReadJournal } from '../../../src/main/api/fleet-snapshot.ts';
+import { readHandlers } from '../../../src/main/api/handlers.ts';
 import { serveWire } from '../../../src/main/api/router.ts';
 import { silentLogger } from '../../../src/main/platform/log.ts';
 import { createConnection } from '../../../src/renderer/api/connection.ts';
@@ -12,14 +14,15 @@ import type { RunEventBody } from '../../../src/shared/model/event.ts';
 import { scriptedApp } from '../../support/face/scripted-app.ts';
 
 /** A window joined to a scripted app by a wire that a test can cut. */
-function windowOn(app: ReturnType<typeof scriptedApp>) {
+function windowOn(app: ReturnType<typeof scriptedApp>, journal: ReadJournal = app.journal) {
+  const handlers = { ...app.handlers, ...readHandlers({ ...app.sources, journal }) };
   const wires: { readonly face: Wire; readonly main: Wire }[] = [];
   let refuse: Error | null = null;
   const connection = createConnection({
     openWire: async () => {
       if (refuse !== null) throw refuse;
       const [face, main] = wirePair();
-      serveWire(main, { services: app.services, log: silentLogger });
+      serveWire(main, { handlers, log: silentLogger });
       wires.push({ face, main });
       return face;
     },
@@ -140,9 +143,9 @@ function failingOnce<A extends unknown[], R>(real: (...args: A) => R): (...args:
 describe('a snapshot that could not be given', () => {
   it('is asked for again, of the fleet', async () => {
     const app = scriptedApp({ pace: 1 });
-    const { journal } = app.services;
+    const { journal } = app;
     const failing = { ...journal, currentRun: failingOnce(journal.currentRun) };
-    const { connection } = windowOn({ ...app, services: { ...app.services, journal: failing } });
+    const { connection } = windowOn(app, failing);
     const fleet = createFleetStore(connection, () => Date.now(), soon);
     await until(() => fleet.getState().known !== null);
     expect(fleet.getState()).toMatchObject({ connected: true, error: null });
@@ -151,9 +154,9 @@ describe('a snapshot that could not be given', () => {
   it('is asked for again, of a run', async () => {
     const app = scriptedApp({ pace: 1_000_000 });
     const runId = app.start();
-    const { journal } = app.services;
+    const { journal } = app;
     const failing = { ...journal, run: failingOnce(journal.run) };
-    const { connection } = windowOn({ ...app, services: { ...app.services, journal: failing } });
+    const { connection } = windowOn(app, failing);
     const followed = followRun(connection, runId, () => Date.now(), soon);
     await until(() => followed.store.getState().known !== null);
     expect(followed.store.getState()).toMatchObject({ connected: true, error: null });
@@ -184,9 +187,9 @@ describe('run store', () => {
     const app = scriptedApp({ pace: 1_000_000 });
     const runId = app.start();
     let torn = true;
-    const events = app.services.journal.events;
+    const events = app.journal.events;
     const journal = {
-      ...app.services.journal,
+      ...app.journal,
       events: (...args: Parameters<typeof events>) => {
         const real = events(...args);
         if (!torn || real.length < 3) return real;
@@ -194,7 +197,7 @@ describe('run store', () => {
         return real.toSpliced(0, 1);
       },
     };
-    const { connection } = windowOn({ ...app, services: { ...app.services, journal } });
+    const { connection } = windowOn(app, journal);
     const followed = followRun(connection, runId, () => Date.now(), soon);
     await until(() => followed.store.getState().known !== null);
     const found = (name: string): RunEventBody => ({
@@ -219,8 +222,8 @@ describe('run store', () => {
   it('asks again where the app ended its stream with an error', async () => {
     const app = scriptedApp({ pace: 1_000_000 });
     const runId = app.start();
-    const journal = { ...app.services.journal, events: failingOnce(app.services.journal.events) };
-    const { connection } = windowOn({ ...app, services: { ...app.services, journal } });
+    const journal = { ...app.journal, events: failingOnce(app.journal.events) };
+    const { connection } = windowOn(app, journal);
     const followed = followRun(connection, runId, () => Date.now(), soon);
     const errors: (string | undefined)[] = [];
     followed.store.subscribe(({ error }) => errors.push(error?.code));

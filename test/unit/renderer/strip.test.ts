@@ -10,7 +10,7 @@ import { scriptedApp } from '../../support/face/scripted-app.ts';
 const km7 = clusterIdSchema.parse('cluster-km7');
 const cam = clusterIdSchema.parse('cluster-km7-cam');
 const app = scriptedApp({ pace: 1_000_000 });
-const fleet = fleetSnapshot(app.services, null);
+const fleet = fleetSnapshot(app.sources, null);
 
 const withStatus = (statuses: Readonly<Record<string, NodeStatus>>): FleetSnapshot => ({
   ...fleet,
@@ -95,7 +95,7 @@ describe('the strip', () => {
     expect(cells(two, { clusterId: null }).Voters).toEqual(['1, may lose 0 (recorded)', null]);
     expect(cells(two, { clusterId: cam }).Voters).toEqual(['1, may lose 0 (recorded)', null]);
     const runId = app.start();
-    expect(cells(fleetSnapshot(app.services, null)).Lock).toEqual([`held by ${runId}`, 'running']);
+    expect(cells(fleetSnapshot(app.sources, null)).Lock).toEqual([`held by ${runId}`, 'running']);
   });
 
   it('keeps an installed cluster that has lost all its voters, and leaves out one that has none yet', () => {
@@ -107,7 +107,7 @@ describe('the strip', () => {
 
   it('says which servers a run saw voting, and when; what is recorded counts only where none has looked', () => {
     const three = withStatus({ 'km7-s1': 'active', 'km7-s2': 'active', 'km7-s3': 'active' });
-    const [run] = fleetSnapshot(app.services, km7).runs;
+    const [run] = fleetSnapshot(app.sources, km7).runs;
     if (run === undefined) throw new Error('no run');
     const at = new Date(2026, 10, 19, 14, 3).toISOString();
     const nodeIds = three.nodes.filter(({ hostname }) => /s[12]$/.test(hostname)).map(({ id }) => id);

@@ -18,7 +18,7 @@ import { scriptedApp } from '../../support/face/scripted-app.ts';
 
 /** A sheet with so many agents more, each changed as wanted. */
 function sheetWith(count: number, change: (index: number) => Partial<FleetNode>): Sheet {
-  const fleet = fleetSnapshot(scriptedApp({ pace: 1 }).services, null);
+  const fleet = fleetSnapshot(scriptedApp({ pace: 1 }).sources, null);
   const model = fleet.nodes.find(({ role }) => role === 'agent');
   if (model === undefined) throw new Error('no agent');
   const agents = Array.from({ length: count }, (_, index) => ({

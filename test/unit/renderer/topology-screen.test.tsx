@@ -48,7 +48,7 @@ const planButton = /<button type="button" class="btn primary"( disabled="")?>Rev
 
 describe('the topology screen', () => {
   it('offers the plan of what is recorded', () => {
-    const html = drawn(known(fleetSnapshot(scriptedApp({ pace: 1000 }).services, null)));
+    const html = drawn(known(fleetSnapshot(scriptedApp({ pace: 1000 }).sources, null)));
     expect(html).toContain('Topology of km7');
     expect(planButton.exec(html)?.[1]).toBeUndefined();
     expect(html).toMatch(planButton);
@@ -60,13 +60,13 @@ describe('the topology screen', () => {
   ])('offers none %s, and says why', (_what, cluster, why) => {
     const app = scriptedApp({ pace: 1000 });
     app.start();
-    const html = drawn(known(fleetSnapshot(app.services, null)), cluster);
+    const html = drawn(known(fleetSnapshot(app.sources, null)), cluster);
     expect(html).toContain(why);
     expect(planButton.exec(html)?.[1]).toBe(' disabled=""');
   });
 
   it('says how many servers vote now, where they are not as many as are recorded', () => {
-    const fleet = fleetSnapshot(scriptedApp({ pace: 1000 }).services, null);
+    const fleet = fleetSnapshot(scriptedApp({ pace: 1000 }).sources, null);
     const rows = (html: string) =>
       [...html.matchAll(/<tr class="votes-(\w+)">.*?<td>(\d+)/g)].map(([, row, n]) => `${row} ${n}`);
     expect(rows(drawn(known(fleet)))).toEqual(['now 0', 'recorded 3']);
@@ -75,7 +75,7 @@ describe('the topology screen', () => {
   });
 
   it('hides nothing of what a host says of itself', () => {
-    const fleet = fleetSnapshot(scriptedApp({ pace: 1000 }).services, null);
+    const fleet = fleetSnapshot(scriptedApp({ pace: 1000 }).sources, null);
     const [host] = sheetOf(fleet, clusterIdSchema.parse('cluster-km7'), nothingDrawn)?.hosts ?? [];
     if (host?.node.facts == null) throw new Error('the first host was not seen');
     const node = { ...host.node, facts: { ...host.node.facts, architecture: 'arm\u202e64' } };
@@ -85,7 +85,7 @@ describe('the topology screen', () => {
   });
 
   it('keeps no site file while something is drawn that the file would not have', () => {
-    const fleet = fleetSnapshot(scriptedApp({ pace: 1000 }).services, null);
+    const fleet = fleetSnapshot(scriptedApp({ pace: 1000 }).sources, null);
     const button = /<button[^>]*>Save site file/;
     expect(button.exec(drawn(known(fleet)))?.[0]).not.toContain('disabled');
     const agent = fleet.nodes.find(({ role }) => role === 'agent');
@@ -98,7 +98,7 @@ describe('the topology screen', () => {
   });
 
   it('draws the rows of a long tray as high as it counts them, higher for fingers', () => {
-    const fleet = fleetSnapshot(scriptedApp({ pace: 1000 }).services, null);
+    const fleet = fleetSnapshot(scriptedApp({ pace: 1000 }).sources, null);
     const [model] = fleet.nodes;
     if (model === undefined) throw new Error('no hosts');
     const spare = Array.from({ length: 120 }, (_, n) => ({
@@ -121,7 +121,7 @@ describe('the topology screen', () => {
 
   it('says that a cluster is not known only once it knows', () => {
     expect(drawn(nothingKnown())).not.toContain('not recorded here');
-    const fleet = fleetSnapshot(scriptedApp({ pace: 1000 }).services, null);
+    const fleet = fleetSnapshot(scriptedApp({ pace: 1000 }).sources, null);
     expect(drawn(known(fleet), 'gone')).toContain('This cluster is not recorded here.');
   });
 });

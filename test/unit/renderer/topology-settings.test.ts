@@ -31,7 +31,7 @@ import { scriptedApp } from '../../support/face/scripted-app.ts';
 
 const km7 = clusterIdSchema.parse('cluster-km7');
 const id = (hostname: string) => nodeIdSchema.parse(`node-${hostname}`);
-const fleet = () => fleetSnapshot(scriptedApp({ pace: 1 }).services, null);
+const fleet = () => fleetSnapshot(scriptedApp({ pace: 1 }).sources, null);
 const draft = () => createTopologyStore({ read: () => null, write: () => undefined });
 
 function drawn(store: TopologyStore, known: FleetSnapshot = fleet()): Sheet {
@@ -55,7 +55,7 @@ const changed = (known: FleetSnapshot, hostname: string, changes: Partial<FleetN
 });
 
 describe('settings that are drawn', () => {
-  it('are seen in the host, are one change and one step, and are sent with what they were', () => {
+  it('are seen in the host, are one change and one step, and are sent without unchanged settings', () => {
     const store = draft();
     set(store, 'km7-a1', { labels: { rack: '7' }, sshPort: 22 });
     const sheet = drawn(store);
@@ -66,12 +66,23 @@ describe('settings that are drawn', () => {
     expect(draftOf(sheet).hosts).toEqual([
       {
         nodeId: id('km7-a1'),
-        was: { labels: nodeIn(fleet(), 'km7-a1').labels },
         wanted: { labels: { rack: '7' } },
       },
     ]);
     undo(store);
     expect(changesOf(drawn(store)).sets).toBe(0);
+  });
+
+  it('are sent with the previous variables, which the fleet does not include', () => {
+    const store = draft();
+    const [previousVariables, variables] = [{ debug: false }, { debug: true }];
+    drawSettings(
+      store,
+      new Map([[id('km7-a1'), { there: { variables: previousVariables }, edit: { variables } }]]),
+    );
+    expect(draftOf(drawn(store)).hosts).toEqual([
+      { nodeId: id('km7-a1'), wanted: { variables }, previousVariables },
+    ]);
   });
 
   it('are none once they say what is recorded', () => {
@@ -103,10 +114,10 @@ describe('a draft that is older than what is recorded', () => {
     const newer = changed(fleet(), 'km7-h4', { clusterId: km7, role: 'server' });
     const sheet = drawn(store, newer);
     expect(overtaken(sheet, store.getState().was).map(({ node }) => node.hostname)).toEqual(['km7-h4']);
-    expect(draftOf(sheet, store.getState().was).changes[0]?.was.role).toBeNull();
+    expect(store.getState().was.get(id('km7-h4'))?.role).toBeNull();
     store.setState(laidOverAgain(sheet, store.getState()));
     expect(overtaken(drawn(store, newer), store.getState().was)).toEqual([]);
-    expect(draftOf(drawn(store, newer), store.getState().was).changes[0]?.was.role).toBe('server');
+    expect(store.getState().was.get(id('km7-h4'))?.role).toBe('server');
   });
 
   it('says whose settings are others by now', () => {
@@ -116,10 +127,17 @@ describe('a draft that is older than what is recorded', () => {
     expect(overtaken(drawn(store, newer), store.getState().was)).toHaveLength(1);
     store.setState(laidOverAgain(drawn(store, newer), store.getState()));
     expect(overtaken(drawn(store, newer), store.getState().was)).toEqual([]);
-    expect(draftOf(drawn(store, newer)).hosts?.[0]).toMatchObject({
+    expect(drawn(store, newer).edits.get(id('km7-a1'))).toMatchObject({
       was: { labels: { rack: '3' } },
       wanted: { labels: { rack: '7' } },
     });
+  });
+
+  it('is sent with the latest revision when other hosts were saved', () => {
+    const store = draft();
+    set(store, 'km7-a1', { labels: { rack: '7' } });
+    const newer = { ...fleet(), sites: fleet().sites.map((site) => ({ ...site, revision: 5 })) };
+    expect(draftOf(drawn(store, newer)).revision).toBe(5);
   });
 
   it('is not one because something else was recorded', () => {

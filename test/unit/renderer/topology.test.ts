@@ -32,7 +32,7 @@ import { scriptedApp } from '../../support/face/scripted-app.ts';
 
 const km7 = clusterIdSchema.parse('cluster-km7');
 const id = (hostname: string) => nodeIdSchema.parse(`node-${hostname}`);
-const fleet = () => fleetSnapshot(scriptedApp({ pace: 1 }).services, null);
+const fleet = () => fleetSnapshot(scriptedApp({ pace: 1 }).sources, null);
 const nothingKept = { read: () => null, write: () => undefined };
 
 function drawn(store: TopologyStore, known: FleetSnapshot = fleet()): Sheet {
@@ -104,26 +104,24 @@ describe('a sheet', () => {
 });
 
 describe('editing', () => {
-  it('sends what changes, with where it was', () => {
+  it('sends the changes with the revision of the site', () => {
     const store = createTopologyStore(nothingKept);
     move(store, 'agent', 'km7-h4');
     makeInitial(store, drawn(store), id('km7-s2'));
     expect(draftOf(drawn(store))).toEqual({
       clusterId: km7,
+      revision: 1,
       changes: [
         {
           nodeId: id('km7-h4'),
-          was: { role: null, isInitial: false },
           wanted: { role: 'agent', isInitial: false },
         },
         {
           nodeId: id('km7-s1'),
-          was: { role: 'server', isInitial: true },
           wanted: { role: 'server', isInitial: false },
         },
         {
           nodeId: id('km7-s2'),
-          was: { role: 'server', isInitial: false },
           wanted: { role: 'server', isInitial: true },
         },
       ],

@@ -29,7 +29,7 @@ beforeAll(async () => {
   await mkdir(join(directory, 'assets'));
   await writeFile(join(directory, 'index.html'), '<!doctype html><title>Muster</title>');
   face = await createServeFace({
-    services: scriptedApp({ pace: 1 }).services,
+    handlers: scriptedApp({ pace: 1 }).handlers,
     rendererDirectory: directory,
     port: 0,
   });

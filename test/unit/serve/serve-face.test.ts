@@ -24,7 +24,7 @@ beforeEach(async () => {
   await writeFile(join(directory, 'renderer/assets/index-1.js'), 'export {};');
   await writeFile(join(directory, 'secret.html'), 'not for you');
   face = await createServeFace({
-    services: scriptedApp({ pace: 1 }).services,
+    handlers: scriptedApp({ pace: 1 }).handlers,
     rendererDirectory: join(directory, 'renderer'),
     port: 0,
   });
@@ -194,9 +194,9 @@ describe('browser face', () => {
   });
 
   it('has a new address at each start, where no other user can have left a script', async () => {
-    const services = scriptedApp({ pace: 1 }).services;
+    const handlers = scriptedApp({ pace: 1 }).handlers;
     const again = await createServeFace({
-      services,
+      handlers,
       rendererDirectory: join(directory, 'renderer'),
       port: Number(port()),
     });
@@ -205,18 +205,18 @@ describe('browser face', () => {
   });
 
   it('says in one sentence that a port is taken or the screens are not built', async () => {
-    const services = scriptedApp({ pace: 1 }).services;
+    const handlers = scriptedApp({ pace: 1 }).handlers;
     const rendererDirectory = join(directory, 'renderer');
     const other = createServer().listen(0, '0.0.0.0');
     await once(other, 'listening');
     const taken = (other.address() as AddressInfo).port;
-    await expect(createServeFace({ services, rendererDirectory, port: taken })).rejects.toMatchObject({
+    await expect(createServeFace({ handlers, rendererDirectory, port: taken })).rejects.toMatchObject({
       code: 'bad-input',
       message: expect.stringContaining(`Port ${taken}`),
     });
     other.close();
     await expect(
-      createServeFace({ services, rendererDirectory: join(directory, 'none'), port: 0 }),
+      createServeFace({ handlers, rendererDirectory: join(directory, 'none'), port: 0 }),
     ).rejects.toMatchObject({
       code: 'unsupported',
       fix: [expect.stringContaining('npm run build')],

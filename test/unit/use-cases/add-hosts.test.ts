@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { siteFileCodec } from '../../../src/main/site-file/site-file-codec.ts';
 import { addCluster, addHosts, loginChoices } from '../../../src/main/use-cases/add-hosts.ts';
+import { saveTopology } from '../../../src/main/use-cases/edit-site.ts';
 import { exportSite } from '../../../src/main/use-cases/sites.ts';
-import { saveTopology } from '../../../src/main/use-cases/topology.ts';
 import type { AddHosts, NewCluster } from '../../../src/shared/contract/hosts.ts';
 import type { SiteId } from '../../../src/shared/model/ids.ts';
 import { importAccepted } from '../../support/accepted-site.ts';
@@ -158,10 +158,11 @@ describe('a cluster that is added', () => {
     const { clusterId } = addCluster(deps(), cluster(siteId));
     const [node] = database.stores.nodes.ofSite(siteId);
     if (node === undefined) throw new Error('no host');
-    const was = { role: null, isInitial: false };
+    const revision = database.stores.sites.revision(siteId);
     saveTopology(deps(), {
       clusterId,
-      changes: [{ nodeId: node.id, was, wanted: { role: 'server', isInitial: true } }],
+      revision,
+      changes: [{ nodeId: node.id, wanted: { role: 'server', isInitial: true } }],
     });
     expect(exportSite(deps(), siteId)).toContain('    servers:\n      node1:\n        initial: true\n');
   });

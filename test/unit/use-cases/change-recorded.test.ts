@@ -37,24 +37,24 @@ const was = { version: 'v1.36.4+k3s1', bundle: '/media/old' };
 
 describe('a cluster that is recorded', () => {
   it('gets another version and other artifacts, and keeps everything else', () => {
-    editCluster(deps(), { clusterId: mill().id, was, version: 'v1.36.5+k3s1', bundle: '/media/new' });
+    editCluster(deps(), { clusterId: mill().id, revision: 1, version: 'v1.36.5+k3s1', bundle: '/media/new' });
     expect(written()).toBe(text.replace('36.4', '36.5').replace('/media/old', '/media/new'));
     expect(database.stores.audit.list(1)).toMatchObject([{ what: 'change cluster', subject: 'mill' }]);
   });
 
   it.each([
-    ['over what the window has not seen', { was: { ...was, bundle: null } }, 'recorded otherwise by now'],
+    ['at a stale revision', { revision: 0 }, 'has changed since'],
     ['with a path that begins nowhere', { bundle: 'stick/k3s' }, 'is not an absolute path'],
     ['with a version that is none', { version: 'newest' }, 'newest'],
   ])('is not changed %s', (_what, changes, message) => {
-    const edit = { clusterId: mill().id, was, version: was.version, bundle: was.bundle, ...changes };
+    const edit = { clusterId: mill().id, revision: 1, version: was.version, bundle: was.bundle, ...changes };
     const error = thrownBy(() => editCluster(deps(), edit));
     expect(error).toMatchObject({ code: 'bad-input', message: expect.stringContaining(message) });
     expect(written()).toBe(text);
   });
 
   it('is not given another version once it is installed, and nothing under a run', () => {
-    const edit = { clusterId: mill().id, was, version: 'v1.36.5+k3s1', bundle: was.bundle };
+    const edit = { clusterId: mill().id, revision: 1, version: 'v1.36.5+k3s1', bundle: was.bundle };
     database.stores.clusters.setInstallStage(mill().id, 'completed');
     expect(thrownBy(() => editCluster(deps(), edit))).toMatchObject({ code: 'bad-input' });
     database.journal.begin(sampleRun('run-1', { clusterId: mill().id }));

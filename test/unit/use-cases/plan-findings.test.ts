@@ -12,13 +12,18 @@ const site = (...settings: readonly string[]) =>
 it('blocks the plan of an install that names no bundle, before any host is looked at, and not its removal', async () => {
   const at = await openAppOnHome();
   try {
-    const { deps, services } = at.app;
+    const { deps, handlers } = at.app;
     importAccepted(deps, { text: site(), fileName: 'site.yaml', directory: at.home });
     const [cluster] = deps.stores.clusters.list();
     if (cluster === undefined) throw new Error('the file has a cluster');
     const wishes = { pauseBefore: [], pauseBetween: false, skip: [] };
     const planned = async (operation: 'install' | 'uninstall') =>
-      (await services.planRun(rootContext(), { clusterId: cluster.id, operation, wishes })).findings;
+      (
+        await handlers['runs.plan']({
+          ctx: rootContext(),
+          input: { clusterId: cluster.id, operation, wishes },
+        })
+      ).findings;
     expect(await planned('install')).toMatchObject([
       { rule: 'F350', severity: 'block', fact: 'no bundle is named' },
     ]);

@@ -96,7 +96,7 @@ async function stoppedRun(deps: AppDeps, text = siteText(['a1', 'a2'])): Promise
 const asked = (what: string | null, ...accept: ('site-file' | 'version' | 'laptop')[]) => ({
   what,
   accept,
-  seen: null,
+  shown: null,
 });
 
 describe('looking at where a run would go on', () => {
@@ -115,16 +115,26 @@ describe('looking at where a run would go on', () => {
     });
   });
 
+  it('is refused when the site was saved after the preview', async () => {
+    const deps = depsWith();
+    const id = await stoppedRun(deps);
+    const shown = resumePreview(await lookAtResume(rootContext(), deps, id));
+    readIn(deps, siteText(['a1', 'a2']).replace('user: field', 'user: root'));
+    await expect(readResume(rootContext(), deps, { ...asked(id), shown })).rejects.toMatchObject({
+      code: 'run-mismatch',
+    });
+  });
+
   it('takes what was accepted for the very change that was shown', async () => {
     const id = await stoppedRun(depsWith());
     const at = (host: string) => depsWith({ owner: { ...owner, host } });
-    const { seen } = resumePreview(await lookAtResume(rootContext(), at('other'), id));
-    const accepted = { ...asked(id, 'laptop'), seen };
+    const shown = resumePreview(await lookAtResume(rootContext(), at('other'), id));
+    const accepted = { ...asked(id, 'laptop'), shown };
     expect((await readResume(rootContext(), at('other'), accepted)).run.id).toBe(id);
     // Another laptop by now: the name of the change is the same, what it says is not.
     await expect(readResume(rootContext(), at('third'), accepted)).rejects.toMatchObject({
       code: 'run-mismatch',
-      message: expect.stringContaining('nothing was begun'),
+      message: expect.stringContaining('Nothing was started'),
     });
     expect((await readResume(rootContext(), at('third'), asked(id, 'laptop'))).run.id).toBe(id);
   });

@@ -6,8 +6,8 @@ import { createReportRenderer } from '../../../src/main/reports/report-renderer.
 import { createActiveRuns } from '../../../src/main/use-cases/active-runs.ts';
 import type { AppDeps } from '../../../src/main/use-cases/deps.ts';
 import { hostTargets } from '../../../src/main/use-cases/host-targets.ts';
-import { planRun, requireSecrets, startRun } from '../../../src/main/use-cases/runs.ts';
-import { seenOf } from '../../../src/main/use-cases/seen-plan.ts';
+import { planRun, previewRun, requireSecrets, startRun } from '../../../src/main/use-cases/runs.ts';
+import { outlineOf } from '../../../src/shared/contract/runs.ts';
 import { MusterError } from '../../../src/shared/model/error.ts';
 import { clusterIdSchema, nodeIdSchema } from '../../../src/shared/model/ids.ts';
 import { type TestDatabase, testDatabase } from '../../support/database.ts';
@@ -100,13 +100,19 @@ describe('a start of what was read', () => {
     // The other methods are for running a plan.
     const active = createActiveRuns(depsWith({ playbooks: playbooks as AppDeps['playbooks'] }));
     const request = { clusterId: clusterId(), operation: 'uninstall' } as const;
-    const { plan } = await planRun(rootContext(), depsWith({}), request);
-    const other = { ...plan, pauseBetween: true };
-    await expect(active.start(rootContext(), { ...request, seen: seenOf(other) })).rejects.toMatchObject({
-      code: 'run-mismatch',
-    });
+    const stale = await previewRun(rootContext(), depsWith({}), request);
+    // Saves the site again.
+    clusterId();
+    const plan = await previewRun(rootContext(), depsWith({}), request);
+    for (const other of [stale, { ...plan, pauseBetween: true }]) {
+      await expect(
+        active.start(rootContext(), { ...request, shown: outlineOf(other) }),
+      ).rejects.toMatchObject({
+        code: 'run-mismatch',
+      });
+    }
     expect(database.journal.runsOf(null)).toEqual([]);
-    const runId = await active.start(rootContext(), { ...request, seen: seenOf(plan) });
+    const runId = await active.start(rootContext(), { ...request, shown: outlineOf(plan) });
     expect(database.journal.run(runId)).not.toBeNull();
     await active.close();
   });

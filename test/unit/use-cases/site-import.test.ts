@@ -38,9 +38,13 @@ function readable(preview: SitePreview): Extract<SitePreview, { read: true }> {
   return preview;
 }
 
+function shownFor(text: string, directory: string | null = null) {
+  const { revision, changes } = readable(previewSite(deps(), fileOf(text, directory)));
+  return { revision, changes };
+}
+
 function record(text: string, directory: string | null = null) {
-  const file = fileOf(text, directory);
-  return recordSite(deps(), { ...file, seen: readable(previewSite(deps(), file)).seen });
+  return recordSite(deps(), { ...fileOf(text, directory), ...shownFor(text, directory) });
 }
 
 /** The list without what has to be accepted; site-trust.test.ts is about that. */
@@ -68,7 +72,9 @@ describe('what a site file comes to', () => {
       read: false,
       problems: [{ line: 12, message: expect.stringContaining('10.0.0.999') }],
     });
-    expect(thrownBy(() => recordSite(deps(), { ...fileOf('muster: 2'), seen: '' }))).toMatchObject({
+    expect(
+      thrownBy(() => recordSite(deps(), { ...fileOf('muster: 2'), revision: 0, changes: [] })),
+    ).toMatchObject({
       code: 'site-file',
     });
   });
@@ -130,11 +136,11 @@ describe('what a site file comes to', () => {
   });
 
   it('accepts nothing that was pinned differently when the list was shown', () => {
-    const { seen } = readable(previewSite(deps(), fileOf(written)));
+    const shown = shownFor(written);
     const at = '2026-01-01T00:00:00Z';
     const pinned = { endpoint: '10.0.0.11:22', fingerprint: print('Z'), algorithm: 'ssh-ed25519', key: 'Z' };
     database.stores.hostKeys.pin({ ...pinned, firstSeenAt: at, confirmedAt: at });
-    expect(thrownBy(() => recordSite(deps(), { ...fileOf(written), seen }))).toMatchObject({
+    expect(thrownBy(() => recordSite(deps(), { ...fileOf(written), ...shown }))).toMatchObject({
       message: expect.stringContaining('has changed since'),
     });
   });
@@ -153,12 +159,30 @@ describe('recording a site file', () => {
   });
 
   it('is refused where something else was recorded since its changes were shown', () => {
-    const { seen } = readable(previewSite(deps(), fileOf(written)));
+    const shown = shownFor(written);
     record(written);
-    expect(thrownBy(() => recordSite(deps(), { ...fileOf(written), seen }))).toMatchObject({
+    expect(thrownBy(() => recordSite(deps(), { ...fileOf(written), ...shown }))).toMatchObject({
       code: 'bad-input',
       message: expect.stringContaining('has changed since'),
     });
+  });
+
+  it('is refused after another save, even if the list of changes reads the same', () => {
+    const withName = (name: string) =>
+      written.replace('    servers:', `    tlsSans: [${name}]\n    servers:`);
+    record(withName('a.site'));
+    const shown = shownFor(written);
+    record(withName('b.site'));
+    expect(shownFor(written).changes).toEqual(shown.changes);
+    expect(thrownBy(() => recordSite(deps(), { ...fileOf(written), ...shown }))).toMatchObject({
+      message: expect.stringContaining('has changed since'),
+    });
+  });
+
+  it('accepts a directory that is entered after the preview', () => {
+    const text = written.replace('    servers:', '    bundle: ./artifacts\n    servers:');
+    const siteId = recordSite(deps(), { ...fileOf(text, '/media/stick'), ...shownFor(text) });
+    expect(siteDirectory(database, siteId)).toBe('/media/stick');
   });
 
   it('is refused under a run, and for what cannot be moved by a file', () => {

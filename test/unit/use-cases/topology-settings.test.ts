@@ -1,12 +1,12 @@
 import fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { siteFileCodec } from '../../../src/main/site-file/site-file-codec.ts';
+import { saveTopology } from '../../../src/main/use-cases/edit-site.ts';
 import { exportSite } from '../../../src/main/use-cases/sites.ts';
 import { dropTemplate, keepTemplate, keptTemplates } from '../../../src/main/use-cases/templates.ts';
-import { saveTopology } from '../../../src/main/use-cases/topology.ts';
 import type { HostChange } from '../../../src/shared/contract/topology.ts';
 import type { Node } from '../../../src/shared/model/node.ts';
-import { type HostEdit, settingNames } from '../../../src/shared/rules/placing/settings.ts';
+import type { HostEdit } from '../../../src/shared/rules/placing/settings.ts';
 import { importAccepted } from '../../support/accepted-site.ts';
 import { type TestDatabase, testDatabase } from '../../support/database.ts';
 import { siteText } from '../../support/site-text.ts';
@@ -47,16 +47,18 @@ const named = (name: string, siteId: Node['siteId']) => {
 };
 
 function setting(node: Node, wanted: HostEdit): HostChange {
-  const was = Object.fromEntries(
-    settingNames.flatMap((name) => (wanted[name] === undefined ? [] : [[name, node[name]]])),
-  );
-  return { nodeId: node.id, was, wanted };
+  return { nodeId: node.id, wanted, previousVariables: node.variables };
 }
 
 const set = (wanted: HostEdit, name = 'h1') => {
   const cluster = readIn();
   const hosts = [setting(named(name, cluster.siteId), wanted)];
-  saveTopology(deps(), { clusterId: cluster.id, changes: [], hosts });
+  saveTopology(deps(), {
+    clusterId: cluster.id,
+    revision: database.stores.sites.revision(cluster.siteId),
+    changes: [],
+    hosts,
+  });
   return exportSite(deps(), cluster.siteId);
 };
 
@@ -102,14 +104,23 @@ describe('a saved draft with settings of hosts', () => {
     expect(site === undefined ? '' : exportSite(deps(), site.id)).toBe(text);
   });
 
-  it('is refused over a setting that says something else by now, and for the address of a member', () => {
+  it('is refused when the variables were changed elsewhere, and for the address of a member', () => {
     const cluster = readIn();
     const node = named('h1', cluster.siteId);
-    const stale = { nodeId: node.id, was: { labels: {} }, wanted: { labels: { rack: '3' } } };
+    const stale = {
+      nodeId: node.id,
+      previousVariables: { debug: false },
+      wanted: { variables: { debug: true } },
+    };
     const saving = (change: HostChange) => () =>
-      saveTopology(deps(), { clusterId: cluster.id, changes: [], hosts: [change] });
+      saveTopology(deps(), {
+        clusterId: cluster.id,
+        revision: database.stores.sites.revision(cluster.siteId),
+        changes: [],
+        hosts: [change],
+      });
     expect(thrownBy(saving(stale))).toMatchObject({
-      message: 'labels of h1 is recorded otherwise by now than this window last saw it.',
+      message: 'The variables of h1 have changed since you edited them.',
     });
     database.stores.nodes.moveStatus(node.id, { status: 'installing' });
     database.stores.nodes.moveStatus(node.id, { status: 'active' });

@@ -1,21 +1,21 @@
 import fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { siteFileCodec } from '../../../src/main/site-file/site-file-codec.ts';
+import { saveTopology } from '../../../src/main/use-cases/edit-site.ts';
 import { siteFileName, siteFileReadAt } from '../../../src/main/use-cases/site-file-read.ts';
 import { exportSite } from '../../../src/main/use-cases/sites.ts';
-import { saveTopology } from '../../../src/main/use-cases/topology.ts';
 import type { PlaceChange } from '../../../src/shared/contract/topology.ts';
 import type { NodeRole } from '../../../src/shared/model/node.ts';
 import {
   type Placed,
   type PlacingCluster,
   placedHosts,
-  recordedPlace,
   wishesOf,
 } from '../../../src/shared/rules/placing/place.ts';
 import { saveRefusal } from '../../../src/shared/rules/placing/refusal.ts';
 import { importAccepted } from '../../support/accepted-site.ts';
 import { type TestDatabase, testDatabase } from '../../support/database.ts';
+import { sampleFacts } from '../../support/descriptions.ts';
 import { sampleRun } from '../../support/site-samples.ts';
 import { siteText } from '../../support/site-text.ts';
 import { thrownBy } from '../../support/thrown.ts';
@@ -82,17 +82,24 @@ function nodeNamed(name: string) {
 type Wish = NodeRole | null | 'initial';
 
 /** The draft that wants these hosts elsewhere, over what is recorded now. */
-function changesTo(wishes: Partial<Record<Hostname, Wish>>, clusterId: PlacingCluster['id']): PlaceChange[] {
+function changesTo(wishes: Partial<Record<Hostname, Wish>>): PlaceChange[] {
   return Object.entries(wishes).map(([name, wish]) => {
     const node = nodeNamed(name);
     const wanted =
       wish === 'initial' ? { role: 'server' as const, isInitial: true } : { role: wish, isInitial: false };
-    return { nodeId: node.id, was: recordedPlace(node, clusterId), wanted };
+    return { nodeId: node.id, wanted };
   });
 }
 
-function save(cluster: { readonly id: PlacingCluster['id'] }, wishes: Partial<Record<Hostname, Wish>>): void {
-  saveTopology(depsOf(database), { clusterId: cluster.id, changes: changesTo(wishes, cluster.id) });
+type SavedCluster = Pick<PlacingCluster, 'id' | 'siteId'>;
+
+/** A draft that is based on the current revision. */
+function draftOf({ id, siteId }: SavedCluster, changes: PlaceChange[]) {
+  return { clusterId: id, revision: database.stores.sites.revision(siteId), changes };
+}
+
+function save(cluster: SavedCluster, wishes: Partial<Record<Hostname, Wish>>): void {
+  saveTopology(depsOf(database), draftOf(cluster, changesTo(wishes)));
 }
 
 const mill: Shape = { servers: ['h1'], agents: ['h2', 'h3'] };
@@ -105,6 +112,18 @@ describe('a saved draft', () => {
     expect(asFile()).toBe(
       fileOf({ servers: ['h1', 'h2', 'h4'], agents: ['h5'], initial: 'h1', own: ['h4', 'h5'] }),
     );
+  });
+
+  it('is not stale after facts, statuses or a preview of an import', () => {
+    const cluster = readIn(fileOf(mill));
+    const draft = draftOf(cluster, changesTo({ h4: 'agent' }));
+    const { nodes, clusters, descriptions } = database.stores;
+    nodes.setFacts(nodeNamed('h4').id, sampleFacts());
+    nodes.moveStatus(nodeNamed('h1').id, { status: 'installing' });
+    clusters.setInstallStage(cluster.id, 'initial-server');
+    const description = descriptions.load(cluster.siteId);
+    if (description !== null) descriptions.preview(description);
+    expect(saveTopology(depsOf(database), draft)).toBe(draft.revision + 1);
   });
 
   it('moves the pennant', () => {
@@ -163,13 +182,16 @@ describe('a draft is not saved', () => {
     return error;
   };
 
-  it('over places that are others by now', () => {
+  it.each([
+    ['another window', (cluster: SavedCluster) => save(cluster, { h2: 'server' })],
+    ['an import', () => readIn(fileOf({ servers: ['h1', 'h2'] }))],
+  ])('after %s has changed the site', (_who, change) => {
     const cluster = readIn(fileOf(mill));
-    const changes = changesTo({ h2: null }, cluster.id);
-    save(cluster, { h2: 'server' });
-    expect(refused(() => saveTopology(depsOf(database), { clusterId: cluster.id, changes }))).toMatchObject({
+    const stale = draftOf(cluster, changesTo({ h2: null }));
+    change(cluster);
+    expect(refused(() => saveTopology(depsOf(database), stale))).toMatchObject({
       code: 'bad-input',
-      message: 'h2 is recorded as server by now; it was agent as this window last saw it.',
+      message: 'The site has changed since this window loaded it. Nothing was saved.',
     });
   });
 
@@ -202,11 +224,10 @@ describe('a draft is not saved', () => {
 
   it('with an initial agent, or a host from elsewhere', () => {
     const cluster = readIn(fileOf(mill));
-    const [change] = changesTo({ h4: 'agent' }, cluster.id);
+    const [change] = changesTo({ h4: 'agent' });
     if (change === undefined) throw new Error('no change');
     const asInitial = { ...change, wanted: { role: 'agent' as const, isInitial: true } };
-    const saving = (one: PlaceChange) => () =>
-      saveTopology(depsOf(database), { clusterId: cluster.id, changes: [one] });
+    const saving = (one: PlaceChange) => () => saveTopology(depsOf(database), draftOf(cluster, [one]));
     expect(refused(saving(asInitial))).toMatchObject({ code: 'bad-input' });
     const stranger = { ...change, nodeId: 'node-elsewhere' as typeof change.nodeId };
     expect(refused(saving(stranger))).toMatchObject({ code: 'bad-input' });
@@ -221,12 +242,12 @@ describe('any draft', () => {
     fc.assert(
       fc.property(draft, (wishes) => {
         const cluster = readIn(fileOf(mill));
-        const changes = changesTo(wishes, cluster.id);
+        const changes = changesTo(wishes);
         const placing = { ...cluster, busy: false };
         const nodes = database.stores.nodes.ofSite(cluster.siteId);
         const hosts = placedHosts(nodes, placing, new Map(changes.map((one) => [one.nodeId, one.wanted])));
         const refusal = saveRefusal(placing, hosts);
-        const act = () => saveTopology(depsOf(database), { clusterId: cluster.id, changes });
+        const act = () => saveTopology(depsOf(database), draftOf(cluster, changes));
         if (refusal === null) act();
         else expect(thrownBy(act)).toMatchObject({ message: expect.stringContaining(refusal.says) });
         const saved = asFile();

@@ -7,9 +7,9 @@ import { type ExitCode, exitCodes } from '../exit-codes.ts';
 /** `muster db backup`: a copy of the database as it is now, taken while others may write. */
 export async function dbBackup(command: CommandContext, args: { readonly path: string }): Promise<ExitCode> {
   const path = resolve(args.path);
-  const { database, services } = command.app;
+  const { database, vaultKey } = command.app;
   await database.backup(command.ctx, path);
-  const status = services.vaultKey.status();
+  const status = vaultKey.status();
   command.say(
     `Backed up to ${path}. To continue on another computer, copy it there as muster.db into Muster's data directory.`,
     howToOpenBackup(status),

@@ -24,7 +24,7 @@ export async function resume(command: CommandContext, args: ResumeArguments): Pr
   const { app, ctx } = command;
   const { what, accept, without } = args;
   const newCluster = args.newCluster ?? undefined;
-  const offer = await readResume(ctx, app.deps, { what, accept, without, newCluster, seen: null });
+  const offer = await readResume(ctx, app.deps, { what, accept, without, newCluster, shown: null });
   const { skippedHosts, nodes } = offer.reading.desired;
   const skipped = nodes.filter(({ id }) => skippedHosts?.has(id)).map(({ hostname }) => hostname);
   command.say(...resumeLines(offer), ...withoutLines(skipped), '');

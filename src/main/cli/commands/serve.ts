@@ -9,7 +9,7 @@ import { type ExitCode, exitCodes } from '../exit-codes.ts';
 export async function serve(command: CommandContext, args: { readonly port: number }): Promise<ExitCode> {
   const { app, ctx, terminal } = command;
   // Asked before the browser opens: later, nobody may be looking at this terminal. Without a terminal the browser asks.
-  const secrets = app.services.vaultKey.status();
+  const secrets = app.vaultKey.status();
   if (terminal.interactive && secrets.state === 'locked' && secrets.opensWithPassphrase)
     await app.deps.vault.requireKey(ctx);
   // A defect is told in the window without its stack, so that somebody has to have it.
@@ -17,7 +17,7 @@ export async function serve(command: CommandContext, args: { readonly port: numb
     if (level === 'warn' || level === 'error') terminal.err(`${visible(text)}\n`);
   };
   const face = await createServeFace({
-    services: app.services,
+    handlers: app.handlers,
     rendererDirectory: app.rendererDirectory,
     port: args.port,
     log: createLogger({ sink: tell, redact: app.deps.vault.redact }),

@@ -1,46 +1,8 @@
 import { isAlias, isMap, isNode, isPair, isScalar, type Node, visit, type YAMLMap } from 'yaml';
 import type { SiteFileProblem } from '../../ports/site-file.ts';
 import { mostProblems } from '../problems/problem.ts';
-import { quoted } from '../problems/shown-value.ts';
+import { deepest, keyProblem, tooDeep, valueProblem, type Words } from '../schema/plain-values.ts';
 import { problemAt, type ReadFile } from './places.ts';
-
-/** Levels of maps and lists, free variables included. */
-const deepest = 24;
-
-/** Control characters but tab and line ends, and marks that turn the direction in which text is shown. */
-const hidden = /(?![\t\n\r])[\p{Cc}\p{Cs}\p{Bidi_Control}\ufeff]/u;
-const privateKey = /-----BEGIN [A-Z0-9 ]*PRIVATE KEY-----|PuTTY-User-Key-File/;
-
-type Words = { readonly message: string; readonly fix: string };
-
-function textProblem(text: string): Words | null {
-  if (privateKey.test(text)) {
-    const fix = 'Leave the key in its file and write its path: "key: { file: /path/to/key }".';
-    return { message: 'There is a private key in the site file.', fix };
-  }
-  if (text.includes('\ufffd')) {
-    return {
-      message: 'There is a character that could not be decoded.',
-      fix: 'Save the file as UTF-8.',
-    };
-  }
-  const odd = hidden.exec(text)?.[0];
-  if (odd === undefined) return null;
-  const code = (odd.codePointAt(0) ?? 0).toString(16).toUpperCase().padStart(4, '0');
-  return {
-    message: `There is an invisible character (U+${code}) in ${quoted(text)}.`,
-    fix: 'Type the text anew; copied text sometimes carries such characters.',
-  };
-}
-
-function numberProblem(value: unknown): Words | null {
-  if (typeof value !== 'number') return null;
-  if (!Number.isFinite(value))
-    return { message: `${value} is no number a site file can hold.`, fix: 'Put it in quotes.' };
-  return Number.isInteger(value) && !Number.isSafeInteger(value)
-    ? { message: 'This whole number is too large to be kept exactly.', fix: 'Put it in quotes.' }
-    : null;
-}
 
 function nodeProblem(node: Node): Words | null {
   if (isAlias(node)) {
@@ -61,20 +23,7 @@ function nodeProblem(node: Node): Words | null {
       fix: 'Put the value in quotes.',
     };
   }
-  if (!isScalar(node)) return null;
-  return typeof node.value === 'string' ? textProblem(node.value) : numberProblem(node.value);
-}
-
-function keyProblem(key: unknown): Words | null {
-  if (!isScalar(key) || key.value === null || key.value === '') {
-    return {
-      message: 'There is a key that is no plain word.',
-      fix: 'Write a name, a colon and a blank.',
-    };
-  }
-  return key.value === '__proto__' || key.value === '<<'
-    ? { message: `${quoted(String(key.value))} is no key of a site file.`, fix: 'Remove it.' }
-    : null;
+  return isScalar(node) ? valueProblem(node.value) : null;
 }
 
 /** Keys of a map that were there before, as nodes. YAML keys are equal when their texts are. */
@@ -106,11 +55,11 @@ export function checkNodes(file: ReadFile): readonly SiteFileProblem[] {
   visit(file.document, (_key, node, path) => {
     if (problems.length >= mostProblems) return visit.BREAK;
     if (path.filter((above) => !isPair(above)).length > deepest) {
-      report(node, { message: 'This is nested too deeply.', fix: `Keep it to ${deepest} levels.` });
+      report(node, tooDeep);
       return visit.BREAK;
     }
     if (isMap(node)) for (const key of repeatedKeys(node)) report(key, repeated);
-    if (isPair(node)) report(node.key, keyProblem(node.key));
+    if (isPair(node)) report(node.key, keyProblem(isScalar(node.key) ? node.key.value : null));
     else if (isNode(node)) report(node, nodeProblem(node));
     return undefined;
   });

@@ -1,14 +1,9 @@
 import { type Document, LineCounter, parseDocument, visit, type YAMLError } from 'yaml';
 import type { SiteFileProblem } from '../../ports/site-file.ts';
 import { mostProblems } from '../problems/problem.ts';
+import { bracketsIn, longestText, mostBrackets } from '../schema/plain-values.ts';
 import { problemAt, type ReadFile } from './places.ts';
 import { explainYamlError } from './yaml-errors.ts';
-
-/** Far more than the largest site needs; a larger file is something else. In UTF-16 units. */
-const longestText = 512 * 1024;
-
-/** More open brackets than this at once is no site file, and deep nesting costs the reader its stack. */
-const mostBrackets = 200;
 
 /** Result of reading: a document without YAML errors, or what is wrong. */
 export type DocumentReading =
@@ -38,18 +33,6 @@ function refuseForeign(text: string, fileName: string): DocumentReading | null {
   return bracketsIn(text) > mostBrackets
     ? refusal(fileName, 'Brackets are nested too deeply.', 'A site file needs no more than a few levels.')
     : null;
-}
-
-/** Opening brackets beyond closing ones, at the worst place. Those in quotes count too, which only makes it stricter. */
-function bracketsIn(text: string): number {
-  let open = 0;
-  let worst = 0;
-  for (const character of text) {
-    if (character === '[' || character === '{') open += 1;
-    else if (character === ']' || character === '}') open = Math.max(0, open - 1);
-    worst = Math.max(worst, open);
-  }
-  return worst;
 }
 
 /** Where to look for an error: a quote that is never closed is missed at the end of the file, and meant at its beginning. */

@@ -6,6 +6,7 @@ import { stepBefore } from './0004-step-before.ts';
 import { auditResults } from './0005-audit-results.ts';
 import { cleanups } from './0006-cleanups.ts';
 import { standardTerms } from './0007-standard-terms.ts';
+import { siteRevision } from './0008-site-revision.ts';
 
 /** All migrations, in order. */
 export const migrations: readonly Migration[] = [
@@ -16,4 +17,5 @@ export const migrations: readonly Migration[] = [
   auditResults,
   cleanups,
   standardTerms,
+  siteRevision,
 ];

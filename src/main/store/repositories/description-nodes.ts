@@ -1,17 +1,13 @@
 import { eq, getTableColumns, inArray, sql } from 'drizzle-orm';
+import { MusterError } from '../../../shared/model/error.ts';
 import { type NodeId, nodeIdSchema, type SiteId } from '../../../shared/model/ids.ts';
-import { type Node, nodeStatusSchema } from '../../../shared/model/node.ts';
+import { type Node, type NodeStatus, nodeStatusSchema } from '../../../shared/model/node.ts';
+import { isOccupied } from '../../../shared/rules/node-status.ts';
 import { newId } from '../../platform/ids.ts';
 import type { MusterDatabase } from '../database.ts';
 import { nodeRow } from '../rows/to-rows.ts';
 import { nodes } from '../schema/site-tables.ts';
 import { isUniqueViolation } from '../store-error.ts';
-import {
-  checkInitialServer,
-  checkNodeEdit,
-  duplicateNode,
-  type ExistingNode,
-} from './description-conflicts.ts';
 
 /** A described node beside the row it is. */
 interface Pairing {
@@ -167,4 +163,68 @@ function describedColumns(row: NodeRow, existing: ExistingNode): Partial<NodeRow
   return existing.status === 'removed'
     ? { ...described, status: 'pending', installationError: null }
     : described;
+}
+
+/** What is known of a node that is there already. Read without its JSON columns, so that a damaged row can be mended. */
+interface ExistingNode {
+  readonly id: string;
+  readonly hostname: string;
+  readonly clusterId: string | null;
+  readonly role: string | null;
+  readonly isInitial: boolean;
+  readonly status: NodeStatus;
+  readonly installationStartedAt: string | null;
+  readonly jumpHostId: string | null;
+}
+
+/**
+ * An edit of a site file cannot move what runs on a host: that is work, and has an operation of its own.
+ * @throws MusterError `bad-input`.
+ */
+function checkNodeEdit(existing: ExistingNode, wanted: Node): void {
+  if (!isOccupied(existing.status)) return;
+  if (existing.clusterId !== wanted.clusterId) {
+    throw refusal(`${existing.hostname} is ${existing.status} in another cluster.`, existing.hostname);
+  }
+  if (existing.role !== wanted.role) {
+    const was = existing.role ?? 'without a role';
+    throw refusal(
+      `${existing.hostname} is ${existing.status} as ${was}, the file wants it as ${wanted.role ?? 'none'}.`,
+      existing.hostname,
+    );
+  }
+}
+
+/**
+ * The server that bootstrapped a cluster stays the initial one while it is there: a second bootstrap beside a living
+ * cluster would make two of them.
+ * @throws MusterError `bad-input`.
+ */
+function checkInitialServer(existing: readonly ExistingNode[], wanted: readonly Node[]): void {
+  for (const node of existing) {
+    if (!node.isInitial || !isOccupied(node.status)) continue;
+    const other = wanted.find(({ clusterId, isInitial }) => isInitial && clusterId === node.clusterId);
+    if (other === undefined || other.hostname === node.hostname) continue;
+    throw refusal(
+      `${node.hostname} is the initial server of its cluster and ${node.status}; ${other.hostname} cannot take its place.`,
+      node.hostname,
+    );
+  }
+}
+
+/** What a unique index of the nodes table says, in words. */
+function duplicateNode(node: Node): MusterError {
+  return new MusterError(
+    'bad-input',
+    `${node.hostname} (${node.internalIp}) clashes with another host of its cluster: same name, same address, or a second initial server.`,
+    {
+      fix: 'Give each host of a cluster its own name and internal address, and mark one server as initial.',
+    },
+  );
+}
+
+function refusal(message: string, hostname: string): MusterError {
+  return new MusterError('bad-input', message, {
+    fix: `Put the old entry of ${hostname} back, or take the host out of its cluster first.`,
+  });
 }

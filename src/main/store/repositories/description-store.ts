@@ -2,6 +2,7 @@ import { and, asc, eq, ne } from 'drizzle-orm';
 import type { Cluster } from '../../../shared/model/cluster.ts';
 import type { Credential } from '../../../shared/model/credential.ts';
 import { MusterError } from '../../../shared/model/error.ts';
+import { commandStep } from '../../../shared/model/fix.ts';
 import type { HostKey } from '../../../shared/model/host-key.ts';
 import {
   type ClusterId,
@@ -12,16 +13,14 @@ import {
   siteIdSchema,
 } from '../../../shared/model/ids.ts';
 import { type Site, siteSchema } from '../../../shared/model/site.ts';
+import { newId } from '../../platform/ids.ts';
 import type { SiteDescription, SiteDescriptionStore } from '../../ports/stores.ts';
 import { type MusterDatabase, read, transact } from '../database.ts';
 import { readAll, readOne } from '../rows/parking.ts';
 import { clusterReader, credentialReader, hostKeyReader, nodeReader, siteReader } from '../rows/readers.ts';
 import { clusterRow, credentialRow, hostKeyRow } from '../rows/to-rows.ts';
 import { clusters, credentials, hostKeys, nodes, sites } from '../schema/site-tables.ts';
-import { checkClusterEdit } from './description-conflicts.ts';
-import { dropUnusedClusters, dropUnusedCredentials } from './description-leftovers.ts';
 import { applyNodes } from './description-nodes.ts';
-import { freeId } from './free-id.ts';
 
 /**
  * Rows are found by name, so that a file needs no ids. The order of the file is kept (`position`), so that it can be written
@@ -96,10 +95,14 @@ function applySite(db: MusterDatabase, site: Site): SiteId {
   const existing = db.orm.select().from(sites).where(eq(sites.name, name)).get();
   if (existing === undefined) {
     const id = freeId(db, sites, { wanted: site.id, prefix: 'site' });
-    db.orm.insert(sites).values({ id, name, notes }).run();
+    db.orm.insert(sites).values({ id, name, notes, revision: 1 }).run();
     return siteIdSchema.parse(id);
   }
-  db.orm.update(sites).set({ notes }).where(eq(sites.id, existing.id)).run();
+  db.orm
+    .update(sites)
+    .set({ notes, revision: existing.revision + 1 })
+    .where(eq(sites.id, existing.id))
+    .run();
   return siteIdSchema.parse(existing.id);
 }
 
@@ -142,6 +145,29 @@ function applyClusters(
     ids.set(cluster.id, id);
   });
   return ids;
+}
+
+/** What is known of a cluster that is there already. */
+interface ExistingCluster {
+  readonly id: string;
+  readonly name: string;
+  readonly distribution: string;
+  readonly installStage: string;
+}
+
+/** @throws MusterError `bad-input`: another distribution is another cluster. */
+function checkClusterEdit(existing: ExistingCluster, wanted: Cluster): void {
+  if (existing.installStage === 'none' || existing.distribution === wanted.distribution) return;
+  throw new MusterError(
+    'bad-input',
+    `Cluster ${existing.name} runs ${existing.distribution}, the site file says ${wanted.distribution}. Muster cannot convert a cluster.`,
+    {
+      fix: [
+        `To keep the cluster, set "distribution: ${existing.distribution}" in the site file.`,
+        commandStep('To remove it so that you can install a new one', 'down', existing.name),
+      ],
+    },
+  );
 }
 
 /**
@@ -206,4 +232,47 @@ function load(db: MusterDatabase, siteId: SiteId): SiteDescription | null {
       orm.select().from(hostKeys).where(eq(hostKeys.siteId, siteId)).orderBy(asc(hostKeys.position)).all(),
     ),
   };
+}
+
+/** Clusters that are no longer described go when nothing ever came of them: not installed, no node, no run. */
+function dropUnusedClusters(db: MusterDatabase, siteId: SiteId, described: ReadonlySet<ClusterId>): void {
+  const unused = db.sqlite.prepare<[string], { id: string }>(
+    `SELECT id FROM clusters WHERE site_id = ? AND install_stage = 'none'
+       AND NOT EXISTS (SELECT 1 FROM nodes WHERE cluster_id = clusters.id)
+       AND NOT EXISTS (SELECT 1 FROM runs WHERE cluster_id = clusters.id)`,
+  );
+  const kept = new Set<string>(described);
+  for (const { id } of unused.all(siteId)) {
+    if (!kept.has(id)) db.orm.delete(clusters).where(eq(clusters.id, id)).run();
+  }
+}
+
+/** Credentials that are no longer described go when nobody uses them, and their sealed secrets with them: nobody could name those any more. */
+function dropUnusedCredentials(
+  db: MusterDatabase,
+  siteId: SiteId,
+  described: ReadonlySet<CredentialId>,
+): void {
+  const unused = db.sqlite.prepare<[string], { id: string }>(
+    `SELECT id FROM credentials WHERE site_id = ?
+       AND NOT EXISTS (SELECT 1 FROM nodes WHERE credential_id = credentials.id)
+       AND NOT EXISTS (SELECT 1 FROM clusters WHERE credential_id = credentials.id)`,
+  );
+  const forget = db.sqlite.prepare(`DELETE FROM sealed_secrets WHERE id = ? AND kind LIKE 'credential-%'`);
+  const kept = new Set<string>(described);
+  for (const { id } of unused.all(siteId)) {
+    if (kept.has(id)) continue;
+    db.orm.delete(credentials).where(eq(credentials.id, id)).run();
+    forget.run(id);
+  }
+}
+
+/** The id a new row asks for, or another one where that is taken. */
+function freeId(
+  db: MusterDatabase,
+  table: typeof sites | typeof credentials | typeof clusters,
+  id: { readonly wanted: string; readonly prefix: string },
+): string {
+  const taken = db.orm.select({ id: table.id }).from(table).where(eq(table.id, id.wanted)).get();
+  return taken === undefined ? id.wanted : newId(id.prefix);
 }

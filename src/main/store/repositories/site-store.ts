@@ -15,5 +15,11 @@ export function createSiteStore(db: MusterDatabase): SiteStore {
       read(db, 'sites.byName', () =>
         readOne(db, siteReader, db.orm.select().from(sites).where(eq(sites.name, name)).get()),
       ),
+    revision: (id) =>
+      read(
+        db,
+        'sites.revision',
+        () => db.orm.select().from(sites).where(eq(sites.id, id)).get()?.revision ?? 0,
+      ),
   };
 }

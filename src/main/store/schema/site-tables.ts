@@ -9,6 +9,7 @@ export const sites = sqliteTable('sites', {
   id: text('id').primaryKey(),
   name: text('name').notNull(),
   notes: text('notes').notNull(),
+  revision: integer('revision').notNull(),
 });
 
 export const credentials = sqliteTable('credentials', {

@@ -23,8 +23,8 @@ export interface PlanScreenProps {
   readonly onOperation: (operation: OperationId) => void;
   /** Null while it is being made. */
   readonly plan: Plan | null;
-  /** Stands for that very plan. */
-  readonly seen: string | null;
+  /** Changes whenever the plan does, which clears the typed cluster name. */
+  readonly planKey: string | null;
   readonly error: WireError | null;
   readonly spans: RunSpans | null;
   readonly votes: readonly VotesRow[];
@@ -87,7 +87,7 @@ export function PlanScreen(props: PlanScreenProps) {
           </div>
           <PlanStart
             plan={plan}
-            seen={props.seen}
+            planKey={props.planKey}
             error={error}
             look={props.look}
             busy={props.busy}

@@ -113,8 +113,8 @@ function Votes({ rows }: { readonly rows: readonly VotesRow[] }) {
 
 export interface PlanStartProps {
   readonly plan: Plan | null;
-  /** Stands for that very plan. */
-  readonly seen: string | null;
+  /** Changes whenever the plan does, which clears the typed cluster name. */
+  readonly planKey: string | null;
   readonly look: Look | null;
   readonly error: WireError | null;
   /** Whether a run has the cluster now. */
@@ -132,7 +132,7 @@ export interface PlanStartProps {
 /** Start, which asks for the cluster's name only where data is lost. */
 export function PlanStart(props: PlanStartProps) {
   const { plan, wishes, onWishes, starting, onStart, onLeave } = props;
-  const [typed, onTyped] = useKeptFor(props.seen, '');
+  const [typed, onTyped] = useKeptFor(props.planKey, '');
   const words = text.plan;
   const asksName = plan !== null && operationInfo(plan.operation).confirmation === 'cluster-name';
   const isTyped = !asksName || isNameTyped(typed, plan.clusterName);

@@ -27,10 +27,10 @@ export interface ResumeDialogProps {
   readonly onClose: () => void;
 }
 
-/** What was accepted and typed for the preview that `seen` stands for. */
+/** The preview, with the changes that the user accepted and the name they typed. */
 export interface ConfirmedResume {
   readonly accept: readonly ResumeChangeName[];
-  readonly seen: string;
+  readonly shown: ResumePreview;
   readonly typedName: string;
 }
 
@@ -41,7 +41,7 @@ export interface ConfirmedResume {
 export function ResumeDialog(props: ResumeDialogProps) {
   const { clusterName, operation, without, preview, error, onClose } = props;
   // A tick is for the change that was read: for another of the same name there is none yet.
-  const [accepted, setAccepted] = useKeptFor(preview?.seen ?? null, nothingAccepted);
+  const [accepted, setAccepted] = useKeptFor(JSON.stringify(preview), nothingAccepted);
   const words = text.resume;
   const title = operationInfo(operation).words.resumeTitle(clusterName);
   const open = preview?.changes.filter(({ name }) => !accepted.includes(name)) ?? [];
@@ -102,7 +102,7 @@ interface FootProps extends ResumeDialogProps {
 
 function Foot(props: FootProps) {
   const { clusterName, preview, open, starting, onClose } = props;
-  const [typed, setTyped] = useKeptFor(preview?.seen ?? null, '');
+  const [typed, setTyped] = useKeptFor(JSON.stringify(preview), '');
   const words = text.resume;
   const ready = open === 0 ? words.safe : words.open(open);
   return (
@@ -143,7 +143,7 @@ function StartButton(props: FootProps & { readonly typed: string }) {
       type="button"
       className={isDestructive ? 'btn bad' : 'btn primary'}
       disabled={preview === null || !isConfirmed || starting}
-      onClick={() => preview !== null && onStart({ accept: accepted, seen: preview.seen, typedName: typed })}
+      onClick={() => preview !== null && onStart({ accept: accepted, shown: preview, typedName: typed })}
     >
       {isDestructive ? action : text.resume.start}
     </button>

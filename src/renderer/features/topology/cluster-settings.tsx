@@ -15,6 +15,8 @@ import type { TopologyAsks } from './asks.ts';
 
 export interface ClusterSettingsProps {
   readonly cluster: FleetCluster;
+  /** The revision of the site that `cluster` is from. */
+  readonly revision: number;
   readonly ask: Pick<TopologyAsks, 'editCluster' | 'removeCluster'>;
   readonly onClose: () => void;
   /** It is not recorded any more, and somebody still waits for that. */
@@ -25,8 +27,7 @@ export interface ClusterSettingsProps {
 
 /** What a cluster is made from, changed where it is recorded, or the cluster forgotten. No host is touched. */
 export function ClusterSettings({ cluster: given, ask, onClose, ...props }: ClusterSettingsProps) {
-  // As it was when the dialog opened: who changes it meanwhile is not overwritten unseen.
-  const [cluster] = useState(given);
+  const [{ cluster, revision: openedAt }] = useState({ cluster: given, revision: props.revision });
   const { id: clusterId, version: wasVersion, bundlePath } = cluster;
   const [version, setVersion] = useState(wasVersion);
   const [bundle, setBundle] = useState(bundlePath ?? '');
@@ -69,7 +70,9 @@ export function ClusterSettings({ cluster: given, ask, onClose, ...props }: Clus
   const wanted = { version: version.trim(), bundle: bundle.trim() || null };
   const problem = problemOf(cluster, wanted);
   const isSame = wanted.version === wasVersion && wanted.bundle === bundlePath;
-  const was = { version: wasVersion, bundle: bundlePath };
+  // If these settings were changed elsewhere meanwhile, the old revision gets the edit refused. Other changes to the site are no conflict.
+  const revision =
+    given.version === wasVersion && given.bundlePath === bundlePath ? props.revision : openedAt;
   return (
     <Dialog
       label={words.title(cluster.name)}
@@ -82,7 +85,7 @@ export function ClusterSettings({ cluster: given, ask, onClose, ...props }: Clus
           onLeave={onClose}
           act={words.save}
           disabled={busy || isSame || problem !== null}
-          onAct={() => act(ask.editCluster({ clusterId, was, ...wanted }), onClose)}
+          onAct={() => act(ask.editCluster({ clusterId, revision, ...wanted }), onClose)}
         >
           <button type="button" className="btn bad" disabled={busy} onClick={() => setRemoving(true)}>
             {words.remove}

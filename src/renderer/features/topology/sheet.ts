@@ -37,6 +37,8 @@ export interface Card {
 export interface Sheet {
   readonly cluster: FleetCluster;
   readonly site: Site | null;
+  /** The revision of the site in the snapshot. */
+  readonly revision: number;
   readonly placing: PlacingCluster;
   readonly hosts: readonly Host[];
   readonly zones: Readonly<Record<Zone, readonly Card[]>>;
@@ -59,9 +61,11 @@ export function sheetOf(
   const edits = realEdits(fleet.nodes, drawing.edits);
   const nodes = fleet.nodes.map((node) => withSettings(node, edits.get(node.id)?.wanted ?? {}));
   const hosts = placedHosts(nodes, placing, drawing.wishes);
+  const site = fleet.sites.find(({ id }) => id === cluster.siteId) ?? null;
   return {
     cluster,
-    site: fleet.sites.find(({ id }) => id === cluster.siteId) ?? null,
+    site,
+    revision: site?.revision ?? 0,
     placing,
     hosts,
     zones: zonesOf({ cluster: placing, hosts, nodes: fleet.nodes, edits }),
@@ -188,13 +192,15 @@ export function isDrawn(sheet: Pick<Sheet, 'hosts' | 'edits'>): boolean {
   return Object.values(changesOf(sheet)).some((count) => count > 0);
 }
 
-/** What saving would send: each moved host with the place it had when it was drawn, and each setting with what it was. */
-export function draftOf({ cluster, hosts, edits }: Sheet, was: Drawing['was'] = new Map()): TopologyDraft {
-  const changes = hosts
-    .filter(isMoved)
-    .map(({ node, recorded, wanted }) => ({ nodeId: node.id, was: was.get(node.id) ?? recorded, wanted }));
-  const set = [...edits].map(([nodeId, edit]) => ({ nodeId, was: edit.was, wanted: edit.wanted }));
-  return { clusterId: cluster.id, changes, ...(set.length > 0 && { hosts: set }) };
+/** Builds the request that saves the draft. Check {@link overtaken} first: the revision claims that the draft has no conflict with this sheet. */
+export function draftOf({ cluster, revision, hosts, edits }: Sheet): TopologyDraft {
+  const changes = hosts.filter(isMoved).map(({ node, wanted }) => ({ nodeId: node.id, wanted }));
+  const edited = [...edits].map(([nodeId, { was, wanted }]) => ({
+    nodeId,
+    wanted,
+    previousVariables: was.variables,
+  }));
+  return { clusterId: cluster.id, revision, changes, ...(edited.length > 0 && { hosts: edited }) };
 }
 
 /** Hosts that are recorded otherwise by now than when the draft was drawn over them. */

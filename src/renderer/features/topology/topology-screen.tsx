@@ -135,6 +135,7 @@ function Drawn(props: DrawnProps) {
       {settings ? (
         <ClusterSettings
           cluster={sheet.cluster}
+          revision={sheet.revision}
           ask={ask}
           onClose={() => store.setState({ asked: null })}
           onRemoved={onLeave}

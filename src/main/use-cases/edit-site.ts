@@ -1,7 +1,7 @@
 import type { HostChange, PlaceChange, TopologyDraft } from '../../shared/contract/topology.ts';
 import type { Cluster } from '../../shared/model/cluster.ts';
 import { MusterError } from '../../shared/model/error.ts';
-import type { NodeId } from '../../shared/model/ids.ts';
+import type { NodeId, SiteId } from '../../shared/model/ids.ts';
 import type { Node } from '../../shared/model/node.ts';
 import { isBusy } from '../../shared/model/run.ts';
 import {
@@ -10,38 +10,74 @@ import {
   type Placed,
   type PlacingCluster,
   placedHosts,
-  samePlace,
 } from '../../shared/rules/placing/place.ts';
 import { type Refusal, saveRefusal } from '../../shared/rules/placing/refusal.ts';
 import {
   type HostEdit,
   realEdit,
   sameSetting,
-  settingNames,
   settingRefusal,
   withSettings,
 } from '../../shared/rules/placing/settings.ts';
 import type { SiteDescription } from '../ports/stores.ts';
 import { recordAct } from './audit.ts';
 import type { AppDeps } from './deps.ts';
-import { describeSite, descriptionOf } from './described.ts';
+import { rememberDescribed } from './site-file-read.ts';
 import { clusterById } from './sites.ts';
+
+type SaveDeps = Pick<AppDeps, 'stores' | 'siteFile' | 'clock'>;
+
+/** What is wanted of a site now. @throws MusterError `not-found`. */
+export function descriptionOf({ stores }: Pick<AppDeps, 'stores'>, siteId: SiteId): SiteDescription {
+  const description = stores.descriptions.load(siteId);
+  if (description !== null) return description;
+  throw new MusterError('not-found', `There is no site ${siteId} in the database.`);
+}
+
+/**
+ * Validates and saves an edited site. The rules are those of the site file, so the editor cannot save anything that
+ * `muster up site.yaml` would refuse. No host is touched.
+ * @returns the saved rows. @throws MusterError `bad-input` with the first problem.
+ */
+export function saveSite(deps: SaveDeps, edited: SiteDescription): SiteDescription {
+  const checked = deps.siteFile.check(edited);
+  if (!checked.ok) {
+    const [first] = checked.problems;
+    throw new MusterError(
+      'bad-input',
+      first?.message ?? 'The site is not valid.',
+      first && { fix: first.fix },
+    );
+  }
+  const saved = deps.stores.descriptions.apply(checked.description);
+  rememberDescribed(deps, saved.site.id);
+  return saved;
+}
+
+/** @throws MusterError `bad-input` if the site has been saved since that revision. */
+export function requireRevision({ stores }: Pick<AppDeps, 'stores'>, siteId: SiteId, revision: number): void {
+  if (stores.sites.revision(siteId) === revision) return;
+  throw new MusterError('bad-input', 'The site has changed since this window loaded it. Nothing was saved.', {
+    fix: 'Review the current settings, then make your change again.',
+  });
+}
 
 type TopologyDeps = Pick<AppDeps, 'stores' | 'journal' | 'siteFile' | 'clock'>;
 
 /**
- * Records what a draft wants of a cluster, exactly as reading the edited site file would: the description is written as that file and
- * read again, so that nothing can be drawn that `muster up site.yaml` would not take. No host is touched.
- * @throws MusterError `not-found`; `run-locked` under a run; `bad-input` for what the rules refuse, and where a host stands elsewhere by now.
+ * Saves a draft of a cluster's topology. No host is touched.
+ * @returns the new revision of the site.
+ * @throws MusterError `not-found`; `run-locked` during a run; `bad-input` for an invalid draft or a stale revision.
  */
-export function saveTopology(deps: TopologyDeps, draft: TopologyDraft): void {
+export function saveTopology(deps: TopologyDeps, draft: TopologyDraft): number {
   const cluster = clusterById(deps, draft.clusterId);
+  requireRevision(deps, cluster.siteId, draft.revision);
   const recorded = deps.stores.nodes.ofSite(cluster.siteId);
   const edits = editsIn(recorded, draft.hosts ?? []);
   const nodes = recorded.map((node) => withSettings(node, edits.get(node.id) ?? {}));
   const placing: PlacingCluster = { ...cluster, busy: deps.journal.runsOf(cluster.id).some(isBusy) };
   const hosts = placedHosts(nodes, placing, wishesIn(draft.changes));
-  checkStanding(cluster, hosts, draft.changes);
+  checkRoles(cluster, hosts, draft.changes);
   const refusal = saveRefusal(placing, hosts) ?? firstSettingRefusal(recorded, edits);
   if (refusal !== null) {
     throw new MusterError(placing.busy ? 'run-locked' : 'bad-input', `${refusal.says} ${refusal.why}`, {
@@ -53,34 +89,34 @@ export function saveTopology(deps: TopologyDeps, draft: TopologyDraft): void {
     ...description,
     nodes: description.nodes.map((node) => withSettings(node, edits.get(node.id) ?? {})),
   };
-  describeSite(deps, withPlaces(edited, { cluster, hosts, nodes }));
+  saveSite(deps, withPlaces(edited, { cluster, hosts, nodes }));
   const changed = new Set([...draft.changes, ...(draft.hosts ?? [])].map(({ nodeId }) => nodeId));
   const names = nodes.filter(({ id }) => changed.has(id)).map(({ hostname }) => hostname);
   recordAct(deps, { what: 'save topology', subject: cluster.name, names });
+  return deps.stores.sites.revision(cluster.siteId);
 }
 
 function wishesIn(changes: readonly PlaceChange[]): ReadonlyMap<NodeId, Place> {
   return new Map(changes.map(({ nodeId, wanted }) => [nodeId, wanted]));
 }
 
-/** What is to be set of which host, as far as it says something new. @throws MusterError `bad-input` where a setting says something else by now. */
+/** Returns the settings that differ from the saved ones, by host. @throws MusterError `bad-input` if a host's variables were changed elsewhere. */
 function editsIn(nodes: readonly Node[], changes: readonly HostChange[]): ReadonlyMap<NodeId, HostEdit> {
   return new Map(
-    changes.map(({ nodeId, was, wanted }) => {
+    changes.map(({ nodeId, wanted, previousVariables }) => {
       const node = nodes.find(({ id }) => id === nodeId);
       if (node === undefined) {
         throw new MusterError('bad-input', 'A host of the draft is not recorded in this site any more.', {
           fix: 'Reload the window and draw the change again.',
         });
       }
-      const overtaken = settingNames.find(
-        (name) => wanted[name] !== undefined && !sameSetting(node[name], was[name]),
-      );
-      if (overtaken !== undefined) {
+      if (wanted.variables !== undefined && !sameSetting(node.variables, previousVariables)) {
         throw new MusterError(
           'bad-input',
-          `${overtaken} of ${node.hostname} is recorded otherwise by now than this window last saw it.`,
-          { fix: 'Look at what is recorded again and save what is still wanted.' },
+          `The variables of ${node.hostname} have changed since you edited them.`,
+          {
+            fix: 'Discard the draft, then edit the variables again.',
+          },
         );
       }
       return [nodeId, realEdit(node, wanted)];
@@ -96,9 +132,8 @@ function firstSettingRefusal(nodes: readonly Node[], edits: ReadonlyMap<NodeId, 
   return null;
 }
 
-/** Who saves over other places than the recorded ones has not seen what the draft would change: nothing is guessed. */
-function checkStanding(cluster: Cluster, hosts: readonly Placed[], changes: readonly PlaceChange[]): void {
-  for (const { nodeId, was, wanted } of changes) {
+function checkRoles(cluster: Cluster, hosts: readonly Placed[], changes: readonly PlaceChange[]): void {
+  for (const { nodeId, wanted } of changes) {
     const host = hosts.find(({ node }) => node.id === nodeId);
     if (host === undefined) {
       throw new MusterError('bad-input', `A host of the draft cannot be given a place in ${cluster.name}.`, {
@@ -108,17 +143,7 @@ function checkStanding(cluster: Cluster, hosts: readonly Placed[], changes: read
     if (wanted.isInitial && wanted.role !== 'server') {
       throw new MusterError('bad-input', `${host.node.hostname} cannot be initial: it would be no server.`);
     }
-    if (samePlace(host.recorded, was)) continue;
-    throw new MusterError(
-      'bad-input',
-      `${host.node.hostname} is recorded as ${placeText(host.recorded)} by now; it was ${placeText(was)} as this window last saw it.`,
-      { fix: 'Look at the recorded places again and save what is still wanted.' },
-    );
   }
-}
-
-function placeText({ role, isInitial }: Place): string {
-  return role === null ? 'without a role' : isInitial ? 'initial server' : role;
 }
 
 interface Placement {

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { requireSeen, seenOf } from '../../../src/main/use-cases/seen-plan.ts';
+import { requireShownPlan } from '../../../src/main/use-cases/runs.ts';
+import { outlineOf, type ShownPlan } from '../../../src/shared/contract/runs.ts';
 import type { Finding } from '../../../src/shared/model/finding.ts';
-import type { Plan } from '../../../src/shared/model/plan.ts';
 import { sampleNodes, samplePlan, sampleSite } from '../../support/face/sample-site.ts';
 import { thrownBy } from '../../support/thrown.ts';
 
 const [cluster] = sampleSite.clusters;
-const plan = samplePlan(cluster, sampleNodes(0).ofCluster(cluster.id));
+const plan = { ...samplePlan(cluster, sampleNodes(0).ofCluster(cluster.id)), revision: 1 };
 const finding: Finding = {
   rule: 'F301',
   severity: 'warn',
@@ -16,8 +16,8 @@ const finding: Finding = {
   fix: [],
 };
 
-describe('what a plan stands for', () => {
-  it.each<[string, Partial<Plan>]>([
+describe('the outline of a plan', () => {
+  it.each<[string, Partial<ShownPlan>]>([
     ['the time it was made', { madeAt: '2031-01-01T00:00:00.000Z' }],
     [
       'the order its settings are told in',
@@ -25,28 +25,28 @@ describe('what a plan stands for', () => {
     ],
     ['a check that held', { findings: [...plan.findings, { ...finding, severity: 'ok' }] }],
   ])('is the same whatever %s', (_what, change) => {
-    expect(() => requireSeen({ ...plan, ...change }, seenOf(plan))).not.toThrow();
+    expect(() => requireShownPlan({ ...plan, ...change }, outlineOf(plan))).not.toThrow();
   });
 
-  it.each<[string, Partial<Plan>]>([
+  it.each<[string, Partial<ShownPlan>]>([
     [
       'a phase left out',
       { phases: plan.phases.map((phase, index) => ({ ...phase, skip: index === 0 ? 'why' : null })) },
     ],
     ['a step more', { phases: plan.phases.map((phase) => ({ ...phase, batches: [...phase.batches, []] })) }],
-    ['another setting', { desired: { ...plan.desired, 'cluster.cni': 'other' } }],
+    ['a newer revision of the site', { revision: 2 }],
     ['something that speaks against it', { findings: [finding] }],
     ['another operation', { operation: 'uninstall' }],
     ['a pause', { pauseBetween: true }],
   ])('is another with %s, and then nothing is begun', (_what, change) => {
-    expect(thrownBy(() => requireSeen({ ...plan, ...change }, seenOf(plan)))).toMatchObject({
+    expect(thrownBy(() => requireShownPlan({ ...plan, ...change }, outlineOf(plan)))).toMatchObject({
       code: 'run-mismatch',
-      message: expect.stringContaining('nothing was begun'),
+      message: expect.stringContaining('Nothing was started'),
     });
   });
 
   it('is the same for a warning that is worded otherwise', () => {
     const worded = { ...finding, fact: 'read 9 s ago' };
-    expect(seenOf({ ...plan, findings: [worded] })).toBe(seenOf({ ...plan, findings: [finding] }));
+    expect(outlineOf({ ...plan, findings: [worded] })).toEqual(outlineOf({ ...plan, findings: [finding] }));
   });
 });
