@@ -14,7 +14,7 @@ export default defineConfig({
   fullyParallel: false,
   forbidOnly: true,
   retries: 0,
-  // Both only end what hangs: each test ends as soon as it has seen what it waits for.
+  // Both timeouts only guard against hangs.
   timeout: 180_000,
   expect: { timeout: 60_000 },
   reporter: 'list',

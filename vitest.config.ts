@@ -1,10 +1,7 @@
 import { existsSync, statfsSync } from 'node:fs';
 import { defineConfig } from 'vitest/config';
 
-/**
- * Where unit tests keep their files: in memory, where the system has 512 MiB of it to offer. The journal waits for the disk at every step,
- * and on a slow one unit tests would mostly do that. What is about disks is tested on hosts and in the bench.
- */
+/** Unit tests keep their files in memory if 512 MiB are free. The journal syncs at every step, which would dominate on a slow disk. */
 function inMemory(): Record<string, string> {
   const dir = '/dev/shm';
   if (!existsSync(dir)) return {};
@@ -12,7 +9,7 @@ function inMemory(): Record<string, string> {
   return bavail * bsize > 512 * 1024 * 1024 ? { TMPDIR: dir } : {};
 }
 
-/** For waits that only guard against hanging: what they wait for takes as long as the machine is slow. Vitest's own is 1 s. */
+/** These timeouts only guard against hangs. Vitest's default of 1 s is too short for a slow machine. */
 const patient = { poll: { timeout: 120_000 } };
 
 /** Slow tests on hosts that `npm test` leaves to `npm run test:extended`. */
@@ -33,7 +30,7 @@ const slow = [
   'bundles/verify',
   'cli/vault',
   'orchestrator/stories',
-  'remote/lease',
+  'remote/lock',
   'remote/ssh',
   'reports/pdf',
   'secrets/vault-key',
@@ -70,7 +67,7 @@ export default defineConfig({
       { test: { name: 'unit', include: ['test/unit/**/*.test.{ts,tsx}'], exclude: slow, ...withoutHosts } },
       { test: { name: 'slow', include: slow, ...withoutHosts } },
       {
-        // What the engine promises, over a thousand made-up stories: for every `npm test`, not for every check.
+        // Checks the engine's invariants on generated scenarios. Too slow for `npm run check`.
         test: {
           name: 'properties',
           include: ['test/properties/**/*.test.ts'],
@@ -88,7 +85,7 @@ export default defineConfig({
       },
       { test: { name: 'extended', include: extended, ...onHosts } },
       {
-        // Kills, pulled cables, full disks, a suspended laptop: minutes each, and the machine for itself.
+        // These take minutes each, and need the machine for themselves.
         test: {
           name: 'survival',
           include: ['test/integration/survival-*.test.ts'],

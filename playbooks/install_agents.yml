@@ -5,7 +5,7 @@
   gather_facts: false
   vars:
     cluster_node_role: agent
-  # One agent proves the path before the others follow.
+  # One agent is the canary. The others follow if it joins.
   serial: "{{ agent_batches | default([1, 10]) }}"
   roles:
     - cluster

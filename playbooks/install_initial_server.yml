@@ -7,7 +7,7 @@
     cluster_node_role: server
   any_errors_fatal: true
   pre_tasks:
-    - name: Refuse a second bootstrap
+    - name: Require exactly one initial server
       ansible.builtin.assert:
         that: groups['initial_server'] | length == 1
         fail_msg: "A cluster has exactly one initial server; the group initial_server holds {{ groups['initial_server'] | length }}."

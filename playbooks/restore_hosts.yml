@@ -1,5 +1,5 @@
 ---
-- name: Put back what was found on the hosts before they were prepared
+- name: Restore hosts to their state before preparation
   hosts: k8s_cluster
   become: true
   gather_facts: false

@@ -1,5 +1,5 @@
 ---
-# For a rollback that takes a new node away: the others stay prepared, and forget its name.
+# For rolling back a new node: the other hosts stay prepared, and lose only its name.
 - name: Restore the node names in the hosts file
   hosts: k8s_cluster
   become: true

@@ -80,7 +80,7 @@ async function main(): Promise<number> {
 }
 
 async function measureAll(ctx: CallContext, chosen: readonly Section[], manner: Manner): Promise<number> {
-  // Short, because sockets are made below it.
+  // The path is short, because sockets are created in it.
   const directory = await mkdtemp(join(tmpdir(), 'mb-'));
   const figures: Figure[] = [];
   try {

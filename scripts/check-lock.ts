@@ -1,10 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-/**
- * `npm ci` fails where a package names an optional platform package that the lock file does not hold, and `npm install` says nothing
- * of it. So every optional dependency in the lock must have an entry of its own.
- */
+/** `npm ci` fails if the lock file lacks an optional platform package, and `npm install` does not warn about that. */
 interface LockedPackage {
   readonly optionalDependencies?: Readonly<Record<string, string>>;
   readonly resolved?: string;

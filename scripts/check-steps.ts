@@ -1,6 +1,6 @@
 import type { StepDefinition } from './steps.ts';
 
-/** Everything that is checked without a host: types per process, lint, format, architecture, units, playbooks. */
+/** Every check that needs no host. */
 export function checkSteps(): readonly StepDefinition[] {
   const types = (process: string): StepDefinition => ({
     name: `types: ${process}`,
@@ -17,7 +17,7 @@ export function checkSteps(): readonly StepDefinition[] {
     ],
   });
   return [
-    // First, because it takes longest: the others fill the time in which its tests wait.
+    // This step takes longest, so it starts first.
     { name: 'unit tests', argv: ['vitest', 'run', '--project', 'unit'], report: 'vitest' },
     types('shared'),
     types('main'),

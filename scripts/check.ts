@@ -1,7 +1,7 @@
 import { checkSteps } from './check-steps.ts';
 import { runStep, type StepResult, summary, tellStep } from './steps.ts';
 
-/** Two at a time: more only queue for the processors. */
+/** More steps would only compete for the cores. */
 const PARALLEL = 2;
 
 const queue = checkSteps().values();

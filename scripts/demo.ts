@@ -9,7 +9,7 @@ import { prepareMachine } from '../test/lab/machine.ts';
 import { acceptOptions } from '../test/support/accepted-site.ts';
 import { labSiteFile } from '../test/support/lab-site.ts';
 
-/** Name of the demo's lab: its own, so that a lab of somebody else on this machine is left alone. */
+/** The demo has its own lab, so that other labs are not touched. */
 const LAB = 'demo';
 const root = join(import.meta.dirname, '..');
 const cli = join(root, 'out', 'main', 'cli.js');
@@ -18,7 +18,7 @@ const interactive = process.stdout.isTTY === true;
 
 const stop = new AbortController();
 const onSignal = () => {
-  // Heard every time: an impatient second Ctrl-C must not leave hosts behind.
+  // Handles every signal: a second Ctrl-C must not leave hosts behind.
   say('Stopping; everything the demo made is being removed.');
   stop.abort(new Error('stopped'));
 };
@@ -37,7 +37,7 @@ function show(argv: readonly string[]): Promise<number> {
   const [command = '', ...rest] = argv;
   return new Promise((resolve, reject) => {
     const child = spawn(command, rest, { cwd: root, stdio: ['ignore', 'inherit', 'inherit'] });
-    // Ctrl-C on a terminal reaches the program by itself, and a second SIGINT would end it on the spot.
+    // The terminal already sends Ctrl-C to the program. A second SIGINT would end it at once.
     stop.signal.addEventListener('abort', () => child.kill('SIGTERM'), { once: true });
     child.once('error', reject);
     child.once('close', (code) => resolve(code ?? 130));
@@ -64,9 +64,7 @@ async function main(): Promise<number> {
     );
     build();
     if (obstacle === null) return await demo(ctx, home);
-    say(
-      `${obstacle} The demo needs hosts to install a cluster on; here is the app with an empty fleet instead.`,
-    );
+    say(`${obstacle} The demo cannot boot hosts, so it opens the app without any.`);
     return interactive ? await serve(home) : 0;
   } finally {
     await rm(home, { recursive: true, force: true });
@@ -75,11 +73,9 @@ async function main(): Promise<number> {
 
 async function demo(ctx: CallContext, home: string): Promise<number> {
   say(
-    'What happens now: test hosts are built from Debian packages, five of them are booted on a private network of this machine,',
+    'The demo builds five test hosts from Debian packages and boots them on a private network of this machine.',
   );
-  say(
-    'and Muster installs a cluster on them as it would in a rack room. The first time takes up to 10 minutes, later about 3.',
-  );
+  say('Muster then installs a cluster on them. The first time takes up to 10 minutes, later about 3.');
   const version = defaultVersions.rke2;
   const bundle = await packDistribution(ctx, { distribution: 'rke2', version });
   say('booting 3 servers and 2 agents (about 15 s)');
@@ -95,7 +91,7 @@ async function demo(ctx: CallContext, home: string): Promise<number> {
     return interactive ? await serve(home) : 0;
   } finally {
     say('removing the hosts and everything else the demo made');
-    // A context of its own: the one above may have been stopped, and this must happen all the same.
+    // Cleanup needs its own context, because the other one may be aborted.
     await removeLab(LAB);
   }
 }
@@ -104,7 +100,7 @@ async function showCluster(lab: Lab): Promise<void> {
   say('kubectl get nodes, on the first server:');
   const kubectl = '/var/lib/rancher/rke2/bin/kubectl --kubeconfig /etc/rancher/rke2/rke2.yaml';
   console.log(await lab.sh('server-1', `${kubectl} get nodes -o wide`));
-  say('who votes in etcd, as the nodes say:');
+  say('etcd voters:');
   const columns = 'NAME:.metadata.name,VOTER:.status.conditions[?(@.type=="EtcdIsVoter")].status';
   console.log(
     await lab.sh(

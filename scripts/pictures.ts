@@ -12,7 +12,7 @@ import { labSecrets, labSiteFile } from '../test/support/lab-site.ts';
 import { MusterCli } from '../test/support/muster-cli.ts';
 import { shrinkPng } from './shrink-png.ts';
 
-/** Takes the pictures of the README anew, from a real install on the lab's hosts: `npm run build && node scripts/pictures.ts`, as root. */
+/** Retakes the README's screenshots from a real install on lab hosts: `npm run build && node scripts/pictures.ts`, as root. */
 
 const VIEW = { width: 1440, height: 900 };
 const INSTALL_MS = 10 * 60_000;
@@ -20,7 +20,7 @@ const chromiumPath = '/usr/bin/chromium';
 const docs = join(import.meta.dirname, '..', 'docs');
 const ctx = rootContext({ progress: ({ text }) => console.log(text) });
 
-/** A host in the hand over the servers; the plan before it starts; the run while its last server joins; terminals beside it. */
+/** Takes four screenshots: dragging a host, the plan, the last server joining, and terminals. */
 async function takePictures(page: Page): Promise<void> {
   const screen = new MusterPage(page);
   await page.getByRole('link', { name: 'Topology' }).click();
@@ -56,7 +56,7 @@ async function take(page: Page, name: string): Promise<void> {
   shrinkPng(path);
 }
 
-/** Presses a host and holds it over the servers, so that the zone says what would be true. */
+/** Drags a host over the servers, so that the zone shows its preview. */
 async function carryToServers(page: Page, hostname: string): Promise<void> {
   const from = await page.locator(`[data-hostname="${hostname}"]`).boundingBox();
   const to = await page.getByRole('region', { name: 'Servers', exact: true }).boundingBox();

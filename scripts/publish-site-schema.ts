@@ -1,7 +1,7 @@
 import { writeFile } from 'node:fs/promises';
-import { siteFileJsonSchema } from '../src/main/site-file/schema/json-schema.ts';
+import { siteFileJsonSchema } from '../src/main/site-file/schema/site-file-schema.ts';
 
-/** Writes the JSON Schema of site files to where editors find it. A test fails while the published one is not the present one. */
+/** Writes the JSON Schema of site files. A test fails if the published one is outdated. */
 const target = new URL('../resources/schema/site-v1.schema.json', import.meta.url);
 await writeFile(target, siteFileJsonSchema());
 console.log('resources/schema/site-v1.schema.json is written.');

@@ -1,14 +1,14 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import UPNG from 'upng-js';
 
-/** A flat drawing has few colours; with so many nobody sees a difference, and the file is a third. */
+/** Flat screenshots look the same with this many colors, at a third of the size. */
 const COLOURS = 256;
 
-/** Where a PNG says how it gives its colours, and what it says of a palette. */
+/** The offset of the PNG color type, and its value for a palette. */
 const COLOUR_TYPE_AT = 25;
 const PALETTE = 3;
 
-/** Writes a picture anew with a palette, unless it has one. */
+/** Converts a PNG to a palette, unless it has one. */
 export function shrinkPng(path: string): void {
   const file = readFileSync(path);
   if (file[COLOUR_TYPE_AT] === PALETTE) return;

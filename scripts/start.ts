@@ -9,7 +9,7 @@ const options = process.argv.slice(2);
 build();
 if (electron === null) {
   console.log("Electron's binary is not installed here; Muster opens in a browser of this machine instead.");
-  // The address is printed and not handed to a browser's command line: it holds a key, and others can read command lines.
+  // The address contains a key, so it is printed rather than passed to a browser's command line, which other users can read.
   follow(process.execPath, [join(root, 'out/main/cli.js'), ...options, 'serve']);
 } else {
   follow(electron, [root, ...options]);
@@ -30,7 +30,7 @@ function build(): void {
   process.exit(status ?? 1);
 }
 
-/** Runs a program to its end and ends as it did. Ctrl-C reaches it by itself; this process waits. */
+/** Runs a program and exits with its code. The terminal sends Ctrl-C to it directly. */
 function follow(command: string, args: readonly string[]): void {
   process.on('SIGINT', () => undefined);
   const child = spawn(command, [...args], { cwd: process.cwd(), stdio: 'inherit' });

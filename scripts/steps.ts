@@ -3,13 +3,12 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-/** One thing that is run and judged. */
 export interface StepDefinition {
   readonly name: string;
   readonly argv: readonly string[];
-  /** Whose report counts single tests; a step without one counts as one test. */
+  /** The reporter that counts tests. A step without one counts as one test. */
   readonly report?: 'vitest' | 'playwright';
-  /** Why the step cannot be run here, in words; it then counts as skipped. */
+  /** Why the step is skipped. */
   readonly skip?: string | undefined;
   /** Show what it prints as it comes. */
   readonly live?: boolean;
@@ -84,7 +83,7 @@ function run(
 
 type Counts = Pick<StepResult, 'passed' | 'failed' | 'skipped'>;
 
-/** A report that is missing or counts no test is a failure: a suite that ran nothing has proved nothing. */
+/** A missing or empty report is a failure. */
 async function countsOf(step: StepDefinition, reportPath: string, code: number): Promise<Counts> {
   const whole: Counts = { passed: code === 0 ? 1 : 0, failed: code === 0 ? 0 : 1, skipped: [] };
   if (step.report === undefined) return whole;
@@ -166,7 +165,6 @@ export function tellStep(step: StepDefinition, result: StepResult): void {
   if (result.failed > 0 && step.live !== true) console.log(result.output);
 }
 
-/** The last line: what all steps came to. */
 export function summary(results: readonly StepResult[]): { readonly line: string; readonly ok: boolean } {
   const sum = (pick: (result: StepResult) => number) =>
     results.reduce((total, result) => total + pick(result), 0);

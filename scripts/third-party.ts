@@ -4,14 +4,14 @@ import { z } from 'zod';
 import { sourceFiles } from '../test/arch/source-files.ts';
 import { ansiblePins } from './ansible-pins.ts';
 
-/** Writes the licences of everything that is shipped with Muster anew: `node scripts/third-party.ts`, after a change of packages. */
+/** Rewrites the list of third-party licenses. Run it after a change of dependencies. */
 
 const root = join(import.meta.dirname, '..');
 
-/** Where the list lies; it is shipped with the other resources and shown in the about box. */
+/** The list is shipped with the resources and shown on the About page. */
 export const thirdPartyPath = join(root, 'resources/THIRD-PARTY.txt');
 
-/** Licences under which Muster may pass a package on as part of itself. */
+/** Licenses that allow Muster to bundle a package. */
 export const permissive: ReadonlySet<string> = new Set([
   'MIT',
   'ISC',
@@ -37,17 +37,17 @@ const packageSchema = z.object({
   name: z.string(),
   version: z.string(),
   license: z.string().optional(),
-  /** An older way to say it. */
+  /** The older form of the field. */
   licenses: z.array(z.object({ type: z.string() })).optional(),
   dependencies: z.record(z.string(), z.string()).default({}),
 });
 
-/** A package that is in what is shipped. */
+/** A bundled package. */
 export interface ShippedPackage {
   readonly name: string;
   readonly version: string;
   readonly licence: string;
-  /** The text its authors want passed on. */
+  /** The license text. */
   readonly text: string;
 }
 
@@ -71,7 +71,7 @@ export function shippedPackages(): readonly ShippedPackage[] {
   return [...each.values()].toSorted((a, b) => (title(a) < title(b) ? -1 : 1));
 }
 
-/** Where a package finds one that it needs: within itself, or further out; nowhere for one of another system. */
+/** Resolves a dependency as Node does. A package for another platform is not found. */
 function directoryOf(needed: string, from: string): readonly string[] {
   for (let at = from; at.startsWith(root); at = dirname(at)) {
     const directory = join(at, 'node_modules', needed);

@@ -23,7 +23,7 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Place the image archives
+- name: Copy the image archives
   bundle_files:
     source: /var/lib/muster/bundle
     destination: /var/lib/rancher/rke2/agent/images

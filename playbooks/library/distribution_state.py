@@ -16,7 +16,7 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Look at what is installed
+- name: Detect the installed distribution
   distribution_state: {distribution: rke2}
 """
 

@@ -44,7 +44,7 @@ def running_from(paths):
         try:
             program = os.readlink('/proc/%s/exe' % pid)
         except OSError:
-            # It has ended, or is a thread of the kernel.
+            # The process has ended, or is a kernel thread.
             continue
         program = program[:-len(DELETED)] if program.endswith(DELETED) else program
         if any(program == path or program.startswith(path + '/') for path in paths):

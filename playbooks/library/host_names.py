@@ -67,7 +67,7 @@ def with_block(text, names):
     block = BEGIN + ''.join('%s %s\n' % (host['address'], host['name']) for host in names) + END
     around = around_block(text)
     if around is not None:
-        # In its place, so that a rollback restores the file byte by byte.
+        # Edited in place, so that a rollback restores the file byte for byte.
         return around[0] + block + around[1]
     return (text if text == '' or text.endswith('\n') else text + '\n') + block
 
@@ -91,7 +91,7 @@ def wanted_text(params, present, kept):
     if params['state'] == 'present':
         return with_block(present, params['names'])
     bare = without_block(present)
-    # The end of the last line is the one thing that naming changes besides its own lines.
+    # Besides its own lines, this module changes only the final newline.
     return kept if kept is not None and kept.rstrip('\n') == bare.rstrip('\n') else bare
 
 
@@ -116,7 +116,7 @@ def main():
             write(module, path, wanted)
         if restores and kept is not None:
             os.unlink(kept_path)
-    # The copy is a change too: it is made where it is missing, and removed in the end.
+    # Creating or removing the backup also counts as a change.
     changed = wanted != present or (kept is None) != restores
     diff = {'before_header': path, 'after_header': path, 'before': present, 'after': wanted}
     module.exit_json(changed=changed, diff=diff if wanted != present else {'before': '', 'after': ''})

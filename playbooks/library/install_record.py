@@ -24,7 +24,7 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Record what is there before the install
+- name: Save the state before the install
   install_record:
     state: written
     record: /var/lib/muster/install.json
@@ -52,16 +52,16 @@ import re
 from ansible.module_utils.basic import AnsibleModule
 from ansible.module_utils.muster_records import mount_points, read_record, write_record
 
-# All that RKE2 and K3s make in their data directory. Other names in it belong to others, whenever they appeared.
+# Everything that RKE2 and K3s create in their data directory. Any other entry belongs to other software.
 ENTRIES = ['agent', 'bin', 'data', 'server', 'storage']
-# What they make in `data`: a directory for each release, and links to them.
+# In `data` they create a directory for each release, and links to them.
 RELEASE = re.compile(r'^(v\d+\.\d+.*|[0-9a-f]{64}.*|current|previous|cni|\.lock)$')
 # Other container engines use these too.
 SHARED = ['/etc/cni/net.d', '/opt/cni/bin', '/var/lib/cni']
 INSTALLED = ['/etc/rancher/%s/config.yaml', '/usr/local/bin/%s', '/usr/bin/%s', '/opt/rke2/bin/%s', '/opt/bin/%s']
 IMAGES = os.path.join('agent', 'images')
 OURS = '# Written by Muster.'
-# The same as in src/shared/rules/data-dir.ts, for the place where a link leads.
+# The same as in src/shared/rules/site/data-dir.ts, for the place where a link leads.
 SYSTEM = re.compile(
     r'^/[^/]*$'
     r'|^/(boot|dev|etc|proc|run|sys|tmp|var/run|var/tmp|var/lib/(dpkg|kubelet|muster|rpm|systemd))(/|$)'

@@ -140,7 +140,7 @@ def set_present(module):
     if unrecorded and not module.check_mode:
         write_record(path, state_before(module, missing))
     loaded = load_modules(module, missing)
-    # Looked at again, because a module brings parameters of its own.
+    # Read again, because a module adds its own parameters.
     now = dict((k, read_parameter(k)) for k in wanted)
     differing = [k for k in sorted(wanted) if now[k] is not None and now[k] != wanted[k] and is_writable(k)]
     if not module.check_mode:
@@ -170,7 +170,7 @@ def unload_modules(module, record):
             now = modules_now()
             if each not in now or each in record.get('loaded', []) or each in gone:
                 continue
-            # rmmod, because `modprobe -r` takes unused modules with it that were loaded before.
+            # `modprobe -r` would also unload unused modules that were loaded before.
             rmmod = module.get_bin_path('rmmod')
             if not module.check_mode and (now[each] != '0' or not rmmod or module.run_command([rmmod, each])[0] != 0):
                 module.warn('Kernel module %s stays loaded: something uses it.' % each)
@@ -189,7 +189,7 @@ def set_restored(module):
     if record is not None:
         if not module.check_mode:
             for name in names:
-                # Read again: what was switched a moment ago may have changed this one.
+                # Read again, because the previous parameter may have changed this one.
                 if read_parameter(name) not in (None, before[name]) and is_writable(name):
                     write_parameter(module, name, before[name])
         unloaded = unload_modules(module, record)

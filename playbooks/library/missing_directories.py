@@ -18,7 +18,7 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Write down which directories are missing
+- name: Save the list of missing directories
   missing_directories:
     record: /var/lib/muster/directories.json
     paths: [/etc/rancher]

@@ -174,7 +174,7 @@ def main():
         module.exit_json(changed=False, skipped=True)
     path, mode = module.params['path'], int(module.params['mode'], 8)
     if os.path.isdir(path):
-        module.fail_json(msg='%s is a directory; a file belongs there.' % path)
+        module.fail_json(msg='Cannot write %s: it is a directory.' % path)
     present = read_present(path)
     if module.params['state'] == 'absent':
         set_absent(module, path, present)

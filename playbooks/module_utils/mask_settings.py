@@ -8,7 +8,7 @@ import re
 
 HIDDEN = '(hidden)'
 
-# The same as in src/shared/rules/mask-settings.ts; one test covers both.
+# The same as in src/shared/rules/text/mask-settings.ts; one test covers both.
 SECRET_NAME = (
     r'(?<![\w.-])(?=[\w.-]*(?:token|passw|passphrase|pwd|psk|secret|credential|auth|bearer|datastore|(?:access|private|api)[-_]?key'
     r'|(?:pass|seed|key|key[-_]?data)(?![\w.-])))[\w.-]+'

@@ -33,7 +33,7 @@ def read_record(module, path):
         with open(path) as handle:
             return json.load(handle)
     except ValueError as error:
-        module.fail_json(msg='%s does not hold a readable record (%s); move it away to go on.' % (path, error))
+        module.fail_json(msg='%s is not a readable record (%s). Move it away, then try again.' % (path, error))
 
 
 def mount_points():

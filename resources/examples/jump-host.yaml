@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../schema/site-v1.schema.json
-# Only the gate can be reached from the laptop; everything goes through it.
+# The laptop can reach only "gate", so it is the jump host for the other hosts.
 muster: 1
 site:
   name: Dam

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../schema/site-v1.schema.json
-# One host that is a whole cluster. More servers can join it later.
+# A single-node cluster. More servers can join later.
 muster: 1
 site:
   name: Workshop

@@ -1,11 +1,11 @@
 # yaml-language-server: $schema=../schema/site-v1.schema.json
-# The usual size: three servers survive the loss of one, agents carry the work.
+# A typical cluster: three servers, so that one can fail, and two agents for workloads.
 muster: 1
 site:
   name: Harbour
   notes: |
     Two racks in the pump house, power from the quay.
-    The key to the room is with the harbour office.
+    The harbour office has the key to the room.
 
 credentials:
   field:

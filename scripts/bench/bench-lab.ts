@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { CallContext } from '../../src/main/platform/call-context.ts';
 import { createLab, type Lab, removeLab } from '../../test/lab/lab.ts';
 
-/** The bench's own lab: one of somebody else on this machine is left alone. */
+/** The benchmark has its own lab, so that other labs are not touched. */
 const LAB = 'bench';
 
 /** Boots fresh hosts, works with them, and removes them however the work ends. */
@@ -12,7 +12,7 @@ export async function withHosts<T>(
   shape: { readonly servers: number; readonly agents: number },
   work: (lab: Lab) => Promise<T>,
 ): Promise<T> {
-  // What a bench that was killed left behind would be taken for fresh hosts.
+  // A killed benchmark may have left used hosts behind.
   await removeLab(LAB);
   try {
     ctx.progress({ text: `booting ${shape.servers} servers and ${shape.agents} agents` });
@@ -25,7 +25,6 @@ export async function withHosts<T>(
   }
 }
 
-/** Brings every host back to the state it was made in. */
 export async function resetHosts(ctx: CallContext, lab: Lab): Promise<void> {
   ctx.progress({ text: 'resetting the hosts' });
   for (const { name } of lab.hosts) await lab.reset(name);

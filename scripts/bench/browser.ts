@@ -5,7 +5,7 @@ import { z } from 'zod';
 /** Where Debian puts it. */
 export const debianChromium = '/usr/bin/chromium';
 
-/** Chromium without a graphics card: everything is drawn by the processor, as on a remote desktop. */
+/** Chromium with software rendering, as on a remote desktop. */
 export function softwareBrowser(): Promise<Browser> {
   return chromium.launch({
     ...(existsSync(debianChromium) && { executablePath: debianChromium }),
@@ -15,7 +15,7 @@ export function softwareBrowser(): Promise<Browser> {
 
 const processesSchema = z.object({ processInfo: z.array(z.object({ type: z.string(), id: z.number() })) });
 
-/** What the largest renderer process has to itself of this machine's memory, its share of what is shared included (Pss). */
+/** The memory of the largest renderer process (Pss). */
 export async function rendererMegabytes(browser: Browser): Promise<number> {
   const session = await browser.newBrowserCDPSession();
   const { processInfo } = processesSchema.parse(await session.send('SystemInfo.getProcessInfo'));

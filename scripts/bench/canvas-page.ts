@@ -1,6 +1,6 @@
 import type { Browser, Page } from '@playwright/test';
 import { importAccepted } from '../../test/support/accepted-site.ts';
-import { openAppOnHome } from '../../test/support/face/app-on-home.ts';
+import { openAppOnHome } from '../../test/support/app/app-on-home.ts';
 import { sampleFacts } from '../../test/support/site-samples.ts';
 
 const SERVERS = 5;
@@ -8,7 +8,7 @@ const SPARE = 5;
 const PER_RACK = 84;
 const GIB = 2 ** 30;
 
-/** Shows the topology of a cluster with so many agents, in racks, and works with its page. */
+/** Opens the topology of a cluster with this many agents. */
 export async function withSheet<T>(
   browser: Browser,
   { directory, agents }: { readonly directory: string; readonly agents: number },
@@ -24,10 +24,10 @@ export async function withSheet<T>(
   );
   nodes.setFactsOfAll(new Map(facts));
   for (const { id, role } of recorded) {
-    // What an agent's dot looks like costs the same; 5 000 transactions more would be what is waited for.
+    // Rendering costs the same without facts, and saving 5,000 of them would dominate the time.
     if (role !== 'server') continue;
-    nodes.moveStatus(id, { status: 'installing' });
-    nodes.moveStatus(id, { status: 'active' });
+    nodes.setStatus(id, { status: 'installing' });
+    nodes.setStatus(id, { status: 'active' });
   }
   const face = await at.serve();
   const page = await browser.newPage({ viewport: { width: 1366, height: 768 } });

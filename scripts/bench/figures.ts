@@ -1,4 +1,4 @@
-/** What a figure should come to. */
+/** A figure's target. */
 export type Aim = { readonly atMost: number } | { readonly atLeast: number };
 
 /** One measured quantity: a value for each repetition, in the order they were taken. */
@@ -10,7 +10,7 @@ export interface Figure {
   readonly aim?: Aim;
 }
 
-/** The middle value; of an even number the mean of the two in the middle. NaN for none. */
+/** NaN if there are no values. */
 export function median(values: readonly number[]): number {
   const sorted = values.toSorted((a, b) => a - b);
   const upper = sorted[Math.floor(sorted.length / 2)] ?? Number.NaN;
@@ -18,13 +18,13 @@ export function median(values: readonly number[]): number {
   return (lower + upper) / 2;
 }
 
-/** The value that so large a part of them stays below; NaN for none. */
+/** The value below which this fraction of the values lies. NaN if there are none. */
 export function quantile(values: readonly number[], share: number): number {
   const sorted = values.toSorted((a, b) => a - b);
   return sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * share))] ?? Number.NaN;
 }
 
-/** Ratios of values that were measured one beside the other: the first of each by the second of each. */
+/** Pairwise ratios of values that were measured in turn. */
 export function ratios(dividends: readonly number[], divisors: readonly number[]): readonly number[] {
   return dividends.flatMap((dividend, index) => {
     const divisor = divisors[index];
@@ -32,7 +32,7 @@ export function ratios(dividends: readonly number[], divisors: readonly number[]
   });
 }
 
-/** Whether the median is where it should be; null where nothing was aimed at. A figure without a value has met nothing. */
+/** Whether the median meets the target; null if there is no target. A figure without values fails. */
 export function isMet({ values, aim }: Figure): boolean | null {
   if (aim === undefined) return null;
   const value = median(values);

@@ -8,7 +8,7 @@ import { type UndrivenBrowser, type UndrivenPage, undrivenBrowser } from './undr
 
 const MEGABYTES = 30;
 
-/** A host that prints much at once, to the screen and to nobody, beside xterm alone with the same bytes. @param times how often each. */
+/** Measures a flood of output on screen, without a viewer, and in a bare xterm, `times` times each. */
 export async function floodFigures(
   ctx: CallContext,
   at: TerminalsApp,
@@ -18,7 +18,7 @@ export async function floodFigures(
     'server-1',
     `seq -f '\\033[32m%010.0f\\033[0m a line as journals have them, some 80 signs long or so' 1 500000 | xargs -d '\\n' printf '%b\\n' | head -c ${MEGABYTES}000000 > /tmp/flood`,
   );
-  // The mark is put together there, so that the echo of the command is not taken for its end.
+  // The shell joins the end marker, so that the command's echo does not match it.
   await at.lab.sh(
     'server-1',
     `printf '%s\\n' 'stty size >/tmp/size; clear; cat /tmp/flood; printf "%s-over\\n" "$1"' >/tmp/print`,
@@ -76,7 +76,7 @@ async function terminalPage(browser: UndrivenBrowser, url: string): Promise<Undr
   return page;
 }
 
-/** From the key that starts the flood to its end on the screen, as the page sees both, seconds. */
+/** Seconds from the key that starts the flood to its last line on screen. */
 async function floodSeconds(page: UndrivenPage): Promise<number> {
   const mark = `mark-${Math.random().toString(36).slice(2)}`;
   await page.type(`sh /tmp/print ${mark}`);
@@ -97,7 +97,7 @@ async function floodSeconds(page: UndrivenPage): Promise<number> {
   return Number(await page.evaluate('flooded'));
 }
 
-/** The same bytes through the same shell, read by nobody but this program: what the host, SSH and the app take before a window has any part in it. */
+/** The same output without a viewer: the time that the host, SSH and the app take. */
 async function unseenSeconds(ctx: CallContext, at: TerminalsApp): Promise<number> {
   const { terminals } = at.app;
   const { stores } = at.app.deps;
@@ -114,7 +114,7 @@ async function unseenSeconds(ctx: CallContext, at: TerminalsApp): Promise<number
     for await (const item of terminals.output(id, ctx.signal)) {
       if (item.type === 'state' && item.terminal.state.kind === 'open') {
         began = performance.now();
-        // The command says the mark in two parts, so that its echo is not taken for its end.
+        // The marker is printed in two parts, so that the command's echo does not match it.
         await terminals.write([id], Buffer.from(`cat /tmp/flood; printf '%s-%s\\n' ${mark} over\n`));
       }
       if (item.type !== 'output') continue;

@@ -1,13 +1,13 @@
 import type { Page } from '@playwright/test';
 
-/** What a page drew while something was done with it. */
+/** The frames of a page during an interaction. */
 export interface Drawn {
   readonly framesPerSecond: number;
   /** From a movement of the pointer to the next frame, milliseconds; empty where nothing moved. */
   readonly delaysMs: readonly number[];
 }
 
-/** Counts the frames of a page while something is done with it, and how long movements of the pointer wait for theirs. */
+/** Counts a page's frames during an interaction, and measures the pointer's latency. */
 export async function framesDuring(page: Page, work: () => Promise<void>): Promise<Drawn> {
   await page.evaluate(() => {
     const state = { frames: 0, from: performance.now(), delays: [] as number[], stop: false };
@@ -38,7 +38,7 @@ export async function framesDuring(page: Page, work: () => Promise<void>): Promi
   });
 }
 
-/** Moves the sheet under the page's own clock, so many pixels a frame, back and forth: what a driver sends is slower than a hand. */
+/** Scrolls the canvas back and forth from inside the page, because a driver's events are slower than a hand. */
 export async function scrollAgents(page: Page, pixelsPerFrame: number, forMs: number): Promise<void> {
   await page.evaluate(
     ({ step, ms }) =>

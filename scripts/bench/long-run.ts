@@ -12,7 +12,7 @@ import { runIdSchema } from '../../src/shared/model/ids.ts';
 import type { Run } from '../../src/shared/model/run.ts';
 import { siteWith } from '../../test/support/descriptions.ts';
 
-/** A real database with a run under way in it, as the product writes them. */
+/** A real database with a run in progress. */
 export interface LongRun {
   readonly journal: ReturnType<typeof createJournal>;
   readonly stores: ReturnType<typeof createStores>;
@@ -49,7 +49,7 @@ export function beginLongRun(
   return { journal, stores, run, path: database.path, close: () => database.close() };
 }
 
-/** Lines as playbooks write them: told by a node, a task each. */
+/** Log lines like those of a playbook. */
 export function logLines(run: Run, count: number): readonly RunEventBody[] {
   const steps = run.plan.phases.flatMap(({ id, batches }) =>
     batches.flat().map(({ nodeId }) => ({ phaseId: id, nodeId })),
@@ -62,9 +62,8 @@ export function logLines(run: Run, count: number): readonly RunEventBody[] {
 }
 
 /**
- * How long it takes to write the events of a finished run once more, each in a transaction of its own, in seconds: no less than its journal has
- * cost it, as events that belong together are written together.
- * @param home data directory with one run; @param directory where the second database goes, on the same disk.
+ * Seconds to write a finished run's events again, one transaction each. This is an upper bound for the journal's cost. `directory`
+ * must be on the same disk as `home`.
  */
 export function replaySeconds(home: string, directory: string): number {
   const database = openDatabase({ directory: home, readOnly: true });

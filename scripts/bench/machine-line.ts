@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { cpus, loadavg, release, totalmem } from 'node:os';
 import { run } from '../../test/lab/run-command.ts';
 
-/** What a figure depends on besides the product: processor, memory, system, Node.js, Ansible, and who else is at work. */
+/** Describes the CPU, memory, system, versions and load, without which a figure means nothing. */
 export async function machineLine(): Promise<string> {
   const processors = cpus();
   const model = processors[0]?.model.trim() ?? 'unknown processor';

@@ -9,7 +9,7 @@ import { type Timing, timed } from './timed-program.ts';
 
 const root = join(import.meta.dirname, '..', '..');
 
-/** What the bench measures with: where it writes, and the artifacts it installs. */
+/** The benchmark's working directory and bundle. */
 export interface Workshop {
   /** Removed at the end. */
   readonly directory: string;
@@ -27,7 +27,7 @@ export interface Muster {
   readonly directory: string;
 }
 
-/** A Muster that knows nothing yet. */
+/** Muster with an empty data directory. */
 export async function newMuster({ directory, bundle }: Workshop, lab: Lab, checkout = root): Promise<Muster> {
   const own = await mkdtemp(join(directory, 'm-'));
   const site = join(own, 'site.yaml');
@@ -41,7 +41,7 @@ export async function newMuster({ directory, bundle }: Workshop, lab: Lab, check
   return { ...musterAt(join(own, 'home'), own, checkout), site, accept: acceptOptions(text), directory: own };
 }
 
-/** The built command over a data directory that is there already. */
+/** The built CLI on an existing data directory. */
 export function musterAt(home: string, cwd = home, checkout = root): Pick<Muster, 'run'> {
   const start = [process.execPath, resolve(checkout, 'bin', 'muster.js'), '--home', home];
   return {

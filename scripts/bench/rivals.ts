@@ -7,12 +7,12 @@ import { knownHosts } from './bench-lab.ts';
 import type { Workshop } from './muster.ts';
 import { type Timing, timed } from './timed-program.ts';
 
-/** Who logs in: the same user and key for Muster and for what it is compared with. */
+/** Muster and its comparisons use the same login. */
 const USER = 'keyed';
 
 /**
- * `ansible -m setup` on all hosts: as many at once as there are, pipelining on, no connection left open from before, output thrown away.
- * Without sudo, which Muster's look at the hosts does use: the comparison is in Ansible's favour.
+ * `ansible -m setup` on all hosts in parallel, with pipelining and new connections. Unlike Muster it does not use sudo, which
+ * favors Ansible.
  */
 export function ansibleSetup(ctx: CallContext, workshop: Workshop, lab: Lab): Promise<Timing> {
   const inventory = {

@@ -12,13 +12,12 @@ export interface Section {
   measure(ctx: CallContext, workshop: Workshop, manner: Manner): Promise<readonly Figure[]>;
 }
 
-/** How measuring is done. */
 export interface Manner {
   /** How often things that take seconds are measured. */
   readonly cheap: number;
   /** How often things that take minutes are measured. */
   readonly dear: number;
-  /** How long to wait for the machine to become calm, each time. */
+  /** How long to wait for the load to drop before each measurement. */
   readonly patienceSeconds: number;
   /** Another built checkout of Muster to compare the install with. */
   readonly baseline?: string | undefined;
@@ -27,7 +26,7 @@ export interface Manner {
 const CALM_LOAD = 3;
 const LOOK_EVERY_MS = 5000;
 
-/** Waits a while for the machine to become calm. What is measured on a busy one says little, but more than nothing: the load is told. */
+/** Waits a while for the load to drop. If it does not, the measurement runs anyway and the load is printed. */
 export async function waitForCalm(ctx: CallContext, { patienceSeconds }: Manner): Promise<void> {
   const until = ctx.clock.now() + patienceSeconds * 1000;
   const busy = () => (loadavg()[0] ?? 0) >= CALM_LOAD && ctx.clock.now() < until;
@@ -39,7 +38,7 @@ export async function waitForCalm(ctx: CallContext, { patienceSeconds }: Manner)
   ctx.progress({ text: `load ${loadText()}` });
 }
 
-/** Measures two things in turn, so that what disturbs the machine disturbs both; who is first changes each time. */
+/** Measures two things in alternating order, so that background load affects both. */
 export async function alternate(
   times: number,
   first: () => Promise<number>,

@@ -24,7 +24,7 @@ export interface Timing {
 
 /** The kernel keeps the peak itself: only what is added in the last moment before the end can be missed. */
 const PEAK_EVERY_MS = 100;
-/** How long a program that is stopped may take to tidy up. */
+/** How long a stopped program may take to clean up. */
 const STOP_GRACE_MS = 15_000;
 
 /**
@@ -74,7 +74,7 @@ function gather(child: ChildProcess, onLine: Program['onLine']): () => string {
   return () => chunks.join('');
 }
 
-/** Reads the peak now and again. @returns what stops it and gives the highest seen. */
+/** Samples the peak memory. @returns a function that stops and returns the maximum. */
 function followPeak(child: ChildProcess): () => number {
   let kibibytes = 0;
   const look = () => {

@@ -22,10 +22,7 @@ const evaluatedSchema = z.object({
 
 type Ask = (method: string, params: object, sessionId?: string) => Promise<unknown>;
 
-/**
- * Chromium that is only asked and never listened to. Playwright hears of every message of a page's sockets, with its bytes; for a flood of
- * a terminal that costs as much as the flood itself, and nobody in the field has a driver at the browser.
- */
+/** Chromium without Playwright, which inspects every socket message and would slow a terminal flood down by half. */
 export interface UndrivenBrowser {
   open(url: string): Promise<UndrivenPage>;
   close(): Promise<void>;
@@ -33,7 +30,7 @@ export interface UndrivenBrowser {
 
 /** A page of 1366 × 768, in software rendering. */
 export interface UndrivenPage {
-  /** What an expression comes to, awaited. @throws Error with what the page threw. */
+  /** Evaluates and awaits an expression. @throws Error with the page's exception. */
   evaluate(expression: string): Promise<unknown>;
   /** Types into what has the focus; `\n` is Enter. */
   type(text: string): Promise<void>;
@@ -41,7 +38,7 @@ export interface UndrivenPage {
   moveMouse(x: number, y: number): Promise<void>;
 }
 
-/** Starts one, with a profile of its own that goes with it. */
+/** Starts Chromium with a temporary profile. */
 export async function undrivenBrowser(): Promise<UndrivenBrowser> {
   const profile = await mkdtemp(join(tmpdir(), 'muster-chromium-'));
   const path = existsSync(debianChromium) ? debianChromium : chromium.executablePath();
@@ -108,7 +105,7 @@ function pageOf(ask: Ask): UndrivenPage {
   };
 }
 
-/** Where the browser says that it can be asked. */
+/** Reads the DevTools address. */
 function endpointIn(stderr: NodeJS.ReadableStream): Promise<string> {
   return new Promise((resolve, reject) => {
     let said = '';

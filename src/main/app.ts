@@ -1,9 +1,9 @@
 import { userInfo } from 'node:os';
 import { dirname, join } from 'node:path';
 import type { Run } from '../shared/model/run.ts';
+import { compareSettings } from './ansible/compare-settings.ts';
 import { exportInventory } from './ansible/inventory.ts';
 import { createPlaybookRunner } from './ansible/playbook-runner.ts';
-import { compareSettings } from './ansible/variables/compare-settings.ts';
 import { createHandlers } from './api/handlers.ts';
 import type { Handlers } from './api/router.ts';
 import { createBundleLibrary } from './bundles/bundle-library.ts';
@@ -19,10 +19,10 @@ import type { HostKeyDecider } from './ports/hosts.ts';
 import type { SecretPrompt, SecretVault, VaultKeyControl } from './ports/secrets.ts';
 import type { Stores } from './ports/stores.ts';
 import { createHosts } from './remote/create-hosts.ts';
-import { createClusterLocks } from './remote/lease/cluster-locks.ts';
+import { createClusterLocks } from './remote/lock/cluster-locks.ts';
 import { createReportRenderer } from './reports/report-renderer.ts';
 import { createVault } from './secrets/create-vault.ts';
-import type { Keychain } from './secrets/key-storage/keychain.ts';
+import type { Keychain } from './secrets/key-storage.ts';
 import { createRedactor } from './secrets/redactor.ts';
 import { createVaultKey } from './secrets/vault-key.ts';
 import { siteFileCodec } from './site-file/site-file-codec.ts';
@@ -35,36 +35,33 @@ import { openDatabase } from './store/open-database.ts';
 import { createSealedSecretStore } from './store/repositories/sealed-secret-store.ts';
 import { verifyDatabase } from './store/verify.ts';
 import { createTerminals, type Terminals } from './terminals/terminals.ts';
-import { createActiveRuns } from './use-cases/active-runs.ts';
-import { auditedShells } from './use-cases/audit.ts';
+import { auditedShells, auditedVaultKey } from './use-cases/audit.ts';
+import { targetsOf } from './use-cases/clusters/desired.ts';
 import type { AppDeps } from './use-cases/deps.ts';
-import { targetsOf } from './use-cases/desired.ts';
-import { auditedDecider, createFirstContact } from './use-cases/first-contact.ts';
-import { missingEvents } from './use-cases/run-files/older-database.ts';
-import { keepRunFiles } from './use-cases/run-files/run-files.ts';
-import { offeredSiteFile } from './use-cases/site-file-text.ts';
-import { recordingDirectoryOf, targetOfNode } from './use-cases/terminal-hosts.ts';
-import { auditedVaultKey } from './use-cases/vault-key.ts';
+import { auditedDecider, createHostVerifier } from './use-cases/hosts/host-verifier.ts';
+import { recordingDirectoryOf, targetOfNode } from './use-cases/hosts/terminal-hosts.ts';
+import { missingEvents } from './use-cases/run-files/outdated-database.ts';
+import { syncRunFiles } from './use-cases/run-files/run-files.ts';
+import { createActiveRuns } from './use-cases/runs/active-runs.ts';
+import { offeredSiteFile } from './use-cases/sites/site-file-text.ts';
 
-/** What a face says when it opens the app. */
 export interface AppOptions {
-  /** Data directory; null for the user's own. */
+  /** The data directory; null for the default. */
   readonly home: string | null;
-  /** Read what another process is writing, rather than own the database. */
+  /** Opens the database without owning it, so that another process can keep writing. */
   readonly readOnly: boolean;
-  /** Work on a copy of the database in memory: nothing that is written outlives the process. For dry runs. */
+  /** Works on an in-memory copy of the database, so that nothing is saved. For dry runs. */
   readonly copy?: boolean;
-  /** Null where nobody is there to answer. */
+  /** Null if there is no user to ask. */
   readonly prompt: SecretPrompt | null;
   readonly decider: HostKeyDecider;
   readonly logSink: LogSink;
   /** Protects the key of the stored secrets. Only the desktop app has one. */
   readonly keychain?: Keychain | null;
-  /** Called at each named crash point. No face hands one in: only the entry that tests start has one. */
+  /** Called at each named crash point. Only the test entry point passes one. */
   readonly crash?: CrashHook;
 }
 
-/** The app, the same for every face. */
 export interface App {
   readonly deps: AppDeps;
   /** Implements the contract for the desktop and browser windows. */
@@ -73,17 +70,17 @@ export interface App {
   readonly vaultKey: VaultKeyControl;
   readonly database: {
     backup(ctx: CallContext, path: string): Promise<void>;
-    /** What is wrong, a sentence each. */
+    /** One sentence for each problem. */
     verify(): Promise<readonly string[]>;
   };
   readonly rendererDirectory: string;
-  /** The system asks to open a site file; the window reads it when it is led to `#/open`. */
+  /** Called when the operating system asks Muster to open a site file. The app reads it at the route `#/open`. */
   offerSiteFile(path: string): void;
-  /** Stops the runs of this process, then lets go of hosts and database. */
+  /** Stops the runs of this process, then closes the connections and the database. */
   close(): Promise<void>;
 }
 
-/** Builds the app. @throws MusterError of the store; nothing is left open then. */
+/** @throws MusterError from opening the database. Nothing is left open then. */
 export async function createApp(options: AppOptions): Promise<App> {
   const home = options.home ?? defaultDataDirectory(process.env);
   const database = openDatabase({
@@ -99,26 +96,27 @@ export async function createApp(options: AppOptions): Promise<App> {
   }
 }
 
-function assemble(options: AppOptions, home: string, database: MusterDatabase): App {
+function openVault(options: AppOptions, home: string, database: MusterDatabase) {
   const store = createSealedSecretStore(database);
   const redactor = createRedactor();
-  const key = createVaultKey({
-    store,
-    redactor,
-    keyFile: join(home, 'vault.key'),
-    keychain: options.keychain ?? null,
-  });
+  const keyFile = join(home, 'vault.key');
+  const key = createVaultKey({ store, redactor, keyFile, keychain: options.keychain ?? null });
   const vault = createVault({ store, redactor, key, ...(options.prompt && { prompt: options.prompt }) });
+  return { key, vault };
+}
+
+function assemble(options: AppOptions, home: string, database: MusterDatabase): App {
+  const { key, vault } = openVault(options, home, database);
   const redact = (text: string) => vault.redact(text);
-  // With sudo, the person who typed the command.
-  const person = process.env.SUDO_USER ?? userInfo().username;
-  const stores = createStores(database, { redact, person });
-  const journal = createJournal(database, systemClock, { redact, person });
+  // With sudo, this is the user who typed the command.
+  const user = process.env.SUDO_USER ?? userInfo().username;
+  const stores = createStores(database, { redact, user });
+  const journal = createJournal(database, systemClock, { redact, user });
   const owner = currentHolder();
-  // What is not kept does not belong to the runs of this laptop either.
+  // A read-only or in-memory database must not change this laptop's runs or files.
   const owns = !options.readOnly && options.copy !== true;
   const runsDirectory = join(home, 'runs');
-  const runFiles = owns ? keepRunFiles({ journal, stores, vault, runsDirectory }) : null;
+  const runFiles = owns ? syncRunFiles({ journal, stores, vault, runsDirectory }) : null;
   if (owns) key.deleteOldKeyFile();
   if (owns) journal.reap((other) => isSameProcess(other, owner));
   const deps = createDeps({
@@ -136,16 +134,16 @@ function assemble(options: AppOptions, home: string, database: MusterDatabase): 
     hosts: auditedShells(deps, deps.hosts),
     clock: systemClock,
     log: createLogger({ sink: options.logSink, redact }),
-    redactPieces: () => vault.redactPieces(),
+    createRedactor: () => vault.createStreamRedactor(),
     targetOf: (nodeId) => targetOfNode(deps, nodeId),
     recordingDirectory: (nodeId) => recordingDirectoryOf(deps, nodeId, join(home, 'recordings')),
   });
   const vaultKey = auditedVaultKey(deps, key);
-  const contact = createFirstContact(deps);
-  const about = { version: appVersion, databasePath: database.path, person: userInfo().username };
+  const hostVerifier = createHostVerifier(deps);
+  const about = { version: appVersion, databasePath: database.path, user: userInfo().username };
   return {
     deps,
-    handlers: createHandlers({ deps, about, activeRuns, contact, offered, terminals, vaultKey }),
+    handlers: createHandlers({ deps, about, activeRuns, hostVerifier, offered, terminals, vaultKey }),
     terminals,
     vaultKey,
     offerSiteFile: offered.offer,
@@ -214,7 +212,7 @@ function createDeps(request: DepsRequest): AppDeps {
       const targets = targetsOf({ stores }, cluster);
       const targetOf = (node: (typeof nodes)[number]) => {
         const target = targets.get(node.id);
-        if (target === undefined) throw new Error(`no way to ${node.hostname} is known`);
+        if (target === undefined) throw new Error(`no route to ${node.hostname} is known`);
         return target;
       };
       const siteName = stores.sites.list().find(({ id }) => id === cluster.siteId)?.name;

@@ -10,7 +10,7 @@ describe('the contract', () => {
     expect(entries.length).toBeGreaterThan(5);
   });
 
-  it.each(entries)('%s has a schema for what goes in and for what comes out', (_name, entry) => {
+  it.each(entries)('%s has an input and an output schema', (_name, entry) => {
     expect(typeof entry.input.safeParse).toBe('function');
     const out = entry.kind === 'stream' ? entry.item : entry.output;
     expect(typeof out.safeParse).toBe('function');

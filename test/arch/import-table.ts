@@ -1,6 +1,6 @@
 /**
- * Who may import whom. Longest matching folder wins. A folder may always import itself; `packages` lists the outside packages
- * it may use (a trailing `/` or exact name), `node:` for Node's own modules.
+ * The allowed imports. The longest matching folder applies, and a folder may always import itself. `packages` lists npm packages by
+ * name or by a prefix that ends in `/`; `node:` allows Node's modules.
  */
 export interface ImportRule {
   readonly folder: string;

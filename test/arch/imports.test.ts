@@ -37,7 +37,7 @@ function featureOf(path: string): string | undefined {
 }
 
 describe('imports', () => {
-  it('sees the sources', () => {
+  it('finds the source files', () => {
     expect(files.length).toBeGreaterThan(50);
   });
 
@@ -50,7 +50,7 @@ describe('imports', () => {
     expect(files.flatMap(violations)).toEqual([]);
   });
 
-  it('never join two features', () => {
+  it('never connect two features', () => {
     const joined = files.flatMap((file) =>
       file.imports
         .filter((site) => featureOf(file.path) !== undefined && featureOf(site.target) !== undefined)

@@ -5,7 +5,7 @@ import { allFiles } from './source-files.ts';
 
 const root = join(import.meta.dirname, '..', '..');
 
-/** The rooms in whose stylesheets a class stands alone, which reaches it wherever it is used. */
+/** The features whose stylesheets use a class on its own, which affects the whole app. */
 function ownersOfClasses(
   sheets: readonly (readonly [path: string, css: string])[],
 ): Map<string, Set<string>> {
@@ -28,13 +28,13 @@ function shared(sheets: readonly (readonly [path: string, css: string])[]): stri
 }
 
 describe('stylesheets', () => {
-  it('name no class that another feature names too: each is loaded for all screens', () => {
+  it('share no class names between features, because all stylesheets are global', () => {
     const sheets = allFiles('src/renderer').filter((path) => path.endsWith('.css'));
     expect(sheets.length).toBeGreaterThan(15);
     expect(shared(sheets.map((path) => [path, readFileSync(join(root, path), 'utf8')]))).toEqual([]);
   });
 
-  it('move nothing for those who have asked the system for less motion', () => {
+  it('have no animation with reduced motion', () => {
     const sheets = allFiles('src/renderer').filter((path) => path.endsWith('.css'));
     const moving = sheets.map((path) => [path, readFileSync(join(root, path), 'utf8')] as const);
     const heedless = moving.filter(
@@ -43,14 +43,14 @@ describe('stylesheets', () => {
     expect(heedless.map(([path]) => path)).toEqual([]);
   });
 
-  it('define no token that nobody uses', () => {
+  it('define no unused token', () => {
     const sources = allFiles('src/renderer').filter((path) => /\.(css|tsx?)$/.test(path));
     const all = sources.map((path) => readFileSync(join(root, path), 'utf8')).join('\n');
     const tokens = readFileSync(join(root, 'src/renderer/ui/tokens.css'), 'utf8').match(/--[\w-]+(?=:)/g);
     expect([...new Set(tokens)].filter((token) => !all.includes(`var(${token}`))).toEqual([]);
   });
 
-  it('are seen to clash where they do', () => {
+  it('detect a shared class name', () => {
     const sheets = [
       ['src/renderer/features/fleet/a.css', '.own { top: 0 } .card, .foot:hover { top: 0 }'],
       [

@@ -2,7 +2,7 @@ import type { Page } from '@playwright/test';
 import { expectAccessible } from './accessible.ts';
 import { expect, test } from './served-app.ts';
 
-test.describe('every screen is clean for axe in three themes', () => {
+test.describe('every screen passes axe in three themes', () => {
   test.use({ options: { script: 'fails', pace: 5, empty: false } });
 
   test('fleet, topology, a run that failed, and their dialogs', async ({ page, served }) => {
@@ -11,7 +11,7 @@ test.describe('every screen is clean for axe in three themes', () => {
     await expectAccessible(page, 'the fleet');
     await page.getByRole('button', { name: 'Install…' }).click();
     await page.getByRole('button', { name: 'Dry run' }).click();
-    await expect(page.getByText('1 would change · 1 already so · 1 cannot be told yet')).toBeVisible();
+    await expect(page.getByText('1 would change · 1 no change · 1 unknown')).toBeVisible();
     await page.getByRole('button', { name: /Verify cluster/ }).click();
     await expectAccessible(page, 'the plan of an install');
     await page.getByRole('button', { name: 'Uninstall' }).click();
@@ -26,7 +26,7 @@ test.describe('every screen is clean for axe in three themes', () => {
     await page.locator('.matrix .cell').first().click();
     await page.keyboard.press('/');
     await expectAccessible(page, 'the run and its log');
-    await page.getByRole('button', { name: 'What it does' }).click();
+    await page.getByRole('button', { name: 'Details', exact: true }).click();
     await expectAccessible(page, 'what a step does');
     await page.keyboard.press('b');
     await expect(page.getByRole('dialog').getByRole('textbox')).toBeFocused();
@@ -37,9 +37,9 @@ test.describe('every screen is clean for axe in three themes', () => {
 test.describe('an empty app', () => {
   test.use({ options: { script: 'good', pace: 5, empty: true } });
 
-  test('is clean for axe, and so is what a stranger sees', async ({ page, served, browser }) => {
+  test('passes axe, as does the page without a session', async ({ page, served, browser }) => {
     await page.goto(served.face.url);
-    await expect(page.getByRole('heading', { name: 'An empty sheet' })).toBeVisible();
+    await expect(page.getByRole('heading', { name: 'No hosts yet' })).toBeVisible();
     await expectAccessible(page, 'an empty sheet');
     const stranger = await browser.newPage();
     await stranger.goto(served.face.url);
@@ -52,10 +52,10 @@ test.describe('an empty app', () => {
 test.describe('keys', () => {
   test.use({ options: { script: 'waits', pace: 10, empty: false } });
 
-  test('F6 goes through the regions of every screen, and round', async ({ page, served }) => {
+  test('F6 cycles through the regions of every screen', async ({ page, served }) => {
     await page.goto(served.face.url);
     for (const screen of ['Fleet', 'Topology', 'Run']) {
-      // A cluster with a run under way takes no draft.
+      // A cluster cannot be edited during a run.
       if (screen === 'Run') served.app.start();
       await page.getByRole('link', { name: screen }).click();
       await expect(page.locator('main')).toBeVisible();
@@ -85,7 +85,7 @@ async function draftSomething(page: Page): Promise<void> {
   await expect(page.getByRole('button', { name: 'Discard' })).toBeVisible();
 }
 
-/** The regions that something in can take the focus, in their order. */
+/** The regions with a focusable element, in order. */
 function regionsOf(page: Page): Promise<string[]> {
   return page.evaluate(() =>
     [...document.querySelectorAll<HTMLElement>('[data-region]')]

@@ -1,14 +1,14 @@
 import { expect, type Page } from '@playwright/test';
 import axe, { type AxeResults, type RunOptions } from 'axe-core';
 
-/** WCAG 2.2 A and AA, and what axe holds to be good practice. */
+/** WCAG 2.2 A and AA, and axe's best practices. */
 const everything: RunOptions = {
   runOnly: ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa', 'best-practice'],
   resultTypes: ['violations'],
   rules: {
-    // Takes the letter drawn in a mark, which is hidden from people who hear the page, for text.
+    // This rule treats the letter in a status mark as text, but it is hidden from screen readers.
     'label-content-name-mismatch': { enabled: false },
-    // Chromium and Firefox let keys come to whatever scrolls.
+    // Chromium and Firefox make scrollable regions focusable.
     'scrollable-region-focusable': { enabled: false },
   },
 };
@@ -24,8 +24,8 @@ const checks = [
 ] as const;
 
 /**
- * Expects that axe has nothing to say against the page as it is shown now, in each of the three themes. `what` names it in a failure.
- * Call it when the screen has come to rest; the theme is as before afterwards.
+ * Expects no axe violations in any of the three themes. `what` names the page in a failure. Call it when the screen is stable. It
+ * restores the theme.
  */
 export async function expectAccessible(page: Page, what = 'the screen'): Promise<void> {
   await page.evaluate(axe.source);

@@ -3,39 +3,35 @@ import { TopologySheet } from './topology-app.ts';
 
 const themes = ['Slate', 'Sun', 'Paper'] as const;
 
-test('from the empty sheet to a topology that was drawn, without a file', async ({
-  page,
-  fresh,
-  wire,
-}, info) => {
+test('builds a topology from an empty app, without a site file', async ({ page, fresh, wire }, info) => {
   await page.goto(fresh.url);
   await page.getByRole('button', { name: 'Add hosts…' }).click();
   const dialog = page.getByRole('dialog', { name: 'Add hosts' });
-  const typed = dialog.getByRole('textbox', { name: /One host a line/ });
+  const typed = dialog.getByRole('textbox', { name: /One host per line/ });
   await expect(typed).toBeFocused();
   await typed.fill('10.0.0.11 node1\n10.0.0.12 node2\n10.0.0.300 node3\n10.0.0.11 node4\n');
-  const list = dialog.getByRole('region', { name: 'What was understood' });
-  await expect(list.locator('[data-line="3"]')).toContainText('"10.0.0.300" is no IP address.');
+  const list = dialog.getByRole('region', { name: 'Preview' });
+  await expect(list.locator('[data-line="3"]')).toContainText('"10.0.0.300" is not an IP address.');
   await expect(list.locator('[data-line="4"]')).toContainText(
-    'The address "10.0.0.11" is that of line 1 already.',
+    'The address "10.0.0.11" is already used on line 1.',
   );
-  await expect(dialog.getByText('2 lines say no host')).toBeVisible();
+  await expect(dialog.getByText('2 invalid lines')).toBeVisible();
   await page.screenshot({ path: info.outputPath('problems.png') });
   await typed.fill('10.0.0.11 node1\n10.0.0.12 node2\n');
   await dialog.getByLabel('Address', { exact: true }).fill('10.0.0.13');
   await dialog.getByLabel('Name', { exact: true }).fill('node3');
   await page.keyboard.press('Enter');
   await expect(typed).toHaveValue('10.0.0.11 node1\n10.0.0.12 node2\n10.0.0.13 node3\n');
-  await dialog.getByLabel('Name of the site').fill('Mill');
-  await dialog.getByLabel('User on the hosts').fill('muster');
-  await dialog.getByLabel('Proves itself by').selectOption('password');
-  // Who looks something up in between finds all of it again.
+  await dialog.getByLabel('Site name').fill('Mill');
+  await dialog.getByLabel('SSH user').fill('muster');
+  await dialog.getByLabel('Authentication').selectOption('password');
+  // The input survives leaving the dialog.
   await page.keyboard.press('Escape');
   await expect(dialog).toHaveCount(0);
   await page.getByRole('button', { name: 'Add hosts…' }).click();
   await expect(typed).toHaveValue('10.0.0.11 node1\n10.0.0.12 node2\n10.0.0.13 node3\n');
-  await expect(dialog.getByLabel('Name of the site')).toHaveValue('Mill');
-  await expect(dialog.getByLabel('Proves itself by')).toHaveValue('password');
+  await expect(dialog.getByLabel('Site name')).toHaveValue('Mill');
+  await expect(dialog.getByLabel('Authentication')).toHaveValue('password');
   for (const theme of themes) {
     await page.evaluate((name) => {
       document.documentElement.dataset.theme = name;
@@ -44,8 +40,8 @@ test('from the empty sheet to a topology that was drawn, without a file', async 
   }
   await dialog.getByRole('button', { name: 'Add 3 hosts' }).click();
 
-  const secrets = page.getByRole('dialog', { name: 'Secrets of Mill' });
-  await secrets.getByLabel('Password of field', { exact: true }).fill('correct horse');
+  const secrets = page.getByRole('dialog', { name: 'Secrets for Mill' });
+  await secrets.getByLabel('Password for field', { exact: true }).fill('correct horse');
   await page.keyboard.press('Enter');
   await secrets.getByRole('button', { name: 'Done' }).click();
   expect(wire.join('\n')).not.toContain('correct horse');
@@ -54,9 +50,9 @@ test('from the empty sheet to a topology that was drawn, without a file', async 
   const cluster = page.getByRole('dialog', { name: 'New cluster' });
   await cluster.getByLabel('Name', { exact: true }).fill('mill');
   await cluster.getByLabel('Distribution').selectOption('k3s');
-  await cluster.getByLabel('Directory with its artifacts').fill('/media/stick/k3s');
+  await cluster.getByLabel('Bundle directory').fill('/media/stick/k3s');
   await page.screenshot({ path: info.outputPath('cluster.png') });
-  await cluster.getByRole('button', { name: 'Make it' }).click();
+  await cluster.getByRole('button', { name: 'Create' }).click();
 
   await expect(page.getByRole('heading', { name: 'Topology of mill' })).toBeFocused();
   const sheet = new TopologySheet(page);
@@ -72,7 +68,7 @@ test('from the empty sheet to a topology that was drawn, without a file', async 
   );
 });
 
-test('what kept hosts from being recorded is told also to somebody who has left the fleet by then', async ({
+test('shows why hosts could not be saved, even after the user has left the fleet', async ({
   page,
   fresh,
 }) => {
@@ -89,9 +85,9 @@ test('what kept hosts from being recorded is told also to somebody who has left 
   await page.goto(fresh.url);
   await page.getByRole('button', { name: 'Add hosts…' }).click();
   const dialog = page.getByRole('dialog', { name: 'Add hosts' });
-  await dialog.getByRole('textbox', { name: /One host a line/ }).fill('10.0.0.11 node1\n');
-  await dialog.getByLabel('Name of the site').fill('Mill');
-  await dialog.getByLabel('User on the hosts').fill('muster');
+  await dialog.getByRole('textbox', { name: /One host per line/ }).fill('10.0.0.11 node1\n');
+  await dialog.getByLabel('Site name').fill('Mill');
+  await dialog.getByLabel('SSH user').fill('muster');
   await dialog.getByRole('button', { name: 'Add 1 host' }).click();
   await page.keyboard.press('Escape');
   await expect(dialog).toHaveCount(0);
@@ -100,10 +96,10 @@ test('what kept hosts from being recorded is told also to somebody who has left 
   await page.keyboard.press('Enter');
   await expect(page.getByRole('heading', { name: 'History' })).toBeVisible();
   refuse();
-  const told = page.getByRole('dialog', { name: 'The hosts were not recorded' });
+  const told = page.getByRole('dialog', { name: 'The hosts were not saved' });
   await expect(told).toContainText('The database is held by another.');
-  await told.getByRole('button', { name: 'Back to the hosts' }).click();
-  await expect(dialog.getByRole('textbox', { name: /One host a line/ })).toHaveValue('10.0.0.11 node1\n');
+  await told.getByRole('button', { name: 'Edit hosts' }).click();
+  await expect(dialog.getByRole('textbox', { name: /One host per line/ })).toHaveValue('10.0.0.11 node1\n');
 });
 
 test.describe('many hosts', () => {
@@ -117,17 +113,17 @@ test.describe('many hosts', () => {
       { length: 5000 },
       (_, n) => `10.1.${n >> 8}.${n & 255} rack-${n % 40}-node-${n}`,
     );
-    await dialog.getByRole('textbox', { name: /One host a line/ }).focus();
-    // As a person pastes: text put in as by an input method takes Chromium minutes in any field.
+    await dialog.getByRole('textbox', { name: /One host per line/ }).focus();
+    // This pastes like a user. Chromium takes minutes to insert this much text through an input method.
     await page.evaluate((text) => navigator.clipboard.writeText(text), lines.join('\n'));
     await page.keyboard.press('Control+V');
     await expect(dialog.getByText('5,000 hosts', { exact: true })).toBeVisible();
     expect(await dialog.locator('.host-list li').count()).toBeLessThan(60);
-    await dialog.getByLabel('Name of the site').fill('Mill');
-    await dialog.getByLabel('User on the hosts').fill('muster');
+    await dialog.getByLabel('Site name').fill('Mill');
+    await dialog.getByLabel('SSH user').fill('muster');
     await page.screenshot({ path: info.outputPath('many.png') });
     await dialog.getByRole('button', { name: 'Add 5,000 hosts' }).click();
-    await expect(page.getByText('5,000 hosts without cluster')).toBeVisible();
+    await expect(page.getByText('5,000 spare hosts')).toBeVisible();
     const rows = page.locator('.spare-host');
     await expect(rows.first()).toBeVisible();
     expect(await rows.count()).toBeLessThan(200);

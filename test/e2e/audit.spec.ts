@@ -8,9 +8,9 @@ test('the audit trail lists what was done and finds it by any of its words', asy
   await page.goto(fresh.url);
   await page.getByRole('button', { name: 'Add hosts…' }).click();
   const dialog = page.getByRole('dialog', { name: 'Add hosts' });
-  await dialog.getByRole('textbox', { name: /One host a line/ }).fill('10.0.0.11 node1\n10.0.0.12 node2\n');
-  await dialog.getByLabel('Name of the site').fill('Mill');
-  await dialog.getByLabel('User on the hosts').fill('muster');
+  await dialog.getByRole('textbox', { name: /One host per line/ }).fill('10.0.0.11 node1\n10.0.0.12 node2\n');
+  await dialog.getByLabel('Site name').fill('Mill');
+  await dialog.getByLabel('SSH user').fill('muster');
   await dialog.getByRole('button', { name: /^Add 2 hosts/ }).click();
   await expect(dialog).toHaveCount(0);
 

@@ -1,16 +1,16 @@
 import { test as base, expect, type Page } from '@playwright/test';
 import type { App } from '../../src/main/app.ts';
-import { exportSite } from '../../src/main/use-cases/sites.ts';
-import { openAppOnHome } from '../support/face/app-on-home.ts';
+import { exportSite } from '../../src/main/use-cases/sites/sites.ts';
+import { openAppOnHome } from '../support/app/app-on-home.ts';
 import { watchFaults } from './served-app.ts';
 
-/** A real app on a database of its own that nothing is recorded in yet. */
+/** A real app with an empty database. */
 export interface EmptyApp {
   readonly app: App;
   readonly url: string;
-  /** The only site as the database would write it; empty where there is none. */
+  /** The only site as a site file; empty if there is none. */
   siteFile(): string;
-  /** What is written in the field log, oldest first. */
+  /** The audit trail, oldest first. */
   written(): readonly string[];
 }
 

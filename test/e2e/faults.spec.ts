@@ -3,10 +3,7 @@ import { wireOf } from './wire.ts';
 
 test.use({ options: { script: 'good', pace: 5, empty: false, holdBefore: 'join-first-agent' } });
 
-test('a connection that is lost comes back by itself, and nothing of the run is missed', async ({
-  page,
-  served,
-}) => {
+test('reconnects after a lost connection and misses no event', async ({ page, served }) => {
   const wire = await wireOf(page);
   served.app.start();
   await page.goto(served.face.url);
@@ -16,10 +13,10 @@ test('a connection that is lost comes back by itself, and nothing of the run is 
   served.app.goOn();
   await expect(page.locator('[data-run-status="done"]')).toBeVisible();
   expect(wire.opened).toBe(2);
-  await expect(page.locator('.legend')).toContainText('now');
+  await expect(page.locator('.legend')).toContainText('live');
 });
 
-test('an event that gets lost is noticed, and the run is asked for anew', async ({ page, served }) => {
+test('detects a lost event and reloads the run', async ({ page, served }) => {
   const wire = await wireOf(page);
   served.app.start();
   await page.goto(served.face.url);
@@ -27,7 +24,7 @@ test('an event that gets lost is noticed, and the run is asked for anew', async 
   await expect(page.locator('[data-step="join-servers/km7-s3"]')).toHaveClass(/done/);
   let swallowed = 0;
   wire.swallow = (message) => {
-    // Only what tells of the first agent, so that what comes after it leaves a gap.
+    // Drops only the first agent's events, so that the next ones leave a gap.
     const lost = swallowed === 0 && message.includes('"item"') && message.includes('join-first-agent');
     if (lost) swallowed += 1;
     return lost;
@@ -39,7 +36,7 @@ test('an event that gets lost is noticed, and the run is asked for anew', async 
   expect(wire.opened).toBe(1);
 });
 
-test('two windows show the same run, and one that is closed disturbs nothing', async ({
+test('shows the same run in two windows, and closing one does not affect the other', async ({
   page,
   served,
   context,
@@ -56,7 +53,7 @@ test('two windows show the same run, and one that is closed disturbs nothing', a
   await expect(page.locator('[data-run-status="done"]')).toBeVisible();
 });
 
-test('a tab whose Muster has ended says so, and keeps what it showed', async ({ page, served }) => {
+test('shows that Muster has stopped, and keeps the last state', async ({ page, served }) => {
   const runId = served.app.start();
   await page.goto(served.face.url);
   await page.getByRole('link', { name: 'Run' }).click();

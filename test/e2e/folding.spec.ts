@@ -3,10 +3,10 @@ import { expectAccessible } from './accessible.ts';
 import { MusterPage } from './run-page.ts';
 import { expect, test } from './served-app.ts';
 
-test.describe('a run with more phases than a sheet has room for', () => {
+test.describe('a run with more phases than fit on the screen', () => {
   test.use({ options: { script: 'fails', pace: 5, empty: false, folds: true } });
 
-  test('folds those that are passed, with keys alone unfolds them, and says so again after a reload', async ({
+  test('collapses completed phases, expands them by keyboard, and remembers that after a reload', async ({
     page,
     served,
   }, info) => {
@@ -16,7 +16,13 @@ test.describe('a run with more phases than a sheet has room for', () => {
     const screen = new MusterPage(page);
     await expect(screen.state('stopped')).toBeVisible();
     const columns = page.locator('.matrix thead .milestone');
-    await expect(columns).toHaveText([/^passed1–9unfold/, /^Other agents/, /^Fetch/, /^Verify/, /^Report/]);
+    await expect(columns).toHaveText([
+      /^done1–9expand/,
+      /^Join other agents/,
+      /^Fetch/,
+      /^Verify/,
+      /^Write report/,
+    ]);
     await expect(screen.step('join-agents/km7-a3')).toHaveClass(/failed/);
     await expect(screen.step('connect/km7-a3')).toHaveCount(0);
     await expectAccessible(page, 'a folded run');
@@ -31,7 +37,7 @@ test.describe('a run with more phases than a sheet has room for', () => {
 
     await screen.step('join-agents/km7-a3').getByRole('button').focus();
     await page.keyboard.press('ArrowLeft');
-    await expect(page.locator(':focus')).toHaveAccessibleName('km7-a3, phases 1–9: 4 of 4, unfold them');
+    await expect(page.locator(':focus')).toHaveAccessibleName('km7-a3, phases 1–9: 4 of 4, expand');
     await page.keyboard.press('Enter');
     await expect(columns).toHaveCount(13);
     await expect(screen.step('connect/km7-a3').getByRole('button')).toBeFocused();
@@ -39,9 +45,9 @@ test.describe('a run with more phases than a sheet has room for', () => {
     await expect(columns).toHaveCount(13);
     await page.keyboard.press('u');
     await expect(columns).toHaveCount(5);
-    await page.getByRole('button', { name: 'unfold', exact: true }).click();
+    await page.getByRole('button', { name: 'expand', exact: true }).click();
     await expect(columns).toHaveCount(13);
-    await page.getByRole('button', { name: 'Fold passed' }).click();
+    await page.getByRole('button', { name: 'Collapse done' }).click();
     await expect(columns).toHaveCount(5);
   });
 });
@@ -49,7 +55,7 @@ test.describe('a run with more phases than a sheet has room for', () => {
 test.describe('a run of two thousand nodes', () => {
   test.use({ options: { script: 'still', pace: 5, empty: false, moreAgents: 2000 } });
 
-  test('draws squares of hosts and what is odd in them, and unfolds one with keys alone', async ({
+  test('groups hosts, shows their problems, and expands a group by keyboard', async ({
     page,
     served,
   }, info) => {

@@ -5,10 +5,7 @@ import { expect, test } from './served-app.ts';
 test.describe('the history of runs', () => {
   test.use({ options: { script: 'fails', pace: 5, empty: false } });
 
-  test('lists runs as they end, and lays two beside each other with what differs', async ({
-    page,
-    served,
-  }, info) => {
+  test('lists runs as they end, and compares two', async ({ page, served }, info) => {
     const { app, face } = served;
     app.kill(app.start());
     await page.goto(face.url);
@@ -18,16 +15,16 @@ test.describe('the history of runs', () => {
     const rows = page.locator('.history-list tr[data-run]');
     await expect(rows).toHaveCount(1);
     app.start();
-    // Nobody reloads: a run that begins and one that ends are told.
+    // The list updates without a reload.
     await expect(rows).toHaveCount(2);
     await expect(rows.first()).toContainText('failed');
     await expect(rows.last()).toContainText('interrupted');
     await rows.first().getByRole('checkbox').check();
     await rows.last().getByRole('checkbox').check();
-    const comparison = page.getByRole('region', { name: 'Two runs beside each other' });
+    const comparison = page.getByRole('region', { name: 'Run comparison' });
     await expect(comparison.getByRole('row', { name: /^Stage bundle pending done/ })).toBeVisible();
     await expect(comparison).toContainText(
-      'F207 km7-s3: fsync takes 14 ms at p99, wanted below 10 (only the newer)',
+      'F207 km7-s3: fsync takes 14 ms at p99, wanted below 10 (newer run only)',
     );
     await expectAccessible(page, 'two runs beside each other');
     for (const theme of ['Paper', 'Slate', 'Sun']) {

@@ -27,10 +27,7 @@ test('every screen fits every size in every theme', async ({ page, served }, inf
   }
 });
 
-test('what is typed of hosts and what was understood of it stand beside each other', async ({
-  page,
-  served,
-}) => {
+test('shows the typed hosts and the parsed result side by side', async ({ page, served }) => {
   await page.goto(served.face.url);
   await page.getByRole('button', { name: 'Add hosts…' }).click();
   const dialog = page.getByRole('dialog', { name: 'Add hosts' });
@@ -61,7 +58,7 @@ for (const { script, status } of ends) {
   test.describe(`a run that is ${status}`, () => {
     test.use({ options: { script, pace: 5, empty: false } });
 
-    test('fits every size, and so does its way back', async ({ page, served }) => {
+    test('fits every size, as does its rollback dialog', async ({ page, served }) => {
       served.app.start();
       await page.goto(served.face.url);
       await page.getByRole('link', { name: 'Run' }).click();
@@ -94,7 +91,7 @@ test('the fonts are the bundled ones', async ({ page, served }) => {
   expect(new Set(loaded)).toEqual(new Set(['Cabin', 'Charis SIL', 'JetBrains Mono']));
 });
 
-test('nothing moves for those who asked for stillness', async ({ page, served }) => {
+test('nothing is animated with reduced motion', async ({ page, served }) => {
   await page.emulateMedia({ reducedMotion: 'reduce' });
   await page.goto(served.face.url);
   await expect(page.getByRole('heading', { name: 'Fleet' })).toBeVisible();

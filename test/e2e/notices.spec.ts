@@ -2,17 +2,14 @@ import { z } from 'zod';
 import { MusterPage } from './run-page.ts';
 import { expect, test } from './served-app.ts';
 
-test.describe('what is told outside the window', () => {
+test.describe('system notifications', () => {
   test.use({
     options: { script: 'fails', pace: 5, empty: false, holdBefore: 'join-agents' },
     permissions: ['notifications'],
   });
 
-  test('is told of a run only while nobody sees it, after somebody asked for it, and leads there', async ({
-    page,
-    served,
-  }) => {
-    // The system's own notices cannot be seen from here; what is handed to them can.
+  test('appear only if enabled and the window is hidden, and open the run', async ({ page, served }) => {
+    // System notifications are not visible to the test, but their arguments are.
     await page.addInitScript(() => {
       const told: { title: string; body: string; click: () => void }[] = [];
       let permission = 'default';
@@ -46,7 +43,7 @@ test.describe('what is told outside the window', () => {
     await page.goto(served.face.url);
     await expect(page.getByRole('heading', { name: 'Fleet' })).toBeVisible();
     await expect(page).toHaveTitle('Muster');
-    const ask = page.getByRole('button', { name: 'Tell me when it ends' });
+    const ask = page.getByRole('button', { name: 'Notify me' });
     await expect(ask).toHaveCount(0);
     served.app.start();
     await expect(page).toHaveTitle('km7: running – Muster');
@@ -60,7 +57,7 @@ test.describe('what is told outside the window', () => {
     await page.evaluate(() => Reflect.get(globalThis, 'told')[0].click());
     await expect(new MusterPage(page).state('stopped')).toBeVisible();
 
-    // One that ends before somebody's eyes is not told beside.
+    // There is no notification while the window is visible.
     await page.evaluate(() => Object.assign(globalThis, { unseen: false }));
     await page.getByRole('link', { name: 'Fleet' }).click();
     const second = served.app.start();

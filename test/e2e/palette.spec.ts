@@ -1,9 +1,9 @@
 import type { Page } from '@playwright/test';
-import { stillTerminals } from '../support/face/still-terminals.ts';
+import { stillTerminals } from '../support/app/still-terminals.ts';
 import { expectAccessible } from './accessible.ts';
 import { expect, test } from './served-app.ts';
 
-/** Does what the palette finds first. */
+/** Runs the palette's first result. */
 function actOn(page: Page): (query: string) => Promise<void> {
   return async (query) => {
     await page.keyboard.press('Control+k');
@@ -12,13 +12,13 @@ function actOn(page: Page): (query: string) => Promise<void> {
   };
 }
 
-test.describe('find or do', () => {
+test.describe('the command palette', () => {
   test.use({ options: { script: 'fails', pace: 5, empty: false } });
 
-  test('reaches screens, hosts and actions with keys alone', async ({ page, served }, info) => {
+  test('reaches screens, hosts and actions by keyboard', async ({ page, served }, info) => {
     await page.goto(served.face.url);
     await expect(page.getByRole('heading', { name: 'Fleet' })).toBeVisible();
-    const palette = page.getByRole('dialog', { name: 'Find or do' });
+    const palette = page.getByRole('dialog', { name: 'Search or run a command' });
     const field = palette.getByRole('combobox');
     const chosen = palette.getByRole('option', { selected: true });
 
@@ -26,7 +26,7 @@ test.describe('find or do', () => {
     await expect(field).toBeFocused();
     await expectAccessible(page, 'the palette');
     await page.keyboard.type('a2');
-    await expect(chosen).toContainText('km7-a2 go to its card');
+    await expect(chosen).toContainText('km7-a2 show in topology');
     for (const theme of ['Paper', 'Slate', 'Sun']) {
       await page.evaluate((name) => {
         document.documentElement.dataset.theme = name.toLowerCase();
@@ -64,14 +64,14 @@ test.describe('find or do', () => {
     await page.keyboard.press('Alt+4');
     await expect(page.locator('[data-run-status]')).toHaveText(/failed \d/);
     await page.keyboard.press('Control+k');
-    await page.keyboard.type('@a3 cell');
+    await page.keyboard.type('@a3 step');
     await page.keyboard.press('Enter');
     await expect(page.locator('.log-head')).toContainText('km7-a3');
     await page.keyboard.press('Control+k');
     await page.keyboard.type('roll back');
     await page.keyboard.press('Enter');
     await expect(page.getByRole('dialog').getByRole('textbox')).toBeFocused();
-    // A dialog keeps the window to itself.
+    // The palette does not open over a dialog.
     await page.keyboard.press('Control+k');
     await expect(palette).toHaveCount(0);
     await page.keyboard.press('Escape');
@@ -79,14 +79,14 @@ test.describe('find or do', () => {
     await expect(page.getByRole('heading', { name: 'Fleet' })).toBeVisible();
   });
 
-  test('is opened by its button, and what is clicked is done', async ({ page, served }) => {
+  test('opens with its button and runs the clicked command', async ({ page, served }) => {
     await page.goto(served.face.url);
-    await page.getByRole('button', { name: 'Find or do' }).click();
-    await page.getByRole('option', { name: /Plan of an install of km7/ }).click();
+    await page.getByRole('button', { name: 'Search or run a command' }).click();
+    await page.getByRole('option', { name: /Plan install of km7/ }).click();
     await expect(page.getByRole('heading', { name: 'Install km7' })).toBeVisible();
   });
 
-  test('the legend is one key away', async ({ page, served }, info) => {
+  test('the legend opens with one key', async ({ page, served }, info) => {
     await page.goto(served.face.url);
     await expect(page.getByRole('heading', { name: 'Fleet' })).toBeVisible();
     await page.keyboard.press('?');
@@ -100,10 +100,10 @@ test.describe('find or do', () => {
   });
 });
 
-test.describe('what the palette reaches', () => {
+test.describe('palette commands', () => {
   test.use({ options: { script: 'waits', pace: 5, empty: false } });
 
-  test('adds hosts from any screen, goes to Start, and pauses a run', async ({ page, served }) => {
+  test('add hosts from any screen, focus Start, and pause a run', async ({ page, served }) => {
     const act = actOn(page);
     await page.goto(served.face.url);
     await page.getByRole('link', { name: 'Topology' }).click();
@@ -111,43 +111,43 @@ test.describe('what the palette reaches', () => {
     await expect(page.getByRole('dialog', { name: 'Add hosts' })).toBeVisible();
     await page.keyboard.press('Escape');
     await act('cluster settings');
-    await expect(page.getByRole('dialog', { name: 'Settings of km7' })).toBeVisible();
+    await expect(page.getByRole('dialog', { name: 'Settings for km7' })).toBeVisible();
     await page.keyboard.press('Escape');
-    await act('@km7-h4 go');
+    await act('@km7-h4 show');
     await act('remove km7-h4');
     const removal = page.getByRole('dialog', { name: 'Remove km7-h4?' });
     await expect(removal).toBeVisible();
     await page.keyboard.press('Escape');
     await act('move agents');
     await expect(page.locator('[data-zone="agent"] [data-hostname="km7-h4"]')).toBeVisible();
-    // Who has a role now is not asked about any more.
+    // A host that already has a role is no longer offered.
     await act('undo');
     await expect(page.locator('[data-zone="unassigned"] [data-hostname="km7-h4"]')).toBeVisible();
     await expect(removal).toHaveCount(0);
     await act('install of km7');
     await expect(page.locator('.plan > li')).toHaveCount(13);
-    await act('plan instead');
+    await act('switch plan');
     await expect(page.locator('.no-return')).toBeVisible();
-    await act('start go');
+    await act('start button');
     await expect(page.getByRole('textbox')).toBeFocused();
-    await act('plan instead');
+    await act('switch plan');
     await expect(page.locator('.no-return')).toHaveCount(0);
-    await act('start go');
+    await act('start button');
     await expect(page.getByRole('button', { name: 'Start', exact: true })).toBeFocused();
     await page.keyboard.press('Enter');
     await expect(page.locator('.band-ochre')).toBeVisible();
-    await act('@km7-s2 cell');
+    await act('@km7-s2 step');
     await expect(page.locator('.matrix td.selected')).toHaveAttribute('data-step', 'join-servers/km7-s2');
     await act('pause');
-    await expect(page.getByRole('dialog', { name: 'Let the run on km7 stand still?' })).toBeVisible();
+    await expect(page.getByRole('dialog', { name: 'Pause the run on km7?' })).toBeVisible();
   });
 });
 
-test.describe('what the palette does with terminals', () => {
+test.describe('palette commands for terminals', () => {
   const terminals = stillTerminals('2026-11-20T12:00:00Z');
   test.use({ options: { script: 'waits', pace: 5, empty: false, terminals } });
 
-  test('opens them, broadcasts to them, searches and records', async ({ page, served }) => {
+  test('open, broadcast, search and record', async ({ page, served }) => {
     const act = actOn(page);
     await page.goto(served.face.url);
     await expect(page.getByRole('heading', { name: 'Fleet' })).toBeVisible();
@@ -158,22 +158,22 @@ test.describe('what the palette does with terminals', () => {
     await expect(second).toBeVisible();
     await act('> broadcast');
     const bar = page.getByRole('region', { name: 'Broadcast' });
-    await expect(bar).toContainText('you type on 2 hosts');
+    await expect(bar).toContainText('typing on 2 hosts');
     await act('> exclude km7-s1');
-    await expect(bar).toContainText('you type on 1 host');
+    await expect(bar).toContainText('typing on 1 host');
     await act('> include km7-s1');
-    await expect(bar).toContainText('you type on 2 hosts');
+    await expect(bar).toContainText('typing on 2 hosts');
     await act('> stop broadcast');
     await expect(bar).toHaveCount(0);
     await act('> find');
     await expect(second.getByRole('textbox', { name: 'Find in km7-s2' })).toBeFocused();
     await page.keyboard.press('Escape');
     await act('> record');
-    await expect(page.getByRole('dialog', { name: 'Record what is on the screen' })).toBeVisible();
+    await expect(page.getByRole('dialog', { name: 'Record this terminal?' })).toBeVisible();
     await page.keyboard.press('Escape');
     const letters = () => second.locator('.xterm-rows').evaluate((rows) => getComputedStyle(rows).fontSize);
     const before = await letters();
-    await act('> larger letters');
+    await act('> increase font size');
     await expect.poll(letters).not.toBe(before);
   });
 });

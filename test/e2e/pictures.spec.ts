@@ -11,12 +11,12 @@ test.skip(
   process.platform !== 'linux',
   'the pictures are of Chromium on Linux; other systems draw other letters',
 );
-// Each picture is taken until two of them are the same, which a busy machine makes slow.
+// Each screenshot is repeated until two are identical, which is slow on a busy machine.
 test.setTimeout(6 * 60_000);
 
 test('an empty app', async ({ page, show }) => {
   await show({ empty: true });
-  await expect(page.getByRole('heading', { name: 'An empty sheet' })).toBeVisible();
+  await expect(page.getByRole('heading', { name: 'No hosts yet' })).toBeVisible();
   await expectPictures(page, 'empty');
 });
 
@@ -33,7 +33,7 @@ test('a plan, the palette and the legend', async ({ page, show }) => {
   await show();
   await page.getByRole('link', { name: 'Plan', exact: true }).click();
   await page.getByRole('button', { name: 'Dry run' }).click();
-  await expect(page.getByText('1 would change · 1 already so · 1 cannot be told yet')).toBeVisible();
+  await expect(page.getByText('1 would change · 1 no change · 1 unknown')).toBeVisible();
   await expectPictures(page, 'plan');
   await page.keyboard.press('Control+k');
   await page.keyboard.type('km7-s');
@@ -52,15 +52,15 @@ test('the About page', async ({ page, show }) => {
   await expectPictures(page, 'about');
 });
 
-test('first contact', async ({ page, show }) => {
+test('host key verification', async ({ page, show }) => {
   await show();
-  await page.getByRole('button', { name: 'First contact…' }).first().click();
-  const contact = page.getByRole('dialog', { name: 'First contact' });
+  await page.getByRole('button', { name: 'Verify keys…' }).first().click();
+  const contact = page.getByRole('dialog', { name: 'Verify host keys' });
   await contact.locator('[data-met="km7-s2"]').getByRole('button').click();
   await expect(contact.getByLabel(/Type the first \d+ characters/)).toBeVisible();
   await expectPictures(page, 'first-contact');
   await contact.locator('[data-met="km7-s3"]').getByRole('button').click();
-  await expect(contact).toContainText('shows another key');
+  await expect(contact).toContainText('key changed');
   await expectPictures(page, 'key-changed');
 });
 

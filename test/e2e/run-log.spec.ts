@@ -9,7 +9,7 @@ test.use({ options: { script: 'waits', pace: 10, empty: false } });
 const LINES = 30_000;
 const nodeId = nodeIdSchema.parse('node-km7-a1');
 
-/** A run that waits and has said much: one line of it is an error, and one tries to be more than a line. */
+/** A waiting run with a long log. One line is an error, and one contains control characters. */
 async function longRun(page: Page, { app, face }: ServedApp) {
   const runId = app.start();
   await page.goto(face.url);
@@ -31,7 +31,7 @@ test('a log of any length is followed, read from its beginning and searched', as
   expect(await lines.count()).toBeLessThan(200);
   const box = page.locator('.log-lines');
   await box.evaluate((element) => element.scrollTo({ top: 0 }));
-  await expect(page.getByRole('button', { name: /stands still/ })).toBeVisible();
+  await expect(page.getByRole('button', { name: /^Follow\b/ })).toBeVisible();
   await expect(lines.first()).toContainText('run running');
   await page.keyboard.press('/');
   await expect(page.getByRole('searchbox')).toBeFocused();
@@ -41,16 +41,16 @@ test('a log of any length is followed, read from its beginning and searched', as
   await expect(page.locator('.log-at')).toContainText('needle <img src=x onerror=alert(1)>[U+001B][2J');
   await expect(page.locator('.log-at mark')).toHaveText('needle');
   await expect(page.locator('.log-at')).toBeInViewport();
-  // Enter before the pause of typing goes to the line of what was typed last, not to one of the search before.
+  // Enter during the debounce goes to a match of the new search, not the previous one.
   await page.getByRole('searchbox').fill('nowhere');
-  await expect(page.getByText('not found')).toBeVisible();
+  await expect(page.getByText('no results')).toBeVisible();
   await page.getByRole('searchbox').fill('line 29000 of');
   await page.keyboard.press('Enter');
   await expect(page.locator('.log-at')).toContainText('line 29000 of many');
   await box.focus();
   await page.keyboard.press('/');
   await expect(page.getByRole('searchbox')).toBeFocused();
-  await page.getByRole('button', { name: /stands still/ }).click();
+  await page.getByRole('button', { name: /^Follow\b/ }).click();
   await expect(lines.last()).toContainText(`line ${LINES - 1} of many`);
 });
 
@@ -65,11 +65,11 @@ test('a log in touch mode, where lines are higher, is followed to its newest lin
   await expect(newest).toBeInViewport({ ratio: 0.9 });
 });
 
-test('a log is filtered, copied and saved as it is filtered', async ({ page, served, context }) => {
+test('a log is copied and saved with its filter applied', async ({ page, served, context }) => {
   await context.grantPermissions(['clipboard-read', 'clipboard-write']);
   await longRun(page, served);
   await page.getByRole('button', { name: 'Search and filter' }).click();
-  await page.getByLabel('How much').selectOption('errors only');
+  await page.getByLabel('Log level').selectOption('errors only');
   await expect(page.locator('.log-line')).toHaveCount(1);
   await page.getByRole('button', { name: 'Copy' }).click();
   await expect(page.getByText('1 line copied')).toBeVisible();
@@ -77,8 +77,8 @@ test('a log is filtered, copied and saved as it is filtered', async ({ page, ser
     /^\d{4}-.*error .*km7-a1 {2}line 20000 of many\n$/,
   );
   await page.getByLabel('Node', { exact: true }).selectOption('km7-s1');
-  await expect(page.locator('.log-lines')).toHaveText('No line fits.');
-  await page.getByLabel('How much').selectOption('what happens');
+  await expect(page.locator('.log-lines')).toHaveText('No lines match the filter.');
+  await page.getByLabel('Log level').selectOption('main events');
   await page.getByLabel('Node', { exact: true }).selectOption('km7-a1');
   const [download] = await Promise.all([
     page.waitForEvent('download'),
@@ -90,16 +90,16 @@ test('a log is filtered, copied and saved as it is filtered', async ({ page, ser
   expect(saved.every((line) => line === '' || line.includes('km7-a1'))).toBe(true);
 });
 
-test('a cell tells what it does, and what its host says now', async ({ page, served }) => {
+test("a cell shows its step and its host's journal", async ({ page, served }) => {
   await longRun(page, served);
   await page.locator('[data-step="join-servers/km7-s2"] button').click();
-  await expect(page.locator('.log-line').first()).toContainText('Joining servers');
-  await expect(page.locator('.log-line', { hasText: 'waits for etcd learner' })).toHaveCount(1);
-  await page.getByRole('button', { name: 'What it does' }).click();
+  await expect(page.locator('.log-line').first()).toContainText('Join servers');
+  await expect(page.locator('.log-line', { hasText: 'waiting for etcd learner' })).toHaveCount(1);
+  await page.getByRole('button', { name: 'Details', exact: true }).click();
   const panel = page.locator('.log-panel');
   await expect(panel).toContainText('Can be rolled back.');
-  await expect(panel).toContainText('It waits for etcd learner, not yet voter.');
-  await page.getByRole('button', { name: 'Journal of the node' }).click();
+  await expect(panel).toContainText('Waiting for etcd learner, not yet voter.');
+  await page.getByRole('button', { name: 'Node journal' }).click();
   await expect(panel).toContainText('rke2[4127]: line 59');
   await page.keyboard.press('Escape');
   await expect(page.locator('.log-title')).toHaveText('whole run');

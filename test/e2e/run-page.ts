@@ -1,12 +1,12 @@
 import { readFile } from 'node:fs/promises';
 import { expect, type Locator, type Page } from '@playwright/test';
 
-/** Lets the windows of a test show every phase of a run, as somebody who has once unfolded them: a test asks for cells of all. */
+/** Expands all phases in the test's windows, because tests look up cells in every phase. */
 export async function showEveryPhase(page: Page): Promise<void> {
   await page.context().addInitScript(() => localStorage.setItem('muster.all-phases', 'on'));
 }
 
-/** The first screen as a person uses it; the same for a scripted run and for one on real hosts. */
+/** A page object for the fleet and run screens, for scripted runs and real hosts. */
 export class MusterPage {
   readonly page: Page;
 
@@ -29,7 +29,7 @@ export class MusterPage {
     return this.page.locator(`[data-run-status="${status}"]`);
   }
 
-  /** How often a mark stands on the sheet, as the legend counts it. */
+  /** How many cells have a status, according to the legend. */
   async count(mark: string): Promise<number> {
     const entry = this.page.locator('.legend').getByRole('button', { name: new RegExp(`^${mark} \\d+$`) });
     return Number((await entry.innerText()).replace(/\D+/g, ''));
@@ -43,7 +43,6 @@ export class MusterPage {
     await expect(this.page.locator('.matrix')).toBeVisible();
   }
 
-  /** Lets a run go on where it stopped. */
   async resume(): Promise<void> {
     await this.page.getByRole('button', { name: 'Resume…' }).click();
     await this.page.getByRole('dialog').getByRole('button', { name: 'Resume', exact: true }).click();
@@ -60,21 +59,20 @@ export class MusterPage {
     return { name: download.suggestedFilename(), content: await readFile(await download.path()) };
   }
 
-  /** Reads the list of all that would be taken back, types the cluster's name and starts it. */
+  /** Reads the rollback's steps, types the cluster's name and starts it. */
   async rollBack(clusterName: string, deadlineMs: number): Promise<void> {
     await this.page.getByRole('button', { name: 'Roll back…' }).click();
     const dialog = this.page.getByRole('dialog');
     await expect(dialog.locator('.back li').first()).toBeVisible();
     await dialog.getByRole('textbox').fill(clusterName);
     await this.page.keyboard.press('Enter');
-    // It closes once the way back has begun, which on real hosts comes after the evidence is kept.
+    // The dialog closes when the rollback starts. On real hosts that is after the evidence is saved.
     await expect(dialog).toHaveCount(0, { timeout: deadlineMs });
   }
 
   /**
-   * Watches a run to its end and reloads in the middle.
-   * @param reloadAt a step that is proved when the page is reloaded.
-   * @param goOn lets a run go on that was held until here.
+   * Follows a run to its end, and reloads the page when the step `reloadAt` is done. `goOn` releases a run that was waiting for the
+   * reload.
    */
   async watchToEnd(reloadAt: string, deadlineMs: number, goOn: () => void = () => undefined): Promise<void> {
     await expect(this.step(reloadAt)).toHaveClass(/done|unchanged/, { timeout: deadlineMs });
@@ -84,7 +82,7 @@ export class MusterPage {
     await this.page.reload();
     expect(this.page.url()).toBe(address);
     await expect(this.step(reloadAt)).toHaveClass(/done|unchanged/);
-    // A resumed run proves some steps again, so the count may fall for a moment by itself.
+    // A resumed run checks some steps again, so the count can drop for a moment.
     await expect.poll(() => this.count('done')).toBeGreaterThanOrEqual(before);
     goOn();
     await expect(this.state('done')).toBeVisible({ timeout: deadlineMs });

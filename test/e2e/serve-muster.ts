@@ -7,7 +7,7 @@ import type { MusterCli } from '../support/muster-cli.ts';
 const root = join(import.meta.dirname, '../..');
 const servingLine = z.object({ type: z.literal('serving'), url: z.string() });
 
-/** `muster serve` under way. */
+/** A running `muster serve`. */
 export interface ServedMuster {
   readonly url: string;
   readonly host: string;

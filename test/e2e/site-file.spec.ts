@@ -11,25 +11,25 @@ const withSecrets = siteText
     '    bundle: ./artifacts\n    credential: field\n    servers',
   );
 
-test('a site file is dropped, refused with its lines, mended, looked at and recorded', async ({
+test('a dropped site file is refused with line numbers, then fixed, previewed and imported', async ({
   page,
   fresh,
   wire,
 }, info) => {
   await page.goto(fresh.url);
-  await expect(page.getByRole('heading', { name: 'An empty sheet' })).toBeVisible();
+  await expect(page.getByRole('heading', { name: 'No hosts yet' })).toBeVisible();
   await page.screenshot({ path: info.outputPath('empty.png') });
 
-  const dialog = page.getByRole('dialog', { name: 'Read a site file' });
+  const dialog = page.getByRole('dialog', { name: 'Import a site file' });
   await dropFiles(page, [{ name: 'film.mkv', content: [0x1a, 0x45, 0xdf, 0xa3, 0xff] }]);
-  await expect(dialog).toContainText('film.mkv is no UTF-8 text, so it is no site file.');
+  await expect(dialog).toContainText('film.mkv is not a site file: it is not UTF-8 text.');
   await expect(dialog.getByRole('button', { name: 'Save' })).toHaveCount(0);
   await page.keyboard.press('Escape');
 
   await dropFiles(page, [
     { name: 'mill.yaml', content: withSecrets.replace('10.0.0.12', '10.0.0.512').replace('rke2', 'rke3') },
   ]);
-  await expect(dialog).toContainText('mill.yaml has 2 problems; nothing was saved.');
+  await expect(dialog).toContainText('mill.yaml has 2 problems. Nothing was saved.');
   await expect(dialog.locator('.site-problems')).toContainText('line 15');
   await expect(dialog.locator('.site-problems')).toContainText('10.0.0.512');
   await page.screenshot({ path: info.outputPath('problems.png') });
@@ -39,7 +39,7 @@ test('a site file is dropped, refused with its lines, mended, looked at and reco
   await expect(dialog).toContainText('Mill is a new site.');
   await expect(dialog.locator('[data-change="adds-host"]')).toContainText('m-s1');
   await expect(dialog.getByRole('button', { name: 'Save' })).toBeDisabled();
-  await dialog.getByLabel('The file lies in').fill('/media/stick');
+  await dialog.getByLabel('Directory of the site file').fill('/media/stick');
   expect(fresh.siteFile()).toBe('');
   for (const theme of ['Slate', 'Sun', 'Paper']) {
     await page.evaluate((name) => {
@@ -49,16 +49,16 @@ test('a site file is dropped, refused with its lines, mended, looked at and reco
   }
   await dialog.getByRole('button', { name: 'Save' }).click();
 
-  const secrets = page.getByRole('dialog', { name: 'Secrets of Mill' });
+  const secrets = page.getByRole('dialog', { name: 'Secrets for Mill' });
   await expect(secrets).toContainText('2 secrets are missing.');
   expect(fresh.siteFile()).toBe(withSecrets);
-  await secrets.getByLabel('Password of field', { exact: true }).fill('correct horse');
+  await secrets.getByLabel('Password for field', { exact: true }).fill('correct horse');
   await page.keyboard.press('Enter');
   await expect(secrets).toContainText('1 secret is missing.');
-  await secrets.getByLabel('sudo password of field').fill('battery staple');
+  await secrets.getByLabel('sudo password for field').fill('battery staple');
   await page.screenshot({ path: info.outputPath('secrets.png') });
   await page.keyboard.press('Enter');
-  await expect(secrets).toContainText('All secrets are given.');
+  await expect(secrets).toContainText('All secrets are entered.');
   await secrets.getByRole('button', { name: 'Done' }).click();
   await expect(page.getByRole('heading', { name: 'Fleet' })).toBeVisible();
   await expect(page.locator('[data-node="m-s1"]')).toBeVisible();
@@ -71,42 +71,39 @@ test('a site file is dropped, refused with its lines, mended, looked at and reco
     await expect(dialog).toContainText('No changes: everything in this file is already saved.');
     if (screen === 'Topology') await page.keyboard.press('Escape');
   }
-  await expect(dialog.getByLabel('The file lies in')).toHaveValue('/media/stick');
+  await expect(dialog.getByLabel('Directory of the site file')).toHaveValue('/media/stick');
   await page.keyboard.press('Escape');
   expect(wire.length).toBeGreaterThan(10);
   expect(wire.join('\n')).not.toMatch(/correct horse|battery staple/);
 });
 
-test('a site file that the system opens is asked about, from where it lies', async ({
-  page,
-  fresh,
-}, info) => {
+test('a site file that the system opens is previewed with its path', async ({ page, fresh }, info) => {
   const path = info.outputPath('mill.muster');
   await writeFile(path, withSecrets);
   fresh.app.offerSiteFile(path);
   await page.goto(fresh.url);
-  await expect(page.getByRole('heading', { name: 'An empty sheet' })).toBeVisible();
+  await expect(page.getByRole('heading', { name: 'No hosts yet' })).toBeVisible();
   await page.evaluate(() => {
     location.hash = '#/open';
   });
-  const dialog = page.getByRole('dialog', { name: 'Read a site file' });
+  const dialog = page.getByRole('dialog', { name: 'Import a site file' });
   await expect(dialog).toContainText('Mill is a new site.');
-  await expect(dialog.getByLabel('The file lies in')).toHaveValue(dirname(path));
+  await expect(dialog.getByLabel('Directory of the site file')).toHaveValue(dirname(path));
   await page.reload();
   await expect(dialog).toContainText('Mill is a new site.');
   await dialog.getByRole('button', { name: 'Save' }).click();
-  await expect(page.getByRole('dialog', { name: 'Secrets of Mill' })).toBeVisible();
+  await expect(page.getByRole('dialog', { name: 'Secrets for Mill' })).toBeVisible();
   expect(fresh.siteFile()).toBe(withSecrets);
 
   await rm(path);
   await page.reload();
-  await expect(dialog).toContainText(`The site file ${path} is not there.`);
+  await expect(dialog).toContainText(`The site file ${path} does not exist.`);
   await page.keyboard.press('Escape');
   await expect(page.getByRole('heading', { name: 'Fleet' })).toBeVisible();
   expect(page.url()).toMatch(/#\/fleet$/);
 });
 
-/** Keeps back the first message of the page that names a call, until it is let go, changed or not. */
+/** Delays the page's first message for a call until the test releases it, changed or not. */
 async function holding(page: Page, call: string) {
   let held: ((change: (message: string) => string) => void) | null = null;
   let answers = 0;
@@ -123,7 +120,7 @@ async function holding(page: Page, call: string) {
   });
   return {
     isHeld: () => held !== null,
-    /** Lets it go, and resolves when something has come back. */
+    /** Releases the message, and resolves when a reply arrives. */
     letGo: async (change: (message: string) => string = (message) => message) => {
       const before = answers;
       held?.(change);
@@ -132,14 +129,14 @@ async function holding(page: Page, call: string) {
   };
 }
 
-test.describe('a dialog that is closed while the file is being recorded', () => {
+test.describe('closing the dialog during an import', () => {
   const begin = async (page: Page, url: string) => {
-    const wire = await holding(page, 'sites.record');
+    const wire = await holding(page, 'sites.import');
     await page.goto(url);
-    await expect(page.getByRole('heading', { name: 'An empty sheet' })).toBeVisible();
+    await expect(page.getByRole('heading', { name: 'No hosts yet' })).toBeVisible();
     await dropFiles(page, [{ name: 'mill.yaml', content: withSecrets }]);
-    const dialog = page.getByRole('dialog', { name: 'Read a site file' });
-    await dialog.getByLabel('The file lies in').fill('/media/stick');
+    const dialog = page.getByRole('dialog', { name: 'Import a site file' });
+    await dialog.getByLabel('Directory of the site file').fill('/media/stick');
     await dialog.getByRole('button', { name: 'Save' }).click();
     await expect.poll(wire.isHeld).toBe(true);
     await page.keyboard.press('Escape');
@@ -147,7 +144,7 @@ test.describe('a dialog that is closed while the file is being recorded', () => 
     return wire;
   };
 
-  test('asks nothing more when it is recorded', async ({ page, fresh }) => {
+  test('asks no further questions', async ({ page, fresh }) => {
     const wire = await begin(page, fresh.url);
     await wire.letGo();
     await expect(page.locator('[data-node="m-s1"]')).toBeVisible();
@@ -155,24 +152,24 @@ test.describe('a dialog that is closed while the file is being recorded', () => 
     await expect(page.getByRole('dialog')).toHaveCount(0);
   });
 
-  test('does not keep a refusal to itself', async ({ page, fresh }) => {
+  test('still shows a refusal', async ({ page, fresh }) => {
     const wire = await begin(page, fresh.url);
-    await wire.letGo((message) => message.replace(/"seen":"[^"]*"/, '"seen":"another"'));
+    await wire.letGo((message) => message.replace(/"revision":\d+/, '"revision":99'));
     const told = page.getByRole('dialog', { name: 'mill.yaml was not saved' });
-    await expect(told).toContainText('Do this');
+    await expect(told).toContainText('To fix this');
     await page.keyboard.press('Escape');
     await expect(told).toHaveCount(0);
     expect(fresh.siteFile()).toBe('');
   });
 });
 
-test('the list of a file that was put away does not stand under another one', async ({ page, fresh }) => {
+test('the preview of a dismissed file is not shown for the next file', async ({ page, fresh }) => {
   const wire = await holding(page, 'sites.preview');
   await page.goto(fresh.url);
-  await expect(page.getByRole('heading', { name: 'An empty sheet' })).toBeVisible();
+  await expect(page.getByRole('heading', { name: 'No hosts yet' })).toBeVisible();
   await dropFiles(page, [{ name: 'mill.yaml', content: withSecrets }]);
   await expect.poll(wire.isHeld).toBe(true);
-  const dialog = page.getByRole('dialog', { name: 'Read a site file' });
+  const dialog = page.getByRole('dialog', { name: 'Import a site file' });
   const [chooser] = await Promise.all([
     page.waitForEvent('filechooser'),
     dialog.getByRole('button', { name: 'Choose another file…' }).click(),
@@ -182,7 +179,7 @@ test('the list of a file that was put away does not stand under another one', as
     mimeType: 'text/yaml',
     buffer: Buffer.from([0x1a, 0x45, 0xdf, 0xa3, 0xff]),
   });
-  await expect(dialog).toContainText('film.yaml is no UTF-8 text, so it is no site file.');
+  await expect(dialog).toContainText('film.yaml is not a site file: it is not UTF-8 text.');
   await wire.letGo();
   await page.waitForTimeout(300);
   await expect(dialog).not.toContainText('Mill is a new site.');

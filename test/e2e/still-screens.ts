@@ -2,8 +2,8 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Browser, test as base, expect, type Page, type TestInfo } from '@playwright/test';
 import { shrinkPng } from '../../scripts/shrink-png.ts';
-import { createServeFace } from '../../src/main/serve/create-serve-face.ts';
-import { type StillApp, type StillOptions, type StoryEnd, stillApp } from '../support/face/still-story.ts';
+import { createWebServer } from '../../src/main/serve/web-server.ts';
+import { type StillApp, type StillOptions, type StoryEnd, stillApp } from '../support/app/still-story.ts';
 import { watchFaults } from './served-app.ts';
 
 const pictures = join(import.meta.dirname, 'pictures');
@@ -14,20 +14,20 @@ const like = {
   caret: 'hide',
   scale: 'css',
   threshold: 0.1,
-  // Less than one mark: a state that is drawn otherwise is seen.
+  // This is smaller than one status mark, so a changed mark is detected.
   maxDiffPixels: 60,
 } as const;
 
-/** What is told before the window opens. */
+/** The events before the window opens. */
 export interface Shown extends StillOptions {
   /** Installs, one after the other. */
   readonly stories?: readonly StoryEnd[];
 }
 
-/** Opens a window on an app that stands still. @returns the page, with its fonts, at the moment at which the app's clock stands. */
+/** Opens a window on an app with a stopped clock. @returns the page, with its fonts loaded. */
 type Show = (shown?: Shown) => Promise<StillApp>;
 
-/** Windows on apps that stand still, one for each test. */
+/** A window on an app with a stopped clock, for each test. */
 export const test = base.extend<{ show: Show }>({
   timezoneId: 'UTC',
   contextOptions: { reducedMotion: 'reduce' },
@@ -37,7 +37,7 @@ export const test = base.extend<{ show: Show }>({
       const still = stillApp(options);
       for (const end of stories) still.tell(end);
       const rendererDirectory = join(import.meta.dirname, '../../out/renderer');
-      const face = await createServeFace({ handlers: still.app.handlers, rendererDirectory, port: 0 });
+      const face = await createWebServer({ handlers: still.app.handlers, rendererDirectory, port: 0 });
       const faults = watchFaults(page, face.host);
       ends.push(async () => {
         await face.close();
@@ -103,7 +103,7 @@ export function requireReferenceBrowser(browser: Browser): void {
   );
 }
 
-/** The window's own way, which terminals and canvases hear of too; behind a dialog it cannot be gone. */
+/** Changes the theme through the UI, so that terminals and canvases follow. That is not possible behind a dialog. */
 async function showTheme(page: Page, theme: string): Promise<void> {
   if ((await page.locator('dialog[open]').count()) > 0) {
     await page.evaluate((name) => {
@@ -113,7 +113,7 @@ async function showTheme(page: Page, theme: string): Promise<void> {
   }
   await page.locator('.themes').getByRole('button', { name: theme }).click();
   await expect(page.locator('html')).toHaveAttribute('data-theme', theme);
-  // A button that was clicked last is no part of the picture.
+  // The focus ring of the last button is not part of the picture.
   await page.mouse.move(0, 0);
 }
 

@@ -4,14 +4,14 @@ import { rootContext } from '../../src/main/platform/call-context.ts';
 import { defaultVersions, packDistribution } from '../lab/distribution/pack.ts';
 import { acquireLab, type HeldLab, type Lab } from '../lab/lab.ts';
 import { MusterCli } from '../support/muster-cli.ts';
-import { openFace } from './face.ts';
+import { openFace } from './open-app.ts';
 import { MusterPage } from './run-page.ts';
 import { TopologySheet } from './topology-app.ts';
 
 /** Two cores, real control plane, shared with whatever else runs there. */
 const INSTALL_MS = 9 * 60_000;
 
-test.describe('the whole story on real hosts', () => {
+test.describe('a complete install on real hosts', () => {
   let held: HeldLab | undefined;
   let lab: Lab;
   let muster: MusterCli;
@@ -29,7 +29,7 @@ test.describe('the whole story on real hosts', () => {
     await held?.release();
   });
 
-  test('from an empty app to a cluster, over a host that dies, and all the way back', async ({
+  test('goes from an empty app to a cluster, survives a dead host, and rolls back', async ({
     page: browserPage,
   }, info) => {
     test.setTimeout(2 * INSTALL_MS);
@@ -105,29 +105,29 @@ test.describe('the whole story on real hosts', () => {
     await page.getByRole('button', { name: 'Add hosts…' }).click();
     const dialog = page.getByRole('dialog', { name: 'Add hosts' });
     const lines = lab.hosts.map(({ address, name }) => `${address} ${name}`);
-    await dialog.getByRole('textbox', { name: /One host a line/ }).fill(lines.join('\n'));
-    await dialog.getByLabel('Name of the site').fill('Mill');
-    await dialog.getByLabel('User on the hosts').fill('keyed');
-    await dialog.getByLabel('Proves itself by').selectOption('key-file');
-    await dialog.getByLabel('File of the key').fill(lab.keyPath);
+    await dialog.getByRole('textbox', { name: /One host per line/ }).fill(lines.join('\n'));
+    await dialog.getByLabel('Site name').fill('Mill');
+    await dialog.getByLabel('SSH user').fill('keyed');
+    await dialog.getByLabel('Authentication').selectOption('key-file');
+    await dialog.getByLabel('Path to the key').fill(lab.keyPath);
     await dialog.getByRole('button', { name: `Add ${lines.length} hosts` }).click();
     await expect(dialog).toHaveCount(0);
   }
 
   /** Compares the key of each host with what stands on the host itself, and logs in. */
   async function meetHosts(page: Page): Promise<void> {
-    await page.getByRole('button', { name: 'First contact…' }).click();
-    const dialog = page.getByRole('dialog', { name: 'First contact' });
+    await page.getByRole('button', { name: 'Verify keys…' }).click();
+    const dialog = page.getByRole('dialog', { name: 'Verify host keys' });
     for (const { name } of lab.hosts) {
       const row = dialog.locator(`[data-met="${name}"]`);
-      await expect(row).toContainText('never seen');
+      await expect(row).toContainText('unknown key');
       await row.getByRole('button').click();
       const print = await lab.sh(name, 'ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub');
       await dialog.getByLabel(/Type the first \d+ characters/).fill(print.trim());
       await dialog.getByRole('button', { name: 'Pin this key' }).click();
-      await expect(row).toContainText('key is pinned');
+      await expect(row).toContainText('key pinned');
     }
-    await dialog.getByRole('button', { name: 'Test the connection' }).click();
+    await dialog.getByRole('button', { name: 'Test login' }).click();
     for (const { name } of lab.hosts)
       await expect(dialog.locator(`[data-met="${name}"]`)).toContainText('logged in');
     await page.keyboard.press('Escape');
@@ -142,11 +142,11 @@ test.describe('the whole story on real hosts', () => {
     await dialog.getByLabel('Name', { exact: true }).fill('edge');
     await dialog.getByLabel('Distribution').selectOption(distribution);
     await dialog.getByLabel('Version').fill(version);
-    await dialog.getByLabel('Directory with its artifacts').fill(bundle);
-    await dialog.getByRole('button', { name: 'Make it' }).click();
+    await dialog.getByLabel('Bundle directory').fill(bundle);
+    await dialog.getByRole('button', { name: 'Create' }).click();
   }
 
-  /** Drags the hosts into their roles with the mouse, and records it. */
+  /** Drags the hosts into their roles and saves. */
   async function drawRoles(page: Page, { server, agent }: Record<'server' | 'agent', string>): Promise<void> {
     await page.getByRole('heading', { name: 'Topology of edge' }).waitFor();
     const sheet = new TopologySheet(page);

@@ -2,10 +2,10 @@ import { readFile } from 'node:fs/promises';
 import type { Locator, Page } from '@playwright/test';
 import { acquireLab, type Lab } from '../lab/lab.ts';
 import { importAccepted } from '../support/accepted-site.ts';
-import { type AppOnHome, openAppOnHome } from '../support/face/app-on-home.ts';
+import { type AppOnHome, openAppOnHome } from '../support/app/app-on-home.ts';
 import { labSiteFile } from '../support/lab-site.ts';
 
-/** A real app on real hosts, with the browser face in front of it. */
+/** A real app on real hosts, served to a browser. */
 export interface TerminalsApp extends AppOnHome {
   readonly lab: Lab;
 }
@@ -26,12 +26,11 @@ export async function openTerminalsApp(): Promise<TerminalsApp> {
   };
 }
 
-/** Reads a file of the app, as a person would from a file manager. */
 export function fileText(path: string): Promise<string> {
   return readFile(path, 'utf8');
 }
 
-/** The terminals' screen as a person uses it. */
+/** A page object for the terminals screen. */
 export class TerminalsSheet {
   readonly page: Page;
 
@@ -42,7 +41,7 @@ export class TerminalsSheet {
   async enter(url: string): Promise<void> {
     await this.page.goto(url);
     await this.page.getByRole('link', { name: 'Terminals' }).click();
-    await this.page.getByRole('main', { name: 'Terminals of edge' }).waitFor();
+    await this.page.getByRole('main', { name: 'Terminals for edge' }).waitFor();
   }
 
   /** The pane of a host; the first where it has several. */
@@ -61,7 +60,7 @@ export class TerminalsSheet {
     await this.page.locator(`[data-terminal="${hostname}"][data-terminal-state="open"]`).first().waitFor();
   }
 
-  /** Types a line into a pane, as a person who has clicked into it. */
+  /** Clicks a pane and types a line. */
   async type(hostname: string, line: string): Promise<void> {
     await this.pane(hostname).locator('.xterm-screen').click();
     await this.page.keyboard.type(line);

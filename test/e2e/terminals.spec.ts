@@ -1,11 +1,11 @@
 import { expect, test } from '@playwright/test';
-import type { ServeFace } from '../../src/main/serve/create-serve-face.ts';
+import type { WebServer } from '../../src/main/serve/web-server.ts';
 import { watchFaults } from './served-app.ts';
 import { fileText, openTerminalsApp, type TerminalsApp, TerminalsSheet } from './terminals-app.ts';
 
 test.describe('terminals on real hosts', () => {
   let at: TerminalsApp;
-  let face: ServeFace;
+  let face: WebServer;
   let faults: readonly string[];
   let sheet: TerminalsSheet;
 
@@ -29,9 +29,7 @@ test.describe('terminals on real hosts', () => {
     expect(faults).toEqual([]);
   });
 
-  test('one is opened, typed into, left by a reload, and is there again with what it had printed', async ({
-    page,
-  }) => {
+  test('keeps its output across a reload', async ({ page }) => {
     await sheet.enter(face.url);
     await sheet.open('server-1');
     await sheet.type('server-1', 'echo "$(hostname) has $((6 * 7))"');
@@ -43,16 +41,16 @@ test.describe('terminals on real hosts', () => {
     expect(at.app.terminals.list()).toHaveLength(1);
   });
 
-  test('keys go to the chosen hosts only: one is excluded with a click, one that fails by itself, and Esc Esc stops', async ({
+  test('broadcasts only to the selected hosts, excludes a clicked or failed one, and stops with Esc Esc', async ({
     page,
   }) => {
     await sheet.enter(face.url);
     for (const host of ['server-1', 'server-2', 'agent-1']) await sheet.open(host);
     await page.keyboard.press('Control+Shift+B');
     const bar = page.getByRole('region', { name: 'Broadcast' });
-    await expect(bar).toContainText('you type on 3 hosts');
+    await expect(bar).toContainText('typing on 3 hosts');
     await bar.getByRole('button', { name: 'Exclude agent-1' }).click();
-    await expect(bar).toContainText('you type on 2 hosts');
+    await expect(bar).toContainText('typing on 2 hosts');
     await expect(sheet.pane('agent-1')).toContainText('excluded');
     await sheet.type('server-1', 'echo all-$(hostname)');
     await expect(sheet.shown('server-1')).toContainText('all-server-1');
@@ -67,7 +65,7 @@ test.describe('terminals on real hosts', () => {
       'server-1',
       'read -s -p "Password: " secret; echo; echo "$(printf %s "$secret" | wc -c) signs"',
     );
-    await expect(bar).toContainText('asks for a password');
+    await expect(bar).toContainText('is asking for a password');
     await page.keyboard.type('hidden');
     await page.keyboard.press('Enter');
     await expect(sheet.shown('server-1')).toContainText('6 signs');
@@ -76,7 +74,7 @@ test.describe('terminals on real hosts', () => {
     await sheet.type('agent-1', '');
 
     await at.lab.sh('server-2', "pkill -f '[s]shd: keyed'");
-    await expect(bar).toContainText('excluded: link lost');
+    await expect(bar).toContainText('excluded: connection lost');
     await sheet.pane('server-1').locator('.xterm-screen').click();
     await page.keyboard.press('Escape');
     await page.keyboard.press('Escape');
@@ -85,7 +83,7 @@ test.describe('terminals on real hosts', () => {
     await expect(sheet.shown('server-2')).toContainText('connection lost');
   });
 
-  test('one prints without end, and its neighbour answers', async ({ page }) => {
+  test('stays responsive while another prints endlessly', async ({ page }) => {
     await sheet.enter(face.url);
     await sheet.open('server-1');
     await sheet.type('server-1', 'yes printed without end');
@@ -100,7 +98,7 @@ test.describe('terminals on real hosts', () => {
     await expect(sheet.shown('server-1')).toContainText('^C');
   });
 
-  test('what a host prints stays in its pane, and what is pasted is looked at first', async ({ page }) => {
+  test("keeps a host's output in its pane, and confirms pasted lines", async ({ page }) => {
     await sheet.enter(face.url);
     await sheet.open('server-1');
     const title = await page.title();
@@ -140,31 +138,29 @@ test.describe('terminals on real hosts', () => {
     await expect(sheet.pane('server-1').locator('textarea')).not.toBeFocused();
   });
 
-  test('a dropped file arrives whole although its screen is left, and a recording holds what is on the screen', async ({
-    page,
-  }) => {
+  test('finishes an upload after the screen is left, and records a session', async ({ page }) => {
     await sheet.enter(face.url);
     await sheet.open('agent-1');
     await page.keyboard.press('Control+Shift+R');
     await page.getByRole('button', { name: 'Record', exact: true }).last().click();
-    await expect(sheet.pane('agent-1')).toContainText('Records what is on the screen');
+    await expect(sheet.pane('agent-1')).toContainText('Recording all output');
     const [{ recording } = { recording: null }] = at.app.terminals.list();
     await sheet.drop('agent-1', 'notes.txt', 'x'.repeat(300_000));
     await page.getByRole('button', { name: 'Send', exact: true }).click();
-    // It goes on without the screen it was begun on, and the foot of every screen tells.
+    // The upload continues on other screens, and the status bar shows it.
     await sheet.drop('agent-1', 'asked.txt', 'x');
     await page.getByRole('link', { name: 'Fleet' }).click();
     const sent = page.locator('.strip dl > div').filter({ hasText: 'Files sent' });
-    await expect(sent).toContainText('1 to be asked about');
+    await expect(sent).toContainText('1 to confirm');
     await page.getByRole('link', { name: 'Terminals' }).click();
-    await page.getByRole('button', { name: 'Do not send' }).click();
+    await page.getByRole('button', { name: 'Cancel', exact: true }).click();
     await expect(sent).toContainText('none');
     await expect(page.locator('[data-file-status="whole"]')).toContainText('/home/keyed/notes.txt');
     await sheet.type('agent-1', 'wc -c notes.txt; ls -a | grep -c muster-part');
     await expect(sheet.shown('agent-1')).toContainText('300000 notes.txt');
     await expect(sheet.shown('agent-1')).toContainText(/notes\.txt\s*0/);
     await page.keyboard.press('Control+Shift+R');
-    await expect(sheet.pane('agent-1')).not.toContainText('Records what is on the screen');
+    await expect(sheet.pane('agent-1')).not.toContainText('Recording all output');
     expect(await fileText(recording?.path ?? '')).toContain('300000 notes.txt');
   });
 });

@@ -1,9 +1,9 @@
 import { test as base, type Page } from '@playwright/test';
 import type { App } from '../../src/main/app.ts';
-import type { ServeFace } from '../../src/main/serve/create-serve-face.ts';
-import { exportSite } from '../../src/main/use-cases/sites.ts';
+import type { WebServer } from '../../src/main/serve/web-server.ts';
+import { exportSite } from '../../src/main/use-cases/sites/sites.ts';
 import { importAccepted } from '../support/accepted-site.ts';
-import { openAppOnHome } from '../support/face/app-on-home.ts';
+import { openAppOnHome } from '../support/app/app-on-home.ts';
 import { sampleFacts } from '../support/site-samples.ts';
 import { watchFaults } from './served-app.ts';
 
@@ -56,13 +56,13 @@ clusters:
 
 const GIB = 2 ** 30;
 
-/** A real app on a database of its own, with a site that was read in and hosts that were looked at. */
+/** A real app with its own database, an imported site, and facts for its hosts. */
 export interface TopologyApp {
   readonly app: App;
-  readonly face: ServeFace;
-  /** The site as the database would write it. */
+  readonly face: WebServer;
+  /** The saved site as a site file. */
   siteFile(): string;
-  /** Lets the engine have installed a host. */
+  /** Marks a host as installed. */
   install(hostname: string): void;
 }
 
@@ -93,8 +93,8 @@ export const test = base.extend<{ mill: TopologyApp }>({
       },
       install: (hostname) => {
         const { id } = named(hostname);
-        app.deps.stores.nodes.moveStatus(id, { status: 'installing' });
-        app.deps.stores.nodes.moveStatus(id, { status: 'active' });
+        app.deps.stores.nodes.setStatus(id, { status: 'installing' });
+        app.deps.stores.nodes.setStatus(id, { status: 'active' });
       },
     });
     await at.close();
@@ -102,7 +102,7 @@ export const test = base.extend<{ mill: TopologyApp }>({
   },
 });
 
-/** The topology screen as a person uses it. */
+/** A page object for the topology screen. */
 export class TopologySheet {
   readonly page: Page;
 
@@ -148,7 +148,7 @@ export class TopologySheet {
     await mouse.move(to.x + to.width / 3, to.y + to.height - 24, { steps: 8 });
   }
 
-  /** Presses the pennant of the initial server and moves the mouse over a host, without letting go. */
+  /** Presses the initial server's flag and moves the mouse over a host, without releasing it. */
   async carryPennant(hostname: string): Promise<void> {
     const { mouse } = this.page;
     const from = await this.page.locator('[data-pennant]').boundingBox();
@@ -160,7 +160,7 @@ export class TopologySheet {
     await mouse.move(to.x + to.width / 2, to.y + to.height / 2, { steps: 6 });
   }
 
-  /** Draws a rectangle on the sheet from above one host to below another. */
+  /** Draws a selection rectangle from above one host to below another. */
   async band(first: string, last: string): Promise<void> {
     const { mouse } = this.page;
     const from = await this.card(first).boundingBox();

@@ -3,7 +3,7 @@ import { TopologySheet, test } from './topology-app.ts';
 
 test.use({ hasTouch: true });
 
-test('in touch mode a tap takes a host, one on a zone lets the rule speak there, and a button drops it', async ({
+test('in touch mode, a tap picks a host, a tap on a zone previews the move, and a button drops it', async ({
   page,
   mill,
 }, info) => {
@@ -12,13 +12,13 @@ test('in touch mode a tap takes a host, one on a zone lets the rule speak there,
   await page.keyboard.press('Control+Alt+t');
   const face = (hostname: string) => sheet.card(hostname).getByRole('button').first();
   await face('m-h1').tap();
-  await expect(sheet.card('m-h1')).toContainText('in your hand');
+  await expect(sheet.card('m-h1')).toContainText('moving');
   // A card of another zone stands for that zone.
   await face('m-s2').tap();
   await expect(sheet.rule('Servers')).toHaveClass(/over/);
-  await expect(sheet.rule('Servers')).toContainText('4 servers survive 1 failure, as 3 do.');
+  await expect(sheet.rule('Servers')).toContainText('4 servers tolerate 1 failure, the same as 3 servers.');
   await sheet.zone('Agents').getByRole('heading').tap();
-  await expect(sheet.rule('Agents')).toContainText('mill has 3 agents then.');
+  await expect(sheet.rule('Agents')).toContainText('mill will have 3 agents.');
   await page.screenshot({ path: info.outputPath('held.png') });
   await expect(sheet.rule('Servers').getByRole('button')).toHaveCount(0);
   await sheet.rule('Agents').getByRole('button', { name: 'Drop here' }).tap();
@@ -34,5 +34,5 @@ test('in touch mode a tap takes a host, one on a zone lets the rule speak there,
   await expect(sheet.rule('Servers')).toHaveClass(/over/);
   await face('m-h3').tap();
   await expect(page.locator('.host-card.held')).toHaveCount(0);
-  await expect(page.getByText('1 change, nothing applied')).toBeVisible();
+  await expect(page.getByText('1 unsaved change')).toBeVisible();
 });

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
+import { SCRIPTED_PASSPHRASE } from '../support/app/scripted-vault-key.ts';
 import { testDirectory } from '../support/database.ts';
-import { SCRIPTED_PASSPHRASE } from '../support/face/scripted-vault-key.ts';
 import { musterHere } from '../support/muster-here.ts';
 import { openTestVault } from '../support/vault-protection.ts';
 import { test as realTest } from './empty-app.ts';

@@ -1,10 +1,10 @@
 import type { Page, WebSocketRoute } from '@playwright/test';
 
-/** The wire between a page and its face, in the hands of a test. */
+/** Lets a test control the connection between a page and the server. */
 export interface TestWire {
   /** How often it was opened. */
   opened: number;
-  /** Nobody can open it until this resolves. */
+  /** Connections wait until this resolves. */
   held: Promise<void>;
   /** Whether a message to the page gets lost. */
   swallow: (message: string) => boolean;
@@ -13,7 +13,7 @@ export interface TestWire {
   cut: () => void;
 }
 
-/** Takes the wire of a page into the hand, before the page is opened. */
+/** Intercepts a page's connection. Call it before the page is opened. */
 export async function wireOf(page: Page): Promise<TestWire> {
   const wire: TestWire = {
     opened: 0,

@@ -1,7 +1,14 @@
 import type { ReactNode } from 'react';
-import { Fresh } from '../../src/renderer/ui/fresh.tsx';
-import { Mark, type MarkName, markNames, Pennant, type Tone } from '../../src/renderer/ui/mark.tsx';
-import { DoThis, Fix, Note, Stamp } from '../../src/renderer/ui/parts.tsx';
+import { Freshness } from '../../src/renderer/ui/freshness.tsx';
+import {
+  InitialFlag,
+  Mark,
+  type MarkName,
+  markNames,
+  Stamp,
+  type Tone,
+} from '../../src/renderer/ui/mark.tsx';
+import { Fix, FixSteps, Note } from '../../src/renderer/ui/notes/note.tsx';
 import { text } from '../../src/shared/words/text.ts';
 
 /** Sample text. It is not part of the product, so it is not in the catalogue. */
@@ -124,7 +131,7 @@ export const samples: readonly Sample[] = [
         ))}
         <span className="tag">F-0412</span>
         <kbd>Ctrl K</kbd>
-        <Pennant label="" />
+        <InitialFlag label="" />
       </>
     ),
   },
@@ -135,7 +142,7 @@ export const samples: readonly Sample[] = [
         {notes.map(([tone, mark]) => (
           <Note key={tone} tone={tone} mark={mark} title={words.noteTitle} tag="F-0412">
             <p className="say">{words.noteSay}</p>
-            <DoThis steps={words.steps} />
+            <FixSteps steps={words.steps} />
             <Fix of={{ fix: [{ action: 'resume' }] }} />
           </Note>
         ))}
@@ -147,14 +154,18 @@ export const samples: readonly Sample[] = [
     name: words.names.fresh,
     draw: () => (
       <>
-        <Fresh live={{ connected: true, newsAtMs: atMs, clockOffsetMs: 0 }} takenAt={at} nowMs={atMs} />
-        <Fresh
-          live={{ connected: false, newsAtMs: atMs, clockOffsetMs: 0 }}
+        <Freshness
+          live={{ connected: true, updatedAtMs: atMs, clockOffsetMs: 0 }}
+          takenAt={at}
+          nowMs={atMs}
+        />
+        <Freshness
+          live={{ connected: false, updatedAtMs: atMs, clockOffsetMs: 0 }}
           takenAt={at}
           nowMs={atMs + 42_000}
         />
-        <Fresh
-          live={{ connected: false, newsAtMs: atMs, clockOffsetMs: 0 }}
+        <Freshness
+          live={{ connected: false, updatedAtMs: atMs, clockOffsetMs: 0 }}
           takenAt={null}
           nowMs={atMs + 3000}
         />

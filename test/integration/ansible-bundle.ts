@@ -1,12 +1,11 @@
 import type { Lab } from '../lab/lab.ts';
 
-/** Where the bundle lies on the hosts. */
 export const bundleDirectory = '/var/lib/muster/bundle';
 export const imageArchive = 'rke2-images.linux-amd64.tar.zst';
 
 /**
- * Stages the least that can be installed: an archive, a checksum file and an install script with the outside behaviour the playbooks
- * rely on. It proves the playbooks, not a cluster; that is the stand-in distribution's work.
+ * Copies a minimal bundle: an archive, a checksum file and an install script that behaves as the playbooks expect. It tests the
+ * playbooks, not a cluster.
  */
 export async function stageHusk(lab: Lab, host: string, version: string): Promise<void> {
   await lab.sh(host, script(version));

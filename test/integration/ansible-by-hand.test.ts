@@ -107,7 +107,7 @@ describe.skipIf(!isRoot)('the playbooks by hand (skipped without root: lab hosts
       ];
       for (const playbook of installs.slice(0, -1))
         expect(await byHand(playbook), playbook).toBeGreaterThan(0);
-      // An agent with a wrong token tries for ever with what it read at its start; the right one must reach it.
+      // An agent with a wrong token keeps retrying with the token it read at startup, so it must be restarted.
       await writeToken('wrong');
       await expect(byHand('install_agents', { cluster_verification_retries: 3 })).rejects.toThrow(
         'agent-1 has not registered yet',

@@ -13,7 +13,6 @@ import type { Lab, LabHost } from '../lab/lab.ts';
 import { aCredential, aNode } from '../support/ansible-fixtures.ts';
 import { memoryHostKeys, memoryVault } from '../support/remote-world.ts';
 
-/** The repository's playbooks. */
 export const playbooksDirectory = join(import.meta.dirname, '..', '..', 'playbooks');
 
 /** Everything a test needs to run playbooks on a lab's hosts. */
@@ -63,7 +62,7 @@ export async function openBench(lab: Lab): Promise<AnsibleBench> {
   };
 }
 
-/** A host of the lab as the runner wants it, behind the lab's jump host where there is one. */
+/** A lab host as the runner expects it, behind the jump host if the lab has one. */
 function playbookHost(lab: Lab, name: string, credential: Credential): PlaybookHost {
   const host = lab.host(name);
   const jumpHost = lab.hosts.find(({ role }) => role === 'jump');

@@ -3,13 +3,13 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Lab } from '../lab/lab.ts';
 
-/** A text on this machine that another process or a later reader could see. */
+/** Text on this machine that another process could read. */
 export interface Readable {
   readonly where: string;
   readonly text: string;
 }
 
-/** Command line and environment of every other process, and every file below `directories`. What vanishes meanwhile is passed over. */
+/** The command line and environment of every other process, and every file below `directories`. Entries that vanish are skipped. */
 export async function everythingReadable(directories: readonly string[]): Promise<readonly Readable[]> {
   const pids = (await readdir('/proc')).filter((name) => /^\d+$/.test(name) && Number(name) !== process.pid);
   const ofProcesses = await Promise.all(pids.map((pid) => readProcess(pid)));
@@ -19,8 +19,8 @@ export async function everythingReadable(directories: readonly string[]): Promis
 }
 
 /**
- * A process that becomes another program between two reads shows the environment of one and the command line of the other: what it was
- * forked from is nobody's leak, so its environment counts only when it is the same program before and after.
+ * A process can exec between two reads, and would then show its parent's environment. The environment counts only if the program is
+ * the same before and after.
  */
 async function readProcess(pid: string): Promise<readonly (Readable | null)[]> {
   const before = await readIfThere(`/proc/${pid}/cmdline`);

@@ -56,7 +56,7 @@ describe.skipIf(!isRoot)('the playbooks (skipped without root: lab hosts need it
     await held.release();
   });
 
-  test('prepare hosts once, record what was there, and take it back', async () => {
+  test('prepare hosts once, save the previous state, and restore it', async () => {
     const names = ['server-1', 'agent-1'];
     const before = await lab.sh('server-1', 'cat /etc/hosts; sysctl -n net.ipv4.ip_forward');
     const planned = await play('prepare_hosts', names, { check: true });
@@ -82,7 +82,7 @@ describe.skipIf(!isRoot)('the playbooks (skipped without root: lab hosts need it
     expect(changes((await play('uninstall', names)).results)).toEqual([0, 0]);
   });
 
-  test('put back exactly what was found, byte by byte, and only while nobody else changed it', async () => {
+  test('restore files byte for byte, unless something else has changed them', async () => {
     const names = ['server-1'];
     const look = [
       'sha256sum /etc/hosts; stat -c "%a %u %g" /etc/hosts',
@@ -90,7 +90,7 @@ describe.skipIf(!isRoot)('the playbooks (skipped without root: lab hosts need it
       'find / -xdev -newer /tmp/mark -not -path "/tmp*" -not -path /etc/hosts -not -path "/var/log/*" -not -path "/run/*" -not -path "/var/lib/systemd/*" -type f',
       'ls -d /var/lib/muster /etc/cni 2>/dev/null || true',
     ].join('; ');
-    // No end of line at the end of the file: naming hosts has to add one, putting back has to take it away.
+    // The file has no final newline: adding names must add one, and restoring must remove it.
     await lab.sh('server-1', 'printf "\n192.0.2.9 printer" >> /etc/hosts; sleep 1; touch /tmp/mark');
     const before = await lab.sh('server-1', look);
     await play('prepare_hosts', names);
@@ -116,7 +116,7 @@ describe.skipIf(!isRoot)('the playbooks (skipped without root: lab hosts need it
     await lab.reset('server-1');
   });
 
-  test('take off a distribution whose install or uninstall broke off, with all that still runs', async () => {
+  test('uninstall a distribution and its processes after an interrupted install or uninstall', async () => {
     const broken = [
       'mkdir -p /usr/local/lib/systemd/system /var/lib/rancher/rke2/data/bin /var/lib/rancher/rke2/agent/store /etc/rancher/rke2',
       'cp /usr/bin/sleep /var/lib/rancher/rke2/data/bin/containerd-shim; cp /usr/bin/sleep /usr/local/bin/rke2',
@@ -131,11 +131,11 @@ describe.skipIf(!isRoot)('the playbooks (skipped without root: lab hosts need it
       'systemctl is-active rke2-agent || true',
     ].join('\n');
     expect(await lab.sh('agent-1', broken)).toBe('activating\n');
-    const planned = await play('take_back_nodes', ['agent-1'], { check: true });
+    const planned = await play('uninstall_distribution', ['agent-1'], { check: true });
     expect(planned.results[0]).toMatchObject({ ok: true });
     expect(planned.diffs).toContain('-/var/lib/rancher/rke2/agent/store');
     expect(await lab.sh('agent-1', 'systemctl is-active rke2-agent || true')).toBe('activating\n');
-    const back = await play('take_back_nodes', ['agent-1']);
+    const back = await play('uninstall_distribution', ['agent-1']);
     expect(back.results[0]).toMatchObject({ ok: true });
     const left = [
       'ls -d /etc/rancher /var/lib/rancher /usr/local/bin/rke2* /usr/local/lib/systemd/system/rke2* 2>/dev/null || true',
@@ -143,7 +143,7 @@ describe.skipIf(!isRoot)('the playbooks (skipped without root: lab hosts need it
       'systemctl list-unit-files --no-legend "rke2*" || true; systemctl list-units --all --no-legend "rke2*"',
     ];
     expect(await lab.sh('agent-1', left.join('; '))).toBe('');
-    expect(changes((await play('take_back_nodes', ['agent-1'])).results)).toEqual([0]);
+    expect(changes((await play('uninstall_distribution', ['agent-1'])).results)).toEqual([0]);
     await lab.reset('agent-1');
   });
 
@@ -152,7 +152,7 @@ describe.skipIf(!isRoot)('the playbooks (skipped without root: lab hosts need it
       for (const { name } of lab.hosts) await stageHusk(lab, name, version);
     });
 
-    test('an initial server: as planned, then nothing more, and never another version', async () => {
+    test('install an initial server, change nothing the second time, and refuse another version', async () => {
       await lab.sh('server-1', `rm -rf ${bundleDirectory}`);
       const planned = await play('install_initial_server', ['server-1'], { check: true });
       expect(planned.diffs).toContain('token: (hidden)');
@@ -188,7 +188,7 @@ describe.skipIf(!isRoot)('the playbooks (skipped without root: lab hosts need it
       expect(await lab.sh('server-1', 'rke2 --version')).toContain(version);
     });
 
-    test('joining server and agent: each with its own settings, a URL to join through and registries', async () => {
+    test('configure a joining server and an agent with their own settings, join URL and registries', async () => {
       const registry = {
         systemDefault: null,
         mirrors: { 'docker.io': { endpoints: ['https://registry.site:5000'] } },
@@ -220,7 +220,7 @@ describe.skipIf(!isRoot)('the playbooks (skipped without root: lab hosts need it
       expect(await lab.sh('agent-1', 'systemctl is-active rke2-agent')).toBe('active\n');
       expect(changes((await play('install_agents', ['agent-1'], more)).results)).toEqual([0]);
 
-      // Registries that leave the site file leave the host; what somebody else writes there stays.
+      // Registries that are removed from the site file are removed from the host. A file from another source stays.
       const file = '/etc/rancher/rke2/registries.yaml';
       const none = { cluster: aCluster({ version, variables: cluster.variables }) };
       const planned = await play('install_agents', ['agent-1'], { ...none, check: true });
@@ -234,7 +234,7 @@ describe.skipIf(!isRoot)('the playbooks (skipped without root: lab hosts need it
       expect(await lab.sh('agent-1', `cat ${file}; rm ${file}`)).toBe('mirrors: {}\n');
     });
 
-    test('take what a person typed for text and nothing else', async () => {
+    test('never evaluate user input as a template', async () => {
       const marker = '/tmp/muster-injected';
       const evil = [
         `{{ lookup('pipe', 'touch ${marker}') }}`,
@@ -265,7 +265,7 @@ describe.skipIf(!isRoot)('the playbooks (skipped without root: lab hosts need it
       expect(await lab.sh('agent-1', `test ! -e ${marker} && echo clean`)).toBe('clean\n');
     });
 
-    test('say what is missing where the bundle was not staged', async () => {
+    test('name the missing file when the bundle was not copied', async () => {
       await lab.reset('agent-1');
       const { results } = await play('install_agents', ['agent-1']);
       expect(results[0]?.error).toMatchObject({
@@ -274,16 +274,16 @@ describe.skipIf(!isRoot)('the playbooks (skipped without root: lab hosts need it
       });
     });
 
-    test('say so when the installed program is not the wanted version', async () => {
+    test('fail when the installed binary has the wrong version', async () => {
       const { results } = await play('install_agents', ['agent-1'], {
         cluster: aCluster({ version: 'v1.31.0+rke2r1' }),
       });
       expect(results[0]?.error?.message).toMatch(
-        /reports v1\.30\.4\+rke2r1 after the install; v1\.31\.0\+rke2r1 is wanted/,
+        /reports v1\.30\.4\+rke2r1 after the install; expected v1\.31\.0\+rke2r1/,
       );
     });
 
-    test('and uninstall, twice', async () => {
+    test('uninstall, and change nothing the second time', async () => {
       const names = lab.hosts.map(({ name }) => name);
       await play('install_agents', ['agent-1']);
       const first = await play('uninstall', names);
@@ -297,13 +297,13 @@ describe.skipIf(!isRoot)('the playbooks (skipped without root: lab hosts need it
     });
   });
 
-  test('a host the playbook does not act on is a failure, not a silent success', async () => {
+  test('fail for a host that the playbook does not match', async () => {
     expect((await play('install_agents', ['server-2'])).results[0]?.error).toMatchObject({
       code: 'ansible-failed',
     });
   });
 
-  test('a host that cannot be reached does not spoil the others', async () => {
+  test('continue on other hosts when one is unreachable', async () => {
     await lab.cut('server-2');
     try {
       const { results } = await play('prepare_hosts', ['server-1', 'server-2', 'agent-1']);

@@ -95,7 +95,7 @@ describe.skipIf(process.getuid?.() !== 0 || !canInstallPythons())(
       expect(await lab.sh(host, 'cat /etc/rancher/rke2/registries.yaml')).toContain(secrets[1]);
       expect(JSON.stringify(events)).toContain('token: (hidden)');
       expect(JSON.stringify(events)).not.toContain('of-the-python-test');
-      expect(await play('take_back_nodes')).toEqual(succeeds);
+      expect(await play('uninstall_distribution')).toEqual(succeeds);
       expect(await play('restore_names', { names: [{ name: 'other', address: '192.0.2.1' }] })).toBe(1);
 
       await deliver(ctx, lab, { host, from: await standInBundle('k3s'), to: bundleDirectory });

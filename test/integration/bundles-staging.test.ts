@@ -48,11 +48,11 @@ describe.skipIf(!isRoot)('a bundle on a real host (skipped without root: hosts n
     await removeLab(name);
   });
 
-  const gaps = () => library.gaps(world.ctx, node, files);
+  const gaps = () => library.findGaps(world.ctx, node, files);
   const stage = async () => library.stage(world.ctx, node, { bundle, gaps: await gaps() });
   const listed = () => lab.sh('server-1', `cd ${staged} && stat -c '%n %a %U %Y' *`);
 
-  test('is understood, and comes to the host whole, readable and owned by root', async () => {
+  test('is copied to the host complete, readable and owned by root', async () => {
     expect(bundle).toMatchObject({
       distribution: 'rke2',
       version: 'v1.20.2+rke2r1',
@@ -66,7 +66,7 @@ describe.skipIf(!isRoot)('a bundle on a real host (skipped without root: hosts n
       files.map((file) => `${file.name} 644 root`).toSorted(),
     );
     expect((await lab.sh('server-1', `stat -c %a ${staged}`)).trim()).toBe('755');
-    // The host's own tool agrees for what the release lists.
+    // sha256sum on the host must agree with the release's checksums.
     const sums = await lab.sh(
       'server-1',
       `cd ${staged} && sha256sum --ignore-missing -c sha256sum-amd64.txt`,
@@ -75,7 +75,7 @@ describe.skipIf(!isRoot)('a bundle on a real host (skipped without root: hosts n
     expect(sums).toContain('rke2-images.linux-amd64.tar.zst: OK');
   });
 
-  test('is not sent again when it is right, and only the damaged part when it is not', async () => {
+  test('is not sent again, except for damaged files', async () => {
     const before = await listed();
     await stage();
     expect(await listed()).toBe(before);
@@ -90,12 +90,12 @@ describe.skipIf(!isRoot)('a bundle on a real host (skipped without root: hosts n
     expect(line(await listed())).toBe(line(before));
   });
 
-  test('is refused before the first byte where there is no room for it', async () => {
+  test('is refused before the upload if the host has no space', async () => {
     await lab.sh('server-1', `rm ${staged}/*; fallocate -l 100M /var/lib/full`);
     await expect(stage()).rejects.toMatchObject({
       code: 'disk-full',
       message: expect.stringMatching(
-        /^server-1 has \d+ MiB free on \S+, the artifacts need 81 MiB in \/var\/lib\/muster\/bundle\.$/,
+        /^server-1 has \d+ MiB free on \S+, but the bundle needs 81 MiB in \/var\/lib\/muster\/bundle\.$/,
       ),
     });
     expect(await lab.sh('server-1', `ls ${staged}`)).toBe('');
@@ -104,7 +104,7 @@ describe.skipIf(!isRoot)('a bundle on a real host (skipped without root: hosts n
     expect(await gaps()).toEqual([]);
   });
 
-  test('is refused on the laptop already when an archive was cut short on its way', async () => {
+  test('is refused on the laptop if an archive is truncated', async () => {
     const copy = join(mkdtempSync(join(tmpdir(), 'muster-usb-')), 'usb');
     mkdirSync(copy);
     for (const file of readdirSync(artifacts)) copyFileSync(join(artifacts, file), join(copy, file));

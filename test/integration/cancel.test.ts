@@ -13,11 +13,11 @@ const hosts = ['server-1', 'agent-1'] as const;
 vi.setConfig({ testTimeout: 900_000 });
 
 const python = '$(readlink -f /usr/lib/python3.*/sitecustomize.py)';
-/** Every Python of a host begins with a long sleep, and so does whatever Ansible does there. */
+/** Makes every Python process on a host, and so every Ansible task, start with a long sleep. */
 const bindPython = `cp ${python} /root/python.before; echo "import os; os.system('sleep 7766')" >>${python}`;
 const freePython = `[ -e /root/python.before ] && mv /root/python.before ${python}; true`;
 
-/** What runs on a laptop and on hosts after a run was stopped at once, or killed. */
+/** Checks which processes remain on the laptop and the hosts after a run is cancelled or killed. */
 describe.skipIf(!isRoot)('a run that is stopped (skipped without root: hosts need it)', () => {
   let lab: Lab;
   let cli: MusterCli;
@@ -47,9 +47,9 @@ describe.skipIf(!isRoot)('a run that is stopped (skipped without root: hosts nee
       body.type === 'phase' && body.phaseId === phaseId;
   const sleepers = () => lab.sh('agent-1', 'pgrep -fc "[s]leep 7766" || true');
 
-  /** Stands in the middle of sending artifacts, or of a task of a playbook that would not end by itself. */
+  /** Waits until the run is uploading the bundle, or is in a task that would never end. */
   async function startedUntil(where: string, options: readonly string[] = []): Promise<RunningCli> {
-    // Half a minute for all of them, so that what is done here is done in the middle.
+    // The upload takes half a minute, so the test acts in the middle of it.
     await lab.slow('agent-1', 20);
     const running = cli.start(['--json', 'up', site, ...options]);
     await running.event(inPhase('stage-bundle'));
@@ -95,24 +95,24 @@ describe.skipIf(!isRoot)('a run that is stopped (skipped without root: hosts nee
 
   const pauseEarly = ['--pause-before', 'install-initial-server'];
   const places = ['sending artifacts', 'a task of a playbook'] as const;
-  /** Stopped because somebody asked for it, and nothing runs on. */
+  /** Expects a cancelled run with no remaining processes. */
   async function expectCancelled(running: RunningCli): Promise<void> {
     const ended = await running.ended;
     expect(stackOf(ended)).toEqual([]);
     expect(ended.code).toBe(130);
     const end = linesOf(ended.stdout).find((line) => line.type === 'end');
-    expect(end).toMatchObject({ status: 'cancelled', goOnWith: 'muster resume edge' });
+    expect(end).toMatchObject({ status: 'cancelled', resumeCommand: 'muster resume edge' });
     expect((await cli.status()).run?.status).toBe('cancelled');
     expect(Number(await sleepers())).toBe(0);
     await expectNothingRuns();
   }
 
-  test('by Ctrl-C once finishes what is under way, begins nothing new, and goes on there', async () => {
+  test('by one Ctrl-C finishes the current steps, starts no others, and can be resumed', async () => {
     const running = await startedUntil('sending artifacts');
-    const heard = running.said('Stopping after the steps under way');
+    const heard = running.said('Stopping after the current steps');
     running.signal('SIGINT');
     await heard;
-    // What is under way need not take all its time.
+    // Speeds up the current steps.
     await lab.heal('agent-1');
     await expectCancelled(running);
     for (const host of hosts) {
@@ -122,9 +122,9 @@ describe.skipIf(!isRoot)('a run that is stopped (skipped without root: hosts nee
     await expectCarriesOn(['resume']);
   });
 
-  test.each(places)('by Ctrl-C twice while at %s leaves nothing running, and goes on', async (where) => {
+  test.each(places)('by two Ctrl-Cs during %s leaves nothing running, and can be resumed', async (where) => {
     const running = await startedUntil(where, pauseEarly);
-    const heard = running.said('Stopping after the steps under way');
+    const heard = running.said('Stopping after the current steps');
     running.signal('SIGINT');
     await heard;
     expect(await processesOf(cli)).not.toEqual([]);
@@ -133,7 +133,7 @@ describe.skipIf(!isRoot)('a run that is stopped (skipped without root: hosts nee
     await expectPrepares(['resume']);
   });
 
-  test('by SIGKILL while sending artifacts is continued by the next run', async () => {
+  test('by SIGKILL during the upload is continued by the next run', async () => {
     const running = await startedUntil('sending artifacts');
     running.signal('SIGKILL');
     expect((await running.ended).code).toBe(137);
@@ -164,9 +164,9 @@ describe.skipIf(!isRoot)('a run that is stopped (skipped without root: hosts nee
         // A host that another site has prepared for a cluster of the same name is left alone.
         await lab.sh('agent-1', "sed -i 's/^/other-/' /var/lib/muster/ansible/cluster");
         const looks = linesOf((await cli.run(['--json', 'down', '--dry-run'])).stdout).flatMap((line) =>
-          line.type === 'look' ? [JSON.stringify(line.look)] : [],
+          line.type === 'dry-run-line' ? [JSON.stringify(line.line)] : [],
         );
-        expect(looks.filter((look) => look.includes('Put the hosts file back'))).toEqual([
+        expect(looks.filter((look) => look.includes('Restore the hosts file'))).toEqual([
           expect.stringContaining('uninstall-servers'),
         ]);
         await lab.sh('agent-1', "sed -i 's/^other-//' /var/lib/muster/ansible/cluster");

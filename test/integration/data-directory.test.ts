@@ -45,7 +45,7 @@ async function play(
 
 const onHost = (...lines: readonly string[]) => lab.sh(host, `set -e\n${lines.join('\n')}`);
 
-/** Every file of others, with its content, and every mount of the site. */
+/** Every foreign file with its content, and every mount. */
 const others = () =>
   onHost(
     'find /srv /etc/cni /opt/cni /var/lib/cni -type f 2>/dev/null | sort | xargs -r grep -H "" || true',
@@ -71,7 +71,7 @@ describe.skipIf(!isRoot)('the data directory (skipped without root: lab hosts ne
     ['holds files of others', '/srv/customers', 'such as /srv/customers/2019/orders.db'],
     ['is a link to settings of the system', '/srv/link', 'a link to /etc/ssh'],
     ['is a file', '/srv/customers/2019/orders.db', 'it is a file'],
-  ])('is refused before anything is written where it %s', async (_what, dataDir, reason) => {
+  ])('is refused before any write if it %s', async (_what, dataDir, reason) => {
     await onHost(
       'mkdir -p /srv/customers/2019',
       'echo paid > /srv/customers/2019/orders.db',
@@ -113,7 +113,7 @@ describe.skipIf(!isRoot)('the data directory (skipped without root: lab hosts ne
     const before = await others();
     expect((await play('install_agents', '/srv/site/rke2')).error).toBeNull();
     expect((await play('install_agents', '/srv/site/rke2')).changed).toBe(0);
-    // What a running cluster makes, and what people put beside it meanwhile.
+    // Files of a running cluster, and files that users add beside them.
     await onHost(
       'mkdir -p /srv/site/rke2/server/db /srv/site/rke2/data/v1/bin /srv/site/rke2/backup /var/lib/kubelet/pods/1/volumes/nfs',
       'echo x > /srv/site/rke2/server/db/member; echo y > /etc/cni/net.d/10-canal.conflist; echo z > /opt/cni/bin/calico',
@@ -145,7 +145,7 @@ describe.skipIf(!isRoot)('the data directory (skipped without root: lab hosts ne
     expect((await play('uninstall', '/srv/site/rke2')).changed).toBe(0);
   });
 
-  test('stays mounted where it is a disk of its own', async () => {
+  test('stays mounted if it is a separate disk', async () => {
     await onHost(
       'mkdir -p /srv/disk; mount -t tmpfs -o mode=755 data /srv/disk; mkdir -p /srv/disk/lost+found /srv/disk/server/db',
       'mount -t tmpfs -o mode=755 etcd /srv/disk/server/db; mkdir /srv/disk/server/db/lost+found',
@@ -155,7 +155,7 @@ describe.skipIf(!isRoot)('the data directory (skipped without root: lab hosts ne
     await onHost(
       'mkdir /srv/disk/server/db/etcd; echo x > /srv/disk/server/db/etcd/member; echo y > /srv/disk/server/token',
     );
-    const removed = await play('take_back_nodes', '/srv/disk');
+    const removed = await play('uninstall_distribution', '/srv/disk');
     expect(removed.error).toBeNull();
     expect(await onHost('grep /srv /proc/mounts')).toBe(mounts);
     const kept = ['', '/lost+found', '/server', '/server/db', '/server/db/lost+found'];
@@ -173,10 +173,10 @@ describe.skipIf(!isRoot)('the data directory (skipped without root: lab hosts ne
     );
   });
 
-  test('is left alone where the host belongs to another cluster', async () => {
+  test('is not touched if the host belongs to another cluster', async () => {
     expect((await play('install_agents', '/srv/cluster')).error).toBeNull();
     const before = await onHost('find /srv /usr/local/bin /var/lib/muster | sort');
-    for (const playbook of ['install_agents', 'take_back_nodes', 'uninstall'] as const) {
+    for (const playbook of ['install_agents', 'uninstall_distribution', 'uninstall'] as const) {
       const { error } = await play(playbook, '/srv/cluster', false, { name: 'copy' });
       expect(error).toContain(
         'This host belongs to cluster edge (rke2), not to copy (rke2). Nothing was changed.',
@@ -189,7 +189,7 @@ describe.skipIf(!isRoot)('the data directory (skipped without root: lab hosts ne
     expect(await onHost('find /srv /usr/local/bin /var/lib/muster | sort')).toBe(before);
   });
 
-  test('is free for other files and clusters after the node was uninstalled by hand', async () => {
+  test('can be reused after the node was uninstalled by hand', async () => {
     expect((await play('install_agents', '/srv/cluster')).error).toBeNull();
     await onHost(
       'systemctl disable --now rke2-agent 2>/dev/null; cp /var/lib/muster/install.json /root',
@@ -197,13 +197,13 @@ describe.skipIf(!isRoot)('the data directory (skipped without root: lab hosts ne
       'mkdir -p /srv/cluster/data; echo paid > /srv/cluster/data/orders.db',
     );
     expect((await play('install_agents', '/srv/cluster')).error).toContain('already holds other files');
-    expect((await play('take_back_nodes', '/srv/cluster')).error).toBeNull();
+    expect((await play('uninstall_distribution', '/srv/cluster')).error).toBeNull();
     expect(await onHost('cat /srv/cluster/data/orders.db')).toBe('paid\n');
     await onHost('cp /root/install.json /var/lib/muster');
     expect((await play('install_agents', '/srv/new', false, { name: 'other' })).error).toBeNull();
   });
 
-  test('keeps files of other software where an older install left no record', async () => {
+  test('keeps files of other software if an older install left no record', async () => {
     expect((await play('install_agents', '/srv/cluster')).error).toBeNull();
     await onHost(
       'rm /var/lib/muster/install.json; mkdir -p /srv/cluster/data /opt/cni/bin',
@@ -226,7 +226,7 @@ describe.skipIf(!isRoot)('the data directory (skipped without root: lab hosts ne
     );
     const look = 'systemctl is-active rke2-server; cat /var/lib/rancher/rke2/server/token; ls /usr/local/bin';
     const before = await onHost(look);
-    for (const playbook of ['take_back_nodes', 'uninstall'] as const)
+    for (const playbook of ['uninstall_distribution', 'uninstall'] as const)
       expect((await play(playbook, '/var/lib/rancher/rke2')).error).toContain('Muster did not install');
     expect(await onHost(look)).toBe(before);
   });

@@ -26,7 +26,7 @@ describe.skipIf(!isRoot)('faults of the stand-in for RKE2 (skipped without root:
 
   afterAll(() => removeLab(name));
 
-  test('a server that is not there yet is refused as the network refuses it', async () => {
+  test('reports a refused connection if the server has not started', async () => {
     await trial.configure('server-2', { token: 'one', server: url });
     const { address } = lab.host('server-1');
     await refused(
@@ -58,7 +58,7 @@ describe.skipIf(!isRoot)('faults of the stand-in for RKE2 (skipped without root:
     );
   });
 
-  test('a name that is not in the certificate is told with the names that are', async () => {
+  test("lists the certificate's names if the requested one is missing", async () => {
     await lab.sh('server-2', `echo '${lab.host('server-1').address} vip.example' >> /etc/hosts`);
     await trial.configure('server-2', { token: 'one', server: 'https://vip.example:9345' });
     await refused(
@@ -66,7 +66,7 @@ describe.skipIf(!isRoot)('faults of the stand-in for RKE2 (skipped without root:
     );
   });
 
-  test('a name that another server has is refused', async () => {
+  test('refuses the name of another server', async () => {
     await trial.configure('server-2', { token: 'one', server: url, 'node-name': 'first' });
     await refused(
       'etcd cluster join failed: duplicate node name found, please use a unique name for this node',
@@ -74,7 +74,7 @@ describe.skipIf(!isRoot)('faults of the stand-in for RKE2 (skipped without root:
     await lab.sh('server-2', 'rke2-killall.sh 2>/dev/null; rm -rf /var/lib/rancher/rke2/server');
   });
 
-  test('a host without a default route finds no address', async () => {
+  test('fails to find an address without a default route', async () => {
     const route = (await lab.sh('server-2', 'ip route show default')).trim();
     await lab.sh('server-2', `ip route del ${route}`);
     await trial.configure('server-2', { token: 'one', server: url });
@@ -82,13 +82,13 @@ describe.skipIf(!isRoot)('faults of the stand-in for RKE2 (skipped without root:
     await lab.sh('server-2', `ip route add ${route}`);
   });
 
-  test('a taken supervisor port stops the start', async () => {
+  test('fails to start if the supervisor port is in use', async () => {
     await lab.sh('server-2', 'systemd-run --unit=squatter nc -lk 9345');
     await refused('listen tcp 0.0.0.0:9345: bind: address already in use');
     await lab.sh('server-2', 'systemctl stop squatter');
   });
 
-  test('a malformed configuration, an http address and an old profile are refused in a sentence', async () => {
+  test('refuses a malformed configuration, an http address and an old profile', async () => {
     await trial.configure('server-2', { token: 'one', server: 'http://x:9345' });
     await refused('only https:// URLs are supported, invalid scheme');
     await trial.configure('server-2', { token: 'one', profile: 'cis-1.23' });
@@ -97,7 +97,7 @@ describe.skipIf(!isRoot)('faults of the stand-in for RKE2 (skipped without root:
     await refused('failed to load config file /etc/rancher/rke2/config.yaml: yaml:');
   });
 
-  test('an archive dropped in while the service runs is imported, a broken one is told, a list is not data', async () => {
+  test('imports an archive that is added at runtime, reports a broken one, and ignores a list', async () => {
     const images = '/srv/cluster/agent/images';
     await lab.sh(
       'server-1',
@@ -114,7 +114,7 @@ describe.skipIf(!isRoot)('faults of the stand-in for RKE2 (skipped without root:
     );
   });
 
-  test('another token than the data was made with is refused, and so is another address', async () => {
+  test('refuses a token or address that does not match its data', async () => {
     await trial.stop('server-1', 'server');
     await trial.configure('server-1', { token: 'two', 'data-dir': '/srv/cluster' });
     expect(await trial.start('server-1', 'server')).toBe(1);
@@ -130,7 +130,7 @@ describe.skipIf(!isRoot)('faults of the stand-in for RKE2 (skipped without root:
     await trial.stop('server-1', 'server');
   });
 
-  test('uninstall with the data directory handed in removes it', async () => {
+  test('removes a custom data directory on uninstall', async () => {
     const said = await lab.exec('server-1', ['sh', '-c', 'RKE2_DATA_DIR=/srv/cluster rke2-uninstall.sh']);
     expect(said.code).toBe(0);
     expect((await lab.exec('server-1', ['pgrep', '-fl', 'cluster'])).stdout).toBe('');

@@ -24,7 +24,7 @@ describe.skipIf(!isRoot)('the stand-in for K3s (skipped without root: hosts need
 
   afterAll(() => removeLab(name));
 
-  test('a server without cluster-init is a single one, which no other server can join', async () => {
+  test('runs a single server that no other can join, without cluster-init', async () => {
     await trial.configure('server-1', { token: 'one' });
     expect(await trial.start('server-1', 'server')).toBe(0);
     await until(async () =>
@@ -90,7 +90,7 @@ describe.skipIf(!isRoot)('the stand-in for K3s (skipped without root: hosts need
     expect(await trial.start('agent-1', 'agent')).toBe(0);
   });
 
-  test('a stopped service takes everything with it', async () => {
+  test('stops all components with the service', async () => {
     await lab.sh('server-2', 'systemctl stop k3s');
     expect((await lab.exec('server-2', ['pgrep', '-f', '/var/lib/rancher/k3s/data/'])).stdout).toBe('');
     // One of two voters is gone: without a quorum nothing can be written until it is back.
@@ -104,13 +104,13 @@ describe.skipIf(!isRoot)('the stand-in for K3s (skipped without root: hosts need
     ]);
     expect(written.code).not.toBe(0);
     expect(await trial.start('server-2', 'server')).toBe(0);
-    // A request that was given up may have been carried out all the same.
+    // A request that timed out may still have been executed.
     await until(() =>
       lab.sh('server-1', 'k3s kubectl get namespace late || k3s kubectl create namespace late'),
     );
   });
 
-  test('drains a node: its pods are evicted and find another place', async () => {
+  test('evicts and reschedules pods when a node is drained', async () => {
     await trial.kubectl('server-1', 'create deployment web --image=rancher/pause:3.1 --replicas=4');
     await until(async () =>
       expect((await trial.kubectl('server-1', 'get pods -o wide')).match(/Running/g)?.length).toBe(4),
@@ -123,7 +123,7 @@ describe.skipIf(!isRoot)('the stand-in for K3s (skipped without root: hosts need
     });
   });
 
-  test('a node that lost its power shows as unknown after its grace', async () => {
+  test('shows a powered-off node as unknown after the grace period', async () => {
     await lab.kill('agent-1');
     await until(async () =>
       expect(condition(await trial.node('server-1', 'agent-1'), 'Ready')).toBe('Unknown/NodeStatusUnknown'),

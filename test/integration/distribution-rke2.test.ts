@@ -36,7 +36,7 @@ describe.skipIf(!isRoot)('the stand-in for RKE2 (skipped without root: hosts nee
 
   afterAll(() => removeLab(name));
 
-  test('installs without starting, and says its version before it ever ran', async () => {
+  test('installs without starting, and prints its version before the first start', async () => {
     expect(await lab.sh('server-1', 'rke2 --version')).toMatch(
       /^rke2 version v1\.20\.2\+rke2r1 \([0-9a-f]+\)\ngo version go/,
     );
@@ -81,7 +81,7 @@ describe.skipIf(!isRoot)('the stand-in for RKE2 (skipped without root: hosts nee
     expect(journal).toContain('rke2 is up and running');
   });
 
-  test('answers a stranger with status codes', async () => {
+  test('answers unauthenticated requests with the real status codes', async () => {
     const status = (path: string, login = '') =>
       lab.sh('agent-1', `curl -sk ${login} -o /dev/null -w '%{http_code}' ${url}${path}`);
     expect(await lab.sh('agent-1', `curl -sk ${url}/ping`)).toBe('pong');
@@ -92,7 +92,7 @@ describe.skipIf(!isRoot)('the stand-in for RKE2 (skipped without root: hosts nee
     expect(await status('/nothing')).toBe('404');
   });
 
-  test('a server with a wrong token exits and is started again and again', async () => {
+  test('restarts a server with a wrong token in a loop', async () => {
     for (const [wrong, text] of [
       ['not the password', '/v1-rke2/server-bootstrap: 401 Unauthorized'],
       [
@@ -112,7 +112,7 @@ describe.skipIf(!isRoot)('the stand-in for RKE2 (skipped without root: hosts nee
     }
   });
 
-  test('an agent with a wrong token hangs and says so every two seconds', async () => {
+  test('keeps an agent with a wrong token waiting, and logs it every two seconds', async () => {
     await trial.configure('agent-1', join({ token: 'not the password' }));
     expect(await trial.start('agent-1', 'agent', 7)).toBe(124);
     expect(await trial.show('agent-1', 'agent')).toMatchObject({
@@ -144,7 +144,7 @@ describe.skipIf(!isRoot)('the stand-in for RKE2 (skipped without root: hosts nee
     await trial.configure('server-3', join());
     const journals = async () =>
       (await trial.journal('server-2', 'server')) + (await trial.journal('server-3', 'server'));
-    // Whoever is the first stays a learner until both have been seen.
+    // The first server stays a learner until the test has seen both.
     await lab.sh('server-1', 'echo STANDIN_PROMOTE_SECONDS=280 >/etc/default/standin');
     const started = Promise.all([trial.start('server-2', 'server'), trial.start('server-3', 'server')]);
     await until(async () => {
@@ -224,7 +224,7 @@ describe.skipIf(!isRoot)('the stand-in for RKE2 (skipped without root: hosts nee
     expect(await trial.show('agent-1', 'agent')).toMatchObject({ ActiveState: 'active' });
   });
 
-  test('the control plane outlives a stopped service, and a start takes it up again', async () => {
+  test('keeps the control plane running when the service stops, and reuses it at the next start', async () => {
     const etcd = (await lab.sh('server-2', 'pgrep -x etcd')).trim();
     await trial.stop('server-2', 'server');
     expect(await trial.kubectl('server-2', 'get --raw /readyz')).toBe('ok');
@@ -233,7 +233,7 @@ describe.skipIf(!isRoot)('the stand-in for RKE2 (skipped without root: hosts nee
     expect((await lab.sh('server-2', 'pgrep -x etcd')).trim()).toBe(etcd);
   });
 
-  test('a deleted server leaves etcd, and joins anew while its service is left running', async () => {
+  test('removes a deleted server from etcd, and rejoins it if its service is still running', async () => {
     const own = await lab.sh('server-3', `cat ${data}/server/db/etcd/name`);
     await trial.kubectl('server-1', 'delete node server-3');
     await until(async () =>
@@ -250,7 +250,7 @@ describe.skipIf(!isRoot)('the stand-in for RKE2 (skipped without root: hosts nee
     expect(await lab.sh('server-3', `cat ${data}/server/db/etcd/name`)).not.toBe(own);
   });
 
-  test('a server that is stopped, deleted and wiped stays away', async () => {
+  test('does not rejoin a server that was stopped, deleted and wiped', async () => {
     await trial.stop('server-3', 'server');
     await trial.kubectl('server-1', 'delete node server-3');
     await until(async () =>
@@ -261,7 +261,7 @@ describe.skipIf(!isRoot)('the stand-in for RKE2 (skipped without root: hosts nee
     expect(await trial.kubectl('server-1', 'get nodes -o name')).not.toContain('server-3');
   });
 
-  test('a server comes back after its power was taken', async () => {
+  test('brings a server back after a power failure', async () => {
     await lab.kill('server-2');
     await lab.boot('server-2');
     await lab.sh('server-2', 'systemctl enable --now rke2-server');

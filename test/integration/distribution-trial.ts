@@ -27,7 +27,7 @@ export interface NodeObject {
 
 const artifacts = '/var/lib/artifacts';
 
-/** One distribution on the hosts of a lab, worked by hand as an engineer would: files, systemctl, journalctl, kubectl. */
+/** Operates a distribution on lab hosts by hand: files, systemctl, journalctl, kubectl. */
 export class Trial {
   readonly lab: Lab;
   readonly distribution: Distribution;
@@ -64,12 +64,12 @@ export class Trial {
     return role === 'server' ? 'k3s' : 'k3s-agent';
   }
 
-  /** What the service wrote since its unit was last asked to start. */
+  /** The service's journal since its last start. */
   async journal(host: string, role: 'server' | 'agent'): Promise<string> {
     return this.lab.sh(host, `journalctl --sync; journalctl --no-pager -o cat -u ${this.unit(role)}`);
   }
 
-  /** Starts a unit and waits for systemd, which may refuse or never come back. Gives the exit code; 124 means it hung. */
+  /** Starts a unit and returns the exit code of systemctl. 124 means that it hung. */
   async start(host: string, role: 'server' | 'agent', patienceSeconds = 300): Promise<number> {
     const line = `timeout ${patienceSeconds} systemctl start ${this.unit(role)}`;
     return (await this.lab.exec(host, ['sh', '-c', line])).code;
@@ -133,7 +133,7 @@ export function condition(node: NodeObject, type: string): string {
   return found === undefined ? 'absent' : `${found.status}/${found.reason}`;
 }
 
-/** Tries until `attempt` passes, then gives its value; after `patienceMs` its last failure. */
+/** Retries `attempt` until it passes. After `patienceMs` it throws the last error. */
 export async function until<T>(attempt: () => Promise<T>, patienceMs = 300_000): Promise<T> {
   const end = Date.now() + patienceMs;
   for (;;) {

@@ -3,7 +3,7 @@ import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import Database from 'better-sqlite3';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
-import type { DryRunLine } from '../../src/shared/model/look.ts';
+import type { DryRunLine } from '../../src/shared/model/dry-run.ts';
 import { createLab, type Lab, removeLab } from '../lab/lab.ts';
 import { cliFor, processesOf, siteFor, stackOf } from '../support/cli-lab.ts';
 import { snapshotDiff } from '../support/host-snapshot.ts';
@@ -18,7 +18,7 @@ const agentEdit = '/etc/rancher/k3s/config.yaml';
 
 vi.setConfig({ testTimeout: 900_000 });
 
-/** Each test goes on where the last one ended: bare hosts, a cluster, a cluster to be taken down. */
+/** The tests build on each other: bare hosts, a cluster, then its uninstall. */
 describe.skipIf(!isRoot)('a dry run (skipped without root: hosts need it)', () => {
   let lab: Lab;
   let cli: MusterCli;
@@ -28,7 +28,7 @@ describe.skipIf(!isRoot)('a dry run (skipped without root: hosts need it)', () =
     lab = await createLab({ name, servers: 1, agents: 1 });
     cli = await cliFor(lab);
     site = await siteFor(lab, cli, { distribution: 'k3s', user: 'asking' });
-    // What sudo leaves at an account's first password (its lecture) is none of ours.
+    // sudo creates a lecture file at the first password prompt. That is not Muster's change.
     for (const host of hosts)
       await lab.sh(host, 'mkdir -p /var/lib/sudo/lectured && touch /var/lib/sudo/lectured/asking');
   });
@@ -39,7 +39,7 @@ describe.skipIf(!isRoot)('a dry run (skipped without root: hosts need it)', () =
 
   const snapshots = () => Promise.all(hosts.map((host) => untouchedSnapshot(lab, host)));
 
-  /** Runs a command and proves that neither hosts nor data directory took notice. */
+  /** Runs a command and checks that the hosts and the data directory are unchanged. */
   const withoutTrace = async (words: readonly string[]): Promise<CliResult> => {
     const [before, rows] = [await snapshots(), await dataOf(cli.home)];
     const result = await cli.run(words);
@@ -54,8 +54,8 @@ describe.skipIf(!isRoot)('a dry run (skipped without root: hosts need it)', () =
     return result;
   };
 
-  test('is held against a snapshot that notices what leaves no other mark than a time', async () => {
-    // A host that has just booted is busy with itself for a moment.
+  test('is compared with a snapshot that detects even a changed timestamp', async () => {
+    // A host still writes files for a moment after it boots.
     const before = await vi.waitFor(
       async () => {
         const twice = [await snapshots(), await snapshots()] as const;
@@ -96,32 +96,32 @@ describe.skipIf(!isRoot)('a dry run (skipped without root: hosts need it)', () =
     expect(bootstrap).toContain('+cluster-init: true');
     expect(bootstrap).toContain('+token: (hidden)');
     expect(steps.find(({ stepId }) => stepId === 'join-first-agent/agent-1')?.text).toBe(
-      'until "Initial server" is done',
+      'until "Install initial server" is done',
     );
     expect(existsSync(join(cli.home, 'muster.db'))).toBe(false);
   });
 
-  test('says the same in words', async () => {
+  test('prints the same result as text', async () => {
     const { code, stdout } = await cli.run(['up', site, '--dry-run']);
     expect(code).toBe(0);
-    expect(stdout).toMatch(/^Dry run: install of cluster edge\. Nothing is changed\.$/m);
-    expect(stdout).toMatch(/^ {6}server-1 {2}WOULD CHANGE: .*Keep kernel parameters over a reboot/m);
+    expect(stdout).toMatch(/^Dry run: install of cluster edge\. Nothing will be changed\.$/m);
+    expect(stdout).toMatch(/^ {6}server-1 {2}would change: .*Set kernel parameters at boot/m);
     expect(stdout).toMatch(/^ {10}\+-net\.ipv4\.ip_forward = 1$/m);
-    expect(stdout).toMatch(/^ {6}agent-1 {2}cannot tell until "Initial server" is done$/m);
-    expect(stdout).toMatch(/^Of \d+ steps \d+ would change something, 1 cannot be told yet\.$/m);
+    expect(stdout).toMatch(/^ {6}agent-1 {2}unknown until "Install initial server" is done$/m);
+    expect(stdout).toMatch(/^\d+ steps: \d+ would change, 1 unknown\.$/m);
   });
 
-  test('stops with the code of what the preflight finds, and of a host that is not there', async () => {
+  test('exits with the right code for a blocking finding and for an unreachable host', async () => {
     await lab.sh('agent-1', 'mkdir -p /etc/rancher/rke2 && echo token: x > /etc/rancher/rke2/config.yaml');
     await lab.cut('agent-1');
     const gone = await cli.run(['up', site, '--dry-run']);
     await lab.heal('agent-1');
     expect([gone.code, gone.stderr.split('\n')[0]]).toEqual([5, expect.stringContaining('agent-1')]);
-    expect(gone.stdout).toMatch(/^ {6}server-1 {2}cannot tell until "Connect" is done$/m);
+    expect(gone.stdout).toMatch(/^ {6}server-1 {2}unknown until "Connect" is done$/m);
     await lab.sh('agent-1', 'rm -r /etc/rancher');
   });
 
-  test('after an install has nothing to do', async () => {
+  test('finds no changes after an install', async () => {
     const installed = await cli.run(['up', site]);
     expect(installed.code, installed.stdout.slice(-2000) + installed.stderr).toBe(0);
     const result = await withoutTraceOfUp();
@@ -140,7 +140,7 @@ describe.skipIf(!isRoot)('a dry run (skipped without root: hosts need it)', () =
     return result;
   };
 
-  test('of taking down lists what would go, and takes nothing away', async () => {
+  test('of an uninstall lists the paths and deletes nothing', async () => {
     const [before, rows] = [await ours(lab), await dataOf(cli.home)];
     const result = await cli.run(['--json', 'down', 'edge', '--dry-run']);
     expect(result.code, result.stdout.slice(-2000) + result.stderr).toBe(0);
@@ -154,12 +154,12 @@ describe.skipIf(!isRoot)('a dry run (skipped without root: hosts need it)', () =
       'forget-cluster': 'would-change',
     });
     const agent = steps.find(({ stepId }) => stepId === 'uninstall-agents/agent-1');
-    expect(agent?.text).toContain('Delete what the install wrote');
+    expect(agent?.text).toContain('Delete the installed files');
     expect(agent?.diff).toContain('-/etc/rancher/k3s');
     expect((await cli.status()).nodes.map(({ status }) => status)).toEqual(['active', 'active']);
   });
 
-  test('shows what somebody else wrote into a configuration without the secrets in it', async () => {
+  test('shows manual edits to a configuration with secrets masked', async () => {
     const settings = [
       'etcd-s3-secret-key: "hunter2hunter2"',
       'kubelet-arg: ["max-pods=90", "--token=hunter2hunter2"]',
@@ -182,7 +182,7 @@ type StepLine = Extract<DryRunLine, { type: 'step' }>;
 
 function stepsOf({ stdout }: CliResult): readonly StepLine[] {
   return linesOf(stdout).flatMap((line) =>
-    line.type === 'look' && line.look.type === 'step' ? [line.look] : [],
+    line.type === 'dry-run-line' && line.line.type === 'step' ? [line.line] : [],
   );
 }
 
@@ -211,7 +211,7 @@ async function dataOf(home: string): Promise<readonly string[]> {
   }
 }
 
-/** Everything that is the product's, or that it could change, on hosts whose cluster lives. */
+/** Everything that Muster owns or could change on hosts with a running cluster. */
 async function ours(lab: Lab): Promise<readonly string[]> {
   const places = '/etc /usr/local /opt /root /home /var/lib/muster /var/lib/rancher/k3s/agent/images';
   return Promise.all(

@@ -13,10 +13,10 @@ const newer = 'v1.21.3+k3s1';
 const version = ['clusters', 'edge', 'version'];
 const tlsSans = ['clusters', 'edge', 'tlsSans'];
 
-// A cluster has its own deadlines; this one is for a machine that is busy with other things.
+// Phases have their own deadlines. This timeout only allows for a busy machine.
 vi.setConfig({ testTimeout: 900_000 });
 
-/** One K3s server, whose site file is edited after the install. Each test goes on where the last one ended. */
+/** One K3s server whose site file is edited after the install. The tests build on each other. */
 describe.skipIf(!isRoot)('a site file edited after the install (skipped without root: hosts need it)', () => {
   let lab: Lab;
   let cli: MusterCli;
@@ -49,7 +49,7 @@ describe.skipIf(!isRoot)('a site file edited after the install (skipped without 
     await removeLab(name);
   });
 
-  test('installs with settings that were edited after a run that broke off', async () => {
+  test('installs with settings that were edited after a failed run', async () => {
     const first = cli.start(['--json', 'up', await siteWith((file) => file.setIn(tlsSans, ['old.site']))]);
     await first.event(worksIn('install-initial-server'));
     first.signal('SIGKILL');
@@ -59,7 +59,7 @@ describe.skipIf(!isRoot)('a site file edited after the install (skipped without 
     expect(await lab.sh('server-1', 'grep site /etc/rancher/k3s/config.yaml')).toBe('  - "first.site"\n');
   });
 
-  test('finds nothing to change in a cluster that nobody has touched', async () => {
+  test('finds no changes in an untouched cluster', async () => {
     const before = await stateOf(lab);
     const again = await cli.run(['up', await siteWith()]);
     expect(again.code, textOf(again)).toBe(0);
@@ -116,7 +116,7 @@ describe.skipIf(!isRoot)('a site file edited after the install (skipped without 
     const site = await siteFor(lab, cli, { distribution: 'rke2', bundle: newerBundle, edit: one });
     const result = await cli.run(['up', site]);
     expect(result.code, textOf(result)).toBe(2);
-    expect(textOf(result)).toContain('Cluster edge runs k3s, the site file says rke2.');
+    expect(textOf(result)).toContain('Cluster edge runs k3s, but the site file has rke2.');
   });
 
   test('does not resume with another version, accepted or not', async () => {
@@ -131,17 +131,17 @@ describe.skipIf(!isRoot)('a site file edited after the install (skipped without 
     expect(await stateOf(lab)).toBe(before);
   });
 
-  test('compares the files of a server that is down, and says that the rest is unknown', async () => {
+  test('compares the files of a stopped server, and reports the rest as unknown', async () => {
     const [, editTlsNames = one] = edits[1] ?? [];
     await lab.sh('server-1', 'systemctl stop k3s');
     const result = await cli.run(['check', await siteWith(editTlsNames)]);
-    expect(textOf(result)).toMatch(/BLOCKS F145 server-1: tlsSans/);
-    expect(textOf(result)).toMatch(/warns {2}F145 edge: labels, taints and running versions are unknown/);
+    expect(textOf(result)).toMatch(/BLOCKER F145 server-1: tlsSans/);
+    expect(textOf(result)).toMatch(/warning F145 edge: labels, taints and running versions are unknown/);
     expect(result.code).toBe(3);
     await lab.sh('server-1', 'systemctl start k3s');
   });
 
-  test('finds a program that was replaced by hand and not started yet', async () => {
+  test('detects a binary that was replaced by hand but not started yet', async () => {
     const program = '/usr/local/bin/k3s';
     await lab.sh(
       'server-1',

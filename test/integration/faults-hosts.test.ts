@@ -15,13 +15,13 @@ const isRoot = process.getuid?.() === 0;
 const nodes = ['server-1', 'agent-1'] as const;
 const credential = ['credentials', 'engineer'] as const;
 
-/** One thing that is wrong, and what a person is told. */
+/** A fault and the message that it should produce. */
 interface Fault {
   readonly title: string;
   readonly edit?: (file: Document) => void;
   readonly env?: Readonly<Record<string, string>>;
   readonly code: number;
-  /** The sentence on standard error, which is all of it but for evidence and fix. */
+  /** The message on standard error, without the detail and the fix. */
   readonly says: RegExp;
   readonly fix: RegExp;
 }
@@ -52,7 +52,7 @@ describe.skipIf(!isRoot)('faults of hosts and artifacts (skipped without root: h
     return cli.run(['up', site], { env });
   }
 
-  /** Nothing has happened: neither on a host nor to a node's row, and nothing runs on. */
+  /** Expects that no host or node has changed, and that no process remains. */
   async function expectUntouched(): Promise<void> {
     const { cluster, nodes: rows, run: last } = await cli.status();
     expect(rows.map(({ status, installationError }) => [status, installationError])).toEqual(
@@ -82,15 +82,15 @@ describe.skipIf(!isRoot)('faults of hosts and artifacts (skipped without root: h
       },
       env: { LAB_WORDED: 'not-the-password' },
       code: 5,
-      says: /^muster: agent-1: Login to agent-1 \(.* through jump\) as worded \(credential other\) failed: the password is wrong\.$/,
-      fix: /-> Check the password of worded on agent-1/,
+      says: /^muster: agent-1: Cannot log in to agent-1 \(.* through jump\) as worded \(login "other"\): password rejected\.$/,
+      fix: /-> Check the password for worded on agent-1/,
     },
     {
       title: 'a wrong sudo password',
       env: { LAB_ASKING: 'not-the-password' },
       code: 5,
-      says: /^muster: server-1: The sudo password of asking on server-1 \(.*\) is wrong \(credential engineer\)\. \(and 1 more in the same phase\)$/,
-      fix: /-> Correct the sudo password of the credential/,
+      says: /^muster: server-1: The sudo password for asking on server-1 \(.*\) is wrong \(login "engineer"\)\. \(and 1 more in the same phase\)$/,
+      fix: /-> Correct the sudo password of this login/,
     },
     {
       title: 'a login that may not use sudo',
@@ -99,27 +99,27 @@ describe.skipIf(!isRoot)('faults of hosts and artifacts (skipped without root: h
         file.deleteIn([...credential, 'sudoPassword']);
       },
       code: 3,
-      says: /^muster: 2 findings block the install: F102 server-1: sudo refuses this user$/,
-      fix: /-> Mend what the findings name; nothing has been changed on any host\./,
+      says: /^muster: 2 findings block the install: F102 server-1: sudo is denied for this user$/,
+      fix: /-> Fix the problems in the findings\. Nothing was changed on any host\./,
     },
     {
       title: 'an address where no host is',
       edit: (file) => file.setIn(['hosts', 'agent-1', 'address'], noHostBeside(file)),
       code: 5,
       says: /^muster: agent-1 \(.*\.99:22 through jump\) cannot be reached from its jump host jump: no route to host\.$/,
-      fix: /-> Check that the host is on, that the cable is in and that the address in the site file is right\./,
+      fix: /-> Check that the host is powered on and connected, and that its address in the site file is correct\./,
     },
     {
       title: 'a host key that nobody has vouched for, with nobody to ask',
       edit: (file) => file.deleteIn(['hosts', 'agent-1', 'hostKey']),
       code: 5,
-      says: /^muster: agent-1: Nobody has confirmed the host key of agent-1 \(.*\): SHA256:·{16,20}[^\s·]{23,27}\.$/,
-      fix: /-> Compare the fingerprint at the host itself and confirm it, or give it in the site file\./,
+      says: /^muster: agent-1: The host key of agent-1 \(.*\) has not been confirmed: SHA256:·{16,20}[^\s·]{23,27}\.$/,
+      fix: /-> Compare the fingerprint with the one on the host and confirm it, or add it to the site file\./,
     },
   ];
-  test.each(logins)('says so of $title', expectTold);
+  test.each(logins)('reports $title', expectTold);
 
-  test('says so of a wrong key', async () => {
+  test('reports a wrong key', async () => {
     const key = join(scratch, 'other-key');
     await run('ssh-keygen', ['-q', '-t', 'ed25519', '-N', '', '-f', key]);
     await expectTold({
@@ -128,7 +128,7 @@ describe.skipIf(!isRoot)('faults of hosts and artifacts (skipped without root: h
         file.setIn(['hosts', 'agent-1', 'credential'], 'other');
       },
       code: 5,
-      says: /^muster: agent-1: Login to agent-1 \(.*\) as keyed \(credential other\) failed: the server does not accept the key\.$/,
+      says: /^muster: agent-1: Cannot log in to agent-1 \(.*\) as keyed \(login "other"\): key rejected\.$/,
       fix: /-> Add the public key to ~keyed\/\.ssh\/authorized_keys on agent-1/,
     });
   });
@@ -169,7 +169,7 @@ describe.skipIf(!isRoot)('faults of hosts and artifacts (skipped without root: h
     expect(await connections()).toBe(before);
   });
 
-  test('says so of a host whose key has changed, and logs in to it no more', async () => {
+  test('reports a changed host key and does not log in', async () => {
     const kept = '/root/keys-before';
     await lab.sh(
       'agent-1',
@@ -179,8 +179,8 @@ describe.skipIf(!isRoot)('faults of hosts and artifacts (skipped without root: h
       const known = lab.host('agent-1').hostKeys.map(({ fingerprint }) => fingerprint);
       await expectTold({
         code: 5,
-        says: /^muster: agent-1: The host key of agent-1 \(.*\) has changed: known is .*, shown is SHA256:·{16,20}[^\s·]{23,27}\.$/,
-        fix: /-> Find out why on the host itself/,
+        says: /^muster: agent-1: The host key of agent-1 \(.*\) has changed: expected .*, got SHA256:·{16,20}[^\s·]{23,27}\.$/,
+        fix: /-> The host was reinstalled, or the connection is being intercepted/,
       });
       const { stderr } = await up(undefined);
       expect(known.some((fingerprint) => stderr.includes(fingerprint))).toBe(true);
@@ -189,20 +189,20 @@ describe.skipIf(!isRoot)('faults of hosts and artifacts (skipped without root: h
     }
   });
 
-  test('says so of a jump host that is down', async () => {
+  test('reports a jump host that is down', async () => {
     await lab.cut('jump');
     try {
       await expectTold({
         code: 5,
-        says: /^muster: server-1 cannot be reached because its jump host jump fails: jump \(.*\) (?:cannot be reached: no host answers at that address|did not answer in time while connecting)\. \(and 1 more in the same phase\)$/,
-        fix: /-> Check that the host is on/,
+        says: /^muster: server-1 cannot be reached because its jump host jump failed: jump \(.*\) (?:cannot be reached: no host responds at that address|timed out while connecting)\. \(and 1 more in the same phase\)$/,
+        fix: /-> Check that the host is powered on/,
       });
     } finally {
       await lab.heal('jump');
     }
   });
 
-  test('says so of artifacts that are damaged, missing, or for another architecture', async () => {
+  test('reports a bundle that is damaged, incomplete or for another architecture', async () => {
     const bundle = await standInBundle('k3s');
     const copy = async (directory: string) => {
       const path = join(scratch, directory);
@@ -221,21 +221,21 @@ describe.skipIf(!isRoot)('faults of hosts and artifacts (skipped without root: h
     const cases = [
       [
         damaged,
-        /^muster: \d findings block .* F306 \S+\/damaged: k3s has sha256 \w+, sha256sum-amd64\.txt says \w+$/,
+        /^muster: \d findings block .* F306 \S+\/damaged: k3s has sha256 \w+, but sha256sum-amd64\.txt lists \w+$/,
       ],
       [
         without,
         /^muster: \d findings block .* F310 \S+\/without-images: the image archive for amd64 is missing: /,
       ],
-      [other, /^muster: \d findings block the install: F352 \S+: amd64: no /],
+      [other, /^muster: \d findings block the install: F352 \S+: the bundle has no .+ for amd64/],
     ] as const;
     for (const [path, says] of cases) {
       const edit = (file: Document) => file.setIn(['clusters', 'edge', 'bundle'], path);
-      await expectTold({ edit, code: 3, says, fix: /-> Mend what the findings name/ });
+      await expectTold({ edit, code: 3, says, fix: /-> Fix the problems in the findings/ });
     }
   });
 
-  test('stops when a disk fills up during the upload, leaves no half a file, and carries on when there is room', async () => {
+  test('fails when a disk fills up during the upload, leaves no partial file, and continues when there is space', async () => {
     const site = await siteFor(lab, cli, { distribution: 'k3s' });
     await lab.slow('agent-1', 20);
     const first = cli.start(['--json', 'up', site]);
@@ -271,7 +271,7 @@ describe.skipIf(!isRoot)('faults of hosts and artifacts (skipped without root: h
   });
 });
 
-/** An address in the network of a site's nodes that nobody has. */
+/** An unused address in the nodes' network. */
 function noHostBeside(file: Document): string {
   return String(file.getIn(['hosts', 'agent-1', 'address'])).replace(/\d+$/, '99');
 }

@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { stackOf } from '../support/cli-lab.ts';
 import { type CliResult, linesOf, MusterCli } from '../support/muster-cli.ts';
 
-/** Addresses for documentation (RFC 5737): nothing here gets as far as a host. */
+/** Documentation addresses (RFC 5737). These tests never reach a host. */
 const site = `muster: 1
 site:
   name: nowhere
@@ -27,7 +27,7 @@ clusters:
         initial: true
 `;
 
-/** What a person is told of a fault, and nothing else. */
+/** Expects exactly this message for a fault. */
 function expectTold(result: CliResult, told: { code: number; says: RegExp; fix: RegExp }): void {
   expect(result.stderr.split('\n')[0]).toMatch(told.says);
   expect(result.stderr).toMatch(told.fix);
@@ -49,7 +49,7 @@ describe('faults on the laptop', () => {
     return join(cli.home, 'muster.db');
   }
 
-  test('leaves a database alone that another process of Muster has, and says which', async () => {
+  test('names the other Muster process that has the database open', async () => {
     await database();
     const file = await cli.file('site.yaml', site);
     const serving = cli.start(['--json', 'serve']);
@@ -59,7 +59,7 @@ describe('faults on the laptop', () => {
     expectTold(result, {
       code: 6,
       says: /^muster: The database \S+\/muster\.db is in use by process \d+ on \S+, since \S+\.$/,
-      fix: /-> Wait until that process is done, or stop it/,
+      fix: /-> Wait for that process to finish, or stop it/,
     });
     expect(result.stderr).toContain(`process ${serving.pid} `);
     expect((await cli.run(['--json', 'status'])).code).toBe(0);
@@ -68,14 +68,14 @@ describe('faults on the laptop', () => {
     expect((await cli.run(['plan', file])).stderr).not.toContain('in use');
   });
 
-  test('says so of a database that another program has locked', async () => {
+  test('reports a database that another program has locked', async () => {
     const path = await database();
     const file = await cli.file('site.yaml', site);
     const other = new Database(path);
     try {
       other.pragma('locking_mode = EXCLUSIVE');
       other.exec('BEGIN EXCLUSIVE');
-      const says = /^muster: Another program holds \S+\/muster\.db\.$/;
+      const says = /^muster: \S+\/muster\.db is locked by another program\.$/;
       expectTold(await cli.run(['up', file]), { code: 6, says, fix: /-> Close the other program/ });
     } finally {
       other.close();
@@ -93,14 +93,14 @@ describe('faults on the laptop', () => {
     for (const words of [['up', file], ['status']]) {
       expectTold(await cli.run(words), {
         code: 6,
-        says: /^muster: The database \S+ has schema 999; this version of Muster knows schemas up to \d+\.$/,
-        fix: /-> Use the newer Muster that wrote it/,
+        says: /^muster: The database \S+ has schema version 999, but this version of Muster supports only up to \d+\.$/,
+        fix: /-> Use a newer version of Muster/,
       });
     }
     expect((await readFile(path)).equals(before)).toBe(true);
   });
 
-  test('says so of a database that is none', async () => {
+  test('reports a file that is not a database', async () => {
     await mkdir(cli.home);
     await writeFile(join(cli.home, 'muster.db'), 'this was overwritten by something else\n'.repeat(400));
     const file = await cli.file('site.yaml', site);
@@ -120,7 +120,7 @@ describe('faults on the laptop', () => {
     [
       'a password in clear',
       site.replace('env: NEVER_ASKED_FOR', 'hunter2'),
-      /site\.yaml:\d+:\d+: .*never in this file/,
+      /site\.yaml:\d+:\d+: .*never the secret itself/,
     ],
     ['nothing in it', '', /site\.yaml:1:1: /],
     ['bytes that are no text', '\u0000\u0001\ufffd\u0000', /site\.yaml:1:\d+: /],
@@ -129,7 +129,7 @@ describe('faults on the laptop', () => {
     const file = await cli.file('site.yaml', text);
     const says = /^muster: site\.yaml has \d+ problems?\.$/;
     const result = await cli.run(['up', file]);
-    expectTold(result, { code: 2, says, fix: /-> Mend the lines named; nothing was changed\./ });
+    expectTold(result, { code: 2, says, fix: /-> Fix the lines above\. Nothing was changed\./ });
     expect(result.stderr).toMatch(where);
     expect(result.stderr).not.toContain('hunter2');
     const status = await cli.run(['--json', 'status']);

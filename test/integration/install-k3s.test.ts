@@ -11,11 +11,11 @@ import { linesOf, type MusterCli } from '../support/muster-cli.ts';
 const name = `test-k3s-up-${process.pid}`;
 const isRoot = process.getuid?.() === 0;
 
-// A cluster has its own deadlines; this one is for a machine that is busy with other things.
+// Phases have their own deadlines. This timeout only allows for a busy machine.
 vi.setConfig({ testTimeout: 900_000 });
 const tokenFile = '/var/lib/rancher/k3s/server/token';
 
-/** One cluster behind a jump host, with a login whose sudo asks: each test goes on where the last one ended. */
+/** One cluster behind a jump host, with a sudo password. The tests build on each other. */
 describe.skipIf(!isRoot)('a K3s cluster behind a jump host (skipped without root: hosts need it)', () => {
   let lab: Lab;
   let cli: MusterCli;
@@ -38,14 +38,14 @@ describe.skipIf(!isRoot)('a K3s cluster behind a jump host (skipped without root
   test('stops at the second Ctrl-C in the middle of a join, and leaves nothing running', async () => {
     const command = up();
     await command.event(worksIn('join-first-agent'));
-    const heard = command.said('Stopping after the steps under way');
+    const heard = command.said('Stopping after the current steps');
     command.signal('SIGINT');
-    // Two signals at once would be one.
+    // Two signals at the same time would be merged into one.
     await heard;
     command.signal('SIGINT');
     const result = await command.ended;
     expect(result.code, result.stdout.slice(-800)).toBe(130);
-    expect(result.stderr).toContain('Stopping after the steps under way');
+    expect(result.stderr).toContain('Stopping after the current steps');
     expect(result.stderr).toContain('Stopping now');
     expect(stackOf(result)).toEqual([]);
     const ends = linesOf(result.stdout).flatMap((line) => (line.type === 'end' ? [line.status] : []));
@@ -57,13 +57,13 @@ describe.skipIf(!isRoot)('a K3s cluster behind a jump host (skipped without root
     await expect.poll(() => remains('agent-1')).toBe('');
   });
 
-  test('says so when the token belongs to another cluster', async () => {
+  test('reports a token that belongs to another cluster', async () => {
     const token = await lab.sh('server-1', `cat ${tokenFile}`);
     await lab.sh('server-1', `sed -i 's/^K10[0-9a-f]*::/K10${'0'.repeat(64)}::/' ${tokenFile}`);
     try {
       const result = await cli.run(['up', site]);
       expect(result.stderr.split('\n')[0]).toMatch(
-        /^muster: agent-1: The join token belongs to another cluster than the one that answers at the registration address\.$/,
+        /^muster: agent-1: The join token is for a different cluster than the one at the join address\.$/,
       );
       expect(result.stderr).toMatch(/k3s-agent wrote: .*token CA hash does not match/);
       expect(result.code).toBe(4);
@@ -73,14 +73,14 @@ describe.skipIf(!isRoot)('a K3s cluster behind a jump host (skipped without root
         'server-1 active',
         'agent-1 failed',
       ]);
-      expect(nodes[1]?.installationError).toMatch(/belongs to another cluster/);
+      expect(nodes[1]?.installationError).toMatch(/is for a different cluster/);
     } finally {
       const restored = await lab.exec('server-1', ['tee', tokenFile], { input: token });
       expect(restored.code).toBe(0);
     }
   });
 
-  test("carries on, and gets over a pulled cable in the middle of the agent's join", async () => {
+  test('continues, and survives a network outage while the agent joins', async () => {
     const command = up();
     await command.event(worksIn('join-first-agent'));
     await lab.cut('agent-1');

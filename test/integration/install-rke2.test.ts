@@ -17,7 +17,7 @@ import { eventsOf, linesOf, type MusterCli } from '../support/muster-cli.ts';
 const name = `test-rke2-${process.pid}`;
 const isRoot = process.getuid?.() === 0;
 
-// A cluster has its own deadlines; this one is for a machine that is busy with other things.
+// Phases have their own deadlines. This timeout only allows for a busy machine.
 vi.setConfig({ testTimeout: 900_000 });
 const servers = ['server-1', 'server-2', 'server-3'];
 const agents = ['agent-1', 'agent-2'];
@@ -41,7 +41,7 @@ const kubeconfigFile = z.object({
   clusters: z.array(z.object({ cluster: z.object({ server: z.string() }) })),
 });
 
-/** One cluster, from bare hosts to bare hosts: each test goes on where the last one ended. */
+/** One cluster from install to uninstall. The tests build on each other. */
 describe.skipIf(!isRoot)('an RKE2 cluster of five hosts (skipped without root: hosts need it)', () => {
   let lab: Lab;
   let cli: MusterCli;
@@ -74,7 +74,7 @@ describe.skipIf(!isRoot)('an RKE2 cluster of five hosts (skipped without root: h
     return nodeList.parse(JSON.parse(await lab.sh('server-1', `${kubectlOnHost} get nodes -o json`))).items;
   }
 
-  test('survives the death of its process in the middle of a join', async () => {
+  test('survives being killed in the middle of a join', async () => {
     const first = up();
     await first.event(worksIn('join-servers'));
     first.signal('SIGKILL');
@@ -91,7 +91,7 @@ describe.skipIf(!isRoot)('an RKE2 cluster of five hosts (skipped without root: h
     watch.secret('the token', token.trim().split('::server:').at(-1) ?? 'no token');
   });
 
-  test('carries on with the same command, without repeating what is proved', async () => {
+  test('continues with the same command, without repeating completed steps', async () => {
     const before = await serviceHistory(lab, 'server-1', 'rke2-server');
     // While a member is promoted, server-1 can look unhealthy for a moment.
     const voters = async () =>
@@ -129,8 +129,8 @@ describe.skipIf(!isRoot)('an RKE2 cluster of five hosts (skipped without root: h
     );
     expect(at('join-servers/server-3', 'done')).toBeLessThan(at('join-first-agent/agent-1', 'running'));
     expect(at('join-first-agent/agent-1', 'done')).toBeLessThan(at('join-agents/agent-2', 'running'));
-    // The cluster's own word: the second server voted before the service of the third was first started.
-    // By the journal, because the node's condition changes its time whenever a busy etcd answers late.
+    // The second server must vote before the third one's service first starts. This uses the journal, because a node condition's
+    // time changes whenever etcd is slow.
     const loggedAt = async (host: string, text: string) =>
       Number.parseFloat(
         await lab.sh(host, `journalctl -q -u rke2-server -o short-unix | grep -m1 '${text}'`),
@@ -140,7 +140,7 @@ describe.skipIf(!isRoot)('an RKE2 cluster of five hosts (skipped without root: h
     );
   });
 
-  test('is Ready in the wanted version, and all servers vote', async () => {
+  test('is Ready with the desired version, and all servers are voters', async () => {
     const nodes = await liveNodes();
     const holding = (type: string) =>
       nodes
@@ -156,7 +156,7 @@ describe.skipIf(!isRoot)('an RKE2 cluster of five hosts (skipped without root: h
     );
   });
 
-  test('is recorded, and can be handed on as inventory and kubeconfig', async () => {
+  test('is saved, and exports its inventory and kubeconfig', async () => {
     const { cluster, nodes, run: last } = await cli.status();
     expect(cluster.installStage).toBe('completed');
     expect(nodes.map(({ status }) => status)).toEqual(hosts.map(() => 'active'));
@@ -176,7 +176,7 @@ describe.skipIf(!isRoot)('an RKE2 cluster of five hosts (skipped without root: h
     expect(names.trim().split('\n').toSorted()).toEqual(hosts.map((host) => `node/${host}`).toSorted());
   });
 
-  test('leaves a report in both forms', async () => {
+  test('writes the report as HTML and Markdown', async () => {
     for (const form of ['md', 'html']) {
       const text = await readFile(join(cli.home, 'runs', runId, `report.${form}`), 'utf8');
       for (const host of hosts) expect(text).toContain(host);
@@ -184,7 +184,7 @@ describe.skipIf(!isRoot)('an RKE2 cluster of five hosts (skipped without root: h
     }
   });
 
-  test('changes nothing when it is asked for again, and says so', async () => {
+  test('reports no changes on a second run', async () => {
     const before = await histories();
     const again = await cli.run(['up', site]);
     expect(again.code, again.stderr).toBe(0);
@@ -199,26 +199,26 @@ describe.skipIf(!isRoot)('an RKE2 cluster of five hosts (skipped without root: h
     expect(await histories()).toEqual(before);
   });
 
-  test('has shown no secret to anybody', async () => {
-    // Not secret, and on every command line: a watch that does not see it sees nothing.
+  test('has leaked no secret', async () => {
+    // This text is on every command line, so it proves that the search works.
     watch.secret('the site file', site);
     const seen = await watch.stop();
     expect(seen.some((leak) => leak.startsWith('the site file in /proc/'))).toBe(true);
     expect(seen.filter((leak) => !leak.startsWith('the site file'))).toEqual([]);
   });
 
-  test('stays when its name is not given right', async () => {
+  test('is not uninstalled if the typed name is wrong', async () => {
     const before = await histories();
     const wrong = await cli.run(['down', '--yes', 'egde']);
     expect(wrong.code).toBe(130);
-    expect(wrong.stdout).toContain('That is not its name. Nothing was changed.');
+    expect(wrong.stdout).toContain('The name does not match. Nothing was changed.');
     const unasked = await cli.run(['down']);
     expect(unasked.code).toBe(2);
-    expect(unasked.stderr).toContain('Add: --yes edge');
+    expect(unasked.stderr).toContain('add `--yes edge`');
     expect(await histories()).toEqual(before);
   });
 
-  test('goes without a trace', async () => {
+  test('is removed completely', async () => {
     const result = await cli.run(['down', '--yes', 'edge']);
     expect(result.code, result.stderr).toBe(0);
     expect(result.stdout).toContain('Cluster edge is uninstalled.');
@@ -234,7 +234,7 @@ describe.skipIf(!isRoot)('an RKE2 cluster of five hosts (skipped without root: h
   });
 });
 
-/** A stretch from the middle of a key file, which no other key has. */
+/** A unique part from the middle of a key file. */
 async function keyBody(path: string): Promise<string> {
   const lines = (await readFile(path, 'utf8')).split('\n');
   const line = lines[Math.floor(lines.length / 2)];

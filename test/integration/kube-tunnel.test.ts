@@ -31,7 +31,7 @@ describe.skipIf(!isRoot)('a real API server through SSH (skipped without root: h
   let world: RemoteWorld;
   let access: ClusterAccess;
   let server: HostTarget;
-  const through = () => access.through(world.ctx, server, cluster);
+  const through = () => access.connect(world.ctx, server, cluster);
 
   beforeAll(async () => {
     lab = await createLab({ name, servers: 1, agents: 0, jump: true });
@@ -47,7 +47,7 @@ describe.skipIf(!isRoot)('a real API server through SSH (skipped without root: h
     await trial.configure('server-1', { token: 'secret-token' });
   });
 
-  /** Brings the artifacts behind the jump host as a run would. */
+  /** Uploads the bundle through the jump host, as a run would. */
   async function stage(): Promise<void> {
     const library = createBundleLibrary({
       bundles: memoryBundles(),
@@ -57,7 +57,7 @@ describe.skipIf(!isRoot)('a real API server through SSH (skipped without root: h
     const { bundle, findings } = await library.verify(world.ctx, artifacts);
     if (bundle === null) throw new Error(JSON.stringify(findings));
     const node = await world.hosts.writer(world.ctx, server);
-    const gaps = await library.gaps(world.ctx, node, library.filesFor(bundle, cluster, 'amd64'));
+    const gaps = await library.findGaps(world.ctx, node, library.filesFor(bundle, cluster, 'amd64'));
     await library.stage(world.ctx, node, { bundle, gaps });
   }
 
@@ -67,13 +67,13 @@ describe.skipIf(!isRoot)('a real API server through SSH (skipped without root: h
     await removeLab(name);
   });
 
-  test('before the first start there is no kubeconfig, which is a reason to wait', async () => {
+  test('treats a missing kubeconfig as a reason to wait', async () => {
     const error = await errorOf(through());
     expect(error).toMatchObject({ code: 'not-found', retryable: true });
     expect(error.message).toBe('server-1 has no kubeconfig at /etc/rancher/rke2/rke2.yaml yet.');
   });
 
-  test('while it starts, every look is either an answer or a reason to wait', async () => {
+  test('either answers or gives a reason to wait while it starts', async () => {
     const reasons = new Set<string>();
     const started = trial.start('server-1', 'server');
     await until(async () => {
@@ -93,7 +93,7 @@ describe.skipIf(!isRoot)('a real API server through SSH (skipped without root: h
     expect(JSON.stringify([...reasons])).not.toContain('BEGIN');
   });
 
-  test('nodes are told with their conditions, and asking costs little', async () => {
+  test('lists nodes with their conditions over a reused connection', async () => {
     const api = await through();
     const node = await until(async () => {
       const [first, second] = await api.nodes(world.ctx);
@@ -113,11 +113,11 @@ describe.skipIf(!isRoot)('a real API server through SSH (skipped without root: h
     });
     const began = performance.now();
     for (let count = 0; count < 20; count += 1) await api.nodes(world.ctx);
-    // Tens of milliseconds on a quiet machine; the limit only tells a kept connection from a new handshake for each.
+    // A request takes tens of milliseconds. The limit only distinguishes a reused connection from a new handshake.
     expect((performance.now() - began) / 20).toBeLessThan(1_000);
   });
 
-  test('a node is deleted, and a cordon is seen', async () => {
+  test('deletes a node, and shows a cordon', async () => {
     const api = await through();
     const manifest = `'{"apiVersion":"v1","kind":"Node","metadata":{"name":"ghost"}}'`;
     await lab.sh('server-1', `echo ${manifest} | rke2 kubectl apply -f - && rke2 kubectl cordon ghost`);
@@ -128,7 +128,7 @@ describe.skipIf(!isRoot)('a real API server through SSH (skipped without root: h
     expect((await api.nodes(world.ctx)).map((node) => node.name)).toEqual(['server-1']);
   });
 
-  test('the portable kubeconfig is good for the address it names', async () => {
+  test('exports a kubeconfig that is valid for its address', async () => {
     const text = await access.adminKubeconfig(world.ctx, server, cluster);
     const address = lab.host('server-1').address;
     const portable = rewriteKubeconfig(text, { address, name: 'edge' });
@@ -141,7 +141,7 @@ describe.skipIf(!isRoot)('a real API server through SSH (skipped without root: h
     );
   });
 
-  test('a stopped server is a reason to wait, and is found again when it is back', async () => {
+  test('waits for a stopped server, and reconnects when it is back', async () => {
     const api = await through();
     await lab.sh('server-1', 'rke2-killall.sh');
     const gone = await api.readiness(world.ctx);

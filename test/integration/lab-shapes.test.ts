@@ -12,7 +12,7 @@ const name = `test-shapes-${process.pid}`;
 const cli = new URL('../lab/cli.ts', import.meta.url).pathname;
 const isRoot = process.getuid?.() === 0;
 
-/** Waits until something of the lab can be seen whose description holds `text`. */
+/** Waits until the lab has a resource whose description contains `text`. */
 async function firstSign(text: string): Promise<void> {
   const seen = async () => (await traces(name)).some((trace) => trace.includes(text));
   await expect.poll(seen, { interval: 20 }).toBe(true);
@@ -51,7 +51,7 @@ describe.skipIf(!isRoot)('labs of other shapes (skipped without root: hosts need
     await lab.sh('bare-1', 'test ! -e /var/lib/kept');
   });
 
-  test('stands beside another lab without either seeing the other', async () => {
+  test('is isolated from another lab', async () => {
     const other = `${name}-b`;
     const [one, two] = await Promise.all([
       createLab({ name, servers: 1, agents: 0 }),
@@ -83,7 +83,7 @@ describe.skipIf(!isRoot)('labs of other shapes (skipped without root: hosts need
   });
 
   test('cleans up after itself when stopped by Ctrl-C', async () => {
-    // Hosts that never come as far as sshd, so that it is still booting them when it is stopped.
+    // These hosts never start sshd, so the lab is still booting when it is stopped.
     const programs = await mkdtemp(join(tmpdir(), 'muster-half-boot-'));
     const halfBoot = '#!/bin/sh\nexec /usr/bin/systemd-nspawn "$@" systemd.unit=sysinit.target\n';
     await writeFile(join(programs, 'systemd-nspawn'), halfBoot, { mode: 0o755 });
@@ -99,7 +99,7 @@ describe.skipIf(!isRoot)('labs of other shapes (skipped without root: hosts need
     expect(await traces(name)).toEqual([]);
   });
 
-  test('speaks on the command line: exit codes, status for machines, readable refusals', async () => {
+  test('has a CLI with exit codes, JSON status and readable errors', async () => {
     const lab = (...args: string[]) => tryRun(process.execPath, [cli, ...args, '--name', name]);
     expect(await lab('status')).toMatchObject({
       code: 1,
@@ -117,7 +117,7 @@ describe.skipIf(!isRoot)('labs of other shapes (skipped without root: hosts need
     expect(await lab('slow', 'server-1', '--mbit', 'many')).toMatchObject({ code: 1 });
   });
 
-  test('is held by one test run at a time', async () => {
+  test('is locked by one test run at a time', async () => {
     const shape = { name, servers: 1, agents: 0 };
     const first = await acquireLab(shape);
     const order: string[] = [];

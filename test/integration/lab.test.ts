@@ -21,8 +21,8 @@ describe.skipIf(!isRoot)('the lab (skipped without root: hosts need it)', () => 
 
   afterAll(() => removeLab(name));
 
-  test('boots three hosts in seconds, each healthy and itself', async () => {
-    // Five here; the rest is for a machine that does other things besides.
+  test('boots three healthy hosts with distinct identities', async () => {
+    // It takes about five seconds. The rest allows for a busy machine.
     expect(bootMs).toBeLessThan(60_000);
     expect(lab.hosts.map((host) => host.name)).toEqual(['server-1', 'server-2', 'agent-1']);
     const ids = new Set<string>();
@@ -37,7 +37,7 @@ describe.skipIf(!isRoot)('the lab (skipped without root: hosts need it)', () => 
     await lab.sh('agent-1', 'ping -c1 -W10 server-1');
   });
 
-  test('lets people in as their names say', async () => {
+  test('lets each user log in with their own method', async () => {
     const key = lab.keyPath;
     const id = 'id -un; sudo -n id -un';
     const keyed = await realSsh(lab, { user: 'keyed', host: 'server-1', key, command: id });
@@ -73,7 +73,7 @@ describe.skipIf(!isRoot)('the lab (skipped without root: hosts need it)', () => 
     await lab.sh('server-2', 'systemctl stop twin');
   });
 
-  test('keeps kernel settings of a host from the machine', async () => {
+  test("isolates a host's kernel settings from the machine", async () => {
     const machine = await readFile('/proc/sys/kernel/panic_on_oops', 'utf8');
     await lab.sh(
       'server-1',
@@ -85,7 +85,7 @@ describe.skipIf(!isRoot)('the lab (skipped without root: hosts need it)', () => 
     await lab.sh('server-1', 'modprobe overlay && modprobe br_netfilter');
   });
 
-  test('cuts a host off and heals it, also for other processes', async () => {
+  test('disconnects and reconnects a host, also for other processes', async () => {
     const login = { user: 'keyed', host: 'agent-1', key: lab.keyPath, command: 'true' };
     await lab.cut('agent-1');
     expect(await realSsh(lab, { ...login, patienceSeconds: 2 })).toMatchObject({ code: 255 });
@@ -141,14 +141,14 @@ describe.skipIf(!isRoot)('the lab (skipped without root: hosts need it)', () => 
     await lab.sh('server-1', 'touch /etc/spoilt; rm -f /usr/bin/less; userdel mute');
     const started = Date.now();
     await lab.reset('server-1');
-    // Two here; the rest is for a machine that does other things besides.
+    // It takes about two seconds. The rest allows for a busy machine.
     expect(Date.now() - started).toBeLessThan(20_000);
     await lab.sh('server-1', 'test ! -e /etc/spoilt; test -e /usr/bin/less');
     const login = { user: 'mute', host: 'server-1', key: lab.keyPath, command: 'true' };
     expect(await realSsh(lab, login)).toMatchObject({ code: 0 });
   });
 
-  test('says at once when a host cannot boot, and resets it', async () => {
+  test('reports a host that cannot boot, and resets it', async () => {
     await lab.sh('server-1', 'rm /sbin/init /lib/systemd/systemd');
     await lab.kill('server-1');
     await expect(lab.boot('server-1')).rejects.toThrow(
@@ -158,7 +158,7 @@ describe.skipIf(!isRoot)('the lab (skipped without root: hosts need it)', () => 
     expect(await lab.isOn('server-1')).toBe(true);
   });
 
-  test('is used again when asked for once more, and refuses another shape', async () => {
+  test('is reused when requested again, and refuses another shape', async () => {
     await lab.kill('agent-1');
     const again = await createLab({ name, servers: 2, agents: 1 });
     expect(await again.isOn('agent-1')).toBe(true);
@@ -167,7 +167,7 @@ describe.skipIf(!isRoot)('the lab (skipped without root: hosts need it)', () => 
     await expect(lab.sh('server-9', 'true')).rejects.toThrow('no host "server-9"; it has server-1');
   });
 
-  test('goes without a trace', async () => {
+  test('is removed completely', async () => {
     expect(await traces(name)).not.toEqual([]);
     const subnet = lab.host('server-1').address.split('.')[2];
     // By index: another lab may get the same subnet, and so the same name, at once.

@@ -69,7 +69,7 @@ describe.skipIf(!isRoot)('a lock on three servers (skipped without root: hosts n
     expect(run).not.toBeNull();
     expect(others).toEqual([run, run]);
 
-    // The initial server says nothing of a lock any more: the other two do.
+    // The initial server no longer has the lock, but the other two do.
     await lab.sh('server-1', 'rm -rf /var/lib/muster/lease.json');
     const refused = await two.run(['up', await site(two)]);
     expect(refused.code).toBe(4);

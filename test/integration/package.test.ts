@@ -18,7 +18,7 @@ let unpacked: string;
 let packed: readonly string[];
 let beside: readonly string[];
 
-/** Packs for Linux as `electron-builder` does, but for Electron itself, whose program is not needed to see what is in and what is not. */
+/** Builds the Linux package with a fake Electron binary, which is enough to inspect its contents. */
 beforeAll(async () => {
   if (!existsSync(join(root, 'out/main/index.js'))) throw new Error('build first: npm run build');
   directory = await mkdtemp(join(tmpdir(), 'muster-package-'));
@@ -42,8 +42,8 @@ beforeAll(async () => {
 
 afterAll(() => rm(directory, { recursive: true, force: true }));
 
-describe('what is shipped', () => {
-  it('has the built app, and of modules the native one alone', () => {
+describe('the package', () => {
+  it('contains the built app and only the native module', () => {
     for (const path of [
       '/package.json',
       '/out/main/index.js',
@@ -76,7 +76,7 @@ describe('what is shipped', () => {
     expect(beside.filter((path) => /^playbooks\/roles\/.*\.ya?ml$/.test(path)).length).toBeGreaterThan(5);
   });
 
-  it('has neither sources nor tests, maps, databases, keys or what a checkout leaves behind', () => {
+  it('contains no sources, tests, source maps, databases or keys', () => {
     const wrong =
       /^\/?(src|test|scripts|docs|\.ci|\.git)\/|\.(map|tsx?|db|db-wal|key|pem|kubeconfig|log|pyc)$|\.env|node_modules\/\.|__pycache__|@types/;
     const all = [...packed, ...beside.map((path) => path.replace(/^app\.asar\.unpacked/, ''))];
@@ -84,7 +84,7 @@ describe('what is shipped', () => {
     expect(all.length).toBeGreaterThan(50);
   });
 
-  it('has its fuses blown and its archive sealed', async () => {
+  it('has its fuses set and archive integrity enabled', async () => {
     const fuses = await getCurrentFuseWire(join(unpacked, 'muster'));
     const on = (option: FuseV1Options) => String.fromCharCode(Number(fuses[option]));
     expect(on(FuseV1Options.RunAsNode)).toBe('0');
@@ -96,7 +96,7 @@ describe('what is shipped', () => {
     expect(on(FuseV1Options.OnlyLoadAppFromAsar)).toBe('1');
   });
 
-  it('fetches nothing: no address of an update or of a tool is in its configuration', async () => {
+  it('has no update or download address in its configuration', async () => {
     const config = await readFile(join(root, 'electron-builder.yml'), 'utf8');
     expect(config).not.toMatch(/publish:|https?:/);
     expect(beside).not.toContain('app-update.yml');

@@ -18,7 +18,7 @@ async function runs(host: string, text: string): Promise<boolean> {
   return code === 0;
 }
 
-/** A writer on the jump host, where nothing stands between. */
+/** A writer with a direct connection, to the jump host. */
 async function open(login: keyof typeof logins = 'keyed', options: Parameters<RemoteLab['world']>[0] = {}) {
   const world = at.world(options);
   const writer = await world.hosts.writer(world.ctx, at.jump(logins[login]));
@@ -29,7 +29,7 @@ describe('commands', () => {
   const hostile = ["it's", '$(touch /tmp/pwned)', '`id`', '-rf', '', 'a\nb', '"; rm -rf /; "', 'ünï'];
 
   it.each(['keyed', 'asking'] as const)(
-    'bring hostile arguments through, plain and as root: %s',
+    'pass hostile arguments unchanged, with and without sudo: %s',
     async (login) => {
       const { writer, ctx } = await open(login);
       for (const sudo of [false, true]) {
@@ -42,7 +42,7 @@ describe('commands', () => {
     },
   );
 
-  it.each(['keyed', 'asking'] as const)('get their input whole, and nothing else: %s', async (login) => {
+  it.each(['keyed', 'asking'] as const)('receive exactly their input: %s', async (login) => {
     const { writer, ctx } = await open(login);
     const stdin = 'secret\n'.repeat(100_000);
     const result = await writer.exec(ctx, { argv: ['wc', '-c'], stdin, sudo: true });
@@ -50,7 +50,7 @@ describe('commands', () => {
     expect((await writer.exec(ctx, { argv: ['cat'], sudo: true })).stdout).toBe('');
   });
 
-  it('keep out what a login profile and sudo say', async () => {
+  it('omit the output of the login profile and sudo', async () => {
     await at.lab.sh('jump', 'echo "echo noise; echo more noise >&2" >/home/asking/.bashrc');
     const { writer, ctx } = await open('asking');
     const result = await writer.exec(ctx, { argv: ['sh', '-c', 'echo out; echo err >&2'], sudo: true });
@@ -68,7 +68,7 @@ describe('commands', () => {
     expect(killed.message).toContain('signal 9');
   });
 
-  it('that only read go through the reader', async () => {
+  it('that are read-only run through the reader', async () => {
     const { hosts, ctx } = at.world();
     const reader = await hosts.reader(ctx, at.jump());
     expect((await reader.read(ctx, existsCommand('/etc/shadow'))).exitCode).toBe(0);
@@ -76,19 +76,19 @@ describe('commands', () => {
     expect((await reader.read(ctx, versionCommand('/usr/local/bin/no-such'))).exitCode).toBe(127);
   });
 
-  it('with much output keep its two ends', async () => {
+  it('keep the start and end of long output', async () => {
     const { writer, ctx } = await open();
     const { stdout } = await writer.exec(ctx, { argv: ['seq', '1', '3000000'] });
     expect(stdout.length).toBeLessThan(8.1 * 2 ** 20);
     expect(stdout.startsWith('1\n2\n')).toBe(true);
     expect(stdout.endsWith('2999999\n3000000\n')).toBe(true);
-    expect(stdout).toContain('bytes left out');
+    expect(stdout).toContain('bytes omitted');
   });
 
   it('run twenty at a time over one connection', async () => {
     const { writer, ctx } = await open();
     const numbers = Array.from({ length: 20 }, (_, index) => String(index));
-    // None of the first eight, which are all that a connection takes at once, ends before the eighth has begun.
+    // A connection allows eight sessions. None of the first eight ends before the eighth has started.
     const meet =
       'mkdir -p /tmp/met; touch "/tmp/met/$1"; until [ "$(ls /tmp/met | wc -l)" -ge 8 ]; do sleep 0.1; done; echo "$1"';
     const results = await Promise.all(
@@ -98,7 +98,7 @@ describe('commands', () => {
     expect(await openSockets(at.lab.host('jump').address)).toBe(1);
   });
 
-  it('make do with fewer sessions where the server allows fewer', async () => {
+  it('use fewer sessions if the server allows fewer', async () => {
     await at.configureSshd('jump', 'MaxSessions 2');
     try {
       const { writer, ctx } = await open();
@@ -111,13 +111,13 @@ describe('commands', () => {
     }
   });
 
-  it('say so where the server allows no session', async () => {
+  it('fail clearly if the server allows no session', async () => {
     await at.configureSshd('jump', 'MaxSessions 0');
     try {
       const { writer, ctx } = await open();
       expect(await errorOf(writer.exec(ctx, { argv: ['true'] }))).toMatchObject({
         code: 'host-unreachable',
-        message: expect.stringContaining('opens no session'),
+        message: expect.stringContaining('refuses to open a session'),
         fix: [expect.stringContaining('MaxSessions')],
       });
     } finally {
@@ -134,17 +134,17 @@ describe('sudo', () => {
     expect(await errorOf(writer.exec(ctx, { argv: ['true'], sudo: true }))).toMatchObject({
       code: 'sudo',
       message: expect.stringMatching(
-        /^The sudo password of asking on jump \(.*\) is wrong \(credential asking\)\.$/,
+        /^The sudo password for asking on jump \(.*\) is wrong \(login "asking"\)\.$/,
       ),
     });
     expect((await at.lab.sh('jump', journal)).match(/authentication failure/g)).toHaveLength(1);
   });
 
-  it('that asks where no password is known, and that refuses', async () => {
+  it('fails if it needs an unknown password, or is denied', async () => {
     const silent = await open('askingSilently');
     expect(await errorOf(silent.writer.exec(silent.ctx, { argv: ['true'], sudo: true }))).toMatchObject({
       code: 'sudo',
-      message: expect.stringContaining('asks asking for a password'),
+      message: expect.stringContaining('requires a password for asking'),
     });
     const mute = await open('mute');
     expect(await errorOf(mute.writer.exec(mute.ctx, { argv: ['true'], sudo: true }))).toMatchObject({
@@ -152,7 +152,7 @@ describe('sudo', () => {
     });
   });
 
-  it('never shows the password in a process list, nor in what is logged or thrown', async () => {
+  it('never shows the password in a process list, log or error', async () => {
     const { writer, ctx, log } = await open('asking');
     const password = at.lab.passwords.asking;
     const look =
@@ -192,7 +192,7 @@ describe('stopping a command', () => {
     expect(await runs('jump', mark)).toBe(false);
   });
 
-  it('works while all channels are taken, for all of them', async () => {
+  it('works for all commands while every channel is in use', async () => {
     const { writer, ctx } = await open();
     const stop = new AbortController();
     const limited = { ...ctx, signal: stop.signal };
@@ -212,12 +212,12 @@ describe('stopping a command', () => {
         writer.exec(limited, { argv: ['sleep', '60'] }),
       ),
     );
-    expect(error.message).toMatch(/^jump \(.*\) did not answer in time while running `sleep 60`\.$/);
+    expect(error.message).toMatch(/^jump \(.*\) timed out while running `sleep 60`\.$/);
   });
 });
 
 describe('a connection that breaks', () => {
-  it('ends a command with an error that may be tried again', async () => {
+  it('ends a command with a retryable error', async () => {
     const { writer, ctx } = await open();
     const work = errorOf(writer.exec(ctx, { argv: ['sleep', '77'] }));
     await until(() => runs('jump', 'sleep 77'));
@@ -229,7 +229,7 @@ describe('a connection that breaks', () => {
     });
   });
 
-  it('is noticed when the cable is pulled', async () => {
+  it('is detected when the network goes down', async () => {
     const { writer, ctx } = await open();
     const work = errorOf(writer.exec(ctx, { argv: ['sleep', '78'] }));
     await until(() => runs('jump', 'sleep 78'));
@@ -237,7 +237,7 @@ describe('a connection that breaks', () => {
     const cutAt = performance.now();
     try {
       expect(await work).toMatchObject({ code: 'host-unreachable', retryable: true });
-      // After 20 s, and not after the quarter of an hour for which the kernel would go on trying.
+      // It takes 20 s, not the 15 minutes of the kernel's retries.
       expect(performance.now() - cutAt).toBeLessThan(90_000);
     } finally {
       await at.lab.heal('jump');

@@ -36,7 +36,7 @@ describe('facts', () => {
       process: 'sshd',
     });
     expect(facts.mounts.find(({ path }) => path === '/var/lib')).toMatchObject({ type: 'tmpfs' });
-    // The host's clock is ours. A skew is told no better than to half the time of the look, which a busy machine draws out.
+    // The host shares this machine's clock. The measured skew is accurate to half the duration of the command.
     expect(Math.abs(facts.clockSkewMs)).toBeLessThan(500 + lookedMs / 2);
   });
 
@@ -45,13 +45,13 @@ describe('facts', () => {
     ['askingSilently', 'denied'],
     ['mute', 'denied'],
     ['worded', 'passwordless'],
-  ] as const)('say what %s can do: %s', async (login, sudo) => {
+  ] as const)('report the privileges of %s: %s', async (login, sudo) => {
     const { hosts, ctx } = at.world();
     const facts = await hosts.facts(ctx, at.jump(logins[login]));
     expect(facts).toMatchObject({ hostname: 'jump', sudo, missingCommands: [] });
   });
 
-  it('stop at a wrong sudo password', async () => {
+  it('fail with a wrong sudo password', async () => {
     const { hosts, ctx } = at.world({ secrets: { 'credential-sudo/asking': 'wrong' } });
     expect(await errorOf(hosts.facts(ctx, at.jump(logins.asking)))).toMatchObject({
       code: 'sudo',
@@ -59,7 +59,7 @@ describe('facts', () => {
     });
   });
 
-  it('find what an install left, and what runs of it', async () => {
+  it('find the files and processes of an earlier install', async () => {
     await at.lab.sh(
       'jump',
       `mkdir -p /etc/rancher/k3s /etc/rancher/node && echo x >/etc/rancher/node/password
@@ -98,7 +98,7 @@ describe('tunnels', () => {
     stream.destroy();
   });
 
-  it('say when nothing listens there', async () => {
+  it('fail clearly if the port is closed', async () => {
     const { hosts, ctx } = at.world();
     expect(await errorOf(hosts.tunnel(ctx, at.server(), 6443))).toMatchObject({
       code: 'host-unreachable',
@@ -111,10 +111,10 @@ describe('tunnels', () => {
 });
 
 describe('speed', () => {
-  it('of a command and of a look, on one open connection', async () => {
+  it('is low for a command and for facts, on an open connection', async () => {
     const { hosts, ctx } = at.world();
     const writer = await hosts.writer(ctx, at.jump());
-    /** The quickest of many, which is what it takes; the others tell of what else the machine does. */
+    /** The fastest of many runs. The slower ones only show the machine's load. */
     const time = async (count: number, work: () => Promise<unknown>) => {
       let best = Number.POSITIVE_INFINITY;
       for (let turn = 0; turn < count; turn += 1) {

@@ -48,7 +48,7 @@ async function listing(host = 'jump'): Promise<string[]> {
   return text.split('\n').filter((line) => line !== '');
 }
 
-/** Size of the partial file on the way. */
+/** The size of the partial file. */
 async function partial(host = 'jump'): Promise<number> {
   const line = (await listing(host)).find((entry) => entry.includes('.muster-'));
   return Number(line?.split(' ')[2] ?? 0);
@@ -87,7 +87,7 @@ describe('uploads', () => {
     },
   );
 
-  it('of nothing, and over a file that is wrong', async () => {
+  it('work for an empty file, and replace a wrong file', async () => {
     const { writer, ctx } = await open();
     await writer.upload(ctx, artifact('empty', 0));
     const request = artifact('image', MIB);
@@ -104,7 +104,7 @@ describe('uploads', () => {
     expect(await listing('server-1')).toEqual([`644 0:0 ${5 * MIB} behind`]);
   });
 
-  it('go on where a pulled cable stopped them', async () => {
+  it('resume after a network outage', async () => {
     const { writer, ctx, seen } = await open();
     const request = artifact('large', 40 * MIB);
     expect(await breakUpload(writer, ctx, request)).toMatchObject({
@@ -122,7 +122,7 @@ describe('uploads', () => {
     expect(await at.lab.sh('jump', `sha256sum ${request.remotePath}`)).toContain(request.sha256);
   });
 
-  it('begin again where the beginning on the host is damaged', async () => {
+  it('restart if the partial file is damaged', async () => {
     const { writer, ctx } = await open();
     const request = artifact('damaged', 2 * MIB);
     await at.lab.sh(
@@ -134,7 +134,7 @@ describe('uploads', () => {
     expect(await at.lab.sh('jump', `sha256sum ${request.remotePath}`)).toContain(request.sha256);
   });
 
-  it('that are stopped leave what arrived, and nothing that runs', async () => {
+  it('keep the partial file and leave no process when cancelled', async () => {
     const { writer, ctx } = await open();
     const request = artifact('stopped', 40 * MIB);
     await at.lab.slow('jump', 20);
@@ -153,30 +153,30 @@ describe('uploads', () => {
     ['is gone', { localPath: '/nonexistent/medium/images.tar' }],
     // Its size is 0, and reading it at its beginning is an input/output error.
     ['breaks while it is read', { localPath: '/proc/self/mem' }],
-  ])('says so when the medium with the bundle %s', async (_how, { localPath }) => {
+  ])('reports that the medium with the bundle %s', async (_how, { localPath }) => {
     const { writer, ctx } = await open();
     expect(await errorOf(writer.upload(ctx, { ...artifact('empty', 0), localPath }))).toMatchObject({
       code: 'bad-input',
-      message: `${localPath} cannot be read on this machine.`,
+      message: `Cannot read ${localPath} on this laptop.`,
       retryable: true,
     });
     expect((await writer.exec(ctx, { argv: ['echo', 'on'] })).stdout).toBe('on\n');
   });
 
-  it('with a wrong sum are thrown away', async () => {
+  it('are discarded if the checksum is wrong', async () => {
     const { writer, ctx } = await open();
     const request = { ...artifact('wrong', MIB), sha256: '0'.repeat(64) };
     expect(await errorOf(writer.upload(ctx, request))).toMatchObject({
       code: 'bundle-checksum',
       message: expect.stringMatching(
-        /^\/var\/lib\/muster\/bundle\/wrong arrived on jump \(.*\) with a wrong sha256 sum\.$/,
+        /^\/var\/lib\/muster\/bundle\/wrong has the wrong SHA-256 checksum after the upload to jump \(.*\)\.$/,
       ),
       detail: expect.stringContaining('expected 000'),
     });
     expect(await listing()).toEqual([]);
   });
 
-  it('of a file that changed, or to a place that cannot be', async () => {
+  it('fail if the source changes or the destination is invalid', async () => {
     const { writer, ctx } = await open();
     const request = artifact('odd', 100);
     expect(await errorOf(writer.upload(ctx, { ...request, sizeBytes: 99 }))).toMatchObject({
@@ -193,12 +193,12 @@ describe('uploads', () => {
     });
     expect(await errorOf(writer.upload(ctx, { ...request, remotePath: '/sys/fs/cgroup/no' }))).toMatchObject({
       code: 'remote-command',
-      message: expect.stringContaining('could not be written'),
+      message: expect.stringContaining('Cannot write'),
       detail: expect.stringContaining('Read-only file system'),
     });
   });
 
-  it('by somebody who cannot become root', async () => {
+  it('fail if the user cannot become root', async () => {
     const { writer, ctx } = await open('mute');
     expect(await errorOf(writer.upload(ctx, artifact('mute', 10)))).toMatchObject({ code: 'sudo' });
   });
@@ -208,13 +208,13 @@ describe('a full disk', () => {
   const freeKib = "df -Pk /var/lib | tail -n 1 | awk '{print $4}'";
   const free = async () => Number(await at.lab.sh('server-1', freeKib)) * 1024;
 
-  it('is seen before anything is sent', async () => {
+  it('is detected before the upload', async () => {
     const { writer, ctx, seen } = await open('keyed', at.server());
     const request = artifact('huge', 200 * MIB);
     expect(await errorOf(writer.upload(ctx, request))).toMatchObject({
       code: 'disk-full',
       message: expect.stringMatching(
-        /^The disk of server-1 \(.*\) is full: \/var\/lib has \d+ MiB free, \/var\/lib\/muster\/bundle\/huge needs 200 MiB\.$/,
+        /^The disk on server-1 \(.*\) is full: \/var\/lib has \d+ MiB free\. \/var\/lib\/muster\/bundle\/huge needs 200 MiB\.$/,
       ),
       retryable: false,
     });
@@ -222,14 +222,14 @@ describe('a full disk', () => {
     expect(await listing('server-1')).toEqual([]);
   });
 
-  it('in the middle of a file is not left full', async () => {
+  it('does not stay full after a failed upload', async () => {
     const { writer, ctx } = await open('keyed', at.server());
     const request = artifact('middle', 40 * MIB);
     await at.lab.slow('server-1', 10);
     const upload = errorOf(writer.upload(ctx, request));
     await until(async () => (await partial('server-1')) > MIB);
-    // All but a little and at one blow, so that it is the upload that meets the end of the disk and never the filler, which would take what
-    // the upload gave back.
+    // Fills almost all space at once, so that the upload hits the limit. A slower filler would take the space that the upload
+    // releases.
     await at.lab.sh('server-1', `fallocate -l "$(($(${freeKib}) - 8192))K" /var/lib/filler`);
     const error = await upload;
     await at.lab.heal('server-1');
@@ -260,7 +260,7 @@ describe('texts', () => {
     );
   });
 
-  it('that are cut off change nothing', async () => {
+  it('change nothing if they are interrupted', async () => {
     const { writer, ctx } = await open();
     const request = { remotePath: '/etc/muster-cut', content: 'old', mode: 0o600 };
     await writer.write(ctx, request);

@@ -19,7 +19,7 @@ import {
 
 const run = promisify(execFile);
 
-/** A lab with a jump host and one server behind it, and the ways into it. */
+/** A lab with a jump host and one server behind it. */
 export interface RemoteLab {
   readonly lab: Lab;
   readonly jump: (credential?: Credential) => HostTarget;
@@ -28,11 +28,10 @@ export interface RemoteLab {
   readonly world: (options?: RemoteWorldOptions) => RemoteWorld;
   /** Closes what the worlds of a test have open. */
   readonly closeWorlds: () => Promise<void>;
-  /** Puts settings in front of sshd's own; without any, takes them away again. Open sessions stay. */
+  /** Prepends settings to sshd's configuration, or removes them if there are none. Open sessions stay. */
   readonly configureSshd: (host: string, ...settings: readonly string[]) => Promise<void>;
   /** Ends every session of the login `keyed` on a host, as its sshd would by dying. Resolves when none of them is left. */
   readonly dropSessions: (host: string) => Promise<void>;
-  /** Takes the lab down. */
   readonly release: () => Promise<void>;
 }
 
@@ -112,7 +111,7 @@ export async function startAgent(files: readonly string[]): Promise<{ socket: st
   return { socket, stop: () => process.kill(pid) };
 }
 
-/** Waits until something holds, looking every 100 ms; the test's own time limit ends it. */
+/** Polls every 100 ms until the condition is met or the test times out. */
 export async function until(holds: () => boolean | Promise<boolean>): Promise<void> {
   while (!(await holds())) await new Promise((resolve) => setTimeout(resolve, 100));
 }

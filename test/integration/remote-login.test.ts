@@ -11,7 +11,7 @@ beforeAll(async () => {
 afterEach(() => at.closeWorlds());
 afterAll(() => at.release());
 
-describe('ways to log in', () => {
+describe('login methods', () => {
   it.each(['keyed', 'sealed', 'worded', 'questioned', 'asking', 'mute'] as const)('%s', async (name) => {
     const { hosts, ctx } = at.world();
     const reader = await hosts.writer(ctx, at.jump(logins[name]));
@@ -44,22 +44,22 @@ describe('ways to log in', () => {
   });
 });
 
-describe('a key that is looked at', () => {
+describe('reading a host key', () => {
   it('through a jump host, without a login to the host itself', async () => {
     const { hosts, ctx, hostKeys } = at.world();
     await hosts.reader(ctx, at.jump());
     const target = at.server();
-    const { verdict, shown, pinned } = await hosts.key(ctx, target);
+    const { verdict, offered, pinned } = await hosts.checkKey(ctx, target);
     expect({ verdict, pinned }).toEqual({ verdict: 'unknown', pinned: [] });
     const own = at.lab.host('server-1').hostKeys.map(({ fingerprint }) => fingerprint);
-    expect(own).toContain(shown.fingerprint);
+    expect(own).toContain(offered.fingerprint);
     expect(hostKeys.keys.map(({ endpoint }) => endpoint)).toEqual([endpointOf(at.jump())]);
-    hostKeys.pin({ endpoint: endpointOf(target), ...shown, firstSeenAt: '', confirmedAt: '' });
-    expect(await hosts.key(ctx, target)).toMatchObject({ verdict: 'known' });
+    hostKeys.pin({ endpoint: endpointOf(target), ...offered, firstSeenAt: '', confirmedAt: '' });
+    expect(await hosts.checkKey(ctx, target)).toMatchObject({ verdict: 'known' });
   });
 });
 
-describe('logins that fail, each with its own sentence', () => {
+describe('failed logins have their own message', () => {
   const failing = (
     options: Parameters<RemoteLab['world']>[0],
     target: () => ReturnType<RemoteLab['jump']>,
@@ -68,13 +68,13 @@ describe('logins that fail, each with its own sentence', () => {
     return errorOf(hosts.reader(ctx, target()));
   };
 
-  it('wrong password, plain and by questions', async () => {
+  it('wrong password, also with keyboard-interactive', async () => {
     const secrets = { 'credential-password/worded': 'wrong' };
     for (const login of [logins.worded, logins.questioned]) {
       expect(await failing({ secrets }, () => at.jump(login))).toMatchObject({
         code: 'host-login',
         message: expect.stringMatching(
-          /^Login to jump \(.*:22\) as worded \(credential worded\) failed: the password is wrong\.$/,
+          /^Cannot log in to jump \(.*:22\) as worded \(login "worded"\): password rejected\.$/,
         ),
         retryable: false,
       });
@@ -85,7 +85,7 @@ describe('logins that fail, each with its own sentence', () => {
     const stranger = at.jump(credentialOf({ id: 'keyed', user: 'worded', auth: byKey }));
     expect(await failing({}, () => stranger)).toMatchObject({
       code: 'host-login',
-      message: expect.stringContaining('the server does not accept the key'),
+      message: expect.stringContaining('key rejected'),
       detail: expect.stringContaining('password'),
     });
   });
@@ -94,7 +94,7 @@ describe('logins that fail, each with its own sentence', () => {
     const wrong = { 'credential-passphrase/sealed': 'wrong' };
     expect(await failing({ secrets: wrong }, () => at.jump(logins.sealed))).toMatchObject({
       code: 'host-login',
-      message: expect.stringContaining('passphrase of its private key is wrong'),
+      message: expect.stringContaining('wrong passphrase for the private key'),
     });
     const none = credentialOf({ id: 'sealed', user: 'keyed', auth: byKey });
     expect(await failing({}, () => at.jump(none))).toMatchObject({
@@ -118,11 +118,11 @@ describe('logins that fail, each with its own sentence', () => {
     empty.stop();
     expect(keyless).toMatchObject({
       code: 'host-login',
-      message: expect.stringContaining('no key of the ssh-agent'),
+      message: expect.stringContaining('no key from the ssh-agent'),
     });
   });
 
-  it('an address where nothing is', async () => {
+  it('an unused address', async () => {
     const { hosts, ctx } = at.world();
     const { address } = at.lab.host('jump');
     const nobody = wayTo({ name: 'ghost', address: address.replace(/\d+$/, '250'), port: 22 }, logins.keyed);
@@ -131,7 +131,7 @@ describe('logins that fail, each with its own sentence', () => {
     );
     expect(outcome).toMatchObject({
       code: 'host-unreachable',
-      message: expect.stringMatching(/^ghost \(.*:22\) (did not answer|cannot be reached)/),
+      message: expect.stringMatching(/^ghost \(.*:22\) (did not respond|timed out|cannot be reached)/),
       retryable: true,
     });
   });
@@ -143,7 +143,7 @@ describe('logins that fail, each with its own sentence', () => {
       const reader = await hosts.writer(ctx, at.jump(logins.worded));
       expect(await errorOf(reader.exec(ctx, { argv: ['true'] }))).toMatchObject({
         code: 'host-login',
-        message: expect.stringContaining('cannot run commands there'),
+        message: expect.stringContaining('cannot run commands'),
         detail: expect.stringContaining('not available'),
       });
     } finally {
@@ -156,7 +156,7 @@ describe('logins that fail, each with its own sentence', () => {
     try {
       expect(await failing({}, () => at.jump(logins.worded))).toMatchObject({
         code: 'host-login',
-        message: expect.stringContaining('the server takes no password (it takes publickey)'),
+        message: expect.stringContaining('does not allow password authentication (allowed: publickey)'),
       });
     } finally {
       await at.configureSshd('jump');
@@ -165,7 +165,7 @@ describe('logins that fail, each with its own sentence', () => {
 });
 
 describe('host keys', () => {
-  it('asks once for all who wait, and pins what was confirmed', async () => {
+  it('asks once for concurrent connections, and pins the confirmed key', async () => {
     const { hosts, ctx, asked, hostKeys } = at.world();
     await Promise.all([
       hosts.reader(ctx, at.jump()),
@@ -178,7 +178,7 @@ describe('host keys', () => {
     expect(hostKeys.keys).toMatchObject([{ fingerprint: asked[0], algorithm: 'ssh-ed25519' }]);
   });
 
-  it('goes no further when nobody confirms', async () => {
+  it('does not connect without confirmation', async () => {
     const { hosts, ctx, hostKeys } = at.world({ confirm: false });
     expect(await errorOf(hosts.reader(ctx, at.jump()))).toMatchObject({
       code: 'host-key-unknown',
@@ -187,7 +187,7 @@ describe('host keys', () => {
     expect(hostKeys.keys).toEqual([]);
   });
 
-  it('takes a fingerprint from the site file, finds the key it is of, and completes it', async () => {
+  it('finds and pins the key that matches a fingerprint in the site file', async () => {
     const { hosts, ctx, hostKeys, asked } = at.world();
     const pinned = at.lab.host('jump').hostKeys.find(({ type }) => type.startsWith('ecdsa'));
     const fingerprint = pinned?.fingerprint ?? 'none';
@@ -199,7 +199,7 @@ describe('host keys', () => {
     expect(hostKeys.keys).toMatchObject([{ fingerprint, key: pinned?.publicKey.split(' ')[1] }]);
   });
 
-  it('stops at a changed key with both fingerprints, and asks nobody', async () => {
+  it('blocks a changed key without asking, and shows both fingerprints', async () => {
     const before = at.world();
     await before.hosts.reader(before.ctx, at.server());
     await before.hosts.close();
@@ -234,7 +234,7 @@ describe('jump hosts', () => {
     expect(await errorOf(hosts.reader(ctx, at.server(logins.keyed, logins.worded)))).toMatchObject({
       code: 'jump-host',
       message: expect.stringMatching(
-        /^server-1 cannot be reached because its jump host jump fails: Login to jump .* the password is wrong\.$/,
+        /^server-1 cannot be reached because its jump host jump failed: Cannot log in to jump .* password rejected\.$/,
       ),
     });
   });
@@ -248,7 +248,7 @@ describe('jump hosts', () => {
       );
       expect(error).toMatchObject({
         code: 'jump-host',
-        message: expect.stringContaining('its jump host jump fails: jump ('),
+        message: expect.stringContaining('its jump host jump failed: jump ('),
         retryable: true,
       });
     } finally {
@@ -256,7 +256,7 @@ describe('jump hosts', () => {
     }
   });
 
-  it('that work, but not the host behind', async () => {
+  it('are not blamed if only the host behind them fails', async () => {
     const { hosts, ctx } = at.world();
     const closed = { ...at.server(), port: 2222 };
     expect(await errorOf(hosts.reader(ctx, closed))).toMatchObject({
@@ -267,13 +267,13 @@ describe('jump hosts', () => {
     });
   });
 
-  it('that forbid passing through', async () => {
+  it('are named if they forbid forwarding', async () => {
     await at.configureSshd('jump', 'AllowTcpForwarding no');
     try {
       const { hosts, ctx } = at.world();
       expect(await errorOf(hosts.reader(ctx, at.server()))).toMatchObject({
         code: 'jump-host',
-        message: 'Jump host jump does not allow connections on to server-1.',
+        message: 'Jump host jump does not allow forwarding to server-1.',
         fix: [expect.stringContaining('AllowTcpForwarding')],
       });
     } finally {
@@ -283,7 +283,7 @@ describe('jump hosts', () => {
 });
 
 describe('connections', () => {
-  it('are shared, made again after a loss, and all closed in the end', async () => {
+  it('are shared, reconnected after a loss, and closed at the end', async () => {
     const { hosts, ctx } = at.world();
     const { address } = at.lab.host('jump');
     const before = await openSockets(address);
@@ -296,7 +296,7 @@ describe('connections', () => {
     expect(await openSockets(address)).toBe(before);
   });
 
-  it('are not given up while somebody still waits', async () => {
+  it('stay connected while a caller is waiting', async () => {
     const { hosts, ctx } = at.world();
     const stop = new AbortController();
     const impatient = hosts.reader({ ...ctx, signal: stop.signal }, at.server());

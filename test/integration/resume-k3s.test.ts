@@ -7,11 +7,11 @@ import { type CliResult, eventsOf, linesOf, type MusterCli } from '../support/mu
 const name = `test-resume-${process.pid}`;
 const isRoot = process.getuid?.() === 0;
 
-// A cluster has its own deadlines; this one is for a machine that is busy with other things.
+// Phases have their own deadlines. This timeout only allows for a busy machine.
 vi.setConfig({ testTimeout: 900_000 });
 
-/** One cluster of two hosts: each test goes on where the last one ended. */
-describe.skipIf(!isRoot)('a run that goes on (skipped without root: hosts need it)', () => {
+/** One cluster of two hosts. The tests build on each other. */
+describe.skipIf(!isRoot)('resuming a run (skipped without root: hosts need it)', () => {
   let lab: Lab;
   let cli: MusterCli;
   let site: string;
@@ -30,7 +30,7 @@ describe.skipIf(!isRoot)('a run that goes on (skipped without root: hosts need i
   const endOf = ({ stdout }: CliResult) => linesOf(stdout).find((line) => line.type === 'end');
   const offerOf = ({ stdout }: CliResult) => linesOf(stdout).find((line) => line.type === 'resume');
 
-  test('is found interrupted after its process was killed in the middle', async () => {
+  test('shows the run as interrupted after its process is killed', async () => {
     const command = cli.start(['--json', 'up', site, '--pause-before', 'join-first-agent']);
     await command.event(worksIn('install-initial-server'));
     command.signal('SIGKILL');
@@ -41,19 +41,19 @@ describe.skipIf(!isRoot)('a run that goes on (skipped without root: hosts need i
     expect(journal().get('install-initial-server/server-1')).toBe('interrupted 1');
   });
 
-  test('says where and why, goes on there, and stands still where its plan asks', async () => {
+  test('says where and why it stopped, resumes there, and pauses as planned', async () => {
     const result = await cli.run(['--json', 'resume', 'edge']);
     expect(result.code, result.stdout.slice(-800)).toBe(0);
     expect(offerOf(result)).toMatchObject({
       was: 'interrupted',
-      why: expect.stringMatching(/^process \d+ on \S+ ended before the run did\.$/),
-      goesOnAt: { stepId: 'install-initial-server/server-1' },
+      why: expect.stringMatching(/^Process \d+ on \S+ exited before the run finished\.$/),
+      resumesAt: { stepId: 'install-initial-server/server-1' },
       accepted: [],
     });
     expect(endOf(result)).toMatchObject({
       status: 'paused',
-      pause: 'before "First agent"',
-      goOnWith: 'muster resume edge',
+      pause: 'before "Join first agent"',
+      resumeCommand: 'muster resume edge',
     });
     expect((await cli.status()).run?.status).toBe('paused');
     const told = outcomesOf(eventsOf(result.stdout));
@@ -65,11 +65,11 @@ describe.skipIf(!isRoot)('a run that goes on (skipped without root: hosts need i
     expect(journal().get('join-first-agent/agent-1')).toBe('pending 0');
   });
 
-  test('finishes, and nothing that was finished is done twice', async () => {
+  test('finishes without repeating completed steps', async () => {
     const result = await cli.run(['resume', 'edge']);
     expect(result.code, result.stdout.slice(-800)).toBe(0);
-    expect(result.stdout).toContain('is paused: its plan pauses here.');
-    expect(result.stdout).toMatch(/It continues in \[\d+\/\d+\] First agent: Join agent agent-1\./);
+    expect(result.stdout).toContain('Status: paused. The pause was requested.');
+    expect(result.stdout).toMatch(/Resuming at \[\d+\/\d+\] Join first agent: Join agent agent-1\./);
     expect(result.stdout).toContain('Cluster edge is up.');
     expect(stackOf(result)).toEqual([]);
     const steps = journal();
@@ -84,19 +84,19 @@ describe.skipIf(!isRoot)('a run that goes on (skipped without root: hosts need i
     expect(nodes.match(/ Ready /g)).toHaveLength(2);
     const again = await cli.run(['resume', 'edge']);
     expect(again.code).toBe(4);
-    expect(again.stderr).toContain('is done: there is nothing to go on with.');
+    expect(again.stderr).toContain('cannot be resumed: its status is "done".');
   });
 
-  test('stops after the steps under way at Ctrl-C, and goes on with what is left to take away', async () => {
+  test('stops an uninstall after the current steps at Ctrl-C, and resumes the rest', async () => {
     const command = cli.start(['--json', 'down', 'edge', '--yes', 'edge']);
     await command.event(worksIn('uninstall-agents'));
     command.signal('SIGINT');
     const stopped = await command.ended;
     expect(stopped.code, stopped.stdout.slice(-800)).toBe(130);
     expect(stopped.stderr).toContain(
-      'Stopping after the steps under way; press Ctrl-C again to stop them now.',
+      'Stopping after the current steps. Press Ctrl-C again to stop them now.',
     );
-    expect(endOf(stopped)).toMatchObject({ status: 'cancelled', goOnWith: 'muster resume edge' });
+    expect(endOf(stopped)).toMatchObject({ status: 'cancelled', resumeCommand: 'muster resume edge' });
     expect(journal().get('uninstall-agents/agent-1')).toBe('done 1');
     expect(journal().get('uninstall-servers/server-1')).toBe('pending 0');
     expect(await processesOf(cli)).toEqual([]);
@@ -110,10 +110,10 @@ describe.skipIf(!isRoot)('a run that goes on (skipped without root: hosts need i
     expect(result.code, result.stdout.slice(-800)).toBe(0);
     expect(offerOf(result)).toMatchObject({
       was: 'cancelled',
-      goesOnAt: { stepId: 'uninstall-servers/server-1' },
+      resumesAt: { stepId: 'uninstall-servers/server-1' },
     });
     expect(endOf(result)).toMatchObject({ status: 'done' });
-    // The agent is gone from the cluster: nobody looks at it again.
+    // The removed agent is not checked again.
     expect(journal().get('connect/agent-1')).toBe('done 1');
     expect(journal().get('connect/server-1')).toBe('done 2');
     expect((await cli.status()).nodes).toEqual([]);

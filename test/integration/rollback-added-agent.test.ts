@@ -23,7 +23,7 @@ describe.skipIf(!isRoot)('rolling back on a running cluster (skipped without roo
 
   beforeAll(async () => {
     lab = await createLab({ name, servers: 1, agents: 2 });
-    // A lab's hosts know each other by name from the start; real ones are told by Muster.
+    // Lab hosts know each other's names from the start. Real hosts get them from Muster.
     for (const host of members) await lab.sh(host, "sed -i '/agent-2/d' /etc/hosts");
     cli = await cliFor(lab);
     const small = await siteFor(lab, cli, {
@@ -37,7 +37,7 @@ describe.skipIf(!isRoot)('rolling back on a running cluster (skipped without roo
     await up(small, 'done');
     await lab.sh('server-1', 'k3s kubectl create configmap orders --from-literal=count=42');
     site = await siteFor(lab, cli, { distribution: 'k3s', user: 'keyed' });
-    // Logs in once, so that what a login itself leaves behind is there before.
+    // Logs in once first, so that the files a login creates are in the snapshot.
     expect((await cli.run(['check', site])).stderr).toBe('');
     inUse = await stateOfMembers();
     bare = await hostSnapshot(lab, 'agent-2');

@@ -12,8 +12,8 @@ const name = `test-back-${process.pid}`;
 const isRoot = process.getuid?.() === 0;
 vi.setConfig({ testTimeout: 900_000 });
 
-/** One cluster: each test goes on where the last one ended. */
-describe.skipIf(!isRoot)('taking a K3s cluster back (skipped without root: hosts need it)', () => {
+/** One cluster. The tests build on each other. */
+describe.skipIf(!isRoot)('rolling back a K3s cluster (skipped without root: hosts need it)', () => {
   let lab: Lab;
   let cli: MusterCli;
   let site: string;
@@ -40,7 +40,7 @@ describe.skipIf(!isRoot)('taking a K3s cluster back (skipped without root: hosts
     await removeLab(name);
   });
 
-  test('a dry run shows the list with what is seen, and changes nothing', async () => {
+  test('lists the steps in a dry run, and changes nothing', async () => {
     const before = { hosts: await state(), status: await cli.status() };
     const result = await cli.run(['--json', 'rollback', '--dry-run']);
     expect(result.code, result.stdout.slice(-800) + result.stderr).toBe(0);
@@ -50,10 +50,10 @@ describe.skipIf(!isRoot)('taking a K3s cluster back (skipped without root: hosts
     expect(undo.indexOf('join-first-agent/agent-1')).toBeLessThan(
       undo.indexOf('install-initial-server/server-1'),
     );
-    const looks = lines.flatMap((line) =>
-      line.type === 'rollback-look' ? [`${line.stepId} ${line.look}`] : [],
+    const previews = lines.flatMap((line) =>
+      line.type === 'rollback-preview' ? [`${line.stepId} ${line.status}`] : [],
     );
-    expect(looks).toContain('install-initial-server/server-1 would-be-taken-back');
+    expect(previews).toContain('install-initial-server/server-1 would-roll-back');
     expect({ hosts: await state(), status: await cli.status() }).toEqual(before);
   });
 
@@ -65,7 +65,7 @@ describe.skipIf(!isRoot)('taking a K3s cluster back (skipped without root: hosts
     expect(wrong.code).toBe(130);
   });
 
-  test('stops where a host does not answer, and says what to do', async () => {
+  test('stops at an unreachable host and says what to do', async () => {
     await lab.cut('agent-1');
     const result = await rollback();
     expect(result.code, result.stdout.slice(-800) + result.stderr).toBe(4);
@@ -85,7 +85,7 @@ describe.skipIf(!isRoot)('taking a K3s cluster back (skipped without root: hosts
     await lab.sh('server-1', 'k3s kubectl get nodes');
   });
 
-  test('goes on with the same command once the host answers, and leaves nothing', async () => {
+  test('continues with the same command when the host is back, and leaves nothing', async () => {
     await lab.heal('agent-1');
     const result = await rollback();
     expect(result.code, result.stdout.slice(-800) + result.stderr).toBe(0);
@@ -95,7 +95,7 @@ describe.skipIf(!isRoot)('taking a K3s cluster back (skipped without root: hosts
     expect(await processesOf(cli)).toEqual([]);
   });
 
-  test('has kept the evidence of both attempts, without a secret', async () => {
+  test('keeps the evidence of both attempts, without secrets', async () => {
     const [run] = await readdir(join(cli.home, 'runs'));
     const evidence = join(cli.home, 'runs', run ?? '', 'evidence');
     const [first, second] = (await readdir(evidence)).toSorted((a, b) => a.localeCompare(b));

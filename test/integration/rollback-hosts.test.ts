@@ -4,7 +4,7 @@ import { cliFor, siteFor } from '../support/cli-lab.ts';
 import { etcdOn } from '../support/etcd-on-host.ts';
 import { hostSnapshot, snapshotDiff } from '../support/host-snapshot.ts';
 import { outcomesOf, serviceHistory, worksIn } from '../support/install-trial.ts';
-import { keptRuns } from '../support/kept-run.ts';
+import { readSavedRuns } from '../support/journal-faults.ts';
 import { crashingEntry } from '../support/kill-rounds.ts';
 import { eventsOf, linesOf, type MusterCli } from '../support/muster-cli.ts';
 
@@ -17,7 +17,7 @@ const shapes = [
 ] as const;
 
 describe.skipIf(!isRoot).each(shapes)(
-  'taking back $distribution, $servers + $agents (skipped without root: hosts need it)',
+  'rolling back $distribution, $servers + $agents (skipped without root: hosts need it)',
   ({ distribution, servers, agents }) => {
     const name = `test-bare-${distribution}-${process.pid}`;
     let lab: Lab;
@@ -32,7 +32,7 @@ describe.skipIf(!isRoot).each(shapes)(
       site = await siteFor(lab, cli, { distribution, user: 'keyed' });
       hosts = lab.hosts.map((host) => host.name);
       for (const host of hosts) await lab.sh(host, 'systemctl is-system-running --wait >/dev/null || true');
-      // Logs in once, so that what a login itself leaves behind is there before.
+      // Logs in once first, so that the files a login creates are in the snapshot.
       expect((await cli.run(['check', site])).stderr).toBe('');
       bare = new Map(
         await Promise.all(hosts.map(async (host) => [host, await hostSnapshot(lab, host)] as const)),
@@ -43,7 +43,7 @@ describe.skipIf(!isRoot).each(shapes)(
       await removeLab(name);
     });
 
-    /** @returns the steps that were taken back, with the host of each. */
+    /** @returns the steps that were rolled back, with their hosts. */
     async function rollback(status: string, ...words: readonly string[]): Promise<readonly string[]> {
       const result = await cli.run(['--json', 'rollback', 'edge', ...words, '--yes', 'edge']);
       expect(result.code, result.stdout.slice(-1500) + result.stderr).toBe(0);
@@ -62,7 +62,7 @@ describe.skipIf(!isRoot).each(shapes)(
 
     const testJoining = servers > 1 ? test : () => undefined;
     testJoining('takes a server out of etcd that is a member and never became a node', async () => {
-      // Dies before it does anything on the server; the member is added by hand, as an install that breaks off adds it.
+      // The process dies before it changes the server. The member is added by hand, as an interrupted install would leave it.
       const options = {
         entry: crashingEntry,
         env: { MUSTER_TEST_CRASH: 'step-started@join-servers/server-3' },
@@ -94,9 +94,9 @@ describe.skipIf(!isRoot).each(shapes)(
       await expectBare('server-3');
     });
 
-    /** Resumes the run of the tests before, so that all of it is one run: a rollback never goes beyond its own. */
+    /** Resumes the run of the earlier tests, because a rollback covers only one run. */
     async function install(): Promise<void> {
-      const isBegun = keptRuns(cli.home).length > 0;
+      const isBegun = readSavedRuns(cli.home).length > 0;
       const installed = await cli.run(isBegun ? ['resume', 'edge'] : ['up', site]);
       expect(installed.code, installed.stderr).toBe(0);
     }
@@ -131,7 +131,7 @@ describe.skipIf(!isRoot).each(shapes)(
       for (const host of hosts) await expectBare(host);
     });
 
-    test('leaves a database that is whole, without token and kubeconfig', async () => {
+    test('leaves a consistent database without the token and kubeconfig', async () => {
       const verified = await cli.run(['--json', 'db', 'verify']);
       expect(linesOf(verified.stdout)).toEqual([{ type: 'verify', problems: [] }]);
       const { cluster, nodes } = await cli.status();

@@ -13,7 +13,7 @@ const isRoot = process.getuid?.() === 0;
 const hosts = ['server-1', 'agent-1'] as const;
 const lease = '/var/lib/muster/lease.json';
 
-// A cluster has its own deadlines; this one is for a machine that is busy with other things.
+// Phases have their own deadlines. This timeout only allows for a busy machine.
 vi.setConfig({ testTimeout: 900_000 });
 
 const endOf = ({ stdout }: CliResult) => linesOf(stdout).find((line) => line.type === 'end');
@@ -21,8 +21,8 @@ const errorOf = ({ stdout }: CliResult) =>
   linesOf(stdout).flatMap((line) => (line.type === 'error' ? [line.error] : []))[0];
 const offerOf = ({ stdout }: CliResult) => linesOf(stdout).find((line) => line.type === 'resume');
 
-/** Two installs on two hosts. In each, every test goes on where the last one ended: a fault, and what comes after it. */
-describe.skipIf(!isRoot)('a run that meets faults (skipped without root: hosts need it)', () => {
+/** Two installs on two hosts. The tests build on each other: a fault, then the recovery. */
+describe.skipIf(!isRoot)('a run with faults (skipped without root: hosts need it)', () => {
   let lab: Lab;
   let cli: MusterCli;
   let site: string;
@@ -41,7 +41,7 @@ describe.skipIf(!isRoot)('a run that meets faults (skipped without root: hosts n
     return running;
   }
 
-  /** Stopped with one sentence and a fix, and in a state that can be gone on with. */
+  /** Expects a failed run with one message and a fix, which can be resumed. */
   async function expectStopped(result: CliResult, says: RegExp): Promise<void> {
     expect(result.code, result.stdout.slice(-1500)).toBeGreaterThan(3);
     const told = errorOf(result);
@@ -53,7 +53,7 @@ describe.skipIf(!isRoot)('a run that meets faults (skipped without root: hosts n
   }
 
   async function expectSound(): Promise<void> {
-    expect((await cli.run(['db', 'verify'])).stdout).toBe('The database is sound.\n');
+    expect((await cli.run(['db', 'verify'])).stdout).toBe('No problems found in the database.\n');
   }
 
   async function expectUp(): Promise<void> {
@@ -82,7 +82,7 @@ describe.skipIf(!isRoot)('a run that meets faults (skipped without root: hosts n
       await cli.dispose();
     });
 
-    test('stops when the network of all hosts is gone while artifacts are sent, and names them', async () => {
+    test('fails and names the hosts if the network goes down during the upload', async () => {
       await all((host) => lab.slow(host, 60));
       const running = cli.start(['--json', 'up', site, '--pause-before', 'join-first-agent']);
       await running.event(({ body }) => body.type === 'phase' && body.phaseId === 'stage-bundle');
@@ -96,11 +96,11 @@ describe.skipIf(!isRoot)('a run that meets faults (skipped without root: hosts n
       await all((host) => lab.heal(host));
     });
 
-    test('stops when the disk of the database is full, and loses nothing', async () => {
+    test("stops when the database's disk is full, and loses nothing", async () => {
       const running = await begun(['resume'], 'prepare-hosts');
       await run('sh', ['-c', `dd if=/dev/zero of=${filler()} bs=4k 2>/dev/null || true`]);
       const stopped = await running.ended;
-      const full = /^The laptop's disk is full: nothing more can be written to \S+muster\.db\.$/;
+      const full = /^Cannot write to \S+muster\.db: the disk is full\.$/;
       await expectStopped(stopped, full);
       expect(errorOf(stopped)?.code).toBe('disk-full');
       expect(stopped.code).toBe(4);
@@ -108,15 +108,17 @@ describe.skipIf(!isRoot)('a run that meets faults (skipped without root: hosts n
       expect(await note()).toBe('');
       const still = await cli.run(['resume']);
       expect(still.code).toBe(4);
-      expect(still.stderr).toMatch(/^muster: The laptop's disk is full: .*\n.*\n {2}-> Free some space/);
+      expect(still.stderr).toMatch(
+        /^muster: Cannot write to .*: the disk is full\.\n.*\n {2}-> Free some space/,
+      );
       expect(stackOf(still)).toEqual([]);
-      // What happened is on disk up to where nothing more went on it.
+      // Everything up to the moment the disk was full is saved.
       expect(journalOf(cli).get('stage-bundle/server-1')).toMatch(/^done /);
       await run('rm', [filler()]);
       await expectSound();
     });
 
-    test('goes on after a minute in which its process stood still', async () => {
+    test('continues after its process was suspended for a minute', async () => {
       const running = await begun(['resume'], 'install-initial-server');
       const staged = journalOf(cli).get('stage-bundle/server-1');
       running.signal('SIGSTOP');
@@ -132,7 +134,7 @@ describe.skipIf(!isRoot)('a run that meets faults (skipped without root: hosts n
       expect(await note()).toBe('');
     });
 
-    test('stops when the network of a host is gone in the middle of its join, and names it', async () => {
+    test('fails and names the host if its network goes down while it joins', async () => {
       const running = await begun(['resume'], 'join-first-agent');
       await lab.cut('agent-1');
       const stopped = await running.ended;
@@ -141,11 +143,11 @@ describe.skipIf(!isRoot)('a run that meets faults (skipped without root: hosts n
       await lab.heal('agent-1');
     });
 
-    test('finishes the join of a host whose network was gone, and repeats nothing of the other', async () => {
+    test("finishes that join later, without repeating the other host's steps", async () => {
       const before = journalOf(cli);
       const result = await cli.run(['--json', 'resume']);
       expect(result.code, result.stdout.slice(-1500)).toBe(0);
-      expect(offerOf(result)).toMatchObject({ goesOnAt: { stepId: 'join-first-agent/agent-1' } });
+      expect(offerOf(result)).toMatchObject({ resumesAt: { stepId: 'join-first-agent/agent-1' } });
       for (const phase of ['stage-bundle', 'prepare-hosts', 'install-initial-server']) {
         const id = `${phase}/server-1`;
         expect(before.get(id)).toMatch(/^done /);
@@ -154,7 +156,7 @@ describe.skipIf(!isRoot)('a run that meets faults (skipped without root: hosts n
       await expectUp();
     });
 
-    test('is taken away again, from a cluster like any other', async () => {
+    test('can be uninstalled afterwards', async () => {
       const down = await cli.run(['down', '--yes', 'edge']);
       expect(down.code, down.stderr).toBe(0);
     });
@@ -175,7 +177,7 @@ describe.skipIf(!isRoot)('a run that meets faults (skipped without root: hosts n
       await cli.dispose();
     });
 
-    test('comes through the reboot of a host in the middle of its own install', async () => {
+    test('survives the reboot of a host during its install', async () => {
       const running = await begun(
         ['up', site, '--pause-before', 'join-first-agent'],
         'install-initial-server',
@@ -192,7 +194,7 @@ describe.skipIf(!isRoot)('a run that meets faults (skipped without root: hosts n
       expect(journalOf(cli).get('prepare-hosts/server-1')).toMatch(/^(?:done 1|unchanged 0)$/);
     });
 
-    test('goes on from another laptop, with a copy of the database and the key of its secrets', async () => {
+    test('resumes on another laptop with a copy of the database and the key file', async () => {
       cli = await cliFor(lab);
       await mkdir(cli.home, { mode: 0o700 });
       const backup = await first.run(['db', 'backup', join(cli.home, 'muster.db')]);
@@ -201,7 +203,9 @@ describe.skipIf(!isRoot)('a run that meets faults (skipped without root: hosts n
 
       const asked = await cli.run(['resume'], { through });
       expect(asked.code).not.toBe(0);
-      expect(asked.stderr).toMatch(/It was worked on from \S+, this is laptop-2: make sure that nobody/);
+      expect(asked.stderr).toMatch(
+        /The run last ran on \S+, but this is laptop-2\. Make sure that it is not also/,
+      );
       expect(asked.stderr).toContain('--accept laptop');
       expect((await cli.run(['db', 'verify'])).code).toBe(0);
 

@@ -7,8 +7,7 @@ import { clusterShape, countedOf, onceMade, type ShapedCluster } from '../suppor
 import type { CrashPlace } from '../support/crash-trigger.ts';
 import { programsOn } from '../support/host-programs.ts';
 import { hostSnapshot, snapshotDiff } from '../support/host-snapshot.ts';
-import { journalFaults } from '../support/journal-faults.ts';
-import { keptRuns, settledForGood } from '../support/kept-run.ts';
+import { completedSteps, journalFaults, readSavedRuns } from '../support/journal-faults.ts';
 import { type KillRounds, killRounds, type Moment, randomNumbers } from '../support/kill-rounds.ts';
 import { linesOf, type MusterCli } from '../support/muster-cli.ts';
 
@@ -17,12 +16,12 @@ const isRoot = process.getuid?.() === 0;
 const hosts = ['server-1', 'agent-1'] as const;
 const seed = Number(process.env.MUSTER_TEST_SEED ?? Date.now() % 1_000_000);
 
-// Minutes where nobody else works; this is for a machine that is busy with other things.
+// It takes minutes. This timeout allows for a busy machine.
 vi.setConfig({ testTimeout: 1_800_000 });
-/** One command, on such a machine. */
+/** The timeout of one command. */
 const budgetMs = 240_000;
 
-/** One install is killed at all of these, one after the other: each lies behind what the last one had left. */
+/** One install is killed at each of these points, in order. */
 const installPlaces: readonly CrashPlace[] = [
   'run-started',
   'phase-started@connect',
@@ -57,7 +56,7 @@ const installPlaces: readonly CrashPlace[] = [
   'run-finished',
 ];
 
-/** And the way back at all of these. */
+/** The same for the rollback. */
 const undoPlaces: readonly CrashPlace[] = [
   'rollback-started',
   'undo-started@fetch-kubeconfig',
@@ -72,8 +71,8 @@ const undoPlaces: readonly CrashPlace[] = [
   'run-finished',
 ];
 
-/** One pair of hosts: installed undisturbed and taken back, then all of that again while it is killed and killed. */
-describe.skipIf(!isRoot)('killed again and again (skipped without root: hosts need it)', () => {
+/** Two hosts are installed and rolled back once without interruption, then again with repeated kills. */
+describe.skipIf(!isRoot)('repeated kills (skipped without root: hosts need it)', () => {
   let lab: Lab;
   let cli: MusterCli;
   let site: string;
@@ -91,7 +90,7 @@ describe.skipIf(!isRoot)('killed again and again (skipped without root: hosts ne
     cli = await cliFor(lab);
     site = await siteFor(lab, cli, { distribution: 'k3s', user: 'keyed' });
     cluster = { lab, server: 'server-1', agents: ['agent-1'] };
-    // Logs in once, so that what a login itself leaves behind is there before.
+    // Logs in once first, so that the files a login creates are in the snapshot.
     expect((await cli.run(['check', site])).stderr).toBe('');
     bare = new Map(await Promise.all(hosts.map(async (host) => [host, await bareOf(host)] as const)));
     const installed = await cli.run(['up', site]);
@@ -114,7 +113,7 @@ describe.skipIf(!isRoot)('killed again and again (skipped without root: hosts ne
     return { snapshot: await hostSnapshot(lab, host), programs: await programsOn(lab, host) };
   }
 
-  /** Kills, and looks each time that nothing is lost and nothing made anew. */
+  /** After each kill, checks that nothing is lost or repeated. */
   function installRounds(): KillRounds {
     let settled: ReadonlyMap<string, string> = new Map();
     let settledOf = '';
@@ -123,12 +122,12 @@ describe.skipIf(!isRoot)('killed again and again (skipped without root: hosts ne
       cli,
       budgetMs,
       afterEach: async () => {
-        const run = keptRuns(cli.home).at(-1);
+        const run = readSavedRuns(cli.home).at(-1);
         if (run?.run.operation !== 'install') return;
-        // A kill can come before a run of its own is written: what another run settled is not this one's.
+        // A kill can come before the new run is saved. Steps of another run do not count.
         if (run.run.id !== settledOf) settled = new Map();
         settledOf = run.run.id;
-        const now = settledForGood(run);
+        const now = completedSteps(run);
         expect(Object.fromEntries([...now].filter(([step]) => settled.has(step)))).toEqual(
           Object.fromEntries(settled),
         );
@@ -142,7 +141,7 @@ describe.skipIf(!isRoot)('killed again and again (skipped without root: hosts ne
   }
 
   async function expectSound(): Promise<void> {
-    const kept = keptRuns(cli.home);
+    const kept = readSavedRuns(cli.home);
     expect(kept.flatMap((run) => journalFaults(run).map((fault) => `${run.run.id}: ${fault}`))).toEqual([]);
     const verified = await cli.run(['--json', 'db', 'verify']);
     expect(linesOf(verified.stdout)).toEqual([{ type: 'verify', problems: [] }]);
@@ -163,7 +162,7 @@ describe.skipIf(!isRoot)('killed again and again (skipped without root: hosts ne
     }
   }
 
-  /** The services were started once since then, and stopped not once. */
+  /** Expects that the services were started once since then, and never stopped. */
   async function expectStartedOnce(before: Readonly<Record<string, number>>): Promise<void> {
     const now = await countedOf(cluster, 'starts');
     const since = hosts.map((host) => (now[host] ?? 0) - (before[host] ?? 0));
@@ -175,12 +174,12 @@ describe.skipIf(!isRoot)('killed again and again (skipped without root: hosts ne
     const { nodes, cluster: recorded } = await cli.status();
     expect(nodes.map(({ status }) => status)).toEqual(['active', 'active']);
     expect(recorded.installStage).toBe('completed');
-    // Nothing is left to do, for whoever looks anew.
+    // A new run must find no changes.
     const again = await cli.run(['--json', 'up', site]);
     expect(linesOf(again.stdout).at(-1), again.stderr).toMatchObject({ type: 'end', status: 'unchanged' });
   }
 
-  test('at every crash point of an install, it ends in the same cluster', async () => {
+  test('end in the same cluster, at every crash point of an install', async () => {
     const starts = await countedOf(cluster, 'starts');
     const rounds = installRounds();
     for (const [index, place] of installPlaces.entries()) {
@@ -195,14 +194,14 @@ describe.skipIf(!isRoot)('killed again and again (skipped without root: hosts ne
     await expectSound();
   });
 
-  test('at every crash point of the way back, it ends with bare hosts', async () => {
+  test('end with bare hosts, at every crash point of a rollback', async () => {
     const stops = await countedOf(cluster, 'stops');
     const rounds = killRounds({ cli, budgetMs, afterEach: () => Promise.resolve() });
     // The killed install itself; the run after it found nothing to do.
-    const install = keptRuns(cli.home).at(-2)?.run.id ?? '';
+    const install = readSavedRuns(cli.home).at(-2)?.run.id ?? '';
     for (const place of undoPlaces) await rounds.at(place, ['rollback', install, '--yes', 'edge']);
     killed.rollback = rounds.kills();
-    expect(keptRuns(cli.home).at(-2)?.run.status).toBe('rolled-back');
+    expect(readSavedRuns(cli.home).at(-2)?.run.status).toBe('rolled-back');
     await expectTakenBackOnce(stops);
   });
 
@@ -225,12 +224,12 @@ describe.skipIf(!isRoot)('killed again and again (skipped without root: hosts ne
     }
   }
 
-  test(`at random moments of an install (seed ${seed}), it ends in the same cluster`, async () => {
+  test(`end in the same cluster, at random moments of an install (seed ${seed})`, async () => {
     const starts = await countedOf(cluster, 'starts');
     const rounds = installRounds();
     // Always the same run: a rollback undoes one run, and the next test wants bare hosts.
     const next = () => {
-      const open = keptRuns(cli.home).at(-1)?.run;
+      const open = readSavedRuns(cli.home).at(-1)?.run;
       const isOpen = open?.operation === 'install' && ['running', 'interrupted'].includes(open.status);
       return isOpen ? ['resume', 'edge'] : ['up', site];
     };
@@ -244,15 +243,15 @@ describe.skipIf(!isRoot)('killed again and again (skipped without root: hosts ne
     await expectSound();
   });
 
-  test(`at random moments of the way back (seed ${seed}), it ends with bare hosts`, async () => {
+  test(`end with bare hosts, at random moments of a rollback (seed ${seed})`, async () => {
     const stops = await countedOf(cluster, 'stops');
     const rounds = killRounds({ cli, budgetMs, afterEach: () => Promise.resolve() });
-    const takenBack = () => keptRuns(cli.home).filter(({ run }) => run.status === 'rolled-back').length;
+    const takenBack = () => readSavedRuns(cli.home).filter(({ run }) => run.status === 'rolled-back').length;
     const before = takenBack();
-    // A kill may come after the end was written, while the process clears up: then there is nothing more to take back.
+    // A kill can come after the end was saved. Then there is nothing left to roll back.
     const isOver = () => takenBack() > before;
     // The runs after it changed nothing.
-    const install = keptRuns(cli.home).findLast(({ run }) => run.status === 'done')?.run.id ?? '';
+    const install = readSavedRuns(cli.home).findLast(({ run }) => run.status === 'done')?.run.id ?? '';
     const rollBack = ['rollback', install, '--yes', 'edge'];
     while (!isOver() && rounds.kills() < 6) if (!(await rounds.atMoment(anyMoment(random), rollBack))) break;
     killed.rollbackAtRandom = rounds.kills();
@@ -263,7 +262,7 @@ describe.skipIf(!isRoot)('killed again and again (skipped without root: hosts ne
   });
 });
 
-/** Every other one falls into the work of Ansible. */
+/** Every second kill hits a playbook. */
 function anyMoment(random: () => number): Moment {
   const after = random() < 0.6 ? 'first-task' : 'start';
   return { after, ms: Math.round(random() * (after === 'start' ? 6000 : 2500)) };

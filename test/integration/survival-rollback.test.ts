@@ -5,8 +5,7 @@ import type { CrashPlace } from '../support/crash-trigger.ts';
 import { etcdOn } from '../support/etcd-on-host.ts';
 import { hostSnapshot, snapshotDiff } from '../support/host-snapshot.ts';
 import { outcomesOf, serviceHistory, worksIn } from '../support/install-trial.ts';
-import { journalFaults } from '../support/journal-faults.ts';
-import { keptRuns } from '../support/kept-run.ts';
+import { journalFaults, readSavedRuns } from '../support/journal-faults.ts';
 import { killRounds, type Moment, randomNumbers } from '../support/kill-rounds.ts';
 import { eventsOf, linesOf, type MusterCli } from '../support/muster-cli.ts';
 
@@ -18,10 +17,10 @@ const hosts = [...servers, ...agents];
 const seed = Number(process.env.MUSTER_TEST_SEED ?? Date.now() % 1_000_000);
 
 vi.setConfig({ testTimeout: 1_800_000 });
-/** One command, on a machine that is busy with other things. */
+/** The timeout of one command on a busy machine. */
 const budgetMs = 300_000;
 
-/** One way back is killed at all of these, one after the other. What was done when it died is found so, and has no more places of its own. */
+/** One rollback is killed at each of these points, in order. A step that was complete at the kill has no further crash points. */
 const undoPlaces: readonly CrashPlace[] = [
   'rollback-started',
   'undo-finished@fetch-kubeconfig',
@@ -37,8 +36,8 @@ const undoPlaces: readonly CrashPlace[] = [
   'run-finished',
 ];
 
-/** One cluster: each test goes on where the last one ended. */
-describe.skipIf(!isRoot)('taking back RKE2, 3 + 2 (skipped without root: hosts need it)', () => {
+/** One cluster. The tests build on each other. */
+describe.skipIf(!isRoot)('rolling back RKE2, 3 + 2 (skipped without root: hosts need it)', () => {
   let lab: Lab;
   let cli: MusterCli;
   let site: string;
@@ -51,7 +50,7 @@ describe.skipIf(!isRoot)('taking back RKE2, 3 + 2 (skipped without root: hosts n
     lab = await createLab({ name, servers: 3, agents: 2 });
     cli = await cliFor(lab);
     site = await siteFor(lab, cli, { distribution: 'rke2', user: 'keyed' });
-    // Logs in once, so that what a login itself leaves behind is there before.
+    // Logs in once first, so that the files a login creates are in the snapshot.
     expect((await cli.run(['check', site])).stderr).toBe('');
     bare = new Map(
       await Promise.all(hosts.map(async (host) => [host, await hostSnapshot(lab, host)] as const)),
@@ -68,7 +67,7 @@ describe.skipIf(!isRoot)('taking back RKE2, 3 + 2 (skipped without root: hosts n
       of.map((host) => serviceHistory(lab, host, servers.includes(host) ? 'rke2-server' : 'rke2-agent')),
     );
 
-  /** @returns the steps that were taken back. */
+  /** @returns the steps that were rolled back. */
   async function rollback(status: string, ...words: readonly string[]): Promise<readonly string[]> {
     const result = await cli.run(['--json', ...back, ...words]);
     expect(result.code, result.stdout.slice(-1500) + result.stderr).toBe(0);
@@ -92,14 +91,14 @@ describe.skipIf(!isRoot)('taking back RKE2, 3 + 2 (skipped without root: hosts n
   }
 
   async function expectSound(): Promise<void> {
-    const kept = keptRuns(cli.home);
+    const kept = readSavedRuns(cli.home);
     expect(kept.flatMap((run) => journalFaults(run).map((fault) => `${run.run.id}: ${fault}`))).toEqual([]);
     const verified = await cli.run(['--json', 'db', 'verify']);
     expect(linesOf(verified.stdout)).toEqual([{ type: 'verify', problems: [] }]);
     expect(await processesOf(cli)).toEqual([]);
   }
 
-  test('only what failed: the one node, whole, and no other is touched', async () => {
+  test('with --only-failed removes the failed node and touches no other', async () => {
     const running = cli.start(['--json', 'up', site]);
     await running.event(worksIn('join-agents'));
     await lab.cut('agent-2');
@@ -116,11 +115,11 @@ describe.skipIf(!isRoot)('taking back RKE2, 3 + 2 (skipped without root: hosts n
     expect(nodes.map(({ status }) => status)).toEqual(['active', 'active', 'active', 'active', 'pending']);
   });
 
-  test('and what was taken back is put there again by going on', async () => {
+  test('installs that node again on resume', async () => {
     await goOn(['resume', 'edge']);
   });
 
-  test('to a phase: what came after it, and what came before stands', async () => {
+  test('with --to rolls back later phases and keeps earlier ones', async () => {
     const before = await historyOf(servers);
     expect(await rollback('stopped', '--to', 'join-servers')).toEqual([
       'fetch-kubeconfig',
@@ -139,9 +138,9 @@ describe.skipIf(!isRoot)('taking back RKE2, 3 + 2 (skipped without root: hosts n
     expect(await etcd().members()).toHaveLength(3);
   });
 
-  test('to an earlier phase: the servers that joined leave, and one member stays', async () => {
+  test('with --to an earlier phase removes the joined servers and keeps one member', async () => {
     // The newest run is the one that was taken back in part.
-    const id = keptRuns(cli.home).at(-1)?.run.id ?? '';
+    const id = readSavedRuns(cli.home).at(-1)?.run.id ?? '';
     const stopped = await cli.run([
       '--json',
       'rollback',
@@ -155,22 +154,22 @@ describe.skipIf(!isRoot)('taking back RKE2, 3 + 2 (skipped without root: hosts n
     expect((await etcd().members()).map(({ name: member }) => member.slice(0, -9))).toEqual(['server-1']);
   });
 
-  test('and all of it grows again from there', async () => {
+  test('installs everything again on resume', async () => {
     await goOn(['resume', 'edge']);
     await expectSound();
   });
 
-  test('killed at every place of the way back, it ends with bare hosts and never loses its quorum', async () => {
+  test('ends with bare hosts and never loses quorum when killed at every crash point', async () => {
     const rounds = killRounds({ cli, budgetMs, afterEach: expectQuorum });
-    const run = keptRuns(cli.home).at(-1)?.run.id ?? '';
+    const run = readSavedRuns(cli.home).at(-1)?.run.id ?? '';
     for (const place of undoPlaces) await rounds.at(place, ['rollback', run, '--yes', 'edge']);
     expect(rounds.kills()).toBe(undoPlaces.length);
-    expect(keptRuns(cli.home).at(-1)?.run.status).toBe('rolled-back');
+    expect(readSavedRuns(cli.home).at(-1)?.run.status).toBe('rolled-back');
     await expectBare();
     await expectSound();
   });
 
-  /** As long as the first server is there, etcd answers, and each of its members is on a host that still has it. */
+  /** While the initial server exists, etcd must answer, and each member's host must still have its data. */
   async function expectQuorum(where: string): Promise<void> {
     if ((await lab.sh('server-1', 'test -e /usr/local/bin/rke2-killall.sh && echo there || true')) === '')
       return;
@@ -181,12 +180,12 @@ describe.skipIf(!isRoot)('taking back RKE2, 3 + 2 (skipped without root: hosts n
     }
   }
 
-  test(`killed at random moments of the way back (seed ${seed}), it ends with bare hosts`, async () => {
+  test(`ends with bare hosts when killed at random moments (seed ${seed})`, async () => {
     await goOn(['up', site]);
     const rounds = killRounds({ cli, budgetMs, afterEach: () => Promise.resolve() });
-    const takenBack = () => keptRuns(cli.home).filter(({ run }) => run.status === 'rolled-back').length;
+    const takenBack = () => readSavedRuns(cli.home).filter(({ run }) => run.status === 'rolled-back').length;
     const before = takenBack();
-    // A kill may come after the end was written, while the process clears up: then there is nothing more to take back.
+    // A kill can come after the end was saved. Then there is nothing left to roll back.
     const isOver = () => takenBack() > before;
     while (!isOver() && rounds.kills() < 8) if (!(await rounds.atMoment(anyMoment(random), back))) break;
     expect(rounds.kills()).toBeGreaterThanOrEqual(3);
@@ -196,7 +195,7 @@ describe.skipIf(!isRoot)('taking back RKE2, 3 + 2 (skipped without root: hosts n
   });
 });
 
-/** Every other one falls into the work of Ansible. */
+/** Every second kill hits a playbook. */
 function anyMoment(random: () => number): Moment {
   const after = random() < 0.6 ? 'first-task' : 'start';
   return { after, ms: Math.round(random() * (after === 'start' ? 8000 : 4000)) };

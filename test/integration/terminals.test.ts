@@ -13,7 +13,7 @@ import { openRemoteLab, type RemoteLab, until } from './remote-lab.ts';
 const size = { columns: 100, rows: 30 };
 const onJump = nodeIdSchema.parse('node-jump');
 const onServer = nodeIdSchema.parse('node-server-1');
-/** The shell as all of them; what it says before each line is its own. */
+/** A plain shell with its own prompt. */
 const plain = Buffer.from("PS1='$ '; stty -echo; printf 'rea%s\\n' dy\r");
 
 let at: RemoteLab;
@@ -29,7 +29,7 @@ beforeEach(() => {
     hosts: at.world().hosts,
     clock: systemClock,
     log: silentLogger,
-    redactPieces: () => createRedactor().pieces(),
+    createRedactor: () => createRedactor().pieces(),
     targetOf: (nodeId) => (nodeId === onJump ? at.jump() : at.server()),
     recordingDirectory: () => directory,
   });
@@ -43,7 +43,7 @@ afterAll(async () => {
   await at.release();
 });
 
-/** A window on a terminal. */
+/** A viewer of a terminal. */
 function window(id: TerminalId) {
   const stop = new AbortController();
   let text = '';
@@ -75,7 +75,7 @@ async function open(nodeId = onJump) {
 }
 
 describe('terminals on hosts', () => {
-  it('are shells of the one who logs in, of the size that was asked for, behind a jump host too', async () => {
+  it('open a shell of the login user with the requested size, also behind a jump host', async () => {
     const { id, shown, type } = await open(onServer);
     await type('echo "$(id -un) on $(hostname), $(stty size), $TERM, $(tty | cut -c1-9)"');
     await shown.shows('keyed on server-1, 30 100, xterm-256color, /dev/pts/');
@@ -84,13 +84,13 @@ describe('terminals on hosts', () => {
     await shown.shows('now 20 70');
   });
 
-  it('carry every byte as it is', async () => {
+  it('pass every byte unchanged', async () => {
     const { shown, type } = await open();
     await type("stty raw; printf '\\000\\377\\303\\050\\033[1m<all>'; stty sane -echo");
     await shown.shows('\u0000\u00ff\u00c3(\u001b[1m<all>');
   });
 
-  it('stay usable beside one that prints without end, which is held back by its window', async () => {
+  it('stay usable while another one prints endlessly and is throttled', async () => {
     const loud = await open();
     const quiet = await open();
     await loud.type('yes');
@@ -99,14 +99,14 @@ describe('terminals on hosts', () => {
       await quiet.type(`echo turn-$((${n} + 100))`);
       await quiet.shown.shows(`turn-${n + 100}`);
     }
-    // None has waited for the loud one to end, which goes on.
+    // None waited for the noisy terminal, which is still printing.
     const printed = loud.shown.bytes();
     await until(() => loud.shown.bytes() > printed);
     loud.shown.close();
     await terminals.write([loud.id], Buffer.from('\u0003'));
   });
 
-  it('go on while nobody watches, and show a window that comes back what they printed', async () => {
+  it('keep running without a viewer, and replay their output when it returns', async () => {
     const { id, shown, type } = await open();
     await type('echo first; until [ -e /tmp/unseen ]; do sleep 0.1; done; echo sec""ond; touch /tmp/printed');
     await shown.shows('first');
@@ -149,7 +149,7 @@ describe('files sent to a host', () => {
     const { sendingId, path } = await terminals.send(ctx, id, { ...request, ...more });
     const step = 100_000;
     for (let place = 0; place < data.length; place += step)
-      await terminals.sendPiece(sendingId, place, data.subarray(place, place + step));
+      await terminals.sendChunk(sendingId, place, data.subarray(place, place + step));
     return { sendingId, path };
   }
 
@@ -163,7 +163,7 @@ describe('files sent to a host', () => {
       .split('\n')
       .filter((line) => /quoted|muster/.test(line));
 
-  it('have no name until they are whole, and belong to the one who logs in', async () => {
+  it('get their name only when complete, and belong to the login user', async () => {
     const { id } = await open();
     const { sendingId, path } = await send(id, content);
     expect(path).toBe("/home/keyed/a 'quoted' name");
@@ -174,7 +174,7 @@ describe('files sent to a host', () => {
     expect(Buffer.from(sum, 'base64').equals(content)).toBe(true);
   });
 
-  it('do not take the place of another unless they are to, and leave nothing when called off', async () => {
+  it('replace a file only on request, and leave nothing when cancelled', async () => {
     const { id } = await open();
     await expect(send(id, content)).rejects.toMatchObject({ code: 'bad-input' });
     await at.lab.sh('jump', `chmod 640 "/home/keyed/a 'quoted' name"`);
@@ -184,7 +184,7 @@ describe('files sent to a host', () => {
     await terminals.sendCancel(off.sendingId);
     expect(await listing()).toEqual([expect.stringMatching(/^a 'quoted' name 5 640 /)]);
     await expect(send(id, content, { directory: '/etc' })).rejects.toMatchObject({ code: 'remote-command' });
-    await expect(send(id, content, { directory: '/nowhere' })).rejects.toThrow(/no such place/);
+    await expect(send(id, content, { directory: '/nowhere' })).rejects.toThrow(/no such file or directory/);
     await expect(send(id, content, { name: '../up' })).rejects.toMatchObject({ code: 'bad-input' });
   });
 });

@@ -11,7 +11,7 @@ let silent: Server;
 let sockets: Set<Socket>;
 let site: string;
 
-/** A site of one host that takes a connection and never says a word: a run stands still in its first phase. */
+/** A site whose host accepts connections and never answers, so a run hangs in its first phase. */
 beforeEach(async () => {
   cli = await MusterCli.create({ PW: 'not asked for in this test' });
   sockets = new Set();
@@ -51,7 +51,7 @@ const stepBegins = ({ body }: { body: { type: string } }) => body.type === 'step
 
 describe('two processes that want the same run', () => {
   it(
-    'at the same moment: one gets it, the other says who has it',
+    'lets one win if both start at once, and tells the other who has it',
     async () => {
       const both = [cli.start(['--json', 'up', site]), cli.start(['--json', 'up', site])];
       const loser = await Promise.race(both.map(async (one) => ({ one, result: await one.ended })));
@@ -61,7 +61,7 @@ describe('two processes that want the same run', () => {
       const [error] = linesOf(loser.result.stdout);
       expect(error).toMatchObject({ type: 'error', error: { code: 'database-busy' } });
       await winner.event(stepBegins);
-      // Now that it has named itself, whoever comes is told its number.
+      // The owner has saved its process id by now.
       const third = await cli.run(['up', site]);
       expect(third).toMatchObject({ code: 6, stderr: expect.stringContaining(`process ${winner.pid} on `) });
       const runs = await musterHere(cli.home, ['runs']);
@@ -72,7 +72,7 @@ describe('two processes that want the same run', () => {
   );
 
   it(
-    'one after the other was killed: readers say so at once, the next one takes over, and no event is lost',
+    'lets the next take over after a kill, without losing events',
     async () => {
       const first = cli.start(['--json', 'up', site]);
       await first.event(stepBegins);
@@ -82,9 +82,9 @@ describe('two processes that want the same run', () => {
       for (const words of [['status'], ['runs'], ['show']]) {
         const { out, code } = await musterHere(cli.home, words);
         expect(code).toBe(0);
-        expect(out).toContain('interrupted, its process is gone');
+        expect(out).toContain('interrupted, its process has exited');
       }
-      expect((await following).out).toContain('The process of this run is gone');
+      expect((await following).out).toContain('The process for this run has exited');
       const second = cli.start(['--json', 'up', site]);
       await second.event(stepBegins);
       const list = await musterHere(cli.home, ['--json', 'runs']);

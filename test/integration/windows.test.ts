@@ -57,7 +57,7 @@ describe.skipIf(process.getuid?.() !== 0 || process.arch !== 'x64')(
 
     test('installs, resumes after a kill in a playbook, and rolls back', async () => {
       const up = windows.run(['--json', 'up', site, ...accept], labSecrets(lab));
-      const inPlaybook = expect.poll(() => windows.output()).toContain('Place the image archives');
+      const inPlaybook = expect.poll(() => windows.output()).toContain('Copy the image archives');
       expect(
         await Promise.race([
           up.then(({ output }) => output.slice(-2000)),

@@ -16,7 +16,7 @@ def read(terminal):
     global seen
     data = os.read(terminal, 4096)
     seen += data
-    if b'Press Enter to stop: ' in seen:
+    if b'Press Enter to cancel: ' in seen:
         seen = b''
         os.write(terminal, b'edge\\r')
     return data
@@ -52,24 +52,24 @@ describe.skipIf(!isRoot)('a cluster with dead hosts (skipped without root: hosts
     const stopped = await cli.run(['up', site]);
     expect(stopped.code).not.toBe(0);
     expect(stopped.stdout).toContain(
-      'To continue without agent-1, run: muster resume edge --without agent-1',
+      'To continue without agent-1, run `muster resume edge --without agent-1`.',
     );
 
     const refused = await cli.run(['resume', 'edge', '--without', 'server-2']);
     expect(refused.code).toBe(2);
-    expect(refused.stderr).toContain('server-2 answers, so it cannot be skipped.');
+    expect(refused.stderr).toContain('server-2 is reachable, so it cannot be skipped.');
 
     const unasked = await cli.run(['resume', 'edge', '--without', 'agent-1']);
     expect(unasked.code).not.toBe(0);
     expect(unasked.stdout).toContain('Without agent-1: all steps on this host are skipped.');
     expect(unasked.stdout).toContain(
-      'edge would be created, but agent-1 cannot be asked and may run it already',
+      'edge would be created, but agent-1 cannot be checked and may already run it',
     );
     expect((await cli.run(['resume', 'edge', '--new-cluster', 'Edge'])).code).toBe(2);
     // On a terminal the name is asked for.
     const resumed = await cli.run(['resume', 'edge'], { through: ['python3', '-c', typesName] });
     expect(resumed.code, resumed.stdout + resumed.stderr).toBe(0);
-    expect(resumed.stdout).toContain('Skipped because they do not answer: agent-1.');
+    expect(resumed.stdout).toContain('Skipped unreachable hosts: agent-1.');
     expect(await nodesOn('server-1')).toEqual(['server-1 Ready', 'server-2 Ready', 'server-3 Ready']);
   });
 
@@ -84,7 +84,7 @@ describe.skipIf(!isRoot)('a cluster with dead hosts (skipped without root: hosts
     await lab.kill('agent-1');
     await expect.poll(() => nodesOn('server-1')).toContain('agent-1 NotReady');
     const partial = await cli.run(['rollback', 'edge', '--yes', 'edge', '--to', 'prepare-hosts']);
-    expect(partial.stdout).toMatch(/run: muster rollback \S+ --to prepare-hosts --without agent-1/);
+    expect(partial.stdout).toMatch(/run `muster rollback \S+ --to prepare-hosts --without agent-1/);
     const back = await cli.run(['rollback', 'edge', '--yes', 'edge', '--without', 'agent-1']);
     expect(back.code, back.stdout + back.stderr).toBe(0);
     const left = /agent-1 still has the changes of run \S+ of cluster edge\./;
@@ -102,7 +102,7 @@ describe.skipIf(!isRoot)('a cluster with dead hosts (skipped without root: hosts
     expect((await cli.run(['status'])).stdout).not.toContain('still has');
   });
 
-  test('is still looked after when its initial server is dead, and never without a majority', async () => {
+  test('can be managed with a dead initial server, but never without a majority', async () => {
     await lab.kill('server-1');
     await expect.poll(() => nodesOn('server-2')).toContain('server-1 NotReady');
     const up = await cli.run(['up', site, '--without', 'server-1']);
@@ -111,11 +111,11 @@ describe.skipIf(!isRoot)('a cluster with dead hosts (skipped without root: hosts
     await lab.kill('server-2');
     const refused = await cli.run(['up', site, '--without', 'server-1', '--without', 'server-2']);
     expect(refused.code).toBe(2);
-    expect(refused.stderr).toContain('2 of its 3 servers are needed to change anything.');
+    expect(refused.stderr).toContain('needs 2 of its 3 servers for any change.');
     await lab.boot('server-2');
   });
 
-  test('is removed without it, and what is left there is remembered until it is cleaned', async () => {
+  test('is uninstalled without it, and remembers the cleanup until it is done', async () => {
     const down = await cli.run(['down', 'edge', '--yes', 'edge', '--without', 'server-1']);
     expect(down.code, down.stdout + down.stderr).toBe(0);
     const left =
@@ -128,7 +128,7 @@ describe.skipIf(!isRoot)('a cluster with dead hosts (skipped without root: hosts
     expect(await signsOf(lab, 'server-1')).toContain('/var/lib/rancher');
     const unclean = await cli.run(['up', site]);
     expect(unclean.code).not.toBe(0);
-    expect(unclean.stdout).toMatch(/BLOCKS F143 server-1: K3s/);
+    expect(unclean.stdout).toMatch(/BLOCKER F143 server-1: an earlier installation exists: K3s/);
     expect(unclean.stdout).toMatch(left);
     const again = await cli.run(['down', 'edge', '--yes', 'edge']);
     expect(again.code, again.stdout + again.stderr).toBe(0);

@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { mkdir, readdir, rm, rmdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type CallContext, rootContext } from '../../src/main/platform/call-context.ts';
-import { mapLimited } from '../../src/main/platform/limited.ts';
+import { mapLimited } from '../../src/main/platform/concurrency.ts';
 import { ensureBaseTree } from './base-tree.ts';
 import { killCgroup, removeCgroup } from './cgroups.ts';
 import { createKeys, createTree, unmountBelow } from './host-tree.ts';
@@ -48,7 +48,7 @@ export function hostsOf(shape: LabShape, subnet: number): HostState[] {
   ];
 }
 
-/** Builds everything of a lab up to the moment its hosts can be switched on, and writes its state down last. */
+/** Creates everything up to booting the hosts. The state file is written last. */
 export async function assemble(ctx: CallContext, places: LabPlaces, shape: LabShape): Promise<LabState> {
   await prepareMachine(ctx);
   const base = await ensureBaseTree(ctx);
@@ -76,7 +76,7 @@ export async function assemble(ctx: CallContext, places: LabPlaces, shape: LabSh
   return lab;
 }
 
-/** Takes away every process, mount, network and file of a lab, going by names alone, so it needs no state file. */
+/** Removes every process, mount, network and file of a lab. It finds them by name, so it needs no state file. */
 export async function dismantle(ctx: CallContext, places: LabPlaces): Promise<void> {
   const { name } = places;
   await killCgroup(labCgroup(name));
@@ -86,11 +86,11 @@ export async function dismantle(ctx: CallContext, places: LabPlaces): Promise<vo
   await rm(places.data, { recursive: true, force: true });
   await rm(places.state, { recursive: true, force: true });
   await forgetMachines(name);
-  // Clean-up goes on after Ctrl-C, so it waits for the lock under a context of its own.
+  // Cleanup continues after Ctrl-C, so it waits for the lock with its own context.
   await withLock(rootContext({ progress: ctx.progress }), sharedLock(), removeSharedFolders);
 }
 
-/** The last lab switches the light off. */
+/** The last lab removes what all labs share. */
 async function removeSharedFolders(): Promise<void> {
   for (const folder of [join(stateRoot(), 'subnets'), dataRoot()]) await removeEmpty(folder);
   if (!(await removeEmpty(join(stateRoot(), 'labs')))) return;

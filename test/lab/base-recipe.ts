@@ -1,4 +1,4 @@
-/** Raise when the way of building changes without any of the lists below changing. */
+/** Increase this when the build changes but none of the lists below does. */
 export const recipeVersion = 1;
 
 /** Debian 12: its systemd still runs on machines with cgroup v1. */
@@ -17,7 +17,7 @@ export const basePackages = [
   ...['tar', 'gzip', 'zstd', 'less', 'e2fsprogs', 'bash'],
 ] as const;
 
-/** The people of a host; passwords and keys are the lab's own and come when a host is made. */
+/** The users of a host. Their passwords and keys are added when a host is created. */
 export const people = [
   { name: 'keyed', uid: 1001, key: true, password: false, sudo: 'NOPASSWD:' },
   { name: 'worded', uid: 1002, key: false, password: true, sudo: 'NOPASSWD:' },
@@ -55,7 +55,7 @@ const machineWide = [
   ...['fs/protected_fifos', 'fs/protected_hardlinks', 'fs/protected_regular', 'fs/protected_symlinks'],
 ];
 
-/** Lays a copy over each of them, so that a host has its own until it reboots and the machine keeps its values. */
+/** Mounts a copy over each, so that a host has its own values until it reboots. */
 const kernelSettings = `#!/bin/sh
 set -eu
 mkdir -p /run/lab-kernel
@@ -105,7 +105,7 @@ export const baseSetup: readonly string[] = [
   'systemctl mask getty@tty1.service console-getty.service systemd-resolved.service',
 ];
 
-/** What must differ from host to host, or only takes room. */
+/** Files that must differ between hosts, or only take space. */
 export const baseRemovals = [
   ...['ssh_host_rsa_key', 'ssh_host_ecdsa_key', 'ssh_host_ed25519_key'].flatMap((key) => [
     `etc/ssh/${key}`,

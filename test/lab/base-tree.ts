@@ -16,7 +16,7 @@ import { withLock } from './lock.ts';
 import { cacheRoot } from './paths.ts';
 import { run } from './run-command.ts';
 
-/** What mmdebstrap says when it begins a stage, and how much of the whole is then done. */
+/** The messages that start a stage of mmdebstrap, and the progress at each. */
 const stages: readonly (readonly [RegExp, string, number])[] = [
   [/running apt-get update/, 'reading the package lists', 0.01],
   [/downloading packages/, 'downloading packages', 0.05],

@@ -87,7 +87,7 @@ export async function processesIn(group: string): Promise<number[]> {
   return [...found];
 }
 
-/** Ends every process in the group at once, as a power loss does, and waits until they are gone. */
+/** Kills every process in the group, like a power failure, and waits until they are gone. */
 export async function killCgroup(group: string): Promise<void> {
   for (let round = 0; ; round++) {
     const processes = await processesIn(group);
@@ -111,7 +111,7 @@ export async function removeCgroup(group: string): Promise<void> {
   }
 }
 
-/** Removes a folder and all folders in it; some may go by themselves meanwhile. */
+/** Removes a folder and its subfolders. Some may vanish meanwhile. */
 export async function removeFolders(dir: string): Promise<void> {
   for (const folder of (await foldersBelow(dir)).toReversed()) await rmdir(folder).catch(ignoreGone);
 }

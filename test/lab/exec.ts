@@ -17,7 +17,7 @@ async function enter(host: string, own: HostPlaces, command: readonly string[]):
   return ['--all', '--root', '--wd', `--target=${leader}`, '--', ...command];
 }
 
-/** Runs a command as root inside a running host, past sshd: for tests to look and to break things. */
+/** Runs a command as root inside a host, without SSH. */
 export async function execInside(
   host: string,
   own: HostPlaces,

@@ -31,7 +31,7 @@ export async function bootHost(ctx: CallContext, at: HostInLab): Promise<void> {
   await waitForSshd({ ...ctx, signal: AbortSignal.any([ctx.signal, dead.signal]) }, host.name, own);
 }
 
-/** Waits until a host's sshd listens; with `not`, in another boot than the one whose first process that was. */
+/** Waits until a host's sshd listens. With `not`, it waits for a boot other than the one with that first process. */
 export async function waitForSshd(
   ctx: CallContext,
   name: string,
@@ -58,12 +58,12 @@ export async function leaderOf(own: HostPlaces): Promise<number | undefined> {
   return undefined;
 }
 
-/** Ends a host as a power loss does: nothing is flushed, nobody is told. */
+/** Kills a host like a power failure: nothing is flushed. */
 export async function powerOff(own: HostPlaces): Promise<void> {
   await killCgroup(own.cgroup);
 }
 
-/** Whether somebody listens on a TCP port in the network of a process, asked without touching that network. */
+/** Whether a TCP port is listening in a process's network namespace. It sends no packet. */
 async function listens(pid: number, port: number): Promise<boolean> {
   const suffix = `:${port.toString(16).toUpperCase().padStart(4, '0')}`;
   const table = await readFile(`/proc/${pid}/net/tcp`, 'utf8').catch(() => '');

@@ -7,7 +7,7 @@ import type { HostPlaces, LabPlaces } from './paths.ts';
 import { run, tryRun } from './run-command.ts';
 import type { HostInLab, HostState, LabState } from './state.ts';
 
-/** Makes a host's file tree: the base tree below, what the host writes above it, then what makes it itself. */
+/** Creates a host's file tree as an overlay of the base tree, and adds its identity. */
 export async function createTree(at: HostInLab): Promise<void> {
   const { lab, host, own } = at;
   for (const dir of [own.root, own.upper, own.work]) await mkdir(dir, { recursive: true });
@@ -18,7 +18,7 @@ export async function createTree(at: HostInLab): Promise<void> {
   if (host.diskMib !== undefined) await limitDisk(own, host.diskMib);
 }
 
-/** Takes the tree away with everything the host wrote. The host must not run. */
+/** Removes the tree with everything the host wrote. The host must be off. */
 export async function removeTree(own: HostPlaces): Promise<void> {
   await unmountBelow(own.dir);
   await rm(join(own.upper, '..'), { recursive: true, force: true });
@@ -81,7 +81,7 @@ async function limitDisk(own: HostPlaces, mib: number): Promise<void> {
   await run('mount', ['--bind', own.disk, target]);
 }
 
-/** Makes the ssh host keys of every host and the lab's own key pair, plain and sealed with a passphrase. */
+/** Creates the SSH host keys, and the lab's own key pair with and without a passphrase. */
 export async function createKeys(places: LabPlaces, lab: LabState): Promise<void> {
   const dir = join(places.state, 'keys');
   await mkdir(dir, { recursive: true, mode: 0o700 });

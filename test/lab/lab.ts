@@ -1,7 +1,7 @@
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type CallContext, rootContext } from '../../src/main/platform/call-context.ts';
-import { mapLimited } from '../../src/main/platform/limited.ts';
+import { mapLimited } from '../../src/main/platform/concurrency.ts';
 import { assemble, dismantle, hostsOf, type LabShape } from './assemble.ts';
 import { removeCgroup } from './cgroups.ts';
 import { execAttached, execInside } from './exec.ts';
@@ -23,13 +23,13 @@ import {
 export type { LabShape } from './assemble.ts';
 export type { HostState as LabHost } from './state.ts';
 
-/** A lab by name and shape; `context` may stop the work and hears of its progress. */
+/** `context` can cancel the work and receives its progress. */
 export interface LabOptions extends LabShape {
   readonly name?: string;
   readonly context?: CallContext;
 }
 
-/** How many hosts boot at the same time: more only queue for the processors. */
+/** More parallel boots would only compete for the cores. */
 const bootsAtOnce = 8;
 
 /** A running lab. Its methods may be used from several processes at once. */
@@ -56,7 +56,7 @@ export class Lab {
     return this.#state.keyPath;
   }
 
-  /** The same key, sealed with `passwords.key`. */
+  /** The same key, encrypted with `passwords.key`. */
   get sealedKeyPath(): string {
     return this.#state.sealedKeyPath;
   }
@@ -66,7 +66,6 @@ export class Lab {
     return this.#state.passwords;
   }
 
-  /** The host called `name`. */
   host(name: string): HostState {
     return this.#find(name).host;
   }
@@ -89,17 +88,16 @@ export class Lab {
     return execAttached(host, this.#find(host).own, command);
   }
 
-  /** Whether a host is switched on. */
   async isOn(host: string): Promise<boolean> {
     return (await leaderOf(this.#find(host).own)) !== undefined;
   }
 
-  /** Pulls a host's cable; it stays pulled over reboots. */
+  /** Disconnects a host's network, also across reboots. */
   cut(host: string): Promise<void> {
     return this.#reshape(host, (state) => ({ ...state, cut: true }));
   }
 
-  /** Plugs the cable back in and takes a speed limit off. */
+  /** Reconnects the network and removes a speed limit. */
   heal(host: string): Promise<void> {
     return this.#reshape(host, ({ mbit: _mbit, ...state }) => ({ ...state, cut: false }));
   }
@@ -109,7 +107,7 @@ export class Lab {
     return this.#reshape(host, (state) => ({ ...state, mbit }));
   }
 
-  /** Takes a host's power away. */
+  /** Cuts a host's power. */
   kill(host: string): Promise<void> {
     return this.#locked(() => powerOff(this.#find(host).own));
   }
@@ -130,7 +128,7 @@ export class Lab {
     await waitForSshd(this.#ctx, host, own, before);
   }
 
-  /** Brings a host back to the state it was made in: fresh disk, same ssh host keys, cable plugged in. */
+  /** Resets a host to a fresh disk and a connected network. It keeps its SSH host keys. */
   reset(host: string): Promise<void> {
     return this.#locked(async () => {
       await powerOff(this.#find(host).own);
@@ -142,7 +140,7 @@ export class Lab {
     });
   }
 
-  /** Takes the lab away without a trace. */
+  /** Removes the lab completely. */
   down(): Promise<void> {
     return removeLab(this.name, this.#ctx);
   }
@@ -193,9 +191,8 @@ export class Lab {
 }
 
 /**
- * Builds a lab and boots its hosts; an existing lab of the same shape is used again, hosts that are off are booted.
- * What it began is taken away again when it fails.
- * @throws Error when the name is taken by a lab of another shape.
+ * Creates a lab and boots its hosts, or reuses one of the same shape. It cleans up if it fails.
+ * @throws Error if a lab of another shape has the name.
  */
 export async function createLab(options: LabOptions): Promise<Lab> {
   const ctx = options.context ?? rootContext();
@@ -230,7 +227,7 @@ export async function openLab(name = 'lab', ctx: CallContext = rootContext()): P
   return new Lab(places, state, ctx);
 }
 
-/** Takes a lab away without a trace; also what a crashed process left of one. */
+/** Removes a lab completely, including what a crashed process left. */
 export async function removeLab(name = 'lab', ctx: CallContext = rootContext()): Promise<void> {
   const places = labPlaces(name);
   await withLock(ctx, lockOf(places), () => dismantle(ctx, places));
@@ -239,13 +236,13 @@ export async function removeLab(name = 'lab', ctx: CallContext = rootContext()):
 /** A lab held by one test run. */
 export interface HeldLab {
   readonly lab: Lab;
-  /** Takes the lab down (not when `MUSTER_LAB_KEEP` is set) and lets others have its name. */
+  /** Removes the lab, unless `MUSTER_LAB_KEEP` is set, and releases its name. */
   readonly release: () => Promise<void>;
 }
 
 /**
- * A lab for a whole test run: nobody else acquires the same name meanwhile. Meant for a global setup; test files
- * reach it with {@link openLab} and leave hosts clean with `reset`. A lab of another shape gives way.
+ * Reserves a lab for a whole test run, replacing one of another shape. Test files use {@link openLab}, and `reset` the hosts they
+ * change.
  */
 export async function acquireLab(options: LabOptions): Promise<HeldLab> {
   const ctx = options.context ?? rootContext();

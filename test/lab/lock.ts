@@ -4,8 +4,8 @@ import { dirname } from 'node:path';
 import type { CallContext } from '../../src/main/platform/call-context.ts';
 
 /**
- * Takes the lock on `file`, waiting as long as somebody else has it; returns the function that gives it back.
- * The lock lives in a child that reads our pipe: it ends with us, however we end, so no stale lock remains.
+ * Waits for the lock on `file` and returns a function that releases it. A child process holds the lock and ends with this one, so
+ * it cannot go stale.
  */
 export async function takeLock(ctx: CallContext, file: string, what: string): Promise<() => Promise<void>> {
   await mkdir(dirname(file), { recursive: true });

@@ -10,7 +10,7 @@ interface Need {
   readonly why: string;
 }
 
-/** Debian packages the laptop's side needs, known by a command of each. */
+/** The Debian packages that the machine needs, each detected by one command. */
 const needs: readonly Need[] = [
   { package: 'mmdebstrap', command: 'mmdebstrap', why: "builds the hosts' base tree" },
   { package: 'debian-archive-keyring', command: '', why: "checks the packages' signatures" },
@@ -27,10 +27,7 @@ export function missingPackages(): readonly Need[] {
   return needs.filter((need) => (need.command === '' ? !existsSync(keyring) : !onPath(need.command)));
 }
 
-/**
- * Makes sure that this machine can carry a lab; says what it installs, and why, before it does.
- * @throws Error naming the obstacle: not Linux, not root, not Debian or Ubuntu.
- */
+/** Installs what a lab needs on this machine, and says so first. @throws Error if this is not Debian or Ubuntu, or not root. */
 export async function prepareMachine(ctx: CallContext): Promise<void> {
   if (process.platform !== 'linux') throw new Error('The lab needs Linux: its hosts are Linux containers.');
   if (process.getuid?.() !== 0) throw new Error('The lab needs root to run hosts: start it again with sudo.');

@@ -7,7 +7,7 @@ import type { HostInLab, HostState } from './state.ts';
 
 const subnetFolder = () => join(stateRoot(), 'subnets');
 
-/** Takes a free X of 10.77.X.0/24 for the lab, or the one it has already. A file per subnet settles races. */
+/** Reserves a free X of 10.77.X.0/24, or returns the lab's existing one. A file per subnet prevents races. */
 export async function takeSubnet(labName: string): Promise<number> {
   const folder = subnetFolder();
   await mkdir(folder, { recursive: true });
@@ -37,8 +37,8 @@ async function subnetsOf(labName: string): Promise<number[]> {
 }
 
 /**
- * Makes the lab's switch: a network namespace of its own with a bridge, and one cable from there to the laptop.
- * In its own namespace no firewall rule and no forwarding of the machine touches what hosts say to one another.
+ * Creates the lab's switch: a bridge in its own network namespace, connected to the laptop. The machine's firewall does not affect
+ * traffic between hosts there.
  */
 export async function createSwitch(places: LabPlaces, subnet: number, inner: boolean): Promise<void> {
   const ns = places.switchNetns;
@@ -65,7 +65,7 @@ export async function createSwitch(places: LabPlaces, subnet: number, inner: boo
   await run('sh', ['-euc', script.join('\n')]);
 }
 
-/** Takes away all links, routes and namespaces a lab has or had, and gives its subnet back. */
+/** Removes a lab's links, routes and namespaces, and releases its subnet. */
 export async function removeNetwork(labName: string): Promise<void> {
   for (const subnet of await subnetsOf(labName)) {
     await tryRun('ip', ['link', 'del', laptopLink(subnet)]);

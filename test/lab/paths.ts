@@ -5,7 +5,7 @@ export function cacheRoot(): string {
   return process.env.MUSTER_LAB_CACHE ?? '/var/cache/muster-lab';
 }
 
-/** Where running labs keep their state: gone after a restart of the machine, like the hosts themselves. */
+/** The state of running labs. Like the hosts, it is gone after a reboot. */
 export function stateRoot(): string {
   return process.env.MUSTER_LAB_STATE ?? '/run/muster-lab';
 }
@@ -82,7 +82,7 @@ export function hostPlaces(places: LabPlaces, host: string): HostPlaces {
   };
 }
 
-/** Guards the folders that labs share. Locks lie in the cache: a lock file must not vanish while somebody waits. */
+/** Guards the folders that labs share. The lock file is in the cache, so that it cannot vanish while a process waits for it. */
 export function sharedLock(): { readonly file: string; readonly what: string } {
   return { file: join(cacheRoot(), 'locks', 'shared.lock'), what: 'the folder of all labs' };
 }

@@ -16,13 +16,13 @@ export interface Login {
   readonly key?: string;
   /** Name of the host to jump over. */
   readonly jump?: string;
-  /** How long the host may take to answer; for one that will not, less than the half minute that a busy machine is given. */
+  /** How long the host may take to answer; half a minute by default. */
   readonly patienceSeconds?: number;
 }
 
 /**
- * Logs in with the machine's own `ssh` client, strict about the lab's host keys and blind to the developer's own
- * configuration: a second opinion beside the product's client.
+ * Logs in with the machine's `ssh` client, to cross-check Muster's own. It checks the lab's host keys and ignores the developer's
+ * configuration.
  */
 export async function realSsh(lab: Lab, login: Login): Promise<RunResult> {
   const dir = await mkdtemp(join(tmpdir(), 'muster-lab-ssh-'));

@@ -9,7 +9,7 @@ export interface RunOptions {
   readonly onLine?: (line: string) => void;
 }
 
-/** What a command left behind. `code` is 128 + signal number when a signal ended it. */
+/** `code` is 128 + the signal's number if a signal ended the command. */
 export interface RunResult {
   readonly code: number;
   readonly stdout: string;
@@ -40,7 +40,7 @@ export function tryRun(
     child.on('close', (code, signal) =>
       resolve({ code: code ?? (signal === 'SIGKILL' ? 137 : 143), ...output }),
     );
-    // A child that ends before it has read its input is no error of ours: its exit code speaks.
+    // A child may exit before it reads its input. Its exit code is the result.
     child.stdin.on('error', () => undefined);
     child.stdin.end(options.input ?? '');
   });

@@ -5,7 +5,7 @@ import { type HostPlaces, hostPlaces, type LabPlaces } from './paths.ts';
 const hostSchema = z.object({
   name: z.string(),
   role: z.enum(['server', 'agent', 'bare', 'jump']),
-  /** The address its neighbours know it by; behind a jump host the laptop has no way to it. */
+  /** The address that other hosts use. Behind a jump host, the laptop cannot reach it. */
   address: z.string(),
   /** Only a jump host stands in both networks. */
   innerAddress: z.string().optional(),
@@ -24,18 +24,14 @@ const labSchema = z.object({
   /** The X of 10.77.X.0/24 and, behind a jump host, 10.78.X.0/24. */
   subnet: z.number(),
   keyPath: z.string(),
-  /** The same key, sealed with `passwords.key`. */
+  /** The same key, encrypted with `passwords.key`. */
   sealedKeyPath: z.string(),
   passwords: z.object({ worded: z.string(), asking: z.string(), key: z.string() }),
   hosts: z.array(hostSchema),
 });
-/** All that is written down about a lab. */
 export type LabState = z.infer<typeof labSchema>;
 
-/**
- * Reads what is written down about a lab; undefined when there is no such lab.
- * @throws Error when the file is there but does not parse.
- */
+/** Reads a lab's state; undefined if there is no such lab. @throws Error if the file does not parse. */
 export async function readLabState(places: LabPlaces): Promise<LabState | undefined> {
   let text: string;
   try {
@@ -47,14 +43,14 @@ export async function readLabState(places: LabPlaces): Promise<LabState | undefi
   return labSchema.parse(JSON.parse(text));
 }
 
-/** Writes a lab's state in one go: a reader sees the old file or the new one. */
+/** Writes a lab's state atomically. */
 export async function writeLabState(places: LabPlaces, state: LabState): Promise<void> {
   const next = `${places.stateFile}.next`;
   await writeFile(next, `${JSON.stringify(state, undefined, 2)}\n`, { mode: 0o600 });
   await rename(next, places.stateFile);
 }
 
-/** A host together with the lab it stands in and the places of both. */
+/** A host with its lab and the paths of both. */
 export interface HostInLab {
   readonly places: LabPlaces;
   readonly lab: LabState;

@@ -1,17 +1,16 @@
 import { MusterError } from '../../src/shared/model/error.ts';
-import type { Chronicle } from './chronicle.ts';
 import type { Layout } from './layout.ts';
-import type { CallKind, Fault, FaultKind } from './story.ts';
+import type { CallKind, Fault, FaultKind } from './scenario.ts';
+import type { Trace } from './trace.ts';
 
-/** What goes wrong, and until when. */
 export interface Faults {
-  /** Counts the call. @returns what is wrong with it, or null. */
+  /** Counts the call. @returns its fault, or null. */
   meet(call: CallKind, stepId: string): FaultKind | null;
-  /** From now on nothing goes wrong. */
+  /** Clears all faults. */
   heal(): void;
 }
 
-export function createFaults(faults: readonly Fault[], layout: Layout, chronicle: Chronicle): Faults {
+export function createFaults(faults: readonly Fault[], layout: Layout, trace: Trace): Faults {
   const planned = new Map(
     faults.map((fault) => [`${fault.call} ${layout.stepAt(fault)} ${fault.nth}`, fault.kind]),
   );
@@ -23,7 +22,7 @@ export function createFaults(faults: readonly Fault[], layout: Layout, chronicle
       calls.set(`${call} ${stepId}`, nth);
       const kind = planned.get(`${call} ${stepId} ${nth}`);
       if (kind === undefined || healed) return null;
-      chronicle.say(`  ~~ ${call} ${nth} of ${stepId} ${kind}`);
+      trace.log(`  ~~ ${call} ${nth} of ${stepId} ${kind}`);
       return kind;
     },
     heal: () => {
@@ -32,9 +31,8 @@ export function createFaults(faults: readonly Fault[], layout: Layout, chronicle
   };
 }
 
-/** The error of a call that failed in this way. */
 export function errorOf(kind: FaultKind, stepId: string): Error {
-  const fix = 'Mend it.';
+  const fix = 'Fix it.';
   switch (kind) {
     case 'host-gone':
       return new MusterError('host-unreachable', `${stepId}: the host does not answer.`, {

@@ -2,12 +2,69 @@ import type { RunEvent } from '../../src/shared/model/event.ts';
 import type { RunId } from '../../src/shared/model/ids.ts';
 import type { NodeStatus } from '../../src/shared/model/node.ts';
 import type { PhaseStatus, RunStatus, StepStatus } from '../../src/shared/model/run.ts';
-import { nodeStatusMoves } from '../../src/shared/rules/node-status.ts';
+import { nodeStatusTransitions } from '../../src/shared/rules/cluster/lifecycle.ts';
 import type { Scene } from './checks.ts';
-import { phaseMoves, repeatedPhaseMoves, repeatedStepMoves, runMoves, stepMoves } from './graphs.ts';
 
-/** Where the events of a run have led so far. */
-interface Told {
+/** The allowed transitions. Only steps may repeat a status, for example to report a new wait reason. */
+type Graph<S extends string> = Readonly<Record<S, readonly S[]>>;
+
+/** How a forward run can end. */
+const forwardEndings = ['interrupted', 'paused', 'cancelled', 'stopped', 'done', 'unchanged'] as const;
+
+const runMoves: Graph<RunStatus> = {
+  running: forwardEndings,
+  interrupted: ['running', 'rolling-back'],
+  paused: ['running', 'rolling-back'],
+  cancelled: ['running', 'rolling-back'],
+  stopped: ['running', 'rolling-back'],
+  done: ['rolling-back'],
+  unchanged: ['rolling-back'],
+  // A rollback that cannot start leaves the status unchanged. A partial rollback ends as `stopped`.
+  'rolling-back': ['rolled-back', 'needs-attention', ...forwardEndings],
+  'needs-attention': ['rolling-back'],
+  'rolled-back': [],
+};
+
+/** For phases that make a change once. */
+const phaseMoves: Graph<PhaseStatus> = {
+  // A partly rolled back phase can be set to `pending` more than once.
+  pending: ['running', 'done', 'skipped', 'rolling-back', 'rolled-back', 'pending'],
+  running: ['done', 'failed', 'pending'],
+  done: ['rolling-back', 'rolled-back'],
+  // `pending`: only the failed nodes were rolled back.
+  failed: ['running', 'done', 'rolling-back', 'rolled-back', 'pending'],
+  // A skipped phase may have effects from an earlier run.
+  skipped: ['rolling-back', 'rolled-back'],
+  'rolling-back': ['rolled-back', 'failed', 'pending'],
+  'rolled-back': ['running', 'done', 'skipped', 'rolling-back'],
+};
+
+/** For steps that make a change once. */
+const stepMoves: Graph<StepStatus> = {
+  // A step fails without running if it cannot be checked.
+  pending: ['running', 'failed', 'unchanged', 'skipped', 'rolling-back', 'rolled-back', 'rollback-failed'],
+  running: ['waiting', 'done', 'failed', 'interrupted', 'rolling-back', 'rolled-back', 'rollback-failed'],
+  waiting: ['waiting', 'done', 'failed', 'interrupted'],
+  unchanged: ['rolling-back', 'rolled-back', 'rollback-failed'],
+  done: ['rolling-back', 'rolled-back', 'rollback-failed'],
+  failed: ['running', 'unchanged', 'done', 'failed', 'rolling-back', 'rolled-back', 'rollback-failed'],
+  interrupted: ['running', 'done', 'failed', 'rolling-back', 'rolled-back', 'rollback-failed'],
+  skipped: ['rolling-back', 'rolled-back', 'rollback-failed'],
+  'rolling-back': ['rolling-back', 'rolled-back', 'rollback-failed'],
+  'rolled-back': ['running', 'unchanged', 'skipped', 'rolling-back', 'rolled-back', 'rollback-failed'],
+  'rollback-failed': ['running', 'unchanged', 'done', 'rolling-back', 'rolled-back', 'rollback-failed'],
+};
+
+/** Phases that always run may start again after they are done. */
+const repeatedPhaseMoves: Graph<PhaseStatus> = { ...phaseMoves, done: ['running', 'rolling-back'] };
+const repeatedStepMoves: Graph<StepStatus> = {
+  ...stepMoves,
+  done: ['running', 'done', 'failed'],
+  unchanged: ['running', 'unchanged', 'failed'],
+};
+
+/** The state according to the events so far. */
+interface EventState {
   run: RunStatus | null;
   readonly phases: Map<string, PhaseStatus>;
   readonly steps: Map<string, { readonly status: StepStatus; readonly attempt: number }>;
@@ -15,7 +72,7 @@ interface Told {
 
 type Body<T extends RunEvent['body']['type']> = Extract<RunEvent['body'], { type: T }>;
 
-/** What the events tell, from the first to the last: no gaps, allowed moves only, and in the end what the rows say. */
+/** Events must have no gaps, follow the allowed transitions, and end in the state that the rows have. */
 export function checkHistory(scene: Scene): void {
   for (const runId of scene.runIds) checkRun(scene, runId);
   checkNodes(scene);
@@ -28,65 +85,66 @@ function eventsOf({ journal }: Scene, runId: RunId): readonly RunEvent[] {
 function checkRun(scene: Scene, runId: RunId): void {
   const events = eventsOf(scene, runId);
   const gap = events.findIndex(({ sequence }, index) => sequence !== index + 1);
-  if (gap !== -1) scene.chronicle.blame('no-gaps', `event ${events[gap]?.sequence} is number ${gap + 1}`);
+  if (gap !== -1) scene.trace.violation('no-gaps', `event ${events[gap]?.sequence} is number ${gap + 1}`);
   if (events.length !== scene.journal.lastSequence(runId))
-    scene.chronicle.blame('no-gaps', 'events are missing');
-  const told: Told = { run: null, phases: new Map(), steps: new Map() };
+    scene.trace.violation('no-gaps', 'events are missing');
+  const state: EventState = { run: null, phases: new Map(), steps: new Map() };
   for (const { body } of events) {
-    if (body.type === 'run') moveRun(scene, told, body);
-    if (body.type === 'phase') movePhase(scene, told, body);
-    if (body.type === 'step') moveStep(scene, told, body);
+    if (body.type === 'run') moveRun(scene, state, body);
+    if (body.type === 'phase') movePhase(scene, state, body);
+    if (body.type === 'step') moveStep(scene, state, body);
   }
-  compare(scene, runId, told);
+  compare(scene, runId, state);
 }
 
-function moveRun({ chronicle }: Scene, told: Told, { status }: Body<'run'>): void {
-  const fits = told.run === null ? status === 'running' : runMoves[told.run].includes(status);
-  if (!fits) chronicle.blame('graph', `the run went from ${told.run} to ${status}`);
-  told.run = status;
+function moveRun({ trace }: Scene, state: EventState, { status }: Body<'run'>): void {
+  const fits = state.run === null ? status === 'running' : runMoves[state.run].includes(status);
+  if (!fits) trace.violation('graph', `the run went from ${state.run} to ${status}`);
+  state.run = status;
 }
 
-function movePhase({ layout, chronicle }: Scene, told: Told, { phaseId, status }: Body<'phase'>): void {
-  const from = told.phases.get(phaseId) ?? 'pending';
+function movePhase({ layout, trace }: Scene, state: EventState, { phaseId, status }: Body<'phase'>): void {
+  const from = state.phases.get(phaseId) ?? 'pending';
   const graph = layout.repeats(phaseId) ? repeatedPhaseMoves : phaseMoves;
   if (!graph[from].includes(status))
-    chronicle.blame('graph', `phase ${phaseId} went from ${from} to ${status}`);
-  told.phases.set(phaseId, status);
+    trace.violation('graph', `phase ${phaseId} went from ${from} to ${status}`);
+  state.phases.set(phaseId, status);
 }
 
-function moveStep({ layout, chronicle }: Scene, told: Told, body: Body<'step'>): void {
+function moveStep({ layout, trace }: Scene, state: EventState, body: Body<'step'>): void {
   const { stepId, status, attempt } = body;
-  const from = told.steps.get(stepId) ?? { status: 'pending', attempt: 0 };
+  const from = state.steps.get(stepId) ?? { status: 'pending', attempt: 0 };
   const graph = layout.repeats(body.phaseId) ? repeatedStepMoves : stepMoves;
   if (!graph[from.status].includes(status)) {
-    chronicle.blame('graph', `step ${stepId} went from ${from.status} to ${status}`);
+    trace.violation('graph', `step ${stepId} went from ${from.status} to ${status}`);
   }
-  // "Already so" is said only of what the run had not begun, or what it had taken back whole.
+  // A step can be `unchanged` only if the run has not started it, or has rolled it back.
   const mayHold = attempt === 0 || from.status === 'rolled-back' || layout.repeats(body.phaseId);
-  if (status === 'unchanged' && !mayHold) chronicle.blame('graph', `step ${stepId} was begun, and is held`);
+  if (status === 'unchanged' && !mayHold)
+    trace.violation('graph', `step ${stepId} was started, but is unchanged`);
   const right = from.attempt + (status === 'running' ? 1 : 0);
-  if (attempt !== right) chronicle.blame('attempts', `${stepId} is at attempt ${attempt}, not ${right}`);
-  told.steps.set(stepId, { status, attempt });
+  if (attempt !== right) trace.violation('attempts', `${stepId} is at attempt ${attempt}, not ${right}`);
+  state.steps.set(stepId, { status, attempt });
 }
 
-function compare({ witness, chronicle }: Scene, runId: RunId, told: Told): void {
+function compare({ witness, trace }: Scene, runId: RunId, state: EventState): void {
   const run = witness.runStatus(runId);
-  if (run !== told.run) chronicle.blame('rows-and-events', `the run is ${run}, its events say ${told.run}`);
+  if (run !== state.run) trace.violation('rows-and-events', `the run is ${run}, its events say ${state.run}`);
   for (const { phaseId, status } of witness.phases(runId)) {
-    const said = told.phases.get(phaseId) ?? 'pending';
-    if (said !== status)
-      chronicle.blame('rows-and-events', `phase ${phaseId} is ${status}, events say ${said}`);
+    const reported = state.phases.get(phaseId) ?? 'pending';
+    if (reported !== status)
+      trace.violation('rows-and-events', `phase ${phaseId} is ${status}, events say ${reported}`);
   }
   for (const { stepId, status, attempt } of witness.steps(runId)) {
-    const said = told.steps.get(stepId) ?? { status: 'pending', attempt: 0 };
-    if (said.status === status && said.attempt === attempt) continue;
-    chronicle.blame('rows-and-events', `step ${stepId} is ${status}, events say ${said.status}`);
+    const reported = state.steps.get(stepId) ?? { status: 'pending', attempt: 0 };
+    if (reported.status === status && reported.attempt === attempt) continue;
+    trace.violation('rows-and-events', `step ${stepId} is ${status}, events say ${reported.status}`);
   }
 }
 
-/** The nodes, over all runs: they move as the life of a node allows. Between two runs a person may want one again that was taken out. */
+/** Node statuses must follow the allowed transitions across all runs. A removed node may be added again between runs. */
 function checkNodes(scene: Scene): void {
-  const { witness, chronicle, runIds, nodeIds } = scene;
+  const { witness, trace, runIds, nodeIds } = scene;
   const moves = runIds
     .flatMap((runId) => eventsOf(scene, runId))
     .toSorted((a, b) => (a.at < b.at ? -1 : 1))
@@ -95,15 +153,15 @@ function checkNodes(scene: Scene): void {
     let from: NodeStatus = 'pending';
     for (const { status } of moves.filter((move) => move.nodeId === nodeId)) {
       const allowed: readonly NodeStatus[] = [
-        ...nodeStatusMoves[from],
-        ...(from === 'removed' ? nodeStatusMoves.pending : []),
+        ...nodeStatusTransitions[from],
+        ...(from === 'removed' ? nodeStatusTransitions.pending : []),
       ];
-      if (!allowed.includes(status)) chronicle.blame('graph', `${nodeId} went from ${from} to ${status}`);
+      if (!allowed.includes(status)) trace.violation('graph', `${nodeId} went from ${from} to ${status}`);
       from = status;
     }
     const is = witness.nodeStatus(nodeId);
     const wantedAgain = from === 'removed' && is === 'pending';
     if (is !== from && !wantedAgain)
-      chronicle.blame('rows-and-events', `${nodeId} is ${is}, events say ${from}`);
+      trace.violation('rows-and-events', `${nodeId} is ${is}, events say ${from}`);
   }
 }

@@ -1,43 +1,41 @@
 import type { Batches, Desired } from '../../src/main/orchestrator/engine/phase.ts';
 import {
+  clusterStep,
   inBatches,
   initialServerOf,
+  inOneBatch,
   joiningServersOf,
-  onCluster,
   oneByOne,
   selectedAgentsOf,
-  together,
 } from '../../src/main/orchestrator/phases/steps.ts';
 import type { Node } from '../../src/shared/model/node.ts';
-import type { PhaseSpec, Story } from './story.ts';
+import type { PhaseSpec, Scenario } from './scenario.ts';
 
-/** Where a step stands in the order things are done. */
+/** A step's position in the plan. */
 export interface Place {
   readonly spec: PhaseSpec;
-  /** Number of its group over the whole plan; a later group has a higher one. */
+  /** The number of its batch in the whole plan. */
   readonly group: number;
-  /** Number of the step over the whole plan. */
+  /** The number of the step in the whole plan. */
   readonly position: number;
   readonly host: string | null;
 }
 
-/** The steps of a story's plan. */
 export interface Layout {
   /** Phases that have a step, in order, with the ids of their steps. */
   readonly phases: readonly { readonly spec: PhaseSpec; readonly stepIds: readonly string[] }[];
   readonly place: (stepId: string) => Place;
-  /** Whether a phase is done anew each time a run goes on. */
+  /** Whether a phase runs again on every resume. */
   readonly repeats: (phaseId: string) => boolean;
-  /** Step of a phase by numbers, counted round. */
+  /** Looks up a step by its numbers, which wrap around. */
   readonly stepAt: (numbers: { readonly phase: number; readonly step: number }) => string;
 }
 
-/** The steps a phase has for what is wanted. */
 export function stepsOf({ id, kind, group }: PhaseSpec, desired: Desired): Batches {
-  if (group === 'cluster') return onCluster(id, `Do ${id}`);
+  if (group === 'cluster') return clusterStep(id, `Do ${id}`);
   const nodes = nodesOf(kind, desired);
   const title = ({ hostname }: Node) => `Do ${id} on ${hostname}`;
-  if (group === 'together') return together(id, nodes, title);
+  if (group === 'together') return inOneBatch(id, nodes, title);
   if (group === 'one-by-one') return oneByOne(id, nodes, title);
   return inBatches(id, nodes, { size: 2, title });
 }
@@ -48,7 +46,7 @@ function nodesOf(kind: PhaseSpec['kind'], desired: Desired): readonly Node[] {
   return kind === 'agents' ? selectedAgentsOf(desired) : desired.nodes;
 }
 
-export function layoutOf({ phases }: Story, desired: Desired): Layout {
+export function layoutOf({ phases }: Scenario, desired: Desired): Layout {
   const places = new Map<string, Place>();
   let group = 0;
   const laidOut = phases.map((spec) => {
@@ -67,7 +65,7 @@ export function layoutOf({ phases }: Story, desired: Desired): Layout {
     phases: filled,
     place: (stepId) => {
       const place = places.get(stepId);
-      if (place === undefined) throw new Error(`no step ${stepId} in the story`);
+      if (place === undefined) throw new Error(`no step ${stepId} in the scenario`);
       return place;
     },
     repeats: (phaseId) => {

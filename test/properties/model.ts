@@ -6,67 +6,64 @@ import { resumeChanges } from '../../src/main/orchestrator/engine/resume-check.t
 import type { EngineDeps } from '../../src/main/orchestrator/engine/run-batch.ts';
 import { pausedBefore, readRunState } from '../../src/main/orchestrator/engine/run-state.ts';
 import { appVersion } from '../../src/main/platform/version.ts';
-import { rolledBackSince } from '../../src/main/use-cases/choose-run.ts';
+import { rolledBackSince } from '../../src/main/use-cases/runs/resume.ts';
 import { MusterError } from '../../src/shared/model/error.ts';
 import type { NodeId, RunId } from '../../src/shared/model/ids.ts';
 import { type RollbackLimit, type RollbackPlan, stepsToUndo } from '../../src/shared/model/rollback.ts';
 import type { Run, RunStatus } from '../../src/shared/model/run.ts';
 import { noCleanups } from '../support/engine-world.ts';
+import type { CaseDatabase, OpenedDatabase } from './case-database.ts';
 import { checkAsBefore, checkRest, checkUndone, type Scene } from './checks.ts';
-import { type Chronicle, createChronicle } from './chronicle.ts';
 import { createFaults } from './faults.ts';
-import type { Ground, OpenedDatabase } from './ground.ts';
 import { checkHistory } from './history.ts';
 import { layoutOf } from './layout.ts';
-import { canGoOn, desiredOf, mortal, nodesOf, owner, runOf, toolsOf } from './parts.ts';
+import { createMonitor } from './monitor.ts';
+import { canResume, desiredOf, mortal, nodesOf, owner, runOf, toolsOf } from './parts.ts';
 import { operationOf } from './phases.ts';
 import { createProcess, type Process } from './process.ts';
-import type { Command, Story, Trouble } from './story.ts';
-import { livesThrough, madeUpClock } from './time.ts';
-import { createWatch } from './watch.ts';
+import type { Command, Interruption, Scenario } from './scenario.ts';
+import { fakeClock, runTimersUntil } from './time.ts';
+import { createTrace, type Trace } from './trace.ts';
 import { openWitness } from './witness.ts';
 import { createWorld } from './world.ts';
 
-/** How a story went. */
-export interface Lived {
-  readonly chronicle: Chronicle;
+export interface ScenarioResult {
+  readonly trace: Trace;
   /** Crash points and `world` at which a process died. */
   readonly deaths: readonly string[];
 }
 
-/** What else a process is told. */
-interface How {
-  /** Id of the phase whose pause was answered. */
-  readonly goesPast: string | null;
-  readonly goesBack: boolean;
-  /** Whether only a part is taken back. */
-  readonly inPart: boolean;
+interface ProcessMode {
+  /** The phase whose pause the user has passed. */
+  readonly passedPause: string | null;
+  readonly isRollback: boolean;
+  /** Whether the rollback is partial. */
+  readonly isPartial: boolean;
 }
 
-/** What a process does with a run. */
 type Work = (
   process: Process,
   deps: EngineDeps,
 ) => Promise<{ readonly status: RunStatus; readonly error: MusterError | null }>;
 
-const onward: How = { goesPast: null, goesBack: false, inPart: false };
-const wellMeant: Trouble = { kind: 'none', at: { moment: 1 } };
+const forward: ProcessMode = { passedPause: null, isRollback: false, isPartial: false };
+const noInterruption: Interruption = { kind: 'none', at: { moment: 1 } };
 const POLL_MS = 50;
 
-/** Lives a story through the real engine and the real journal, and checks what must hold. */
-export async function live(story: Story, ground: Ground): Promise<Lived> {
-  const clock = madeUpClock();
-  const chronicle = createChronicle();
-  let opened: OpenedDatabase = ground.open(clock);
-  const witness = openWitness(ground.directory);
-  const all = nodesOf(story, opened);
-  const wanted = desiredOf(opened, all);
-  const layout = layoutOf(story, wanted);
-  const faults = createFaults(story.faults, layout, chronicle);
-  const watch = createWatch({ story, layout, witness, chronicle });
-  const world = createWorld({ story, layout, faults, watch, chronicle });
+/** Runs a scenario through the real engine and journal, and checks all rules. */
+export async function runScenario(scenario: Scenario, database: CaseDatabase): Promise<ScenarioResult> {
+  const clock = fakeClock();
+  const trace = createTrace();
+  let opened: OpenedDatabase = database.open(clock);
+  const witness = openWitness(database.directory);
+  const all = nodesOf(scenario, opened);
+  const fullDesired = desiredOf(opened, all);
+  const layout = layoutOf(scenario, fullDesired);
+  const faults = createFaults(scenario.faults, layout, trace);
+  const monitor = createMonitor({ scenario, layout, witness, trace });
+  const world = createWorld({ scenario, layout, faults, monitor, trace });
   const before = new Set(world.effects.keys());
-  const operation: Operation = operationOf(story, world);
+  const operation: Operation = operationOf(scenario, world);
   const runIds: RunId[] = [];
   const answered = new Map<RunId, Set<string>>();
   const deaths: string[] = [];
@@ -75,15 +72,15 @@ export async function live(story: Story, ground: Ground): Promise<Lived> {
     witness,
     layout,
     world,
-    chronicle,
+    trace,
     runIds,
     nodeIds: all.map(({ id }) => id),
   });
 
   /** One process works on a run until it ends or dies. */
-  async function work(run: Run, trouble: Trouble, doIt: Work, how: How): Promise<void> {
-    const process = createProcess(trouble, { clock, chronicle, newestEvent: () => witness.now(run.id) });
-    watch.enter({ process, runId: run.id, answered: answered.get(run.id) ?? new Set(), ...how });
+  async function work(run: Run, interruption: Interruption, doIt: Work, mode: ProcessMode): Promise<void> {
+    const process = createProcess(interruption, { clock, trace, newestEvent: () => witness.now(run.id) });
+    monitor.enter({ process, runId: run.id, answered: answered.get(run.id) ?? new Set(), ...mode });
     world.enter(process, run.id);
     const journal = mortal(opened.journal, process);
     const deps: EngineDeps = {
@@ -91,7 +88,7 @@ export async function live(story: Story, ground: Ground): Promise<Lived> {
       clusters: opened.stores.clusters,
       tools: toolsOf(
         run,
-        how.goesBack ? wanted : { ...wanted, nodes: all.filter(({ id }) => isHere(id)) },
+        mode.isRollback ? fullDesired : { ...fullDesired, nodes: all.filter(({ id }) => isHere(id)) },
         opened,
       ),
       nodeStatuses: createNodeStatuses({
@@ -102,40 +99,40 @@ export async function live(story: Story, ground: Ground): Promise<Lived> {
         clock,
       }),
       crash: process.crash,
-      resumesAfterPause: how.goesPast,
+      resumesAfterPause: mode.passedPause,
       pollMs: POLL_MS,
       parallel: 10,
     };
-    await seeItThrough(run.id, process, { execution: doIt(process, deps), goesBack: how.goesBack });
+    await awaitProcess(run.id, process, { execution: doIt(process, deps), isRollback: mode.isRollback });
     const killedAt = process.killedAt();
     if (killedAt !== null) {
       deaths.push(killedAt);
       opened.close();
-      opened = ground.open(clock);
+      opened = database.open(clock);
       opened.journal.reap(() => false);
-      chronicle.say(`  = ${witness.runStatus(run.id)}, as the next process finds`);
+      trace.log(`  = ${witness.runStatus(run.id)}, as the next process finds`);
     }
     rested(run.id);
-    if (how.goesBack) checkUndone(scene(), run.id);
+    if (mode.isRollback) checkUndone(scene(), run.id);
   }
 
-  /** Waits until the process has ended or died, and looks at what it says of itself. */
-  async function seeItThrough(
+  /** Waits until the process has ended or died, and checks its result. */
+  async function awaitProcess(
     runId: RunId,
     process: Process,
-    { execution, goesBack }: { readonly execution: ReturnType<Work>; readonly goesBack: boolean },
+    { execution, isRollback }: { readonly execution: ReturnType<Work>; readonly isRollback: boolean },
   ): Promise<void> {
     execution.catch(() => undefined);
     try {
-      const { status, error } = await livesThrough(Promise.race([execution, process.death]));
-      chronicle.say(`  = ${status}${error === null ? '' : `: ${error.message}`}`);
+      const { status, error } = await runTimersUntil(Promise.race([execution, process.death]));
+      trace.log(`  = ${status}${error === null ? '' : `: ${error.message}`}`);
       if (witness.runStatus(runId) !== status)
-        chronicle.blame('rest', `the result is ${status}, the row says something else`);
-      if (error !== null && !isExpected(error)) chronicle.blame('defect', error.message);
+        trace.violation('rest', `the result is ${status}, the row says something else`);
+      if (error !== null && !isExpected(error)) trace.violation('defect', error.message);
     } catch (error) {
-      if (process.isDead()) chronicle.say('  = dead');
-      else if (goesBack && isExpected(error)) chronicle.say(`  = could not begin: ${String(error)}`);
-      else chronicle.blame('defect', `it threw ${String(error)}`);
+      if (process.isDead()) trace.log('  = dead');
+      else if (isRollback && isExpected(error)) trace.log(`  = could not start: ${String(error)}`);
+      else trace.violation('defect', `it threw ${String(error)}`);
     }
   }
 
@@ -147,9 +144,9 @@ export async function live(story: Story, ground: Ground): Promise<Lived> {
     for (const phase of witness.phases(runId))
       if (phase.status === 'rolled-back') asked.delete(phase.phaseId);
     if (status !== 'paused') return;
-    // Whoever lets a paused run go on answers the pause it stands at: that of the first phase with something open.
-    const settled = ['done', 'unchanged', 'skipped'];
-    const open = witness.steps(runId).find((step) => !settled.includes(step.status));
+    // Resuming passes the pause before the first phase with an incomplete step.
+    const complete = ['done', 'unchanged', 'skipped'];
+    const open = witness.steps(runId).find((step) => !complete.includes(step.status));
     if (open !== undefined) asked.add(open.phaseId);
   }
 
@@ -169,40 +166,47 @@ export async function live(story: Story, ground: Ground): Promise<Lived> {
     return witness.nodeStatus(nodeId) !== 'removed';
   }
 
-  async function up(trouble: Trouble): Promise<void> {
-    chronicle.say('up');
-    // Reading the site file in again makes a node wanted that was taken out.
-    for (const { id } of all) if (!isHere(id)) opened.stores.nodes.moveStatus(id, { status: 'pending' });
-    const run = runOf(story, operation, wanted, clock.now());
+  async function up(interruption: Interruption): Promise<void> {
+    trace.log('up');
+    // Importing the site file again adds removed nodes back.
+    for (const { id } of all) if (!isHere(id)) opened.stores.nodes.setStatus(id, { status: 'pending' });
+    const run = runOf(scenario, operation, fullDesired, clock.now());
     opened.journal.begin(run);
     runIds.push(run.id);
-    await work(run, trouble, ({ ctx }, deps) => executeRun(ctx, run, operation, deps), onward);
+    await work(run, interruption, ({ ctx }, deps) => executeRun(ctx, run, operation, deps), forward);
   }
 
   /** @returns whether it was accepted. */
-  async function resume(trouble: Trouble): Promise<boolean> {
+  async function resume(interruption: Interruption): Promise<boolean> {
     const run = read(newest());
-    chronicle.say(`resume of a run that is ${run.status}`);
+    trace.log(`resume of a run that is ${run.status}`);
     if (rolledBackSince(opened.journal, run) !== null) return false;
-    if (canGoOn(run.status) && !isStillWanted(run)) return false;
-    const goesPast = pausedBefore(run, readRunState(opened.journal, run));
-    if (!accepts(() => opened.journal.claim(run.id, 'running', owner), canGoOn(run.status))) return false;
-    await work(run, trouble, ({ ctx }, deps) => executeRun(ctx, run, operation, deps), {
-      ...onward,
-      goesPast,
+    if (canResume(run.status) && !passesResumeCheck(run)) return false;
+    const passedPause = pausedBefore(run, readRunState(opened.journal, run));
+    if (!accepts(() => opened.journal.claim(run.id, 'running', owner), canResume(run.status))) return false;
+    await work(run, interruption, ({ ctx }, deps) => executeRun(ctx, run, operation, deps), {
+      ...forward,
+      passedPause,
     });
     return true;
   }
 
-  /** Nobody has changed his mind, so nobody is asked; but a run cannot go on with nodes that another one has taken out. */
-  function isStillWanted(run: Run): boolean {
-    const standing = readRunState(opened.journal, run);
+  /** The site file never changes, so nothing needs accepting. But a run cannot be resumed after another run has removed its nodes. */
+  function passesResumeCheck(run: Run): boolean {
+    const activeStatuses = readRunState(opened.journal, run);
     const left = all.filter(({ id }) => !isHere(id));
-    const desired = { ...wanted, nodes: all.filter(({ id }) => isHere(id)) };
+    const desired = { ...fullDesired, nodes: all.filter(({ id }) => isHere(id)) };
     const here = { version: appVersion, host: owner.host, editedSiteFile: null };
     const ask = () => {
-      const changes = resumeChanges({ run, operation, state: standing, desired, removedNodes: left, here });
-      for (const { what } of changes) chronicle.blame('way-out', `going on is not accepted: ${what}`);
+      const changes = resumeChanges({
+        run,
+        operation,
+        state: activeStatuses,
+        desired,
+        removedNodes: left,
+        here,
+      });
+      for (const { what } of changes) trace.violation('way-out', `resuming needs acceptance: ${what}`);
     };
     return accepts(ask, left.length > 0 ? 'perhaps' : true);
   }
@@ -216,8 +220,8 @@ export async function live(story: Story, ground: Ground): Promise<Lived> {
     });
   }
 
-  /** The newest run that left something, as a person names it who rolls back run after run. */
-  function newestToTakeBack(): RunId | undefined {
+  /** The newest run with changes left, which a user would roll back next. */
+  function newestToRollBack(): RunId | undefined {
     return runIds.toReversed().find((runId) => {
       const status = witness.runStatus(runId);
       if (status === 'rolled-back' || witness.steps(runId).every((step) => step.status === 'pending'))
@@ -226,22 +230,27 @@ export async function live(story: Story, ground: Ground): Promise<Lived> {
     });
   }
 
-  async function back(limit: RollbackLimit, trouble: Trouble): Promise<void> {
-    const runId = newestToTakeBack();
-    if (runId === undefined) return chronicle.say('back: there is nothing to take back');
+  async function back(limit: RollbackLimit, interruption: Interruption): Promise<void> {
+    const runId = newestToRollBack();
+    if (runId === undefined) return trace.log('back: there is nothing to roll back');
     const run = read(runId);
-    chronicle.say(`back ${JSON.stringify(limit)} of run ${runIds.indexOf(runId) + 1} that is ${run.status}`);
+    trace.log(`back ${JSON.stringify(limit)} of run ${runIds.indexOf(runId) + 1} that is ${run.status}`);
     let plan: RollbackPlan;
     try {
       plan = planBack(runId, limit);
     } catch (error) {
       const named = error instanceof MusterError && error.code === 'bad-input' && error.fix !== undefined;
-      if (!named || limit.kind === 'all') chronicle.blame('way-out', `refused with ${String(error)}`);
-      return chronicle.say(`  refused: ${String(error)}`);
+      if (!named || limit.kind === 'all') trace.violation('way-out', `refused with ${String(error)}`);
+      return trace.log(`  refused: ${String(error)}`);
     }
     opened.journal.claim(runId, 'rolling-back', owner);
-    const how = { ...onward, goesBack: true, inPart: limit.kind !== 'all' };
-    await work(run, trouble, ({ ctx }, deps) => executeRollback(ctx, { run, plan, operation }, deps), how);
+    const mode = { ...forward, isRollback: true, isPartial: limit.kind !== 'all' };
+    await work(
+      run,
+      interruption,
+      ({ ctx }, deps) => executeRollback(ctx, { run, plan, operation }, deps),
+      mode,
+    );
   }
 
   function limitOf({ limit, to }: Command): RollbackLimit {
@@ -250,71 +259,72 @@ export async function live(story: Story, ground: Ground): Promise<Lived> {
     return phase === undefined ? { kind: 'all' } : { kind: 'to', phaseId: phase.spec.id };
   }
 
-  /** What cannot be done is refused by name, with a way out. @returns whether it was accepted. */
+  /** A refusal must have the right code and a fix. @returns whether it was accepted. */
   function accepts(ask: () => void, expected: boolean | 'perhaps'): boolean {
     try {
       ask();
     } catch (error) {
-      chronicle.say(`  refused: ${String(error)}`);
+      trace.log(`  refused: ${String(error)}`);
       const named = error instanceof MusterError && error.code === 'run-mismatch' && error.fix !== undefined;
-      if (expected === true || !named) chronicle.blame('way-out', `refused with ${String(error)}`);
+      if (expected === true || !named) trace.violation('way-out', `refused with ${String(error)}`);
       return false;
     }
-    if (expected === false) chronicle.blame('way-out', 'accepted what makes no sense');
+    if (expected === false) trace.violation('way-out', 'accepted an invalid command');
     return true;
   }
 
   async function follow(command: Command): Promise<void> {
-    const { do: what, trouble } = command;
-    if (what === 'up') return up(trouble);
+    const { do: what, interruption } = command;
+    if (what === 'up') return up(interruption);
     if (what === 'resume') {
-      await resume(trouble);
+      await resume(interruption);
       return;
     }
-    return back(limitOf(command), trouble);
+    return back(limitOf(command), interruption);
   }
 
   /** Without further faults a bounded number of commands reaches the end. */
   async function goForward(): Promise<void> {
-    const bound = 4 + 2 * witness.steps(newest()).length + 2 * story.phases.length;
+    const bound = 4 + 2 * witness.steps(newest()).length + 2 * scenario.phases.length;
     for (let tries = 0; tries < bound; tries += 1) {
       const status = witness.runStatus(newest());
       if (status === 'done' || status === 'unchanged') return;
       if (tries > 0 && status !== 'paused' && status !== 'rolled-back')
-        chronicle.blame('way-out', `all is well, and it is ${status}`);
-      const goesOn = canGoOn(status) && (await resume(wellMeant));
-      if (!goesOn) await up(wellMeant);
+        trace.violation('way-out', `there are no faults, but the run is ${status}`);
+      const isResumed = canResume(status) && (await resume(noInterruption));
+      if (!isResumed) await up(noInterruption);
     }
-    chronicle.blame('way-out', `it does not get done in ${bound} commands`);
+    trace.violation('way-out', `the run is not done after ${bound} commands`);
   }
 
-  /** Run after run is taken back, each at the first attempt. */
+  /** Rolls back all runs, each at the first attempt. */
   async function goBack(): Promise<void> {
     for (const _ of runIds) {
-      const runId = newestToTakeBack();
+      const runId = newestToRollBack();
       if (runId === undefined) break;
-      await back({ kind: 'all' }, wellMeant);
+      await back({ kind: 'all' }, noInterruption);
       const status = witness.runStatus(runId);
-      if (status !== 'rolled-back') chronicle.blame('way-out', `all is well, and it is ${status}`);
+      if (status !== 'rolled-back')
+        trace.violation('way-out', `there are no faults, but the run is ${status}`);
     }
-    if (newestToTakeBack() !== undefined) chronicle.blame('way-out', 'there is still something to take back');
+    if (newestToRollBack() !== undefined) trace.violation('way-out', 'there is still something to roll back');
     checkAsBefore(scene(), before);
   }
 
   try {
-    for (const command of story.commands) await follow(command);
-    chronicle.say('all is well from here on');
+    for (const command of scenario.commands) await follow(command);
+    trace.log('no faults from here on');
     world.heal();
-    await (story.ending === 'back' ? goBack() : goForward());
+    await (scenario.ending === 'back' ? goBack() : goForward());
     checkHistory(scene());
   } finally {
     witness.close();
     opened.close();
   }
-  return { chronicle, deaths };
+  return { trace, deaths };
 }
 
-/** What may keep a way back from beginning: an error that is told, or a defect that was put in. */
+/** A MusterError or an injected defect. */
 function isExpected(error: unknown): boolean {
   if (error instanceof MusterError)
     return error.code !== 'internal' || error.message.includes('a made-up defect');

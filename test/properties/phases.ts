@@ -1,18 +1,17 @@
 import type { Desired, Operation, Phase, PhaseRollback } from '../../src/main/orchestrator/engine/phase.ts';
 import { install as installInfo } from '../../src/shared/operations/install.ts';
 import { stepsOf } from './layout.ts';
-import type { PhaseSpec, Story } from './story.ts';
+import type { PhaseSpec, Scenario } from './scenario.ts';
 import type { World } from './world.ts';
 
 const joins = { during: 'installing', after: 'active' } as const;
 const leaves = { during: 'draining', after: 'removed' } as const;
 
-/** The operation of a story: real phases over a made-up world. */
-export function operationOf({ phases }: Pick<Story, 'phases'>, world: World): Operation {
+/** Real phases that act on the fake world. */
+export function operationOf({ phases }: Pick<Scenario, 'phases'>, world: World): Operation {
   return { ...installInfo, phases: phases.map((spec) => phaseOf(spec, world)) };
 }
 
-/** Why a phase of a story may be left out. */
 export function isSkippable({ kind }: PhaseSpec): boolean {
   return kind === 'change' || kind === 'look';
 }
@@ -36,26 +35,26 @@ function phaseOf(spec: PhaseSpec, world: World): Phase {
     verify,
     ...(kind === 'hold' && { alwaysRuns: true }),
     ...(kind === 'start' && { installStage: 'joining-servers' as const }),
-    ...(isMaking(kind) && { nodeStatus: joins }),
-    ...(spec.rollback && { rollback: takeBackOf(spec, world) }),
+    ...(joinsNodes(kind) && { nodeStatus: joins }),
+    ...(spec.rollback && { rollback: rollbackOf(spec, world) }),
     before: async (_ctx, step) => world.before(step),
     gate: (ctx, batch) => world.gate(ctx, spec, batch),
     run: (ctx, batch) => world.act(ctx, spec, batch),
   };
 }
 
-function takeBackOf(spec: PhaseSpec, world: World): PhaseRollback {
+function rollbackOf(spec: PhaseSpec, world: World): PhaseRollback {
   return {
     planUndo: ({ there }) =>
       there === false ? { action: 'restore' } : { action: 'keep', description: 'It was there before.' },
     isUndone: (ctx, step) => world.lookBack(ctx, spec, step),
     undo: (ctx, batch) => world.undo(ctx, spec, batch),
-    ...(isMaking(spec.kind) && { nodeStatus: leaves }),
+    ...(joinsNodes(spec.kind) && { nodeStatus: leaves }),
     ...(spec.kind === 'start' && { installStage: 'none' as const }),
   };
 }
 
-/** Whether phases of this kind bring nodes into the cluster. */
-export function isMaking(kind: PhaseSpec['kind']): boolean {
+/** Whether phases of this kind join nodes to the cluster. */
+export function joinsNodes(kind: PhaseSpec['kind']): boolean {
   return kind === 'start' || kind === 'join' || kind === 'agents';
 }

@@ -1,41 +1,43 @@
 import type { CrashHook } from '../../src/main/orchestrator/engine/crash-points.ts';
 import { type CallContext, cancelledError, rootContext } from '../../src/main/platform/call-context.ts';
 import type { Clock } from '../../src/main/platform/clock.ts';
-import type { Chronicle } from './chronicle.ts';
-import type { Moment, Trouble } from './story.ts';
+import type { Interruption, Moment } from './scenario.ts';
+import type { Trace } from './trace.ts';
 
-/** What a process is thrown out of at its death; nothing may catch it and go on. */
+/** Thrown when a process dies. Nothing may catch it and continue. */
 export class Killed extends Error {
   override readonly name = 'Killed';
 }
 
-/** One life of the program on the laptop. */
+/** One simulated Muster process. */
 export interface Process {
   readonly ctx: CallContext;
   readonly crash: CrashHook;
-  /** Number of the newest event when somebody asked it to stop, in either way; null while nobody did. */
+  /** The sequence number of the newest event when a stop was requested; null if none was. */
   readonly stoppedAt: () => number | null;
   readonly isDead: () => boolean;
   /** Rejects when it dies; never resolves. */
   readonly death: Promise<never>;
-  /** Time passes in the world, and the trouble may come. A dead process never gets past it. */
+  /** Lets time pass, during which the interruption may happen. Never resolves for a dead process. */
   readonly pass: (what: string) => Promise<void>;
   /** Where it was killed: a crash point, or `world`. */
   readonly killedAt: () => string | null;
 }
 
-/** Time one call into the world takes, milliseconds of the made-up clock. */
+/** The duration of one call into the world, on the fake clock. */
 const CALL_MS = 10;
 
 export interface ProcessParts {
   readonly clock: Clock;
-  readonly chronicle: Chronicle;
-  /** Number of the newest event of its run. */
+  readonly trace: Trace;
+  /** The sequence number of its run's newest event. */
   readonly newestEvent: () => number;
 }
 
-/** Starts a process that meets its trouble at the given moment. */
-export function createProcess(trouble: Trouble, { clock, chronicle, newestEvent }: ProcessParts): Process {
+export function createProcess(
+  interruption: Interruption,
+  { clock, trace, newestEvent }: ProcessParts,
+): Process {
   const soon = new AbortController();
   const now = new AbortController();
   const counts = new Map<string, number>();
@@ -49,14 +51,14 @@ export function createProcess(trouble: Trouble, { clock, chronicle, newestEvent 
   death.catch(() => undefined);
 
   function strike(point: string, where: string): void {
-    chronicle.say(`  ** ${trouble.kind} at ${point} ${where}`);
-    if (trouble.kind === 'kill') {
+    trace.log(`  ** ${interruption.kind} at ${point} ${where}`);
+    if (interruption.kind === 'kill') {
       killedAt = point;
       die(new Killed(`killed at ${point}`));
     }
     stoppedAt = newestEvent();
     soon.abort(cancelledError());
-    if (trouble.kind === 'now') now.abort(cancelledError());
+    if (interruption.kind === 'now') now.abort(cancelledError());
   }
 
   function reach(point: string, where: string): void {
@@ -64,8 +66,8 @@ export function createProcess(trouble: Trouble, { clock, chronicle, newestEvent 
     moments += 1;
     const count = (counts.get(point) ?? 0) + 1;
     counts.set(point, count);
-    if (trouble.kind === 'none' || soon.signal.aborted) return;
-    if (isAt(trouble.at, { point, count, moments })) strike(point, where);
+    if (interruption.kind === 'none' || soon.signal.aborted) return;
+    if (isAt(interruption.at, { point, count, moments })) strike(point, where);
     if (killedAt !== null) throw new Killed('dead');
   }
 
@@ -80,7 +82,7 @@ export function createProcess(trouble: Trouble, { clock, chronicle, newestEvent 
       try {
         reach('world', what);
       } catch {
-        // What a dead process had asked of the world is never answered.
+        // A dead process never gets a response.
         await new Promise<never>(() => undefined);
       }
     },

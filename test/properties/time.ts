@@ -10,8 +10,8 @@ const pending = new Map<number, Timer>();
 let now = Date.parse('2026-03-01T08:00:00Z');
 let numbered = 0;
 
-/** Puts timers in the place of the machine's that only {@link livesThrough} moves: nobody waits, and a case takes the same course each time. */
-export function holdTime(): void {
+/** Replaces the global timers with ones that only {@link runTimersUntil} advances, so cases are fast and deterministic. */
+export function installFakeTimers(): void {
   const set = (fire: () => void, ms = 0): number => {
     numbered += 1;
     pending.set(numbered, { at: now + ms, fire });
@@ -21,13 +21,13 @@ export function holdTime(): void {
   Object.assign(globalThis, { setTimeout: set, clearTimeout: clear });
 }
 
-export function releaseTime(): void {
+export function restoreTimers(): void {
   pending.clear();
   Object.assign(globalThis, real);
 }
 
-/** A clock of which no two readings are the same. It sleeps as the real one does, on the timers that are held. */
-export function madeUpClock(): Clock {
+/** Every reading is later than the one before. Sleeping uses the fake timers. */
+export function fakeClock(): Clock {
   return {
     now: () => {
       now += 1;
@@ -37,11 +37,11 @@ export function madeUpClock(): Clock {
   };
 }
 
-/** Timers one process may need; phases have deadlines, so it is far fewer. */
-const MOST_TIMERS = 20_000;
+/** Phases have timeouts, so a process needs far fewer. */
+const MAX_TIMERS = 20_000;
 
-/** Lets time pass, timer by timer, until the work has an outcome. @throws what the work throws; an error where nothing can happen any more. */
-export async function livesThrough<T>(work: Promise<T>): Promise<T> {
+/** Fires timers one by one until `work` settles. @throws the error of `work`, or an error if it can never settle. */
+export async function runTimersUntil<T>(work: Promise<T>): Promise<T> {
   let over = false;
   const end = () => {
     over = true;
@@ -50,7 +50,7 @@ export async function livesThrough<T>(work: Promise<T>): Promise<T> {
   for (let fired = 0; ; fired += 1) {
     await new Promise((resolve) => setImmediate(resolve));
     if (over) break;
-    if (fired > MOST_TIMERS) throw new Error('it does not end: it waits without a limit');
+    if (fired > MAX_TIMERS) throw new Error('the process waits without a timeout');
     fireNext();
   }
   pending.clear();
@@ -59,7 +59,7 @@ export async function livesThrough<T>(work: Promise<T>): Promise<T> {
 
 function fireNext(): void {
   const [next] = [...pending].toSorted(([a, one], [b, other]) => one.at - other.at || a - b);
-  if (next === undefined) throw new Error('it hangs: nothing is under way, and it has not ended');
+  if (next === undefined) throw new Error('the process hangs: it has not ended, and no timer is pending');
   const [id, { at, fire }] = next;
   pending.delete(id);
   now = Math.max(now, at);

@@ -8,7 +8,7 @@ export interface WitnessedStep {
   readonly nodeId: string | null;
   readonly status: string;
   readonly attempt: number;
-  /** Whether the run found it there before it changed the step; null while it has changed nothing. */
+  /** Whether the effect existed before the run changed the step; null until then. */
   readonly found: 0 | 1 | null;
 }
 
@@ -17,16 +17,15 @@ export interface WitnessedPhase {
   readonly status: string;
 }
 
-/** Reads the database beside the process that has it: what it sees is committed. */
+/** Reads through a separate connection, so it sees only committed data. */
 export interface Witness {
   steps(runId: RunId): readonly WitnessedStep[];
   phases(runId: RunId): readonly WitnessedPhase[];
   nodeStatus(nodeId: NodeId): string | undefined;
   runStatus(runId: RunId): RunStatus;
-  /** Number of the newest event. */
+  /** The sequence number of the newest event. */
   now(runId: RunId): number;
-  /** Steps begun after an event. */
-  begunAfter(runId: RunId, sequence: number): ReadonlySet<string>;
+  startedAfter(runId: RunId, sequence: number): ReadonlySet<string>;
   close(): void;
 }
 
@@ -43,7 +42,7 @@ export function openWitness(directory: string): Witness {
   const last = sqlite
     .prepare<[string], number>('SELECT max(sequence) FROM run_events WHERE run_id = ?')
     .pluck();
-  const begun = sqlite
+  const started = sqlite
     .prepare<[string, number], string>(
       `SELECT body ->> 'stepId' FROM run_events WHERE run_id = ? AND sequence > ?
        AND body ->> 'type' = 'step' AND body ->> 'status' = 'running'`,
@@ -55,7 +54,7 @@ export function openWitness(directory: string): Witness {
     nodeStatus: (nodeId) => node.get(nodeId),
     runStatus: (runId) => runStatusSchema.parse(run.get(runId)),
     now: (runId) => last.get(runId) ?? 0,
-    begunAfter: (runId, sequence) => new Set(begun.all(runId, sequence)),
+    startedAfter: (runId, sequence) => new Set(started.all(runId, sequence)),
     close,
   };
 }

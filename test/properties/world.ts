@@ -3,84 +3,84 @@ import type { CallContext } from '../../src/main/platform/call-context.ts';
 import { MusterError } from '../../src/shared/model/error.ts';
 import type { RunId, StepId } from '../../src/shared/model/ids.ts';
 import type { StepBefore } from '../../src/shared/model/run.ts';
-import type { Chronicle } from './chronicle.ts';
 import { errorOf, type Faults } from './faults.ts';
 import type { Layout } from './layout.ts';
+import type { Monitor } from './monitor.ts';
 import type { Process } from './process.ts';
-import type { FaultKind, PhaseSpec, Story } from './story.ts';
-import type { Watch } from './watch.ts';
+import type { FaultKind, PhaseSpec, Scenario } from './scenario.ts';
+import type { Trace } from './trace.ts';
 
-/** What a step leaves on a host or in the cluster. That of `start` and `join` is a member: it votes once it is seen. */
+/** What a step leaves on a host or in the cluster. For `start` and `join` it is an etcd member, which is a voter once it is visible. */
 export interface Effect {
-  /** Id of the run that made it; `before` for what was there before Muster. */
+  /** The id of the run that created it, or `before`. */
   readonly by: string;
-  /** Looks until it is seen; infinite for one that is never seen. */
-  looksLeft: number;
+  /** The number of checks until it is visible; infinite if never. */
+  checksLeft: number;
 }
 
 type Results = ReadonlyMap<StepId, ApplyResult>;
 
-/** Hosts and cluster, as the phases of a story meet them. */
+/** Fake hosts and a fake cluster. */
 export interface World {
-  /** By step. */
+  /** By step id. */
   readonly effects: ReadonlyMap<string, Effect>;
-  /** Looks until what was undone is not seen any more, by step. */
+  /** The number of checks until an undone effect is no longer visible, by step id. */
   readonly ghosts: ReadonlyMap<string, number>;
-  /** A process begins to work on a run: what belonged to the last one is gone. */
+  /** Called when a process starts on a run. The previous process's locks are gone. */
   enter(process: Process, runId: RunId): void;
-  /** What a run finds before it changes a step. */
+  /** The state before a step is changed. */
   before(step: Step): StepBefore;
   look(ctx: CallContext, spec: PhaseSpec, step: Step): Promise<CheckResult>;
   lookBack(ctx: CallContext, spec: PhaseSpec, step: Step): Promise<CheckResult>;
   gate(ctx: CallContext, spec: PhaseSpec, batch: readonly Step[]): Promise<CheckResult>;
   act(ctx: CallContext, spec: PhaseSpec, batch: readonly Step[]): Promise<Results>;
   undo(ctx: CallContext, spec: PhaseSpec, batch: readonly Step[]): Promise<Results>;
-  /** From now on nothing goes wrong, and what was never seen is. */
+  /** Clears all faults, and makes invisible effects visible. */
   heal(): void;
 }
 
 export interface WorldParts {
-  readonly story: Story;
+  readonly scenario: Scenario;
   readonly layout: Layout;
   readonly faults: Faults;
-  readonly watch: Watch;
-  readonly chronicle: Chronicle;
+  readonly monitor: Monitor;
+  readonly trace: Trace;
 }
 
-export function createWorld({ story, layout, faults, watch, chronicle }: WorldParts): World {
+export function createWorld({ scenario, layout, faults, monitor, trace }: WorldParts): World {
   const effects = new Map<string, Effect>();
   const ghosts = new Map<string, number>();
   const shut = new Map<string, number>();
   let process: Process;
   let runId = 'before';
-  for (const numbers of story.before) {
+  for (const numbers of scenario.before) {
     const stepId = layout.stepAt(numbers);
-    if (layout.place(stepId).spec.kind === 'change') effects.set(stepId, { by: 'before', looksLeft: 0 });
+    if (layout.place(stepId).spec.kind === 'change') effects.set(stepId, { by: 'before', checksLeft: 0 });
   }
 
   async function see(call: 'look' | 'look-back', step: Step, isSo: () => boolean): Promise<CheckResult> {
     await process.pass(`${call} ${step.id}`);
     const fault = faults.meet(call, step.id);
     const so = isSo();
-    watch.looked(call, step.id, fault === null ? so : isLie(fault) ? 'wrong' : 'failed');
-    return verdictOf(fault, step, so);
+    monitor.looked(call, step.id, fault === null ? so : isLie(fault) ? 'wrong' : 'failed');
+    return checkResultOf(fault, step, so);
   }
 
-  /** One step of a group; the others go on when it fails. @returns undefined for one that is forgotten. */
+  /** A failure affects only this step. @returns undefined if the fault drops its result. */
   async function doOne(
     ctx: CallContext,
     step: Step,
-    deed: { readonly call: 'act' | 'undo'; readonly make: (fault: FaultKind | null) => void },
+    change: { readonly call: 'act' | 'undo'; readonly make: (fault: FaultKind | null) => void },
   ): Promise<ApplyResult | undefined> {
-    await process.pass(`${deed.call} ${step.id}`);
+    await process.pass(`${change.call} ${step.id}`);
     ctx.signal.throwIfAborted();
-    const fault = faults.meet(deed.call, step.id);
+    const fault = faults.meet(change.call, step.id);
     if (fault === 'host-gone') throw errorOf(fault, step.id);
     if (fault !== 'fails') {
-      chronicle.say(`  ${deed.call} ${step.id}`);
-      deed.make(fault);
+      trace.log(`  ${change.call} ${step.id}`);
+      change.make(fault);
     }
-    await process.pass(`after ${deed.call} ${step.id}`);
+    await process.pass(`after ${change.call} ${step.id}`);
     if (fault === 'defect') throw errorOf(fault, step.id);
     if (fault === 'is-forgotten') return undefined;
     return resultOf(fault, step);
@@ -114,14 +114,14 @@ export function createWorld({ story, layout, faults, watch, chronicle }: WorldPa
         if (spec.kind === 'look') return true;
         const effect = effects.get(step.id);
         if (effect === undefined) return false;
-        effect.looksLeft = Math.max(0, effect.looksLeft - 1);
-        return effect.looksLeft === 0;
+        effect.checksLeft = Math.max(0, effect.checksLeft - 1);
+        return effect.checksLeft === 0;
       }),
     lookBack: async (_ctx, _spec, step) =>
       see('look-back', step, () => {
-        const looksLeft = Math.max(0, (ghosts.get(step.id) ?? 0) - 1);
-        ghosts.set(step.id, looksLeft);
-        return !effects.has(step.id) && looksLeft === 0;
+        const checksLeft = Math.max(0, (ghosts.get(step.id) ?? 0) - 1);
+        ghosts.set(step.id, checksLeft);
+        return !effects.has(step.id) && checksLeft === 0;
       }),
     gate: async (_ctx, { id, gate }, batch) => {
       const [first] = batch;
@@ -130,33 +130,33 @@ export function createWorld({ story, layout, faults, watch, chronicle }: WorldPa
       const seen = shut.get(first.id) ?? 0;
       shut.set(first.id, seen + 1);
       const fault = batch.map((step) => faults.meet('gate', step.id)).find((kind) => kind !== null);
-      return verdictOf(fault ?? null, first, seen >= gate, `the gate of ${id}`);
+      return checkResultOf(fault ?? null, first, seen >= gate, `the gate of ${id}`);
     },
     act: async (ctx, spec, batch) => {
-      watch.acts(spec, batch, effects);
+      monitor.acts(spec, batch, effects);
       return doAll(batch, (step) =>
         doOne(ctx, step, {
           call: 'act',
           make: (fault) => {
             const there = effects.get(step.id);
-            watch.makes(step.id, there);
+            monitor.makes(step.id, there);
             ghosts.delete(step.id);
-            const looksLeft = fault === 'is-never-seen' ? Number.POSITIVE_INFINITY : spec.slow;
+            const checksLeft = fault === 'is-never-seen' ? Number.POSITIVE_INFINITY : spec.slow;
             effects.set(step.id, {
               by: there?.by ?? runId,
-              looksLeft: there === undefined ? looksLeft : Math.min(there.looksLeft, looksLeft),
+              checksLeft: there === undefined ? checksLeft : Math.min(there.checksLeft, checksLeft),
             });
           },
         }),
       );
     },
     undo: async (ctx, spec, batch) => {
-      watch.undoes(spec, batch, effects);
+      monitor.undoes(spec, batch, effects);
       return doAll(batch, (step) =>
         doOne(ctx, step, {
           call: 'undo',
           make: (fault) => {
-            watch.unmakes(step.id, effects.get(step.id));
+            monitor.unmakes(step.id, effects.get(step.id));
             effects.delete(step.id);
             ghosts.set(step.id, fault === 'is-never-seen' ? Number.POSITIVE_INFINITY : spec.slow);
           },
@@ -165,22 +165,27 @@ export function createWorld({ story, layout, faults, watch, chronicle }: WorldPa
     },
     heal: () => {
       faults.heal();
-      for (const [stepId, looksLeft] of ghosts) ghosts.set(stepId, Math.min(looksLeft, 2));
-      for (const effect of effects.values()) effect.looksLeft = Math.min(effect.looksLeft, 2);
+      for (const [stepId, checksLeft] of ghosts) ghosts.set(stepId, Math.min(checksLeft, 2));
+      for (const effect of effects.values()) effect.checksLeft = Math.min(effect.checksLeft, 2);
     },
   };
 }
 
-/** A look that suffers from it tells something that is not so; others tell nothing. */
+/** With these faults a check gives a wrong answer; with the others it throws. */
 function isLie(fault: FaultKind): boolean {
   return fault === 'works-but-reports-failure' || fault === 'is-never-seen';
 }
 
-function verdictOf(fault: FaultKind | null, step: Step, isSo: boolean, what: string = step.id): CheckResult {
+function checkResultOf(
+  fault: FaultKind | null,
+  step: Step,
+  isSo: boolean,
+  what: string = step.id,
+): CheckResult {
   if (fault === 'works-but-reports-failure') {
     return {
       state: 'failed',
-      error: new MusterError('node-failed', `${what} is broken.`, { fix: 'Mend it.' }),
+      error: new MusterError('node-failed', `${what} is broken.`, { fix: 'Fix it.' }),
     };
   }
   if (fault !== null && !isLie(fault)) throw errorOf(fault, step.id);
@@ -191,5 +196,5 @@ function verdictOf(fault: FaultKind | null, step: Step, isSo: boolean, what: str
 function resultOf(fault: FaultKind | null, step: Step): ApplyResult {
   if (fault !== 'fails' && fault !== 'works-but-reports-failure') return { ok: true };
   const message = `${step.id}: the work failed.`;
-  return { ok: false, error: new MusterError('ansible-failed', message, { fix: 'Mend it.' }) };
+  return { ok: false, error: new MusterError('ansible-failed', message, { fix: 'Fix it.' }) };
 }

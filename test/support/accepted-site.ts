@@ -1,9 +1,9 @@
 import { siteFileCodec } from '../../src/main/site-file/site-file-codec.ts';
-import { acceptNames } from '../../src/main/use-cases/site-trust.ts';
-import { type ImportedSite, importSite } from '../../src/main/use-cases/sites.ts';
+import { acceptNames } from '../../src/main/use-cases/sites/site-trust.ts';
+import { type ImportedSite, importSite } from '../../src/main/use-cases/sites/sites.ts';
 import type { SiteFileText } from '../../src/shared/contract/sites.ts';
 
-/** Reads a site file into the database as somebody does who accepts everything in it. */
+/** Imports a site file and accepts everything in it. */
 export function importAccepted(deps: Parameters<typeof importSite>[0], file: SiteFileText): ImportedSite {
   return importSite(deps, file, acceptedIn(file.text));
 }

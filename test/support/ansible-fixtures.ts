@@ -8,7 +8,7 @@ const siteId = siteIdSchema.parse('site-1');
 const clusterId = clusterIdSchema.parse('cluster-1');
 const credentialId = credentialIdSchema.parse('cred-1');
 
-/** A cluster that needs nothing said about it; `changes` say what a test is about. */
+/** A cluster with default settings, overridden by `changes`. */
 export function aCluster(changes: Partial<Cluster> = {}): Cluster {
   return clusterRow({
     id: clusterId,
@@ -20,7 +20,7 @@ export function aCluster(changes: Partial<Cluster> = {}): Cluster {
   });
 }
 
-/** An agent called after its id. */
+/** An agent named after its id. */
 export function aNode(name: string, changes: Partial<Node> = {}): Node {
   return nodeRow(name, 'agent', { siteId, clusterId, credentialId, internalIp: '10.0.0.9', ...changes });
 }

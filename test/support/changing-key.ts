@@ -14,7 +14,7 @@ const { key, close } = openTestVault(directory, {
   onChangePoint: (point) => {
     if (point !== killAt) return;
     process.kill(process.pid, 'SIGKILL');
-    // The signal is on its way; no further line may run until it arrives.
+    // No further line may run until the signal arrives.
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
   },
 });

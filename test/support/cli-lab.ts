@@ -6,11 +6,10 @@ import type { Lab } from '../lab/lab.ts';
 import { type LabSiteOptions, labSecrets, labSiteFile } from './lab-site.ts';
 import { type CliResult, MusterCli } from './muster-cli.ts';
 
-/** What a site file for a lab is made from besides the lab. */
 export interface CliSite extends Pick<LabSiteOptions, 'distribution' | 'user'> {
-  /** Artifacts; the stand-in's own when absent. */
+  /** The stand-in's bundle by default. */
   readonly bundle?: string;
-  /** What is wrong with the file, or different. */
+  /** Edits the file's text. */
   readonly edit?: (file: Document) => void;
 }
 
@@ -19,7 +18,7 @@ export function standInBundle(distribution: LabSiteOptions['distribution']): Pro
   return packDistribution(rootContext(), { distribution, version: defaultVersions[distribution] });
 }
 
-/** A command line that knows the passwords of a lab's users. */
+/** A CLI that has the passwords of a lab's users. */
 export function cliFor(lab: Lab): Promise<MusterCli> {
   return MusterCli.create(labSecrets(lab));
 }
@@ -53,12 +52,12 @@ export async function signsOf(lab: Lab, host: string): Promise<string> {
   return found + named;
 }
 
-/** Processes of this machine that a command line has started and not ended: they inherit its temporary directory. */
+/** Processes that the CLI started and left running. They are recognized by its temporary directory. */
 export async function processesOf(cli: MusterCli): Promise<readonly string[]> {
   const pids = (await readdir('/proc')).filter((name) => /^\d+$/.test(name));
   const found = await Promise.all(
     pids.map(async (pid) => {
-      // A process may end between the two looks.
+      // A process may end between the two reads.
       const environment = await readFile(`/proc/${pid}/environ`, 'latin1').catch(() => '');
       if (!environment.includes(`TMPDIR=${cli.temporary}\0`)) return [];
       return [(await readFile(`/proc/${pid}/cmdline`, 'latin1').catch(() => '')).replaceAll('\0', ' ')];

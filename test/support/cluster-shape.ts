@@ -24,8 +24,8 @@ function hostsOf({ server, agents }: ShapedCluster): readonly (readonly [string,
 }
 
 /**
- * What two installs of the same site have in common: nodes with roles, versions and readiness, voters of etcd, and on each host its
- * files with owners and modes, the units, and the contents of those that hold nothing that is made anew each time.
+ * The state that two installs of the same site must share: nodes, etcd voters, units, and files with their owners, modes and stable
+ * contents.
  */
 export async function clusterShape(
   cluster: ShapedCluster,
@@ -52,10 +52,7 @@ const hostShape = [
   'sysctl net.ipv4.ip_forward vm.overcommit_memory vm.panic_on_oom kernel.panic fs.inotify.max_user_instances',
 ].join('; ');
 
-/**
- * What is made once in the life of a node, by name: its object, its password and the secret that goes with it, its member of etcd. Of
- * what is not there yet nothing is told.
- */
+/** The identifiers that are created once per node: its object, password, secret and etcd member. Missing ones are omitted. */
 export async function onceMade(cluster: ShapedCluster): Promise<ReadonlyMap<string, string>> {
   const { lab, server } = cluster;
   const nodes = `${kubectl} get nodes -o jsonpath='{range .items[*]}node {.metadata.name}={.metadata.uid} {.metadata.creationTimestamp}{"\\n"}{end}'`;

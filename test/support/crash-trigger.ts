@@ -1,14 +1,14 @@
 import { type CrashHook, crashPoints } from '../../src/main/orchestrator/engine/crash-points.ts';
 
-/** Where a command dies: a crash point, or one at a place, such as `step-applied` or `step-applied@join-first-agent/agent-1`. */
+/** Where a command is killed, such as `step-applied` or `step-applied@join-first-agent/agent-1`. */
 export type CrashPlace = `${(typeof crashPoints)[number]}${'' | `@${string}`}`;
 
-/** Says of each passed crash point whether the process dies there. */
+/** Returns whether the process is killed at a crash point. */
 export type CrashTrigger = (...passed: Parameters<CrashHook>) => boolean;
 
 /**
- * Reads `POINT[@PHASE[/NODE]][#N]`: fires when the point is passed for the Nth time there, N counting from 1.
- * @throws Error for a text of another form, so that a place that is misspelt is not one that is never reached.
+ * Parses `POINT[@PHASE[/NODE]][#N]`, which fires the Nth time (from 1) that the point is reached there.
+ * @throws Error for any other form, so that a typo does not silently never fire.
  */
 export function crashTrigger(text: string): CrashTrigger {
   const { point, place, count } =

@@ -1,7 +1,4 @@
-/**
- * The command line as it is, but for one thing: it kills itself where `MUSTER_TEST_CRASH` says (see crash-trigger.ts). The product has
- * no way to be told so.
- */
+/** The CLI, except that it kills itself where `MUSTER_TEST_CRASH` says (see crash-trigger.ts). The product has no such option. */
 import '../../src/main/cli/node-version.ts';
 import '../../src/main/cli/small-memory.ts';
 import { writeSync } from 'node:fs';
@@ -18,7 +15,7 @@ const crash: CrashHook = (point, at) => {
   if (!fires(point, at)) return;
   writeSync(2, `killed at ${point}@${at.stepId ?? at.phaseId ?? ''}\n`);
   process.kill(process.pid, 'SIGKILL');
-  // The kernel has the signal; not one line of ours may run until it comes.
+  // No further line may run until the signal arrives.
   Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
 };
 

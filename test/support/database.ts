@@ -9,20 +9,20 @@ import type { MusterDatabase, StoreNotice } from '../../src/main/store/database.
 import { createJournal } from '../../src/main/store/journal/create-journal.ts';
 import { openDatabase } from '../../src/main/store/open-database.ts';
 
-/** A real database in a directory of its own, with everything that stands on it. */
+/** A real database in a temporary directory, with its stores and journal. */
 export interface TestDatabase {
   readonly db: MusterDatabase;
   readonly directory: string;
   readonly stores: Stores;
   readonly journal: Journal;
   readonly clock: SteppingClock;
-  /** What the store noticed so far. */
+  /** The store's notices so far. */
   readonly notices: StoreNotice[];
   /** Closes it and removes the directory. */
   dispose(): void;
 }
 
-/** Time stands still until a test moves it. */
+/** The clock moves only when a test moves it. */
 export interface SteppingClock extends Clock {
   advance(ms: number): void;
 }

@@ -42,7 +42,7 @@ export function clusterRow(changes: Partial<Cluster> = {}): Cluster {
   };
 }
 
-/** A node as a site file would give it: pending, not seen yet. */
+/** A pending node without facts. */
 export function nodeRow(hostname: string, role: NodeRole, changes: Partial<Node> = {}): Node {
   const last = hostname.split('').reduce((sum, letter) => (sum * 31 + letter.charCodeAt(0)) % 200, 7) + 20;
   return {
@@ -70,7 +70,7 @@ export function nodeRow(hostname: string, role: NodeRole, changes: Partial<Node>
   };
 }
 
-/** What a small healthy host says of itself. */
+/** The facts of a small, healthy host. */
 export function sampleFacts(changes: Partial<HostFacts> = {}): HostFacts {
   return {
     observedAt: '2026-03-01T08:00:00.000Z',

@@ -27,27 +27,26 @@ import { siteWith } from './descriptions.ts';
 /** For runs that remove no node without its host. */
 export const noCleanups = { save: () => undefined, remove: () => undefined };
 
-/** What a run of a test is like besides its phases. */
 export interface WorldOptions {
   readonly ctx?: CallContext;
   readonly crash?: CrashHook;
-  readonly letGo?: () => Promise<void>;
+  readonly releaseLock?: () => Promise<void>;
   readonly deadlineMs?: number;
-  readonly wishes?: Partial<RunOptions>;
+  readonly runOptions?: Partial<RunOptions>;
   /** Hosts that the run continues without. */
   readonly skippedHosts?: ReadonlySet<NodeId>;
   readonly cleanups?: Cleanups;
 }
 
 interface ExecuteOptions extends WorldOptions {
-  readonly goesPast?: string | null;
+  readonly resumesAfterPause?: string | null;
   readonly journal?: Journal;
 }
 
-/** How a run ended, and its row as it was when it began or went on. */
-export type WalkedRun = RunResult & { readonly run: Run };
+/** The result of a run, with its row from when it started or resumed. */
+export type ExecutedRun = RunResult & { readonly run: Run };
 
-/** A real database and journal, and an engine over phases that a test makes up. */
+/** The real engine, journal and database, for phases that a test defines. */
 export function engineWorld(shape: { readonly servers: number; readonly agents: number }) {
   const directory = mkdtempSync(join(tmpdir(), 'muster-engine-'));
   const database = openDatabase({ directory });
@@ -71,7 +70,7 @@ export function engineWorld(shape: { readonly servers: number; readonly agents: 
       findings: [],
       deadlineMs: options.deadlineMs ?? 5000,
       madeAt: new Date().toISOString(),
-      options: { ...defaultRunOptions, ...options.wishes },
+      options: { ...defaultRunOptions, ...options.runOptions },
     });
     const row: Run = {
       id: runIdSchema.parse(newId('run')),
@@ -102,39 +101,39 @@ export function engineWorld(shape: { readonly servers: number; readonly agents: 
         clock: systemClock,
       }),
       crash: options.crash ?? noCrash,
-      ...(options.letGo && { releaseLock: options.letGo }),
-      resumesAfterPause: options.goesPast ?? null,
+      ...(options.releaseLock && { releaseLock: options.releaseLock }),
+      resumesAfterPause: options.resumesAfterPause ?? null,
       pollMs: 5,
       parallel: 10,
     });
     return { ...result, run: row };
   }
 
-  /** Begins a run and walks it. */
-  const run = async (operation: Pick<Operation, 'phases'>, options: WorldOptions = {}): Promise<WalkedRun> =>
-    execute(begin(operation, options), operation, options);
+  const run = async (
+    operation: Pick<Operation, 'phases'>,
+    options: WorldOptions = {},
+  ): Promise<ExecutedRun> => execute(begin(operation, options), operation, options);
 
-  /** Lets a run go on that has stopped in any way. */
   async function resume(
     id: RunId,
     operation: Pick<Operation, 'phases'>,
     options: WorldOptions = {},
-  ): Promise<WalkedRun> {
+  ): Promise<ExecutedRun> {
     const row = journal.run(id);
     if (row === null) throw new Error(`no run ${id}`);
-    const goesPast = pausedBefore(row, readRunState(journal, row));
+    const resumesAfterPause = pausedBefore(row, readRunState(journal, row));
     journal.claim(id, 'running', owner);
-    return execute(row, operation, { ...options, goesPast });
+    return execute(row, operation, { ...options, resumesAfterPause });
   }
 
   /**
-   * Begins a run, or lets one go on, and lets its process die the first time `dies` says so: from then on nothing of it reaches the journal.
-   * The next process then finds the run interrupted. @returns its id.
+   * Starts or resumes a run, and kills its process the first time `dies` returns true. The run is then reaped as interrupted.
+   * @returns its id.
    */
   async function runUntilDeath(
     operation: Pick<Operation, 'phases'>,
     dies: (...args: Parameters<CrashHook>) => boolean,
-    options: WorldOptions & { readonly goOn?: RunId } = {},
+    options: WorldOptions & { readonly resume?: RunId } = {},
   ): Promise<RunId> {
     let dead = false;
     const mortal = new Proxy(journal, {
@@ -147,11 +146,11 @@ export function engineWorld(shape: { readonly servers: number; readonly agents: 
       if (!dead && dies(...args)) dead = true;
       if (dead) throw new Error('dead');
     };
-    const row = options.goOn === undefined ? begin(operation, options) : journal.run(options.goOn);
+    const row = options.resume === undefined ? begin(operation, options) : journal.run(options.resume);
     if (row === null) throw new Error('no such run');
-    if (options.goOn !== undefined) journal.claim(row.id, 'running', owner);
+    if (options.resume !== undefined) journal.claim(row.id, 'running', owner);
     await execute(row, operation, { ...options, crash, journal: mortal }).catch(() => undefined);
-    if (!dead) throw new Error('it lived through it');
+    if (!dead) throw new Error('the process did not die');
     journal.reap(() => false);
     return row.id;
   }
@@ -165,7 +164,7 @@ export function engineWorld(shape: { readonly servers: number; readonly agents: 
       nodeById: (id: NodeId) => nodeById(id),
       stores,
     };
-    // The phases of these tests touch no host, so the tools that would reach one are traps.
+    // These phases touch no host, so all other tools throw.
     return new Proxy(tools, {
       get: (target, name) => Reflect.get(target, name) ?? untouched,
     }) as unknown as WriteTools;
@@ -187,5 +186,5 @@ export function engineWorld(shape: { readonly servers: number; readonly agents: 
 export type EngineWorld = ReturnType<typeof engineWorld>;
 
 function failTool(name: string): never {
-  throw new Error(`a test phase reached for ${name}`);
+  throw new Error(`a test phase used ${name}`);
 }

@@ -1,15 +1,15 @@
 import type { Lab } from '../lab/lab.ts';
 
-/** A member as etcd itself lists it; one that never started has no name. */
+/** A member as etcd lists it. One that never started has no name. */
 export interface ListedMember {
   readonly id: string;
   readonly name: string;
   readonly isLearner: boolean;
 }
 
-/** etcd on one host of a lab, asked there with the server's own certificates. */
+/** etcd on a lab host, queried with the server's own certificates. */
 export interface EtcdOnHost {
-  /** None where it does not answer. */
+  /** Empty if etcd does not answer. */
   members(): Promise<readonly ListedMember[]>;
   /** Adds a learner that will never start. */
   addLearner(peerUrl: string): Promise<void>;

@@ -1,4 +1,4 @@
-import type { Keychain } from '../../src/main/secrets/key-storage/keychain.ts';
+import type { Keychain } from '../../src/main/secrets/key-storage.ts';
 
 /** A keychain without an operating system. What one encrypts, another one (another computer, or after a reset) cannot read. */
 export function fakeKeychain(id = 'this laptop'): Keychain {

@@ -1,6 +1,6 @@
 import type { Lab } from '../lab/lab.ts';
 
-/** What moves by itself on a host, or belongs to the login that looks. */
+/** Paths that change on their own, or belong to the current login. */
 const passing = {
   paths: [
     ...['/proc', '/sys', '/dev', '/run', '/tmp', '/var/tmp', '/var/log', '/var/cache', '/var/lib/systemd'],
@@ -14,7 +14,7 @@ const passing = {
     /^(?:network-online\.target|session-|user@|user-|run-|systemd-tmpfiles-clean|apt-|dpkg-|e2scrub|fstrim|logrotate|man-db)/,
 };
 
-/** One host as it stands: every file with owner, mode and content, units, kernel parameters, modules, listening ports. */
+/** A host's files with owner, mode and content, and its units, kernel parameters, modules and listening ports. */
 export async function hostSnapshot(lab: Lab, host: string): Promise<readonly string[]> {
   const pruned = passing.paths.map((path) => `-path '${path}'`).join(' -o ');
   const sections = {

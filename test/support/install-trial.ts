@@ -16,12 +16,12 @@ export function outcomesOf(events: readonly RunEvent[]): Readonly<Record<string,
   );
 }
 
-/** Whether Ansible has begun to work on the hosts of a phase: its first task there has been told of. */
+/** Whether Ansible has reported the first task of a phase. */
 export function worksIn(phaseId: string): (event: RunEvent) => boolean {
   return ({ body }) => body.type === 'log' && body.phaseId === phaseId && body.nodeId !== null;
 }
 
-/** Everything on a host that an installation changes and that taking it away must put back. */
+/** Everything on a host that an install changes and an uninstall must restore. */
 export async function hostState(lab: Lab, host: string): Promise<string> {
   const files = 'find /etc /usr/local /opt /root /home /var/lib -xdev';
   const passing = ['/var/lib/systemd', '/var/lib/private', '/etc/machine-id'].map(
@@ -39,7 +39,7 @@ export async function hostState(lab: Lab, host: string): Promise<string> {
   return lab.sh(host, lines.join('; '));
 }
 
-/** When the configuration of a host was written and how often its service was started: the same as long as nobody touched it. */
+/** When a host's configuration was written, and how often its service was started. */
 export async function serviceHistory(lab: Lab, host: string, unit: string): Promise<string> {
   const files = `find /etc/rancher /etc/sysctl.d /etc/hosts /var/lib/muster /usr/local -type f ! -name lease.json -printf '%p %T@ %C@\\n' | sort`;
   const service = `systemctl show ${unit} -p MainPID -p NRestarts -p ActiveEnterTimestampMonotonic -p ActiveState`;

@@ -7,7 +7,7 @@ import type { CliResult, MusterCli, RunningCli } from './muster-cli.ts';
 /** The command line that dies where `MUSTER_TEST_CRASH` says. */
 export const crashingEntry = join(import.meta.dirname, 'crashing-cli.ts');
 
-/** A moment that nobody has named: some time after the start, or after Ansible has told of its first task. */
+/** A random moment after the start, or after Ansible's first task. */
 export interface Moment {
   readonly after: 'start' | 'first-task';
   readonly ms: number;
@@ -17,19 +17,19 @@ export interface KillRoundsOptions {
   readonly cli: MusterCli;
   /** How long one command may take to die or to end, milliseconds. */
   readonly budgetMs: number;
-  /** Looks at what is left after each kill. What it throws is told with the round. */
+  /** Checks the state after each kill. Its errors are reported with the round. */
   readonly afterEach: (where: string) => Promise<void>;
 }
 
-/** Commands that are killed again and again, counted. */
+/** Kills commands repeatedly, and counts the kills. */
 export interface KillRounds {
   /** How many real processes were killed so far. */
   readonly kills: () => number;
-  /** Runs a command that kills itself there. @throws Error where it never came there. */
+  /** Runs a command that kills itself at a crash point. @throws Error if it never got there. */
   at(place: CrashPlace, words: readonly string[]): Promise<void>;
-  /** Kills a command from outside. @returns false where it had ended by itself before. */
+  /** Kills a command from outside. @returns false if it had already ended. */
   atMoment(moment: Moment, words: readonly string[]): Promise<boolean>;
-  /** Lets a command come to its own end. @throws Error unless that is a good one. */
+  /** Runs a command to its end. @throws Error if it fails. */
   toEnd(words: readonly string[]): Promise<CliResult>;
 }
 

@@ -14,7 +14,7 @@ export interface LabSiteOptions {
   readonly agentBatchSize?: number;
 }
 
-/** A site file that installs a cluster on a lab: fingerprints included, so that nobody has to be asked. */
+/** A site file for a lab. It has the fingerprints, so there are no prompts. */
 export function labSiteFile(lab: Lab, options: LabSiteOptions): string {
   const { distribution, version, bundle, clusterName = 'edge', user = 'keyed' } = options;
   const taking = (role: string) =>

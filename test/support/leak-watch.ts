@@ -5,13 +5,13 @@ import { everythingReadable, type Readable } from '../integration/ansible-leaks.
 const PAUSE_MS = 250;
 
 export interface LeakWatchOptions {
-  /** Directories whose files are looked into. */
+  /** Directories whose files are searched. */
   readonly directories: readonly string[];
-  /** Whose environment is handed secrets on purpose: the command under test. */
+  /** The command under test, which gets secrets in its environment on purpose. */
   readonly trusted: () => readonly number[];
 }
 
-/** Looks again and again at what others could see of a secret. */
+/** Repeatedly searches for secrets wherever other users could see them. */
 export interface LeakWatch {
   /** Names a secret to look for, in the past samples too. */
   secret(name: string, text: string): void;
@@ -20,8 +20,8 @@ export interface LeakWatch {
 }
 
 /**
- * Samples command lines and environments of all processes, and all files below some directories. Texts are kept, so that a
- * secret that is known only afterwards is found; of the database the newest state is enough, because it is never cut.
+ * Samples the arguments and environments of all processes, and the files below some directories. Samples are kept, so that a secret
+ * that is learned later is found too. For the database the latest sample is enough, because it is never truncated.
  */
 export function watchForLeaks(options: LeakWatchOptions): LeakWatch {
   const secrets = new Map<string, string>();
@@ -44,7 +44,7 @@ export function watchForLeaks(options: LeakWatchOptions): LeakWatch {
     for (const { where, text } of seen) {
       if (trusted.has(where)) continue;
       const program = programOf(where);
-      // A child that is forked and not yet another program still shows what it was forked from.
+      // A forked child shows its parent's data until it execs.
       if (where.endsWith('/environ') && program !== undefined && trustedPrograms.has(program)) continue;
       judge(program === undefined ? where : `${where} (${program})`, text);
       keep({ where, text });

@@ -65,7 +65,6 @@ export function directoryWith(files: Files, name = 'artifacts'): string {
   return directory;
 }
 
-/** Remembers in memory what the database would. */
 export function memoryBundles(): BundleStore & { readonly saved: Map<string, Bundle> } {
   const saved = new Map<string, Bundle>();
   return {

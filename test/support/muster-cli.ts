@@ -4,11 +4,11 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { z } from 'zod';
+import { dryRunLineSchema, dryRunSummarySchema } from '../../src/shared/model/dry-run.ts';
 import { wireErrorSchema } from '../../src/shared/model/error.ts';
 import { type RunEvent, runEventSchema } from '../../src/shared/model/event.ts';
 import { findingSchema } from '../../src/shared/model/finding.ts';
 import { runIdSchema } from '../../src/shared/model/ids.ts';
-import { dryRunLineSchema, dryRunSummarySchema } from '../../src/shared/model/look.ts';
 import { rollbackPlanSchema } from '../../src/shared/model/rollback.ts';
 import { runStatusSchema } from '../../src/shared/model/run.ts';
 import { acceptOptions } from './accepted-site.ts';
@@ -29,7 +29,7 @@ const clusterStatusLine = z.object({
   nodes: z.array(nodeStatusLine),
   run: z.object({ operation: z.string(), status: runStatusSchema }).nullable(),
 });
-/** One cluster as `muster status --json` tells of it. */
+/** One cluster in the output of `muster status --json`. */
 export type ClusterStatusLine = z.infer<typeof clusterStatusLine>;
 
 const lineSchema = z.discriminatedUnion('type', [
@@ -39,24 +39,24 @@ const lineSchema = z.discriminatedUnion('type', [
     status: runStatusSchema,
     runId: runIdSchema,
     pause: z.string().nullish(),
-    goOnWith: z.string().nullish(),
+    resumeCommand: z.string().nullish(),
   }),
   z.object({
     type: z.literal('resume'),
     was: runStatusSchema,
     why: z.string(),
-    goesOnAt: z.object({ stepId: z.string() }).nullable(),
+    resumesAt: z.object({ stepId: z.string() }).nullable(),
     accepted: z.array(z.string()),
   }),
   z.object({ type: z.literal('rollback-plan'), plan: rollbackPlanSchema }),
-  z.object({ type: z.literal('rollback-look'), stepId: z.string(), look: z.string(), text: z.string() }),
+  z.object({ type: z.literal('rollback-preview'), stepId: z.string(), status: z.string(), text: z.string() }),
   z.object({ type: z.literal('error'), error: wireErrorSchema }),
   z.object({ type: z.literal('finding'), finding: findingSchema }),
   z.object({ type: z.literal('status'), clusters: z.array(clusterStatusLine) }),
   z.object({ type: z.literal('bundle'), findings: z.array(findingSchema) }),
   z.object({ type: z.literal('verify'), problems: z.array(z.string()) }),
   z.object({ type: z.literal('report'), path: z.string() }),
-  z.object({ type: z.literal('look'), look: dryRunLineSchema }),
+  z.object({ type: z.literal('dry-run-line'), line: dryRunLineSchema }),
   z.object({ type: z.literal('dry-run'), summary: dryRunSummarySchema }),
   z.object({ type: z.enum(['inventory', 'site-file']), text: z.string() }),
   z.object({ type: z.literal('kubeconfig'), text: z.string().optional(), path: z.string().optional() }),
@@ -64,7 +64,6 @@ const lineSchema = z.discriminatedUnion('type', [
 /** One line of `--json` output. */
 export type CliLine = z.infer<typeof lineSchema>;
 
-/** What a command came to. */
 export interface CliResult {
   /** 128 + signal number when a signal ended it. */
   readonly code: number;
@@ -72,19 +71,18 @@ export interface CliResult {
   readonly stderr: string;
 }
 
-/** What a command is run with besides its words. */
 export interface CliOptions {
   /** Added to the environment; undefined takes a variable away. */
   readonly env?: Readonly<Record<string, string | undefined>>;
   /** Path of the program; the product's own entry when absent. */
   readonly entry?: string;
-  /** A program that starts the command, given with its own words before it, such as `unshare`. */
+  /** A wrapper command with its arguments, such as `unshare`. */
   readonly through?: readonly string[];
   /** Whether everything in a site file is accepted, as a script does; true when absent. */
   readonly accepts?: boolean;
 }
 
-/** A command under way. */
+/** A running command. */
 export interface RunningCli {
   readonly pid: number;
   /** Events so far. */
@@ -101,7 +99,7 @@ export interface RunningCli {
 export class MusterCli {
   /** Data directory, as `--home` names it. */
   readonly home: string;
-  /** What the command takes for the machine's temporary directory. */
+  /** The command's temporary directory. */
   readonly temporary: string;
   readonly directory: string;
   readonly #env: Readonly<Record<string, string>>;
@@ -135,7 +133,7 @@ export class MusterCli {
     return path;
   }
 
-  /** Starts a command and gives it back while it works. With `--json`, its events can be waited for. */
+  /** Starts a command without waiting for it. With `--json`, tests can wait for its events. */
   start(words: readonly string[], options: CliOptions = {}): RunningCli {
     const accepting = options.accepts === false ? [] : acceptingOptions(words);
     const whole = [
@@ -176,7 +174,7 @@ export class MusterCli {
     return this.start(words, options).ended;
   }
 
-  /** What the database records of its only cluster. */
+  /** The saved state of the only cluster. */
   async status(): Promise<ClusterStatusLine> {
     const { code, stdout, stderr } = await this.run(['--json', 'status']);
     if (code !== 0) throw new Error(`status ended with ${code}: ${stdout}${stderr}`);
@@ -207,7 +205,7 @@ export class MusterCli {
   }
 }
 
-/** What a command needs besides its words to trust the site file it names. */
+/** The options that accept the site file of a command. */
 function acceptingOptions(words: readonly string[]): readonly string[] {
   const command = words.findIndex((word) => ['up', 'plan', 'check'].includes(word));
   const file = words[command + 1];
@@ -215,7 +213,7 @@ function acceptingOptions(words: readonly string[]): readonly string[] {
   return acceptOptions(readFileSync(file, 'utf8'));
 }
 
-/** The lines of `--json` output. @throws ZodError for a line of another form: scripts lean on these forms. */
+/** Parses `--json` output. @throws ZodError for an unknown form, because scripts depend on these forms. */
 export function linesOf(stdout: string): readonly CliLine[] {
   return stdout
     .split('\n')
@@ -244,7 +242,7 @@ function resultOf(child: ChildProcess): Promise<CliResult> {
   });
 }
 
-/** What was said before is not heard. */
+/** Earlier output is ignored. */
 function said(child: ChildProcess, text: string): Promise<void> {
   return new Promise((resolve, reject) => {
     let heard = '';
@@ -262,7 +260,7 @@ interface Waiter {
   readonly reject: (error: Error) => void;
 }
 
-/** Hands events to who waits for them as they are printed. */
+/** Passes events to their waiters as they are printed. */
 function followEvents(child: ChildProcess): Pick<RunningCli, 'events' | 'event'> & { end(): void } {
   const events: RunEvent[] = [];
   const waiters = new Set<Waiter>();

@@ -8,10 +8,7 @@ export interface Told {
   readonly err: string;
 }
 
-/**
- * Runs a command of the command line in this process, on a real database.
- * @param answers typed at its questions, which are added to `err`; without them the command runs unattended.
- */
+/** Runs a CLI command in this process, on a real database. @param answers typed at its prompts; without them it runs unattended. */
 export async function musterHere(
   home: string,
   words: readonly string[],

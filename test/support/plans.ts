@@ -1,7 +1,7 @@
 import { clusterIdSchema, nodeIdSchema, stepIdSchema } from '../../src/shared/model/ids.ts';
 import { PLAN_VERSION, type Plan, type PlannedPhase } from '../../src/shared/model/plan.ts';
 
-/** A phase of one group: a step on each of some hosts, whose ids are their names. */
+/** A phase with one batch. The hosts' ids are their names. */
 export function phaseOn(
   id: string,
   hosts: readonly string[],
@@ -26,7 +26,7 @@ export function phaseOn(
   };
 }
 
-/** An install that says nothing but its phases. */
+/** An install plan with only these phases. */
 export function planOf(phases: readonly PlannedPhase[]): Plan {
   return {
     version: PLAN_VERSION,

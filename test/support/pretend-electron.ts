@@ -1,11 +1,11 @@
 import { chmod, mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
-/** What marks the place of the fuses in Electron's program; a version, how many, and one character for each follow. */
+/** The marker of the fuses in Electron's binary. It is followed by a version, a count, and one character per fuse. */
 const FUSE_SENTINEL = 'dL7pKGdnNz796PbbjQWNKmHXBZaB9tsX';
 const FUSES = 9;
 
-/** A directory with the shape of an Electron distribution and no Electron in it: enough to pack an app for Linux and look at what came out. */
+/** A fake Electron distribution, which is enough to build a Linux package and inspect it. */
 export async function pretendElectron(directory: string, version: string): Promise<string> {
   const dist = join(directory, 'electron');
   await mkdir(join(dist, 'resources'), { recursive: true });

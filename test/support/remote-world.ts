@@ -49,7 +49,7 @@ export function memoryVault(secrets: ReadonlyMap<string, string>): SecretVault {
       return value;
     },
     redact: (text) => [...secrets.values()].reduce((rest, secret) => rest.replaceAll(secret, '•••'), text),
-    redactPieces: () => createRedactor().pieces(),
+    createStreamRedactor: () => createRedactor().pieces(),
   };
 }
 
@@ -116,7 +116,6 @@ export const byPassword: AuthMethod = { method: 'password', password: { from: 's
 export const byQuestions: AuthMethod = { method: 'keyboard-interactive', password: { from: 'stored' } };
 export const byAgent: AuthMethod = { method: 'agent' };
 
-/** A way to a host. */
 export function wayTo(
   host: { readonly name: string; readonly address: string; readonly port: number },
   credential: Credential,

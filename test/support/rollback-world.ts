@@ -11,24 +11,22 @@ import type { RollbackLimit, RollbackPlan } from '../../src/shared/model/rollbac
 import { install as installInfo } from '../../src/shared/operations/install.ts';
 import { type EngineWorld, noCleanups } from './engine-world.ts';
 
-export interface BackOptions {
+export interface RollbackOptions {
   readonly ctx?: CallContext;
   readonly crash?: CrashHook;
   readonly limit?: RollbackLimit;
   readonly journal?: Journal;
   readonly before?: () => Promise<void>;
-  readonly letGo?: () => Promise<void>;
+  readonly releaseLock?: () => Promise<void>;
   readonly skippedHosts?: ReadonlySet<NodeId>;
   readonly cleanups?: Cleanups;
 }
 
-/** Made-up phases as an operation. */
 export function operationOf(phases: readonly Phase[]): Operation {
   return { ...installInfo, phases };
 }
 
-/** What taking a run of a made-up world back comes to. */
-export function planBack(
+export function rollbackPlanOf(
   world: Pick<EngineWorld, 'journal' | 'desired'>,
   runId: RunId,
   operation: Operation,
@@ -42,16 +40,16 @@ export function planBack(
   return planRollback({ past, operation, limit, initialServer });
 }
 
-/** Takes a run back through the real engine and journal. */
+/** Rolls a run back with the real engine and journal. */
 export async function rollback(
   world: EngineWorld,
   runId: RunId,
   operation: Operation,
-  options: BackOptions = {},
+  options: RollbackOptions = {},
 ): Promise<RollbackResult> {
   const { stores } = world;
   const journal = options.journal ?? world.journal;
-  const plan = planBack(world, runId, operation, options.limit);
+  const plan = rollbackPlanOf(world, runId, operation, options.limit);
   const run = world.journal.run(runId);
   if (run === null) throw new Error(`no run ${runId}`);
   journal.claim(runId, 'rolling-back', run.owner);
@@ -70,19 +68,19 @@ export async function rollback(
         clock: systemClock,
       }),
       crash: options.crash ?? noCrash,
-      ...(options.letGo && { releaseLock: options.letGo }),
+      ...(options.releaseLock && { releaseLock: options.releaseLock }),
       pollMs: 5,
       parallel: 10,
     },
   );
 }
 
-/** Lets the process that takes a run back die the first time `dies` says so; the next process finds that it needs attention. */
-export async function dieTakingBack(
+/** Kills a rollback's process the first time `dies` returns true. The run is then reaped as needing attention. */
+export async function rollBackUntilDeath(
   world: EngineWorld,
   runId: RunId,
   operation: Operation,
-  options: BackOptions & { readonly dies: (...args: Parameters<CrashHook>) => boolean },
+  options: RollbackOptions & { readonly dies: (...args: Parameters<CrashHook>) => boolean },
 ): Promise<void> {
   let dead = false;
   const journal = new Proxy(world.journal, {
@@ -96,6 +94,6 @@ export async function dieTakingBack(
     if (dead) throw new Error('dead');
   };
   await rollback(world, runId, operation, { ...options, journal, crash }).catch(() => undefined);
-  if (!dead) throw new Error('it lived through it');
+  if (!dead) throw new Error('the process did not die');
   world.journal.reap(() => false);
 }

@@ -1,4 +1,4 @@
-/** What a sample site file says; lines are written as they stand in the file, without their indent. */
+/** The parts of a sample site file, as unindented lines. */
 export interface SiteTextParts {
   readonly site?: string;
   /** Lines of each host, in the order of the file. */

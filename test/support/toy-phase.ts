@@ -1,9 +1,14 @@
-import type { ChangingPhase, Desired, Step } from '../../src/main/orchestrator/engine/phase.ts';
-import { allActed, inBatches, nodeOf } from '../../src/main/orchestrator/phases/steps.ts';
+import type {
+  ChangingPhase,
+  Desired,
+  PhaseRollback,
+  Step,
+} from '../../src/main/orchestrator/engine/phase.ts';
+import { allApplied, inBatches, nodeOf } from '../../src/main/orchestrator/phases/steps.ts';
 import { MusterError } from '../../src/shared/model/error.ts';
 import type { Node } from '../../src/shared/model/node.ts';
 
-/** What a made-up phase did to a made-up world, in order. */
+/** The effects of toy phases, and a log of their changes in order. */
 export interface ToyWorld {
   readonly done: Set<string>;
   readonly log: string[];
@@ -13,17 +18,17 @@ export interface ToyOptions {
   readonly id?: string;
   readonly size?: number;
   readonly nodes?: (desired: Desired) => readonly Node[];
-  /** Steps whose effect fails, by hostname. */
+  /** Hostnames whose step fails. */
   readonly fails?: ReadonlySet<string>;
-  /** Steps whose condition never comes true after acting, by hostname. */
+  /** Hostnames whose check is never met after the step is applied. */
   readonly stuck?: ReadonlySet<string>;
-  /** Looks it takes after acting until the condition holds. */
+  /** The number of checks until an applied step is met. */
   readonly looks?: number;
   readonly nodeStatus?: ChangingPhase['nodeStatus'];
   readonly gate?: ChangingPhase['gate'];
 }
 
-/** A phase over an in-memory world: acting puts the host into the set, looking asks the set. */
+/** A phase over an in-memory world: `run` adds the host to a set, and `verify` checks the set. */
 export function toyPhase(world: ToyWorld, options: ToyOptions = {}): ChangingPhase {
   const { id = 'toy', size = 50, looks = 0 } = options;
   const seen = new Map<string, number>();
@@ -56,7 +61,7 @@ export function toyPhase(world: ToyWorld, options: ToyOptions = {}): ChangingPha
       for (const step of batch) {
         if (!options.fails?.has(nodeOf(step).hostname)) world.done.add(key(step));
       }
-      const results = new Map(allActed(batch));
+      const results = new Map(allApplied(batch));
       for (const step of batch) {
         if (options.fails?.has(nodeOf(step).hostname)) {
           const error = new MusterError('ansible-failed', 'the toy broke', { fix: 'Get another.' });
@@ -66,4 +71,64 @@ export function toyPhase(world: ToyWorld, options: ToyOptions = {}): ChangingPha
       return results;
     },
   };
+}
+
+export interface ToyRollbackOptions
+  extends Pick<PhaseRollback, 'singleBatch' | 'gate' | 'removeFromCluster' | 'nodeStatus' | 'installStage'> {
+  /** Hostnames whose rollback fails. A test can change the set later. */
+  readonly fails?: ReadonlySet<string>;
+  /** Unreachable hostnames. */
+  readonly lost?: ReadonlySet<string>;
+  /** The number of checks for which an undone step is still visible. */
+  readonly looks?: number;
+}
+
+/** Adds a rollback to a toy phase: `undo` removes the host from the set. */
+export function withRollback(
+  phase: ChangingPhase,
+  world: ToyWorld,
+  options: ToyRollbackOptions = {},
+): ChangingPhase {
+  const {
+    fails,
+    lost,
+    looks = 0,
+    singleBatch = false,
+    gate,
+    removeFromCluster,
+    nodeStatus,
+    installStage,
+  } = options;
+  const seen = new Map<string, number>();
+  const key = (step: Step) => `${phase.id}/${nodeOf(step).hostname}`;
+  const rollback: PhaseRollback = {
+    singleBatch,
+    ...(gate && { gate }),
+    ...(removeFromCluster && { removeFromCluster }),
+    ...(nodeStatus && { nodeStatus }),
+    ...(installStage && { installStage }),
+    isUndone: async (_ctx, step) => {
+      const { hostname } = nodeOf(step);
+      if (lost?.has(hostname)) throw new MusterError('host-unreachable', `${hostname} does not answer.`);
+      const count = seen.get(key(step)) ?? 0;
+      if (step.appliedAt !== null) seen.set(key(step), count + 1);
+      const gone = !world.done.has(key(step)) && (step.appliedAt === null || count >= looks);
+      return gone
+        ? { state: 'met', evidence: `${hostname} is quiet` }
+        : { state: 'pending', waitingFor: `${hostname} to be quiet`, reason: `look ${count}` };
+    },
+    undo: async (_ctx, batch) => {
+      world.log.push(`undo ${phase.id}: ${batch.map((step) => nodeOf(step).hostname).join(' ')}`);
+      const results = new Map(allApplied(batch));
+      for (const step of batch) {
+        if (!fails?.has(nodeOf(step).hostname)) world.done.delete(key(step));
+        else {
+          const error = new MusterError('ansible-failed', 'the toy is stuck', { fix: 'Pull harder.' });
+          results.set(step.id, { ok: false, error });
+        }
+      }
+      return results;
+    },
+  };
+  return { ...phase, rollback };
 }

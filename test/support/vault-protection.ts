@@ -9,7 +9,7 @@ import { createSealedSecretStore } from '../../src/main/store/repositories/seale
 export const OLD_PASSPHRASE = 'old passphrase of the vault';
 export const NEW_PASSPHRASE = 'new passphrase of the vault';
 
-/** The default takes half a second a guess, as it should, and tests derive hundreds of keys. */
+/** The default cost is half a second per key, and tests derive hundreds. */
 export const CHEAP_SCRYPT = { N: 1024, r: 8, p: 1 };
 
 /** Every way in which the vault key can be protected. */
@@ -39,7 +39,7 @@ export function openTestVault(directory: string, options: Partial<VaultKeyOption
   return { key, vault: createVault({ store, redactor, key, env: {} }), close: () => database.close() };
 }
 
-/** Changes to a protection, in as few calls as a user needs. */
+/** Switches to a protection with the calls that a user would make. */
 export function changeProtection(key: VaultKey, next: Protection, passphrase = NEW_PASSPHRASE): void {
   const hasPassphrase = key.status().keyStorage.includes('passphrase');
   if (next === 'key-file' || next === 'keychain') {

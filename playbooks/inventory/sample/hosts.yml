@@ -1,6 +1,6 @@
 ---
-# Addresses are from the documentation range; replace them. There are no secrets here and no defaults for them:
-# hand cluster_token over with `--extra-vars @vault-file`, encrypted with ansible-vault.
+# Replace the example addresses. The cluster_token has no default: pass it with `--extra-vars @vault-file`, encrypted with
+# ansible-vault.
 all:
   children:
     k8s_cluster:

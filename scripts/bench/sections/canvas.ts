@@ -7,12 +7,12 @@ import { type Manner, type Section, waitForCalm } from '../section.ts';
 
 const SIZES = [200, 2000, 5000] as const;
 const SCROLL_MS = 2000;
-/** A steady hand, and a hard throw: pixels a frame. */
+/** Slow and fast scrolling, in pixels per frame. */
 const PAN = 8;
 const FLING = 160;
 const ZOOMS = 5;
 
-/** What is done with a sheet, and how often a second it is drawn meanwhile. */
+/** An interaction with the canvas, and its frame rate. */
 const gestures = {
   pan: (page: Page) => scrollAgents(page, PAN, SCROLL_MS),
   fling: (page: Page) => scrollAgents(page, FLING, SCROLL_MS),
@@ -68,7 +68,7 @@ async function measured(page: Page, agents: number, { cheap }: Manner): Promise<
   return [...rows, { name: '  from a movement to its frame, while dragging', unit: 'ms', values: delays }];
 }
 
-/** Goes near to a square and back, as Ctrl and the wheel do; where there are no squares nothing can be gone near to. */
+/** Zooms in on a group and out again. Does nothing if there are no groups. */
 async function zoomInAndOut(page: Page): Promise<void> {
   const square = page.locator('[data-square]').first();
   if ((await square.count()) === 0) return scrollAgents(page, 0, SCROLL_MS);
@@ -82,7 +82,7 @@ async function zoomInAndOut(page: Page): Promise<void> {
   }
 }
 
-/** Takes a spare host by the real mouse over all zones, so that each says what would be true, and puts it back. */
+/** Drags a spare host over all zones with the real mouse, and puts it back. */
 async function dragAround(page: Page): Promise<void> {
   const { mouse } = page;
   const card = await page.locator('.zone-unassigned [data-host]').first().boundingBox();

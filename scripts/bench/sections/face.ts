@@ -7,20 +7,20 @@ import { gzipSync } from 'node:zlib';
 import type { Browser, Page } from '@playwright/test';
 import { z } from 'zod';
 import type { CallContext } from '../../../src/main/platform/call-context.ts';
-import { createServeFace } from '../../../src/main/serve/create-serve-face.ts';
+import { createWebServer } from '../../../src/main/serve/web-server.ts';
 import { nodeIdSchema, stepIdSchema } from '../../../src/shared/model/ids.ts';
-import { scriptedApp } from '../../../test/support/face/scripted-app.ts';
+import { scriptedApp } from '../../../test/support/app/scripted-app.ts';
 import { softwareBrowser } from '../browser.ts';
 import { quantile } from '../figures.ts';
 import { type Section, waitForCalm } from '../section.ts';
 
 const root = join(import.meta.dirname, '../../..');
 const servingLine = z.object({ type: z.literal('serving'), url: z.string() });
-/** Events of one round, and the pause between two, milliseconds: a run that has much to say. */
+/** The events of one round, and the milliseconds between two. */
 const EVENTS = 200;
 const PAUSE_MS = 20;
 
-/** The browser face: how soon it can be used, how large its program is, and how long an event is on its way to the screen. */
+/** Measures the browser app's startup time, bundle size and event latency. */
 export const face: Section = {
   name: 'face',
   title: 'browser face in Chromium: start to first usable screen, size of the program, events to the screen',
@@ -61,7 +61,7 @@ export const face: Section = {
   },
 };
 
-/** Milliseconds from the start of `muster serve` to the empty sheet with an answer of the app on it. */
+/** Milliseconds from starting `muster serve` to the first loaded screen. */
 async function startToScreen(ctx: CallContext, browser: Browser, home: string): Promise<number> {
   const page = await browser.newPage();
   const startedAt = performance.now();
@@ -70,8 +70,8 @@ async function startToScreen(ctx: CallContext, browser: Browser, home: string): 
   });
   try {
     await page.goto(await addressOf(served));
-    await page.getByRole('heading', { name: 'An empty sheet' }).waitFor();
-    await page.locator('.fresh', { hasText: 'now' }).waitFor();
+    await page.getByRole('heading', { name: 'No hosts yet' }).waitFor();
+    await page.locator('.fresh', { hasText: 'live' }).waitFor();
     return performance.now() - startedAt;
   } finally {
     await page.close();
@@ -91,11 +91,11 @@ async function addressOf({ stdout }: ChildProcess): Promise<string> {
   throw new Error('muster serve ended before it served');
 }
 
-/** For each event, milliseconds from its being appended to its standing on the screen of its run, over a real socket. */
+/** For each event, the milliseconds from appending it to showing it, over a real socket. */
 async function eventDelays(browser: Browser): Promise<readonly number[]> {
-  // A pace of days: the run stands at its first phase and says only what is appended here.
+  // The run stays in its first phase, so the only events are those appended here.
   const app = scriptedApp({ pace: 100_000_000 });
-  const served = await createServeFace({
+  const served = await createWebServer({
     handlers: app.handlers,
     rendererDirectory: join(root, 'out/renderer'),
     port: 0,
@@ -150,7 +150,7 @@ declare global {
   }
 }
 
-/** Notes when each event stands on the page: after the frame that draws it has begun. */
+/** Notes when each event is drawn. */
 function watchBand(page: Page): Promise<void> {
   return page.evaluate(() => {
     const shown: [number, number][] = [];

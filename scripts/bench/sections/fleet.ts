@@ -3,7 +3,7 @@ import { withHosts } from '../bench-lab.ts';
 import { type Muster, newMuster } from '../muster.ts';
 import { type Section, waitForCalm } from '../section.ts';
 
-/** Twenty hosts: memory while they are installed, a second `muster up` that finds nothing to do, and `muster status` on what is recorded then. */
+/** On twenty hosts: memory during the install, a second `muster up` with no changes, and `muster status`. */
 export const fleet: Section = {
   name: 'fleet',
   title: 'memory during an install of 20 hosts, second up, status',
@@ -30,7 +30,7 @@ export const fleet: Section = {
     }),
 };
 
-/** @throws Error when it changed something: then it is not what is to be measured. */
+/** @throws Error if the run changed something. */
 async function unchangedUp(ctx: CallContext, muster: Muster): Promise<number> {
   const { seconds, output } = await muster.run(ctx, ['up', muster.site, ...muster.accept]);
   if (!output.includes('No changes')) throw new Error(`A second muster up changed something:\n${output}`);

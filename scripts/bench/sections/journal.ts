@@ -1,9 +1,9 @@
 import { mkdtemp, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
-import { followRun } from '../../../src/main/api/follow-events.ts';
+import { followRun } from '../../../src/main/api/streams.ts';
 import type { CallContext } from '../../../src/main/platform/call-context.ts';
-import { keepRunFiles } from '../../../src/main/use-cases/run-files/run-files.ts';
+import { syncRunFiles } from '../../../src/main/use-cases/run-files/run-files.ts';
 import type { RunId } from '../../../src/shared/model/ids.ts';
 import { beginLongRun, type LongRun, logLines } from '../long-run.ts';
 import { musterAt } from '../muster.ts';
@@ -11,11 +11,11 @@ import { type Section, waitForCalm } from '../section.ts';
 
 const LARGE = { servers: 5, agents: 195 };
 const EVENTS = 100_000;
-/** Events that one commit of a busy run holds: lines of playbooks are gathered for a moment. */
+/** Events per commit in a busy run, where playbook lines are batched. */
 const TOGETHER = 50;
 const FOLLOWERS = 3;
 
-/** The journal by itself: what a step costs, how fast events are kept while three follow, and how soon a start after a kill knows where it stands. */
+/** Measures the journal: the cost of a step, event throughput with three readers, and the start after a kill. */
 export const journal: Section = {
   name: 'journal',
   title: 'journal: cost of a step, events a second, growth, start after a kill',
@@ -83,8 +83,8 @@ async function eventRate(
   const long = beginLongRun(directory, { servers: 3, agents: 17 });
   const redact = (text: string) => text;
   const { journal: kept, stores, run } = long;
-  const vault = { redact } as Parameters<typeof keepRunFiles>[0]['vault'];
-  const files = keepRunFiles({ journal: kept, stores, vault, runsDirectory: join(directory, 'runs') });
+  const vault = { redact } as Parameters<typeof syncRunFiles>[0]['vault'];
+  const files = syncRunFiles({ journal: kept, stores, vault, runsDirectory: join(directory, 'runs') });
   const before = (await stat(long.path)).size;
   const lines = logLines(run, EVENTS / 5);
   const stop = new AbortController();
@@ -100,7 +100,7 @@ async function eventRate(
   stop.abort();
   await files.close();
   long.close();
-  // Closing folds the log of writes into the file, so its size is the whole.
+  // Closing checkpoints the WAL, so the file has its full size.
   const growth = ((await stat(long.path)).size - before) / lines.length;
   return { perSecond: lines.length / seconds, growth };
 }

@@ -2,7 +2,7 @@ import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promi
 import type { Browser, Page } from '@playwright/test';
 import type { App } from '../../../src/main/app.ts';
 import type { RunId } from '../../../src/shared/model/ids.ts';
-import { openAppOnHome } from '../../../test/support/face/app-on-home.ts';
+import { openAppOnHome } from '../../../test/support/app/app-on-home.ts';
 import { softwareBrowser } from '../browser.ts';
 import { beginLongRun, logLines } from '../long-run.ts';
 import { type Section, waitForCalm } from '../section.ts';
@@ -22,7 +22,7 @@ interface Watched {
   readonly perSecond: number;
 }
 
-/** The run screen in a browser while its run says 20,000 lines a second: frames that are not drawn, and how far the end is behind. */
+/** Measures dropped frames and lag of the run screen at 20,000 log lines per second. */
 export const logView: Section = {
   name: 'log-view',
   title: 'log view in Chromium, software rendering: dropped frames at 20,000 lines a second',

@@ -77,26 +77,10 @@ async function compare(
       hosts.length + LAPTOP_CORES > availableParallelism() && hosts.length > 1
         ? await withOwnCores(lab, () => alternate(manner.dear, onHosts, onControlNode))
         : null;
-    const target = { aim: { atMost } };
     return [
       { name: `One playbook, hosts: ${hosts.length}`, unit: 's', values: first },
       { name: '  from a control node', unit: 's', values: second },
-      {
-        name: '  as a ratio to it',
-        unit: '×',
-        values: ratios(first, second),
-        ...(scaled === null && target),
-      },
-      ...(scaled === null
-        ? []
-        : [
-            {
-              name: '  the same, each machine with its own cores',
-              unit: '×' as const,
-              values: ratios(scaled.first, scaled.second),
-              ...target,
-            },
-          ]),
+      ...ratioFigures(ratios(first, second), scaled && ratios(scaled.first, scaled.second), atMost),
       { name: '  CPU time on the laptop', unit: 's', values: cpu.muster },
       { name: '  CPU time on the control node', unit: 's', values: cpu.controlNode },
       { name: '  first time, with login and delivery', unit: 's', values: [cold] },
@@ -106,6 +90,16 @@ async function compare(
   } finally {
     await bench.dispose();
   }
+}
+
+/** The target applies to the scale model if there is one. */
+function ratioFigures(shared: readonly number[], scaled: readonly number[] | null, atMost: number): Figure[] {
+  const figure: Figure = { name: '  as a ratio to it', unit: '×', values: shared };
+  if (scaled === null) return [{ ...figure, aim: { atMost } }];
+  return [
+    figure,
+    { name: '  the same, each machine with its own cores', unit: '×', values: scaled, aim: { atMost } },
+  ];
 }
 
 /**

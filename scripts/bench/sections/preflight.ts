@@ -4,7 +4,7 @@ import { newMuster } from '../muster.ts';
 import { ansibleSetup } from '../rivals.ts';
 import { alternate, type Section, waitForCalm } from '../section.ts';
 
-/** `muster check` on twenty fresh hosts: a new database, artifacts verified, facts, judgement, report. Beside it `ansible -m setup`. */
+/** `muster check` on twenty fresh hosts with a new database, compared with `ansible -m setup`. */
 export const preflight: Section = {
   name: 'preflight',
   title: 'preflight of 20 hosts, beside ansible -m setup',

@@ -69,7 +69,7 @@ async function fairness(ctx: CallContext, at: TerminalsApp, browser: Browser): P
 /** Times from a key to the next change of what the terminal shows, as the page sees both. */
 async function keyLatencies(sheet: TerminalsSheet, hostname: string): Promise<readonly number[]> {
   await sheet.pane(hostname).locator('.xterm-screen').click();
-  // Heard from before the first key on: a listener for each key would come late to some.
+  // One listener for all keys, because a new listener for each could miss a change.
   await sheet.shown(hostname).evaluate((rows) => {
     let pressed = 0;
     const times: number[] = [];
@@ -101,13 +101,13 @@ async function memory(ctx: CallContext, at: TerminalsApp, browser: Browser): Pro
   const sheet = new TerminalsSheet(page);
   importAccepted(at.app.deps, { text: hallText(NODES), fileName: 'hall.yaml', directory: at.home });
   await page.goto(face.url);
-  // The whole hall is drawn once before the terminals: what that leaves behind counts.
+  // The large topology is drawn first, so that its memory counts too.
   const hall = at.app.deps.stores.clusters.list().find(({ name }) => name === 'hall');
   await show(page, `#/topology/${hall?.id ?? ''}`);
   await page.locator('[data-square]').first().waitFor();
   const edge = at.app.deps.stores.clusters.list().find(({ name }) => name === 'edge');
   await show(page, `#/terminals/${edge?.id ?? ''}`);
-  await page.getByRole('main', { name: 'Terminals of edge' }).waitFor();
+  await page.getByRole('main', { name: 'Terminals for edge' }).waitFor();
   const hosts = ['server-1', 'server-2', 'agent-1'];
   for (let n = 0; n < TERMINALS; n += 1) {
     const host = hosts[n % hosts.length] ?? '';

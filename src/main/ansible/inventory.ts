@@ -3,16 +3,18 @@ import { Document, isScalar, Scalar, visit } from 'yaml';
 import type { Cluster } from '../../shared/model/cluster.ts';
 import { MusterError } from '../../shared/model/error.ts';
 import type { Node } from '../../shared/model/node.ts';
-import { hostnameProblem, loginName } from '../../shared/rules/names.ts';
+import { hostnameProblem, loginName } from '../../shared/rules/hosts/names.ts';
 import type { HostTarget } from '../ports/host-target.ts';
 import type { PlaybookName, PlaybookRequest } from '../ports/playbook-runner.ts';
-import { buildClusterVariables, buildRemovalVariables } from './variables/cluster-variables.ts';
-import type { JsonValue, Settings } from './variables/json-value.ts';
-import { buildNodeConfig } from './variables/node-config.ts';
-import { buildRegistries } from './variables/registries.ts';
+import type { JsonValue, Settings } from './variables.ts';
+import { buildBaseVariables, buildClusterVariables, buildNodeConfig, buildRegistries } from './variables.ts';
 
 /** These also run on the host of a node that has left its cluster. */
-const rollbacks: ReadonlySet<PlaybookName> = new Set(['take_back_nodes', 'restore_hosts', 'restore_names']);
+const rollbacks: ReadonlySet<PlaybookName> = new Set([
+  'uninstall_distribution',
+  'restore_hosts',
+  'restore_names',
+]);
 
 /**
  * The inventory for a playbook that runs on the host of `node`. It contains secrets if the request has a token.
@@ -27,7 +29,7 @@ export function renderJobInventory(request: PlaybookRequest, node: Node): string
     withRemoved: isRollback,
     variables: {
       ...(isRollback
-        ? { ...buildRemovalVariables(request), host_restoration_names: [...names] }
+        ? { ...buildBaseVariables(request), host_restoration_names: [...names] }
         : buildClusterVariables({
             cluster,
             siteName,
@@ -60,8 +62,8 @@ export interface ExportRequest {
 }
 
 /**
- * The inventory of a whole cluster for running the playbooks by hand. Token and passwords are not in it.
- * @throws MusterError `bad-input` as rendering for a run does.
+ * The inventory of a whole cluster, for running the playbooks by hand. It contains no token or passwords.
+ * @throws MusterError `bad-input` for an invalid host name, address, user or variable.
  */
 export function exportInventory(request: ExportRequest): string {
   const { cluster, nodes, targetOf } = request;
@@ -92,19 +94,19 @@ function connectionVariables(target: HostTarget): Settings {
   };
 }
 
-/** @throws MusterError `bad-input` for an address or a user that ssh could take for something else. */
+/** @throws MusterError `bad-input` for an address or user that ssh could mistake for an option. */
 function checkTarget({ name, address, credential }: HostTarget): void {
   if (isIP(address) === 0 && !/^[A-Za-z0-9](?:[A-Za-z0-9.-]{0,252})$/.test(address)) {
-    throw new MusterError('bad-input', `${JSON.stringify(address)} is not an address of ${name}.`, {
-      fix: 'Give an IP address or a DNS name.',
+    throw new MusterError('bad-input', `The address ${JSON.stringify(address)} of ${name} is invalid.`, {
+      fix: 'Use an IP address or a DNS name.',
     });
   }
   if (!loginName.test(credential.user)) {
     throw new MusterError(
       'bad-input',
-      `${JSON.stringify(credential.user)} is not a user name (credential ${credential.name}).`,
+      `The user name ${JSON.stringify(credential.user)} of login ${credential.name} is invalid.`,
       {
-        fix: 'Give the name of the account that logs in.',
+        fix: 'Use the name of an account on the host.',
       },
     );
   }
@@ -112,11 +114,11 @@ function checkTarget({ name, address, credential }: HostTarget): void {
 
 export interface InventoryRequest {
   readonly nodes: readonly Node[];
-  /** Variables of all hosts. */
+  /** Variables for all hosts. */
   readonly variables: Settings;
-  /** Variables of one host: how to reach it and its own configuration. */
+  /** A host's connection and node configuration. */
   readonly hostVariables: (node: Node) => Settings;
-  /** The nodes join a cluster that runs already, so a server marked initial joins like any other. */
+  /** The cluster is already running, so the initial server joins like any other. */
   readonly joinsRunningCluster?: boolean;
   /** Include removed nodes, for a rollback. */
   readonly withRemoved?: boolean;
@@ -125,7 +127,7 @@ export interface InventoryRequest {
 type Group = 'initial_server' | 'joining_servers' | 'agents';
 
 /**
- * An Ansible inventory in YAML. Hosts without a role are never in it, removed nodes only where they are asked for.
+ * Renders YAML. Hosts without a role are left out, and so are removed nodes unless `withRemoved` is set.
  * @throws MusterError `bad-input` for an invalid or duplicate host name.
  */
 export function renderInventory(request: InventoryRequest): string {
@@ -141,7 +143,7 @@ export function renderInventory(request: InventoryRequest): string {
     if (node.status === 'removed' && request.withRemoved !== true) continue;
     const name = checkHostName(node.hostname);
     if (name in hosts) {
-      throw new MusterError('bad-input', `Two nodes are called ${name}.`, {
+      throw new MusterError('bad-input', `Two nodes are named ${name}.`, {
         fix: 'Give each node its own host name.',
       });
     }
@@ -167,7 +169,7 @@ function groupOf(node: Node, joinsRunningCluster: boolean): Group | null {
   return node.isInitial && !joinsRunningCluster ? 'initial_server' : 'joining_servers';
 }
 
-/** Names for what has just been added, beside the stage groups that the playbooks act on. */
+/** Extra groups for the nodes being added. The playbooks act on the role groups. */
 function newNodeGroups(groups: Record<Group, Record<string, JsonValue>>): Record<string, JsonValue> {
   const servers = groups.joining_servers;
   return {
@@ -176,14 +178,14 @@ function newNodeGroups(groups: Record<Group, Record<string, JsonValue>>): Record
 }
 
 /**
- * A name that is safe as an inventory host and a Kubernetes node.
- * @throws MusterError `bad-input` that shows the name.
+ * Returns the name if it is safe as an inventory host and as a Kubernetes node.
+ * @throws MusterError `bad-input`.
  */
 function checkHostName(name: string): string {
   const problem = hostnameProblem(name);
   if (problem === null) return name;
-  throw new MusterError('bad-input', `${JSON.stringify(name)} is not a host name: ${problem}.`, {
-    fix: 'Give the host another name in the site file: lower-case letters, digits, hyphens and dots (RFC 1123).',
+  throw new MusterError('bad-input', `The host name ${JSON.stringify(name)} is invalid: ${problem}.`, {
+    fix: 'Rename the host in the site file. Use lowercase letters, digits, hyphens and dots (RFC 1123).',
   });
 }
 

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { MusterError } from '../../shared/model/error.ts';
-import { stuckPlaybookFix } from '../../shared/rules/host-playbooks.ts';
+import { stuckPlaybookFix } from '../../shared/rules/hosts/playbooks.ts';
 import type { TaskEvent } from '../ports/playbook-runner.ts';
 
 const task = z.string();
@@ -133,7 +133,7 @@ function taskError(host: string, failed: Extract<JobEvent, { event: 'failed' }>)
   const detail = evidence.slice(-MAX_DETAIL);
   if (evidence.includes('No space left on device')) {
     return new MusterError('disk-full', `A file system on ${host} is full.`, {
-      fix: 'Free some space on the host and start again.',
+      fix: 'Free some space on the host, then try again.',
       detail,
     });
   }

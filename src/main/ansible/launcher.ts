@@ -8,7 +8,7 @@ import {
   ansibleOwnerFile,
   pythonCandidates,
   supportedPython,
-} from '../../shared/rules/host-playbooks.ts';
+} from '../../shared/rules/hosts/playbooks.ts';
 import type { CallContext } from '../platform/call-context.ts';
 import type { Command } from '../ports/commands.ts';
 import type { WriteRunner } from '../ports/hosts.ts';
@@ -42,7 +42,7 @@ export async function readPackages(directory: string): Promise<readonly AnsibleP
       'ansible-missing',
       `Muster's Ansible packages in ${directory} are missing or damaged.`,
       {
-        fix: 'Reinstall Muster. In a source checkout, run: npm run build',
+        fix: 'Reinstall Muster. In a source checkout, run `npm run build`.',
         cause,
       },
     );

@@ -1,9 +1,9 @@
 import { randomUUID } from 'node:crypto';
 import { MusterError, toWireError } from '../../shared/model/error.ts';
-import { ansibleDirectories, ansibleOwner, playbookUnit } from '../../shared/rules/host-playbooks.ts';
-import { isUnreachable } from '../../shared/rules/unreachable.ts';
+import { ansibleDirectories, ansibleOwner, playbookUnit } from '../../shared/rules/hosts/playbooks.ts';
+import { isUnreachable } from '../../shared/rules/hosts/unreachable.ts';
 import { type CallContext, ShutdownError, withDeadline } from '../platform/call-context.ts';
-import { mapLimited } from '../platform/limited.ts';
+import { mapLimited } from '../platform/concurrency.ts';
 import type { HostTarget } from '../ports/host-target.ts';
 import type { HostWriter, WriteRunner } from '../ports/hosts.ts';
 import type { PlaybookHostResult, PlaybookRequest, PlaybookRunner } from '../ports/playbook-runner.ts';
@@ -23,7 +23,7 @@ const CLEANUP_MS = 20_000;
 
 const removals: ReadonlySet<PlaybookRequest['playbook']> = new Set([
   'uninstall',
-  'take_back_nodes',
+  'uninstall_distribution',
   'restore_hosts',
 ]);
 

@@ -1,9 +1,9 @@
 import {
+  type ConnectionStatus,
   type FleetRun,
   type FleetSnapshot,
   fleetSnapshotSchema,
-  isTelling,
-  type Meeting,
+  isNotableStep,
 } from '../../shared/contract/fleet.ts';
 import { type HostDetails, hostDetailsSchema } from '../../shared/contract/topology.ts';
 import type { Cleanup } from '../../shared/model/cleanup.ts';
@@ -12,9 +12,9 @@ import type { Finding } from '../../shared/model/finding.ts';
 import type { ClusterId, NodeId } from '../../shared/model/ids.ts';
 import type { Node } from '../../shared/model/node.ts';
 import type { Run } from '../../shared/model/run.ts';
-import { withCommand } from '../../shared/rules/cleanup-text.ts';
-import { registryHosts } from '../../shared/rules/registry-hosts.ts';
-import { votesSeen } from '../../shared/rules/votes-seen.ts';
+import { registryHosts } from '../../shared/rules/cluster/registry-hosts.ts';
+import { knownVoters } from '../../shared/rules/cluster/voters.ts';
+import { withCommand } from '../../shared/rules/runs/cleanup.ts';
 import { type Clock, isoNow } from '../platform/clock.ts';
 import type { Journal } from '../ports/journal.ts';
 import type { Stores } from '../ports/stores.ts';
@@ -32,18 +32,15 @@ export interface SnapshotSources {
   readonly journal: ReadJournal;
   readonly clock: Clock;
   /** Returns a lookup for the current connection status of each host. */
-  readonly meetings: () => (node: Node) => Meeting;
+  readonly connectionStatuses: () => (node: Node) => ConnectionStatus;
 }
 
 export type ReadJournal = Pick<
   Journal,
-  'run' | 'runsOf' | 'listed' | 'currentRun' | 'phases' | 'steps' | 'events' | 'lastSequence' | 'onDidAppend'
+  'run' | 'runsOf' | 'headers' | 'currentRun' | 'phases' | 'steps' | 'events' | 'lastSequence' | 'onDidAppend'
 >;
 
-/**
- * Everything recorded, or one cluster with its nodes. Parsing drops what the contract does not name, so what a screen must not
- * know cannot slip through.
- */
+/** The whole fleet, or one cluster with its nodes. Parsing drops fields that the contract does not name, so they cannot leak. */
 export function fleetSnapshot(sources: SnapshotSources, clusterId: ClusterId | null): FleetSnapshot {
   const { stores, journal, clock } = sources;
   const sites = stores.sites.list().map((site) => ({ ...site, revision: stores.sites.revision(site.id) }));
@@ -54,7 +51,7 @@ export function fleetSnapshot(sources: SnapshotSources, clusterId: ClusterId | n
   const nodes = sites
     .flatMap((site) => stores.nodes.ofSite(site.id))
     .filter((node) => clusterId === null || node.clusterId === clusterId);
-  const meetingOf = sources.meetings();
+  const connectionOf = sources.connectionStatuses();
   const runs = clusters.flatMap((cluster) => {
     const shown = journal.currentRun(cluster.id);
     return shown === null ? [] : [fleetRun(journal, shown)];
@@ -63,7 +60,7 @@ export function fleetSnapshot(sources: SnapshotSources, clusterId: ClusterId | n
     takenAt: isoNow(clock),
     sites,
     clusters,
-    nodes: nodes.map((node) => ({ ...node, meeting: meetingOf(node) })),
+    nodes: nodes.map((node) => ({ ...node, connection: connectionOf(node) })),
     runs,
     cleanups: clusterId === null ? cleanups(sources) : [],
   });
@@ -80,19 +77,22 @@ function cleanups({ stores, journal }: SnapshotSources): readonly Cleanup[] {
 function fleetRun(journal: ReadJournal, run: Run): FleetRun {
   const titles = new Map(run.plan.phases.map((phase) => [phase.id, phase.title]));
   const steps = journal.steps(run.id);
-  const votes = votesSeen(steps);
+  const votes = knownVoters(steps);
   return {
     run,
     phases: journal
       .phases(run.id)
       .map((phase) => ({ ...phase, title: titles.get(phase.phaseId) ?? phase.phaseId })),
-    steps: steps.filter(isTelling),
+    steps: steps.filter(isNotableStep),
     votes: votes === null ? null : { ...votes, nodeIds: [...votes.nodeIds] },
     lastSequence: journal.lastSequence(run.id),
   };
 }
 
-/** What is known of one host. Parsing drops what the contract does not name. @throws MusterError `not-found`. */
+/**
+ * Parsing drops fields that the contract does not name.
+ * @throws MusterError `not-found`.
+ */
 export function hostDetails(sources: SnapshotSources, nodeId: NodeId): HostDetails {
   const node = sources.stores.nodes.byId(nodeId);
   if (node === null) throw new MusterError('not-found', 'There is no such host in the database.');

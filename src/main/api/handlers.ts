@@ -2,43 +2,48 @@ import type { About } from '../../shared/contract/app.ts';
 import { toWireError } from '../../shared/model/error.ts';
 import { isoNow } from '../platform/clock.ts';
 import { createListeners, type Listeners } from '../platform/listeners.ts';
-import { readLicences } from '../platform/resource-paths.ts';
+import { readLicenses } from '../platform/resource-paths.ts';
 import type { VaultKeyControl } from '../ports/secrets.ts';
 import type { TerminalServices } from '../ports/terminals.ts';
-import type { ActiveRuns } from '../use-cases/active-runs.ts';
-import { addCluster, addHosts, loginChoices } from '../use-cases/add-hosts.ts';
-import { editCluster, removeCluster, removeHosts } from '../use-cases/change-recorded.ts';
 import type { AppDeps } from '../use-cases/deps.ts';
-import { dryRun } from '../use-cases/dry-run.ts';
-import { saveTopology } from '../use-cases/edit-site.ts';
-import type { FirstContact } from '../use-cases/first-contact.ts';
-import { readNodeJournal } from '../use-cases/node-journal.ts';
-import { reportOfRun } from '../use-cases/reports.ts';
-import { lookAtResume, resumePreview } from '../use-cases/resume.ts';
-import { readRollback } from '../use-cases/rollback.ts';
-import { runSpans } from '../use-cases/run-spans.ts';
-import { previewRun, requireTypedName, skippablePhases, startRequest } from '../use-cases/runs.ts';
-import { oneScanAtATime, scanForSsh } from '../use-cases/scan.ts';
-import { siteFileName } from '../use-cases/site-file-read.ts';
-import type { OfferedSiteFile } from '../use-cases/site-file-text.ts';
-import { previewSite, recordSite } from '../use-cases/site-import.ts';
-import { exportSite } from '../use-cases/sites.ts';
-import { dropTemplate, keepTemplate, keptTemplates } from '../use-cases/templates.ts';
-import { giveSecret, wantedSecrets } from '../use-cases/wanted-secrets.ts';
-import { createBell } from './bell.ts';
+import { addCluster, addHosts, loginChoices } from '../use-cases/hosts/add-hosts.ts';
+import type { HostVerifier } from '../use-cases/hosts/host-verifier.ts';
+import { readNodeJournal } from '../use-cases/hosts/node-journal.ts';
+import { oneScanAtATime, scanForSsh } from '../use-cases/hosts/scan.ts';
+import type { ActiveRuns } from '../use-cases/runs/active-runs.ts';
+import { dryRun } from '../use-cases/runs/dry-run.ts';
+import { reportOfRun } from '../use-cases/runs/reports.ts';
+import { inspectResume, resumePreview } from '../use-cases/runs/resume.ts';
+import { readRollback } from '../use-cases/runs/rollback.ts';
+import { runDurations } from '../use-cases/runs/run-history.ts';
+import { previewRun, requireTypedName, skippablePhases, startRequest } from '../use-cases/runs/runs.ts';
+import { requiredSecrets, setSecret } from '../use-cases/secrets/required-secrets.ts';
+import { editCluster, removeCluster, removeHosts } from '../use-cases/sites/edit-saved.ts';
+import { saveTopology } from '../use-cases/sites/edit-site.ts';
+import { siteFileName } from '../use-cases/sites/site-file-state.ts';
+import type { OfferedSiteFile } from '../use-cases/sites/site-file-text.ts';
+import { importPreviewedSite, previewSite } from '../use-cases/sites/site-import.ts';
+import { exportSite } from '../use-cases/sites/sites.ts';
+import { deleteTemplate, savedTemplates, saveTemplate } from '../use-cases/sites/templates.ts';
 import { fleetSnapshot, hostDetails, type SnapshotSources } from './fleet-snapshot.ts';
-import { followAllRuns, followRun } from './follow-events.ts';
-import { eventsAt, followMatches, followNews } from './follow-log.ts';
-import { followLook } from './follow-look.ts';
 import type { Handlers } from './router.ts';
 import { listRuns, runSnapshot } from './run-snapshot.ts';
+import {
+  createNotifier,
+  eventsAt,
+  followAllRuns,
+  followDryRun,
+  followMatches,
+  followRun,
+  followUpdates,
+} from './streams.ts';
 
 /** The dependencies of the use cases, and the objects that live as long as the app. */
 export interface HandlerDeps {
   readonly deps: AppDeps;
   readonly about: About;
   readonly activeRuns: ActiveRuns;
-  readonly contact: FirstContact;
+  readonly hostVerifier: HostVerifier;
   readonly offered: OfferedSiteFile;
   readonly terminals: TerminalServices;
   readonly vaultKey: VaultKeyControl;
@@ -46,16 +51,16 @@ export interface HandlerDeps {
 
 /** Creates a handler for every entry of the contract. Call it once: all windows share the result. */
 export function createHandlers(app: HandlerDeps): Handlers {
-  const { deps, contact } = app;
+  const { deps, hostVerifier } = app;
   const saves = createListeners<string>();
-  const notify = () => saves.tell(isoNow(deps.clock));
+  const notify = () => saves.emit(isoNow(deps.clock));
   return {
     'app.about': () => app.about,
-    'app.licences': async () => ({ text: await readLicences() }),
-    'topology.recorded': ({ ctx }) => followSaves(saves, ctx.signal),
-    ...readHandlers({ ...deps, meetings: contact.meetings }),
+    'app.licenses': async () => ({ text: await readLicenses() }),
+    'sites.saved': ({ ctx }) => followSaves(saves, ctx.signal),
+    ...readHandlers({ ...deps, connectionStatuses: hostVerifier.connectionStatuses }),
     ...siteHandlers(app, notify),
-    ...contactHandlers(app, notify),
+    ...hostHandlers(app, notify),
     ...runHandlers(app),
     ...terminalHandlers(app.terminals),
     ...vaultHandlers(app.vaultKey),
@@ -75,7 +80,7 @@ export function readHandlers(sources: SnapshotSources) {
     'runs.list': ({ input }) => listRuns(sources, input.clusterId, input.limit),
     'runs.snapshot': ({ input }) => runSnapshot(sources, input.runId),
     'runs.follow': ({ ctx, input: { runId, afterSequence } }) =>
-      followNews(journal, { runId, after: afterSequence }, ctx.signal),
+      followUpdates(journal, { runId, after: afterSequence }, ctx.signal),
     'runs.events': ({ ctx, input: { runId, afterSequence } }) =>
       runId === null
         ? followAllRuns(journal, ctx.signal)
@@ -89,9 +94,9 @@ function siteHandlers({ deps, offered }: HandlerDeps, notify: () => void) {
   return {
     'sites.offered': () => offered.read(),
     'sites.preview': ({ input }) => previewSite(deps, input),
-    'sites.record': ({ input }) => ({ siteId: notifyAfter(notify, () => recordSite(deps, input)) }),
-    'sites.secrets': ({ input }) => [...wantedSecrets(deps, input.siteId)],
-    'sites.giveSecret': ({ input }) => noOutput(() => giveSecret(deps, input)),
+    'sites.import': ({ input }) => ({ siteId: notifyAfter(notify, () => importPreviewedSite(deps, input)) }),
+    'sites.secrets': ({ input }) => [...requiredSecrets(deps, input.siteId)],
+    'sites.setSecret': ({ input }) => noOutput(() => setSecret(deps, input)),
     'hosts.add': ({ input }) => ({ siteId: notifyAfter(notify, () => addHosts(deps, input)) }),
     'hosts.logins': ({ input }) => [...loginChoices(deps, input.siteId)],
     'hosts.remove': ({ input }) =>
@@ -105,13 +110,13 @@ function siteHandlers({ deps, offered }: HandlerDeps, notify: () => void) {
       fileName: siteFileName(deps, siteId),
       text: exportSite(deps, siteId),
     }),
-    'topology.templates': () => ({ templates: [...keptTemplates(deps)] }),
-    'topology.keepTemplate': ({ input }) => noOutput(() => keepTemplate(deps, input)),
-    'topology.dropTemplate': ({ input }) => noOutput(() => dropTemplate(deps, input.name)),
+    'topology.templates': () => ({ templates: [...savedTemplates(deps)] }),
+    'topology.saveTemplate': ({ input }) => noOutput(() => saveTemplate(deps, input)),
+    'topology.deleteTemplate': ({ input }) => noOutput(() => deleteTemplate(deps, input.name)),
   } satisfies Partial<Handlers>;
 }
 
-function contactHandlers({ deps, contact }: HandlerDeps, notify: () => void) {
+function hostHandlers({ deps, hostVerifier }: HandlerDeps, notify: () => void) {
   const scan = oneScanAtATime(scanForSsh);
   async function* notifyAtEnd<T>(items: AsyncIterable<T>): AsyncGenerator<T> {
     try {
@@ -122,12 +127,16 @@ function contactHandlers({ deps, contact }: HandlerDeps, notify: () => void) {
   }
   return {
     'hosts.scan': ({ ctx, input }) => scan(ctx, deps, input),
-    'hosts.keys': ({ ctx, input }) => notifyAtEnd(contact.keys(ctx, input.nodeIds)),
-    'hosts.test': ({ ctx, input }) => notifyAtEnd(contact.test(ctx, input.nodeIds)),
-    'hosts.confirmKey': ({ input }) => ({ fingerprint: notifyAfter(notify, () => contact.confirm(input)) }),
-    'hosts.replaceKey': ({ input }) => ({ fingerprint: notifyAfter(notify, () => contact.replace(input)) }),
+    'hosts.keys': ({ ctx, input }) => notifyAtEnd(hostVerifier.keys(ctx, input.nodeIds)),
+    'hosts.test': ({ ctx, input }) => notifyAtEnd(hostVerifier.test(ctx, input.nodeIds)),
+    'hosts.confirmKey': ({ input }) => ({
+      fingerprint: notifyAfter(notify, () => hostVerifier.confirm(input)),
+    }),
+    'hosts.replaceKey': ({ input }) => ({
+      fingerprint: notifyAfter(notify, () => hostVerifier.replace(input)),
+    }),
     'hosts.confirmList': ({ input }) =>
-      notifyAfter(notify, () => [...contact.confirmList(input.nodeIds, input.text)]),
+      notifyAfter(notify, () => [...hostVerifier.confirmList(input.nodeIds, input.text)]),
   } satisfies Partial<Handlers>;
 }
 
@@ -135,9 +144,9 @@ function runHandlers({ deps, activeRuns }: HandlerDeps) {
   return {
     'runs.plan': ({ ctx, input }) => previewRun(ctx, deps, startRequest(input)),
     'runs.skippable': ({ input }) => [...skippablePhases(input.operation)],
-    'runs.spans': ({ input }) => runSpans(deps, input.clusterId, input.operation),
+    'runs.durations': ({ input }) => runDurations(deps, input.clusterId, input.operation),
     'runs.dryRun': ({ ctx, input }) =>
-      followLook(ctx, async (onLine) => {
+      followDryRun(ctx, async (onLine) => {
         const { summary, findings, error } = await dryRun(ctx, deps, startRequest(input), onLine);
         return { summary, findings: [...findings], error: error === null ? null : toWireError(error) };
       }),
@@ -146,13 +155,13 @@ function runHandlers({ deps, activeRuns }: HandlerDeps) {
       return { runId: await activeRuns.start(ctx, { ...startRequest(request), shown }) };
     },
     'runs.cancel': ({ input }) => noOutput(() => activeRuns.cancel(input.runId, input.mode)),
-    'runs.resumePlan': async ({ ctx, input }) => resumePreview(await lookAtResume(ctx, deps, input.runId)),
+    'runs.resumePlan': async ({ ctx, input }) => resumePreview(await inspectResume(ctx, deps, input.runId)),
     'runs.resume': async ({ ctx, input: { runId, ...confirmed } }) => ({
-      runId: await activeRuns.resume(ctx, { what: runId, ...confirmed }),
+      runId: await activeRuns.resume(ctx, { target: runId, ...confirmed }),
     }),
-    'runs.rollbackPlan': ({ input }) => readRollback(deps, { what: input.runId, limit: input.limit }),
+    'runs.rollbackPlan': ({ input }) => readRollback(deps, { target: input.runId, limit: input.limit }),
     'runs.rollback': async ({ ctx, input: { runId, ...confirmed } }) => ({
-      runId: await activeRuns.rollback(ctx, { what: runId, ...confirmed }),
+      runId: await activeRuns.rollback(ctx, { target: runId, ...confirmed }),
     }),
     'runs.report': async ({ input }) => {
       const { content, ...file } = await reportOfRun(deps, input.runId, input.format);
@@ -176,8 +185,8 @@ export function terminalHandlers(terminals: TerminalServices) {
     'terminals.close': ({ input }) => noOutput(() => terminals.close(input.id)),
     'terminals.record': ({ input }) => terminals.record(input.id, input.on),
     'terminals.send': ({ ctx, input: { id, ...file } }) => terminals.send(ctx, id, file),
-    'terminals.sendPiece': ({ input }) =>
-      noOutput(() => terminals.sendPiece(input.id, input.at, decode(input.data))),
+    'terminals.sendChunk': ({ input }) =>
+      noOutput(() => terminals.sendChunk(input.id, input.at, decode(input.data))),
     'terminals.sendEnd': ({ input }) => noOutput(() => terminals.sendEnd(input.id)),
     'terminals.sendCancel': ({ input }) => noOutput(() => terminals.sendCancel(input.id)),
   } satisfies Partial<Handlers>;
@@ -219,15 +228,15 @@ export async function* followSaves(
   saves: Pick<Listeners<string>, 'add'>,
   signal: AbortSignal,
 ): AsyncGenerator<{ at: string }> {
-  const bell = createBell(signal);
+  const notifier = createNotifier(signal);
   let latest: string | null = null;
   const stop = saves.add((at) => {
     latest = at;
-    bell.ring();
+    notifier.notify();
   });
   try {
     while (!signal.aborted) {
-      await bell.heard();
+      await notifier.wait();
       if (latest !== null) yield { at: latest };
       latest = null;
     }

@@ -27,7 +27,7 @@ export type Handlers = {
   readonly [N in StreamName]: (request: Request<ParsedInputOf<N>>) => AsyncIterable<ItemOf<N>>;
 };
 
-/** Calls and streams one face may have open; a face that needs more is broken. */
+/** The most calls and streams that one connection may have open. A front end that needs more has a bug. */
 const OPEN_LIMIT = 128;
 
 type Opening = Extract<ClientMessage, { type: 'call' | 'open' }>;
@@ -45,14 +45,14 @@ export interface RouterOptions {
 }
 
 /**
- * Answers one face over one wire until it closes: parses what comes, calls the handler, serialises what it gives or throws. A
- * message that does not parse closes the wire, because nothing can be answered to it.
+ * Serves one connection until it closes: parses each message, calls its handler and sends the result or error. A malformed message
+ * closes the connection, because there is no id to reply to.
  */
 export function serveWire(wire: Wire, { handlers, log }: RouterOptions): void {
   const open = new Map<number, OpenEntry>();
   const send = (message: ServerMessage) => wire.send(message);
 
-  const begin = async (message: Opening) => {
+  const handle = async (message: Opening) => {
     const stopped = new AbortController();
     const credit = createCredit(message.type === 'open' ? message.credit : 0, stopped.signal);
     open.set(message.id, { stop: () => stopped.abort(), grant: credit.grant });
@@ -71,7 +71,8 @@ export function serveWire(wire: Wire, { handlers, log }: RouterOptions): void {
         send({ type: 'result', id: message.id, output: entry.output.parse(await answer) });
       }
     } catch (error) {
-      if (!stopped.signal.aborted) send({ type: 'error', id: message.id, error: told(error, message, log) });
+      if (!stopped.signal.aborted)
+        send({ type: 'error', id: message.id, error: toReportedError(error, message, log) });
     } finally {
       open.delete(message.id);
     }
@@ -84,14 +85,14 @@ export function serveWire(wire: Wire, { handlers, log }: RouterOptions): void {
   wire.onMessage((raw) => {
     const parsed = clientMessageSchema.safeParse(raw);
     if (!parsed.success || (isOpening(parsed.data) && !mayOpen(parsed.data))) {
-      log.warn('A face sent something outside the contract; its connection was closed.');
+      log.warn('A front end sent an invalid message. Its connection was closed.');
       wire.close('misunderstood');
       return;
     }
     const message = parsed.data;
     if (message.type === 'credit') open.get(message.id)?.grant(message.count);
     else if (message.type === 'close') open.get(message.id)?.stop();
-    else void begin(message);
+    else void handle(message);
   });
 }
 
@@ -104,31 +105,34 @@ function resolve(
   message: Opening,
 ): { entry: Entry; handler: AnyHandler; input: unknown } {
   const { name } = message;
-  if (!isEntryName(name)) throw outside(`There is no "${name}".`);
+  if (!isEntryName(name)) throw contractError(`The API has no entry "${name}".`);
   const entry: Entry = contract[name];
-  if ((entry.kind === 'stream') !== (message.type === 'open')) throw outside(`"${name}" is a ${entry.kind}.`);
+  if ((entry.kind === 'stream') !== (message.type === 'open'))
+    throw contractError(`"${name}" is a ${entry.kind}.`);
   const parsed = entry.input.safeParse(message.input);
   if (!parsed.success) {
     const [issue] = parsed.error.issues;
-    throw outside(`"${name}" was asked with a wrong ${issue?.path.join('.') || 'input'}: ${issue?.message}.`);
+    throw contractError(
+      `"${name}" was called with an invalid ${issue?.path.join('.') || 'input'}: ${issue?.message}.`,
+    );
   }
-  // The input was parsed by this entry's schema, and `Handlers` pairs each entry with a handler of that very input.
+  // Safe: this entry's schema parsed the input, and `Handlers` gives each entry a handler for that input.
   return { entry, handler: handlers[name] as AnyHandler, input: parsed.data };
 }
 
-function outside(message: string): MusterError {
+function contractError(message: string): MusterError {
   return new MusterError('bad-input', message, {
-    fix: 'Reload the window, so that both ends are of the same version.',
+    fix: 'Reload the window to get the current version of the app.',
   });
 }
 
 function asItems(answer: unknown): AsyncIterable<unknown> {
-  // Only handlers of streams come here, and `Handlers` has them give an AsyncIterable.
+  // Safe: `Handlers` requires stream handlers to return an AsyncIterable.
   return answer as AsyncIterable<unknown>;
 }
 
-/** A defect is logged with its stack and told without it. */
-function told(error: unknown, { name }: Opening, log: Logger): WireError {
+/** A bug is logged with its stack and sent without it. */
+function toReportedError(error: unknown, { name }: Opening, log: Logger): WireError {
   const wire = toWireError(error);
   if (wire.code !== 'internal') return wire;
   log.error(`${name} failed: ${wire.detail ?? wire.message}`);

@@ -1,14 +1,13 @@
 import type { Distribution } from '../../shared/model/cluster.ts';
 import type { Finding, Severity } from '../../shared/model/finding.ts';
 import { commandStep, type Fix } from '../../shared/model/fix.ts';
-import { traitsOf } from '../../shared/rules/distributions.ts';
+import { traitsOf } from '../../shared/rules/cluster/distributions.ts';
 import { programNameOf } from './artifact.ts';
 
-/** Numbers of what reading a bundle can say. A number is never given to another meaning. */
+/** Never reuse a number for a different finding. */
 export const bundleFindingNumbers = {
-  /** Everything is there and right. */
   complete: 'F301',
-  /** Nothing of either distribution, or both mixed. */
+  /** The directory has files of neither RKE2 nor K3s, or of both. */
   distribution: 'F302',
   version: 'F303',
   checksumFileMissing: 'F304',
@@ -18,102 +17,105 @@ export const bundleFindingNumbers = {
   installScript: 'F308',
   programMissing: 'F309',
   imagesMissing: 'F310',
-  networkImagesMissing: 'F311',
-  checksumsContradict: 'F312',
-  /** Another sum than a trusted source gives. */
+  cniImagesMissing: 'F311',
+  checksumsConflict: 'F312',
+  /** A checksum differs from the pinned or imported one. */
   untrusted: 'F313',
-  /** Only the checksums beside the files speak for them. */
+  /** The only checksums are those in the bundle. */
   unverified: 'F314',
 } as const;
 
-interface Statement {
+interface FindingDetails {
   readonly rule: keyof typeof bundleFindingNumbers;
   readonly severity: Severity;
-  readonly seen: string;
+  readonly fact: string;
   readonly why: string;
   readonly fix: Fix;
 }
 
-/** Makes findings about one directory. */
-export type Say = (statement: Statement) => Finding;
-
-export function sayAbout(directory: string): Say {
-  return ({ rule, severity, seen, why, fix }) => ({
+function finding(directory: string, { rule, severity, fact, why, fix }: FindingDetails): Finding {
+  return {
     rule: bundleFindingNumbers[rule],
     severity,
     subject: { kind: 'bundle', name: directory },
-    fact: seen,
+    fact,
     why,
     fix,
-  });
+  };
 }
 
-const COPY_AGAIN = 'Download the file again from the release it belongs to and copy it here.';
+const COPY_AGAIN = 'Download the file from its release again and copy it into the bundle.';
 
-export function noDistribution(say: Say, found: readonly Distribution[]): Finding {
+export function noDistribution(directory: string, found: readonly Distribution[]): Finding {
   if (found.length === 0) {
-    return say({
+    return finding(directory, {
       rule: 'distribution',
       severity: 'block',
-      seen: 'no file in this directory is an RKE2 or K3s artifact',
-      why: 'Without artifacts there is nothing to install.',
-      fix: ['Name the directory that holds the release files themselves, not one above it.'],
+      fact: 'this directory has no RKE2 or K3s release files',
+      why: 'There is nothing to install.',
+      fix: ['Use the directory that contains the release files, not its parent.'],
     });
   }
-  return say({
+  return finding(directory, {
     rule: 'distribution',
     severity: 'block',
-    seen: 'artifacts of RKE2 and of K3s lie in the same directory',
-    why: 'Both have an install.sh and checksum files of the same names, so one has overwritten the other.',
-    fix: ['Give each distribution a directory of its own and copy its files there again.'],
+    fact: 'this directory has both RKE2 and K3s files',
+    why: 'Both use the same names for install.sh and the checksum files, so one set has overwritten the other.',
+    fix: ['Copy the RKE2 and K3s files again, into separate directories.'],
   });
 }
 
-export function unknownVersion(say: Say, distribution: Distribution, candidates: readonly string[]): Finding {
+export function unknownVersion(
+  directory: string,
+  distribution: Distribution,
+  candidates: readonly string[],
+): Finding {
   const { title, exampleVersion } = traitsOf(distribution);
-  const seen =
+  const fact =
     candidates.length === 0
-      ? `nothing in this directory tells which version of ${title} it is`
-      : `the files name more than one version: ${candidates.join(', ')}`;
-  const many = 'Remove the files of the other version; a bundle is one version.';
+      ? `the ${title} version cannot be determined from these files`
+      : `the files are from more than one version: ${candidates.join(', ')}`;
+  const many = 'Remove the files of the other versions. A bundle contains one version.';
   const list =
-    distribution === 'rke2' ? ['Copy the image list of the release (rke2-images.….txt) here.'] : [];
-  const write = `Or write the version into a file named version, such as ${exampleVersion}.`;
-  return say({
+    distribution === 'rke2'
+      ? ['Copy the image list (rke2-images.….txt) from the release into the bundle.']
+      : [];
+  const write = `${list.length === 0 ? 'Write' : 'Or write'} the version, such as ${exampleVersion}, to a file named "version" in the bundle.`;
+  return finding(directory, {
     rule: 'version',
     severity: 'block',
-    seen,
-    why: 'After the install every node is checked for the version that was wanted.',
+    fact,
+    why: 'After the install, Muster checks that every node runs the desired version.',
     fix: candidates.length === 0 ? [...list, write] : [many],
   });
 }
 
-export function noChecksumFile(say: Say, architecture: string): Finding {
-  return say({
+export function noChecksumFile(directory: string, architecture: string): Finding {
+  return finding(directory, {
     rule: 'checksumFileMissing',
     severity: 'block',
-    seen: `sha256sum-${architecture}.txt is missing`,
-    why: `Without it no file for ${architecture} can be proved right.`,
-    fix: [`Copy sha256sum-${architecture}.txt of the same release here.`],
+    fact: `sha256sum-${architecture}.txt is missing`,
+    why: `Without it, the files for ${architecture} cannot be verified.`,
+    fix: [`Copy sha256sum-${architecture}.txt from the same release into the bundle.`],
   });
 }
 
 export function malformedChecksumFile(
-  say: Say,
+  directory: string,
   file: string,
-  problem: { line: number; what: string },
+  problem: { line: number; description: string },
 ): Finding {
-  return say({
+  return finding(directory, {
     rule: 'checksumFileMalformed',
     severity: 'block',
-    seen: `${file}, line ${problem.line}, ${problem.what}`,
-    why: 'The install script looks files up in this file and misreads such a line without saying so.',
-    fix: [`Copy ${file} of the release here again, unchanged by an editor or a text-mode transfer.`],
+    fact: `${file}, line ${problem.line}, ${problem.description}`,
+    why: 'The install script uses this file and would misread the line without reporting an error.',
+    fix: [`Copy ${file} from the release again. Do not edit it or transfer it in text mode.`],
   });
 }
 
 export function wrongChecksum(
-  say: Say,
+  directory: string,
   wrong: {
     readonly name: string;
     readonly actual: string;
@@ -121,71 +123,71 @@ export function wrongChecksum(
     readonly listedIn: string;
   },
 ): Finding {
-  return say({
+  return finding(directory, {
     rule: 'checksumWrong',
     severity: 'block',
-    seen: `${wrong.name} has sha256 ${wrong.actual}, ${wrong.listedIn} says ${wrong.expected}`,
-    why: 'The file is damaged, cut short, or of another release.',
+    fact: `${wrong.name} has sha256 ${wrong.actual}, but ${wrong.listedIn} lists ${wrong.expected}`,
+    why: 'The file is damaged, truncated, or from another release.',
     fix: [COPY_AGAIN],
   });
 }
 
-export function noChecksumLine(say: Say, name: string, checksumFile: string): Finding {
-  return say({
+export function noChecksumLine(directory: string, name: string, checksumFile: string): Finding {
+  return finding(directory, {
     rule: 'checksumLineMissing',
     severity: 'block',
-    seen: `${checksumFile} has no line for ${name}`,
-    why: 'The file cannot be proved right, and an install script passes over it without a word.',
-    fix: [`Copy ${checksumFile} and ${name} of one and the same release here.`],
+    fact: `${checksumFile} has no line for ${name}`,
+    why: 'The file cannot be verified, and the install script would skip it without reporting an error.',
+    fix: [`Copy ${checksumFile} and ${name} from the same release into the bundle.`],
   });
 }
 
-export function contradictingChecksums(say: Say, name: string, files: readonly string[]): Finding {
-  return say({
-    rule: 'checksumsContradict',
+export function conflictingChecksums(directory: string, name: string, files: readonly string[]): Finding {
+  return finding(directory, {
+    rule: 'checksumsConflict',
     severity: 'block',
-    seen: `${files.join(' and ')} give different sums for ${name}`,
+    fact: `${files.join(' and ')} list different checksums for ${name}`,
     why: 'The checksum files belong to different releases.',
-    fix: ['Copy the checksum files of one release here.'],
+    fix: ['Copy all checksum files from the same release.'],
   });
 }
 
 export function untrustedFile(
-  say: Say,
+  directory: string,
   file: { readonly name: string; readonly sha256: string; readonly isPinned: boolean },
 ): Finding {
-  const source = file.isPinned ? 'the site file pins another one' : 'no imported checksum matches';
+  const source = file.isPinned ? 'the site file pins a different checksum' : 'no imported checksum matches';
   const update = file.isPinned
-    ? 'If this is the right release, change bundleChecksums in the site file.'
+    ? 'If this is the correct release, update bundleChecksums in the site file.'
     : commandStep(
         'If this is another release and you have its checksums from another source',
         'bundle trust',
         'FILE',
       );
-  return say({
+  return finding(directory, {
     rule: 'untrusted',
     severity: 'block',
-    seen: `${file.name} has sha256 ${file.sha256}, and ${source}`,
-    why: 'This is not the file that was checked, and it would run as root on every node.',
+    fact: `${file.name} has sha256 ${file.sha256}, but ${source}`,
+    why: 'This is not the file that you trust, and it would run as root on every node.',
     fix: [COPY_AGAIN, update],
   });
 }
 
-export function pinnedFileMissing(say: Say, name: string): Finding {
-  return say({
+export function pinnedFileMissing(directory: string, name: string): Finding {
+  return finding(directory, {
     rule: 'untrusted',
     severity: 'block',
-    seen: `the site file pins the checksum of ${name}, which is not here`,
-    why: 'A checksum under a wrong name protects nothing.',
-    fix: ['Copy the file here, or correct its name in bundleChecksums.'],
+    fact: `the site file pins a checksum for ${name}, which is not in the bundle`,
+    why: 'A checksum with the wrong file name does not protect any file.',
+    fix: ['Copy the file into the bundle, or correct its name in bundleChecksums.'],
   });
 }
 
-export function unverified(say: Say, names: readonly string[]): Finding {
-  return say({
+export function unverified(directory: string, names: readonly string[]): Finding {
+  return finding(directory, {
     rule: 'unverified',
     severity: 'warn',
-    seen: `not verified independently: ${names.join(', ')}`,
+    fact: `not verified independently: ${names.join(', ')}`,
     why: 'Their checksums are in the same directory, so anyone who changes the files can change the checksums too.',
     fix: [
       commandStep('To import checksums from another source', 'bundle trust', 'FILE'),
@@ -194,83 +196,87 @@ export function unverified(say: Say, names: readonly string[]): Finding {
   });
 }
 
-export function badInstallScript(say: Say, distribution: Distribution, seen: string): Finding {
+export function badInstallScript(directory: string, distribution: Distribution, fact: string): Finding {
   const source = distribution === 'rke2' ? 'https://get.rke2.io' : 'https://get.k3s.io';
-  return say({
+  return finding(directory, {
     rule: 'installScript',
     severity: 'block',
-    seen,
-    why: 'The program, its units and its uninstall script are put in place by it.',
-    fix: [`Save ${source} as install.sh on a machine with internet and copy it here in binary mode.`],
+    fact,
+    why: 'install.sh installs the binary, the systemd units and the uninstall script.',
+    fix: [
+      `Download ${source} as install.sh on a computer with internet access, then copy it into the bundle in binary mode.`,
+    ],
   });
 }
 
 export function noProgram(
-  say: Say,
+  directory: string,
   missing: {
     readonly distribution: Distribution;
     readonly architecture: string;
-    readonly othersAreThere: boolean;
+    readonly hasOtherArchitectures: boolean;
   },
 ): Finding {
   const name = programNameOf(missing.distribution, missing.architecture);
-  return say({
+  return finding(directory, {
     rule: 'programMissing',
-    severity: missing.othersAreThere ? 'warn' : 'block',
-    seen: `${name} is missing`,
-    why: `Nodes of architecture ${missing.architecture} cannot be installed from this bundle.`,
-    fix: [`Copy ${name} of the same release here.`],
+    severity: missing.hasOtherArchitectures ? 'warn' : 'block',
+    fact: `${name} is missing`,
+    why: `This bundle cannot install ${missing.architecture} nodes.`,
+    fix: [`Copy ${name} from the same release into the bundle.`],
   });
 }
 
 export function noImages(
-  say: Say,
+  directory: string,
   missing: {
     readonly names: readonly string[];
     readonly architecture: string;
     readonly registryServes: boolean;
   },
 ): Finding {
-  return say({
+  return finding(directory, {
     rule: 'imagesMissing',
     severity: missing.registryServes ? 'warn' : 'block',
-    seen: `the image archive for ${missing.architecture} is missing: ${missing.names.join(' and ')}`,
-    why: 'Without internet a node has no other source for the images it starts from, but a private registry.',
-    fix: ['Copy the image archive of the same release here.'],
+    fact: `the image archive for ${missing.architecture} is missing: ${missing.names.join(' and ')}`,
+    why: 'Without internet access, nodes can get their system images only from this archive or from a private registry.',
+    fix: ['Copy the image archive from the same release into the bundle.'],
   });
 }
 
-export function noNetworkImages(say: Say, architecture: string): Finding {
-  return say({
-    rule: 'networkImagesMissing',
+export function noCniImages(directory: string, architecture: string): Finding {
+  return finding(directory, {
+    rule: 'cniImagesMissing',
     severity: 'warn',
-    seen: `for ${architecture} there are core images, but of no pod network`,
-    why: 'Only a cluster that brings its own pod network (cni: none) can be installed from this bundle.',
-    fix: [`Copy rke2-images.linux-${architecture}.tar.zst, or the archive of the pod network wanted, here.`],
+    fact: `the bundle has core images for ${architecture}, but no CNI images`,
+    why: 'This bundle can only install a cluster that provides its own CNI (cni: none).',
+    fix: [
+      `Copy rke2-images.linux-${architecture}.tar.zst, or the image archive for your CNI, into the bundle.`,
+    ],
   });
 }
 
 export function complete(
-  say: Say,
+  directory: string,
   bundle: {
     readonly distribution: Distribution;
     readonly version: string;
     readonly architectures: readonly string[];
-    readonly proved: number;
+    readonly verifiedCount: number;
     readonly installScriptSum: string | null;
   },
 ): Finding {
   const { title } = traitsOf(bundle.distribution);
-  const files = bundle.proved === 1 ? '1 file is right' : `${bundle.proved} files are right`;
+  const files = bundle.verifiedCount === 1 ? '1 file verified' : `${bundle.verifiedCount} files verified`;
   const script =
     bundle.installScriptSum === null
       ? ''
-      : `; install.sh, of which no release publishes a sum, is ${bundle.installScriptSum}`;
-  return say({
+      : `; install.sh has no published checksum, its sha256 is ${bundle.installScriptSum}`;
+  return finding(directory, {
     rule: 'complete',
     severity: 'ok',
-    seen: `${title} ${bundle.version} for ${bundle.architectures.join(', ')}: ${files}${script}`,
-    why: 'Every file a node needs is here and has the sum its release gives it.',
+    fact: `${title} ${bundle.version} for ${bundle.architectures.join(', ')}: ${files}${script}`,
+    why: 'The bundle has every file that a node needs, and the checksums match the release.',
     fix: [],
   });
 }

@@ -1,131 +1,131 @@
+import { basename, join } from 'node:path';
 import type { Bundle } from '../../shared/model/bundle.ts';
 import type { Distribution } from '../../shared/model/cluster.ts';
 import type { Finding } from '../../shared/model/finding.ts';
 import { bundleIdSchema } from '../../shared/model/ids.ts';
+import { traitsOf } from '../../shared/rules/cluster/distributions.ts';
 import type { CallContext } from '../platform/call-context.ts';
 import { newId } from '../platform/ids.ts';
 import type { BundleReading } from '../ports/bundles.ts';
 import { programRoleOf } from './artifact.ts';
-import type { ChecksumSheet } from './checksum-sheets.ts';
-import { expectedSum, readChecksumSheets } from './checksum-sheets.ts';
-import type { PresentArtifact } from './directory.ts';
-import { readArtifacts, readText } from './directory.ts';
-import type { Say } from './findings.ts';
-import { badInstallScript, complete, noDistribution, sayAbout, unknownVersion } from './findings.ts';
-import { hashArtifacts } from './hash-artifacts.ts';
-import type { Inventory } from './judge.ts';
-import { architecturesOf, judgePieces, judgeSums } from './judge.ts';
-import { judgeTrust, type TrustedChecksums } from './trusted-checksums.ts';
-import type { VersionReading } from './version.ts';
-import { readVersion } from './version.ts';
+import { hashFile, type LocalArtifact, readArtifacts, readText, scanFile } from './bundle-directory.ts';
+import { architecturesOf, checkMissingFiles, checkSums, type Inventory } from './check-inventory.ts';
+import { type ChecksumFile, expectedSum, readChecksumFiles } from './checksum-file.ts';
+import { badInstallScript, complete, noDistribution, unknownVersion } from './findings.ts';
+import { checkTrust, type TrustedChecksums } from './trusted-checksums.ts';
 
 export interface BundleRequest {
   readonly directory: string;
-  /** What was proved of the directory earlier, so that unchanged files are not hashed again. */
+  /** The result of the last verification, so that unchanged files are not hashed again. */
   readonly earlier: Bundle | null;
   readonly registryServesImages: boolean;
   readonly trusted: TrustedChecksums;
 }
 
-/** Reads a directory whole: what it is, whether its files are right, what is missing. */
+/** Identifies the bundle in a directory, verifies its files and reports what is missing. */
 export async function readBundle(ctx: CallContext, request: BundleRequest): Promise<BundleReading> {
   const { directory } = request;
-  const say = sayAbout(directory);
   const startedAt = new Date(ctx.clock.now()).toISOString();
   const present = await readArtifacts(ctx, directory);
   const distributions = distributionsOf(present);
   const [distribution, second] = distributions;
   if (distribution === undefined || second !== undefined) {
-    return { bundle: null, findings: [noDistribution(say, distributions)] };
+    return { bundle: null, findings: [noDistribution(directory, distributions)] };
   }
-  const { sheets, findings: sheetFindings } = await readChecksumSheets(ctx, {
+  const { checksumFiles, findings: checksumFindings } = await readChecksumFiles(ctx, {
     directory,
     artifacts: present,
-    say,
   });
   const artifacts = present.filter(
-    (artifact) => matters(artifact, sheets) || Object.hasOwn(request.trusted.pinned, artifact.name),
+    (artifact) => isRelevant(artifact, checksumFiles) || Object.hasOwn(request.trusted.pinned, artifact.name),
   );
   const hashed = await hashArtifacts(ctx, { directory, artifacts, earlier: request.earlier });
-  const sums = new Map([...hashed.sums, ...sheets.map(({ file, sha256 }) => [file, sha256] as const)]);
+  const sums = new Map([...hashed.sums, ...checksumFiles.map(({ file, sha256 }) => [file, sha256] as const)]);
   const { registryServesImages } = request;
-  const inventory = { say, distribution, artifacts, sheets, sums, registryServesImages };
-  const right = artifacts.filter((artifact) => isRight(artifact, inventory));
-  const script = await judgeInstallScript(ctx, { directory, distribution, artifacts, say });
+  const inventory = { directory, distribution, artifacts, checksumFiles, sums, registryServesImages };
+  const intact = artifacts.filter((artifact) => isIntact(artifact, inventory));
+  const script = await checkInstallScript(ctx, { directory, distribution, artifacts });
   const known =
     hashed.allKnown && request.earlier?.files.length === artifacts.length ? request.earlier.version : null;
   const version =
     known === null
-      ? await versionOf(ctx, { directory, distribution, right })
+      ? await detectVersion(ctx, { directory, distribution, intact })
       : { version: known, candidates: [known] };
-  // A damaged program or list was not asked for its version; its own finding says all.
-  const explained = version.candidates.length === 0 && right.length < artifacts.length;
+  // A damaged binary or image list was not searched for a version, and already has a finding.
+  const explained = version.candidates.length === 0 && intact.length < artifacts.length;
   const findings = [
-    ...sheetFindings,
-    ...judgeSums(inventory),
-    ...judgeTrust(inventory, request.trusted),
-    ...judgePieces(inventory),
+    ...checksumFindings,
+    ...checkSums(inventory),
+    ...checkTrust(inventory, request.trusted),
+    ...checkMissingFiles(inventory),
     ...script,
     ...(version.version === null && !explained
-      ? [unknownVersion(say, distribution, version.candidates)]
+      ? [unknownVersion(directory, distribution, version.candidates)]
       : []),
   ];
-  return assemble({ request, inventory, right, version: version.version, findings, startedAt });
+  return assemble({ request, inventory, intact, version: version.version, findings, startedAt });
 }
 
-function distributionsOf(artifacts: readonly PresentArtifact[]): readonly Distribution[] {
+function distributionsOf(artifacts: readonly LocalArtifact[]): readonly Distribution[] {
   const found = artifacts.map(({ distribution }) => distribution).filter((name) => name !== null);
   return [...new Set(found)];
 }
 
-/** Notes and other people's files in the directory are not read at all. */
-function matters(artifact: PresentArtifact, sheets: readonly ChecksumSheet[]): boolean {
-  return artifact.role !== 'other' || artifact.name === 'version' || expectedSum(sheets, artifact) !== null;
+/** Unrelated files in the directory are not read. */
+function isRelevant(artifact: LocalArtifact, checksumFiles: readonly ChecksumFile[]): boolean {
+  return (
+    artifact.role !== 'other' || artifact.name === 'version' || expectedSum(checksumFiles, artifact) !== null
+  );
 }
 
-function isRight(artifact: PresentArtifact, { sheets, sums }: Inventory): boolean {
-  const expected = expectedSum(sheets, artifact);
+function isIntact(artifact: LocalArtifact, { checksumFiles, sums }: Inventory): boolean {
+  const expected = expectedSum(checksumFiles, artifact);
   return expected === null || expected.sha256 === sums.get(artifact.name);
 }
 
-interface Place {
+interface BundleLocation {
   readonly directory: string;
   readonly distribution: Distribution;
 }
 
-async function judgeInstallScript(
+async function checkInstallScript(
   ctx: CallContext,
-  place: Place & { readonly artifacts: readonly PresentArtifact[]; readonly say: Say },
+  location: BundleLocation & { readonly artifacts: readonly LocalArtifact[] },
 ): Promise<readonly Finding[]> {
-  const { directory, distribution, artifacts, say } = place;
+  const { directory, distribution, artifacts } = location;
   const script = artifacts.find(({ role }) => role === 'install-script');
-  if (script === undefined) return [badInstallScript(say, distribution, 'install.sh is missing')];
+  if (script === undefined) return [badInstallScript(directory, distribution, 'install.sh is missing')];
   const text = await readText(ctx, directory, script);
-  if (!text.startsWith('#!')) return [badInstallScript(say, distribution, 'install.sh is not a script')];
+  if (!text.startsWith('#!'))
+    return [badInstallScript(directory, distribution, 'install.sh is not a script')];
   if (text.includes('\r\n'))
-    return [badInstallScript(say, distribution, "install.sh has Windows' line ends")];
+    return [badInstallScript(directory, distribution, 'install.sh has Windows line endings')];
   if (!text.includes(`INSTALL_${distribution.toUpperCase()}_`)) {
     return [
-      badInstallScript(say, distribution, `install.sh is not the one of ${distribution.toUpperCase()}`),
+      badInstallScript(
+        directory,
+        distribution,
+        `install.sh is not the ${traitsOf(distribution).title} install script`,
+      ),
     ];
   }
   return [];
 }
 
-/** A damaged file is not asked: its sentence has been said, and what it contains means nothing. */
-async function versionOf(
+/** Uses only intact files, because the contents of a damaged file cannot be trusted. */
+async function detectVersion(
   ctx: CallContext,
-  place: Place & { readonly right: readonly PresentArtifact[] },
+  location: BundleLocation & { readonly intact: readonly LocalArtifact[] },
 ): Promise<VersionReading> {
-  const { directory, distribution, right } = place;
-  const text = (file: PresentArtifact) => readText(ctx, directory, file);
-  const lists = right.filter(({ role }) => role === 'image-list');
-  const versionFile = right.find(({ name }) => name === 'version');
+  const { directory, distribution, intact } = location;
+  const text = (file: LocalArtifact) => readText(ctx, directory, file);
+  const lists = intact.filter(({ role }) => role === 'image-list');
+  const versionFile = intact.find(({ name }) => name === 'version');
   return await readVersion(ctx, {
     directory,
     distribution,
     imageLists: await Promise.all(lists.map(text)),
-    programs: right.filter(({ role }) => role === programRoleOf(distribution)).map(({ name }) => name),
+    programs: intact.filter(({ role }) => role === programRoleOf(distribution)).map(({ name }) => name),
     versionFile: versionFile === undefined ? null : await text(versionFile),
   });
 }
@@ -133,17 +133,17 @@ async function versionOf(
 interface Parts {
   readonly request: BundleRequest;
   readonly inventory: Inventory;
-  readonly right: readonly PresentArtifact[];
+  readonly intact: readonly LocalArtifact[];
   readonly version: string | null;
   readonly findings: readonly Finding[];
   readonly startedAt: string;
 }
 
-function assemble({ request, inventory, right, version, findings, startedAt }: Parts): BundleReading {
+function assemble({ request, inventory, intact, version, findings, startedAt }: Parts): BundleReading {
   const architectures = architecturesOf(inventory);
   if (version === null || architectures.length === 0) return { bundle: null, findings };
-  const { distribution, sheets, sums, say } = inventory;
-  const files = right.map(({ name, sizeBytes, role, architecture }) => {
+  const { distribution, checksumFiles, sums, directory } = inventory;
+  const files = intact.map(({ name, sizeBytes, role, architecture }) => {
     return { name, sizeBytes, sha256: sums.get(name) ?? '', role, architecture };
   });
   const bundle: Bundle = {
@@ -156,10 +156,126 @@ function assemble({ request, inventory, right, version, findings, startedAt }: P
     verifiedAt: startedAt,
   };
   if (findings.some(({ severity }) => severity === 'block')) return { bundle, findings };
-  const proved = right.filter((artifact) => expectedSum(sheets, artifact) !== null);
-  const script = right.find(({ role }) => role === 'install-script');
-  const listed = script === undefined || proved.includes(script);
+  const verified = intact.filter((artifact) => expectedSum(checksumFiles, artifact) !== null);
+  const script = intact.find(({ role }) => role === 'install-script');
+  const listed = script === undefined || verified.includes(script);
   const installScriptSum = listed ? null : (sums.get(script.name) ?? null);
-  const ok = complete(say, { ...bundle, proved: proved.length, installScriptSum });
+  const ok = complete(directory, { ...bundle, verifiedCount: verified.length, installScriptSum });
   return { bundle, findings: [...findings, ok] };
+}
+
+/**
+ * FAT stores times with a resolution of two seconds. A file that changed this shortly before it was hashed may have changed again
+ * without getting a newer time.
+ */
+const COARSEST_TIME_MS = 2_000;
+
+export interface HashRequest {
+  readonly directory: string;
+  readonly artifacts: readonly LocalArtifact[];
+  /** The result of the last verification of this directory. */
+  readonly earlier: Bundle | null;
+}
+
+export interface HashResult {
+  readonly sums: ReadonlyMap<string, string>;
+  readonly allKnown: boolean;
+}
+
+/** Hashes the files that changed since the last verification. They are read one at a time, because the disk is the bottleneck. */
+async function hashArtifacts(ctx: CallContext, request: HashRequest): Promise<HashResult> {
+  const sums = new Map<string, string>();
+  const now = ctx.clock.now();
+  for (const artifact of request.artifacts) {
+    const known = knownSum(artifact, request.earlier, now);
+    if (known !== null) sums.set(artifact.name, known);
+  }
+  const rest = request.artifacts.filter(({ name }) => !sums.has(name));
+  const total = rest.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
+  let done = 0;
+  for (const { name } of rest) {
+    const onBytes = (bytes: number) => {
+      done += bytes;
+      ctx.progress({ text: `Checking ${name}`, done, total });
+    };
+    sums.set(name, await hashFile(ctx, join(request.directory, name), onBytes));
+  }
+  return { sums, allKnown: rest.length === 0 };
+}
+
+/** Returns the saved checksum if size and ctime show that the file is unchanged. */
+function knownSum(artifact: LocalArtifact, earlier: Bundle | null, now: number): string | null {
+  if (earlier === null) return null;
+  const verifiedAt = Date.parse(earlier.verifiedAt);
+  const clockWentBack = now < verifiedAt;
+  if (clockWentBack || artifact.changedAtMs > verifiedAt - COARSEST_TIME_MS) return null;
+  const file = earlier.files.find(({ name }) => name === artifact.name);
+  return file?.sizeBytes === artifact.sizeBytes ? file.sha256 : null;
+}
+
+interface VersionReading {
+  /** Null if no source has a version, or if the sources disagree. */
+  readonly version: string | null;
+  /** All versions found. More than one is a conflict. */
+  readonly candidates: readonly string[];
+}
+
+/** A binary contains only a few version strings; any more are accidental matches. */
+const MAX_CANDIDATES = 5;
+
+const suffix: Readonly<Record<Distribution, string>> = { rke2: 'rke2r', k3s: 'k3s' };
+
+/** Reads the tag of the RKE2 runtime image. A tag cannot contain `+`, so it has `-` instead (RKE2 docs: air-gap install). */
+export function versionsInImageList(text: string): readonly string[] {
+  const tags = text.matchAll(
+    /(?:^|\/)rke2-runtime:(v\d+\.\d+\.\d+(?:-rc\d+)?)-(rke2r\d+)(?:-linux-[a-z0-9]+)?\s*$/gm,
+  );
+  return [...new Set([...tags].map(([, kubernetes, release]) => `${kubernetes}+${release}`))];
+}
+
+/** Finds a version in the `version` file or in a directory name. Accepts `-` in place of `+`. */
+export function versionInText(text: string, distribution: Distribution): string | null {
+  const pattern = new RegExp(`(v\\d+\\.\\d+\\.\\d+(?:-rc\\d+)?)[+-](${suffix[distribution]}\\d+)`);
+  const [, kubernetes, release] = pattern.exec(text) ?? [];
+  return kubernetes === undefined ? null : `${kubernetes}+${release}`;
+}
+
+export interface VersionSources {
+  readonly directory: string;
+  readonly distribution: Distribution;
+  /** The contents of each image list. */
+  readonly imageLists: readonly string[];
+  /** File names of the binaries or archives to search for a version string. */
+  readonly programs: readonly string[];
+  /** The contents of the `version` file, if it exists. */
+  readonly versionFile: string | null;
+}
+
+/** Tries the image lists, the binary, the `version` file and the directory name, in this order. */
+async function readVersion(ctx: CallContext, sources: VersionSources): Promise<VersionReading> {
+  const { directory, distribution } = sources;
+  const listed = [...new Set(sources.imageLists.flatMap(versionsInImageList))];
+  if (listed.length > 0) return toVersionReading(listed);
+  const embedded = await versionsInPrograms(ctx, sources);
+  if (embedded.length === 1) return toVersionReading(embedded);
+  const declared = [sources.versionFile ?? '', basename(directory)]
+    .map((text) => versionInText(text, distribution))
+    .find((version) => version !== null);
+  if (declared !== undefined) return toVersionReading([declared]);
+  return toVersionReading(embedded);
+}
+
+function toVersionReading(candidates: readonly string[]): VersionReading {
+  const [only, second] = candidates;
+  return { version: second === undefined ? (only ?? null) : null, candidates };
+}
+
+async function versionsInPrograms(ctx: CallContext, sources: VersionSources): Promise<readonly string[]> {
+  const pattern = new RegExp(`v\\d+\\.\\d+\\.\\d+(?:-rc\\d+)?\\+${suffix[sources.distribution]}\\d+`, 'g');
+  const found = new Set<string>();
+  for (const program of sources.programs) {
+    const versions = await scanFile(ctx, join(sources.directory, program), pattern, MAX_CANDIDATES);
+    for (const version of versions) found.add(version);
+  }
+  return [...found];
 }

@@ -7,11 +7,10 @@ import type { CallContext } from '../platform/call-context.ts';
 import type { ChecksumImport } from '../ports/bundles.ts';
 import type { SettingStore } from '../ports/stores.ts';
 import type { Artifact } from './artifact.ts';
+import { readArtifacts, readText, unreadableError } from './bundle-directory.ts';
+import type { Inventory } from './check-inventory.ts';
 import { parseChecksumFile } from './checksum-file.ts';
-import { readArtifacts, readText } from './directory.ts';
 import { pinnedFileMissing, untrustedFile, unverified } from './findings.ts';
-import type { Inventory } from './judge.ts';
-import { unreadable } from './read-file.ts';
 
 const KEY = 'trusted-checksums';
 
@@ -20,9 +19,9 @@ type Imported = z.infer<typeof importedSchema>;
 
 /** Checksums that did not come with the bundle. */
 export interface TrustedChecksums {
-  /** File name → sum, from the site file. */
+  /** File name → sha256, from the site file. */
   readonly pinned: Readonly<Record<string, string>>;
-  /** From `muster bundle trust`, of any number of releases. */
+  /** From `muster bundle trust`. They can belong to several releases. */
   readonly imported: Imported;
 }
 
@@ -32,8 +31,8 @@ export function importedChecksums(settings: SettingStore): Imported {
 }
 
 /**
- * Adds the checksums of a file to the trusted ones, or removes them.
- * @throws MusterError `bad-input` for a file that is not what sha256sum(1) writes, or that lies beside the artifacts: it would prove nothing.
+ * Adds the checksums in a file to the trusted ones, or removes them.
+ * @throws MusterError `bad-input` if the file is not sha256sum(1) output, or is inside a bundle and therefore not independent.
  */
 export async function importChecksums(
   ctx: CallContext,
@@ -41,12 +40,14 @@ export async function importChecksums(
   { path, remove }: { readonly path: string; readonly remove: boolean },
 ): Promise<ChecksumImport> {
   const file = await realpath(resolve(path)).catch((error: unknown) => {
-    throw unreadable(path, error);
+    throw unreadableError(path, error);
   });
   const siblings = await readArtifacts(ctx, dirname(file));
   const artifact = siblings.find(({ name }) => name === basename(file));
   if (artifact === undefined) {
-    throw new MusterError('bad-input', `${path} is not a file.`, { fix: 'Name a checksum file.' });
+    throw new MusterError('bad-input', `${path} is not a file.`, {
+      fix: 'Enter the path of a checksum file.',
+    });
   }
   if (!remove && siblings.some(({ role }) => mustBeVerified.includes(role))) {
     throw new MusterError(
@@ -62,7 +63,7 @@ export async function importChecksums(
   );
   const [problem] = problems;
   if (problem !== undefined) {
-    throw new MusterError('bad-input', `${path}, line ${problem.line}, ${problem.what}.`, {
+    throw new MusterError('bad-input', `${path}, line ${problem.line}, ${problem.description}.`, {
       fix: 'Use the checksum file of the release, or the output of sha256sum.',
     });
   }
@@ -76,39 +77,41 @@ export async function importChecksums(
 /** Files that run on the nodes as root. */
 const mustBeVerified: readonly Artifact['role'][] = ['archive', 'binary', 'images', 'install-script'];
 
-/** Compares the files with checksums from elsewhere. Those beside the files prove only that nothing was damaged on the way. */
-export function judgeTrust(inventory: Inventory, trusted: TrustedChecksums): readonly Finding[] {
-  const { artifacts, sheets, sums, say } = inventory;
+/** Compares the files with pinned and imported checksums. The bundle's own checksums detect damage, but not tampering. */
+export function checkTrust(inventory: Inventory, trusted: TrustedChecksums): readonly Finding[] {
+  const { artifacts, checksumFiles, sums, directory } = inventory;
   const expected = (name: string): readonly string[] => {
     const pinned = Object.hasOwn(trusted.pinned, name) ? trusted.pinned[name] : undefined;
     if (pinned !== undefined) return [pinned];
     return trusted.imported.flatMap((each) => (each.name === name ? [each.sha256] : []));
   };
   const isVerified = (name: string) => expected(name).includes(sums.get(name) ?? '');
-  // A checksum file that is verified itself vouches for the files that it lists.
-  const vouching = sheets.filter(({ file }) => isVerified(file));
+  // A trusted checksum file makes the files that it lists trusted too.
+  const trustedFiles = checksumFiles.filter(({ file }) => isVerified(file));
   const isListed = (name: string) =>
-    vouching.some((sheet) => sheet.sums.has(name) && sheet.sums.get(name) === sums.get(name));
+    trustedFiles.some(
+      (checksumFile) => checksumFile.sums.has(name) && checksumFile.sums.get(name) === sums.get(name),
+    );
   const wrong = artifacts.filter(({ name }) => expected(name).length > 0 && !isVerified(name));
-  const open = artifacts.filter(
+  const unverifiedFiles = artifacts.filter(
     ({ name, role }) => mustBeVerified.includes(role) && expected(name).length === 0 && !isListed(name),
   );
   const missing = Object.keys(trusted.pinned).filter((name) => !sums.has(name));
   return [
-    ...missing.map((name) => pinnedFileMissing(say, name)),
+    ...missing.map((name) => pinnedFileMissing(directory, name)),
     ...wrong.map(({ name }) =>
-      untrustedFile(say, {
+      untrustedFile(directory, {
         name,
         sha256: sums.get(name) ?? '',
         isPinned: Object.hasOwn(trusted.pinned, name),
       }),
     ),
-    ...(open.length === 0
+    ...(unverifiedFiles.length === 0
       ? []
       : [
           unverified(
-            say,
-            open.map(({ name }) => name),
+            directory,
+            unverifiedFiles.map(({ name }) => name),
           ),
         ]),
   ];

@@ -1,55 +1,60 @@
 import type { VaultStatus } from '../../shared/contract/vault.ts';
 import { MusterError, toWireError } from '../../shared/model/error.ts';
-import { visible } from '../../shared/rules/plain-text.ts';
+import { oneLine, visible } from '../../shared/rules/text/plain-text.ts';
 import type { App, AppOptions } from '../app.ts';
-import { type CallContext, rootContext } from '../platform/call-context.ts';
+import { type CallContext, type Progress, rootContext } from '../platform/call-context.ts';
 import { createLogger } from '../platform/log.ts';
+import { progressText } from '../use-cases/runs/run-log.ts';
 import { type ExitCode, exitCodeOf } from './exit-codes.ts';
-import { askHostKey } from './host-key-question.ts';
+import { askHostKey } from './host-key-prompt.ts';
 import { createInterrupts } from './interrupts.ts';
 import { errorJson, errorLines } from './output/error.ts';
-import { progressLine } from './output/progress-line.ts';
 import type { Terminal } from './terminal.ts';
 
-/** Options that every command has. */
 export interface CommonOptions {
-  /** Directory of the database; null for the user's own. */
+  /** The data directory; null for the default. */
   readonly home: string | null;
-  /** One JSON line an event instead of words. */
   readonly json: boolean;
   readonly verbose: boolean;
 }
 
-/** What a command works with. */
 export interface CommandContext {
   readonly terminal: Terminal;
   readonly options: CommonOptions;
   readonly ctx: CallContext;
   readonly app: App;
-  /** While this work is under way, the first Ctrl-C asks it to stop at the next good place. */
-  gently<T>(work: () => Promise<T>): Promise<T>;
-  /** One line for a machine; nothing without `--json`. */
+  /** While `work` runs, the first Ctrl-C only sets `ctx.stopSoon`. */
+  withGracefulStop<T>(work: () => Promise<T>): Promise<T>;
+  /** Prints one JSON line, only with `--json`. */
   json(value: unknown): void;
-  /** A text that is the answer itself: as it is, or in one JSON line with `--json`. */
-  print(type: 'inventory' | 'site-file' | 'kubeconfig', text: string): void;
-  /** Lines for a person; nothing with `--json`. Text that came from a host cannot control the terminal. */
-  say(...lines: readonly string[]): void;
+  /** Prints a document unchanged, or as one JSON line with `--json`. */
+  printDocument(type: 'inventory' | 'site-file' | 'kubeconfig', text: string): void;
+  /** Prints text, only without `--json`. Control characters are escaped, because text can come from a host. */
+  print(...lines: readonly string[]): void;
 }
 
-/** How the terminal face opens the app; tests hand in their own. */
 export type OpenApp = (options: AppOptions) => Promise<App>;
+
+/** Runs the action of a command. See `CommandRequest` for the kinds of database access; the default is `write`. */
+export type CommandRunner = (
+  work: (command: CommandContext) => Promise<ExitCode>,
+  access?: 'write' | 'read-only' | 'copy',
+) => Promise<void>;
 
 export interface CommandRequest {
   readonly terminal: Terminal;
   readonly openApp: OpenApp;
   readonly options: CommonOptions;
-  /** Read what another process is writing, rather than own the database. */
+  /** Opens the database read-only, so that the command works while another process is writing. */
   readonly readOnly?: boolean;
-  /** Work on a copy of the database in memory, of which nothing is kept. */
+  /** Uses an in-memory copy of the database. Nothing is saved. */
   readonly copy?: boolean;
 }
 
-/** Opens the app, runs a command with Ctrl-C bound to its signals, closes the app, and turns what was thrown into words and an exit code. */
+/**
+ * Opens the app, runs a command with Ctrl-C bound to its signals, and closes the app. Errors are printed and become the
+ * exit code.
+ */
 export async function runCommand(
   request: CommandRequest,
   work: (command: CommandContext) => Promise<ExitCode>,
@@ -76,13 +81,14 @@ export async function runCommand(
         ctx: rootContext({
           signal: interrupts.signal,
           stopSoon: interrupts.stopSoon,
-          progress: options.json ? () => undefined : progressLine(terminal),
+          progress: options.json ? () => undefined : createProgressLine(terminal),
           log: createLogger({ sink: () => undefined, redact: app.deps.vault.redact }),
         }),
-        gently: interrupts.gently,
+        withGracefulStop: interrupts.withGracefulStop,
         json: (value) => options.json && terminal.out(`${JSON.stringify(value)}\n`),
-        print: (type, text) => terminal.out(options.json ? `${JSON.stringify({ type, text })}\n` : text),
-        say: (...lines) =>
+        printDocument: (type, text) =>
+          terminal.out(options.json ? `${JSON.stringify({ type, text })}\n` : text),
+        print: (...lines) =>
           !options.json && lines.length > 0 && terminal.out(`${visible(lines.join('\n'))}\n`),
       });
       if (before.state === 'empty' && !options.json) offerPassphrase(terminal, app.vaultKey.status());
@@ -97,7 +103,7 @@ export async function runCommand(
   }
 }
 
-/** Said once, by the command that created the key file. */
+/** Printed once, by the command that created the key file. */
 function offerPassphrase(terminal: Terminal, { keyStorage, keyFile }: VaultStatus): void {
   if (!terminal.interactive || !keyStorage.includes('key-file') || keyStorage.length > 1) return;
   terminal.out(
@@ -106,19 +112,35 @@ function offerPassphrase(terminal: Terminal, { keyStorage, keyFile }: VaultStatu
   );
 }
 
-/** Shows an error in the form asked for. @returns its exit code. */
+/** Prints an error as text or JSON, and returns its exit code. */
 export function reportError(
   error: unknown,
   terminal: Terminal,
   options: Pick<CommonOptions, 'json' | 'verbose'>,
 ): ExitCode {
-  const told =
+  const printable =
     error instanceof MusterError || options.verbose
       ? error
       : new MusterError('internal', toWireError(error).message, {
-          fix: 'This is a defect in Muster. Run the command again with --verbose and keep what it prints.',
+          fix: 'This is a bug in Muster. Run the command again with `--verbose` and include the output in a bug report.',
         });
-  if (options.json) terminal.out(`${errorJson(told)}\n`);
-  else terminal.err(`${errorLines(told).join('\n')}\n`);
+  if (options.json) terminal.out(`${errorJson(printable)}\n`);
+  else terminal.err(`${errorLines(printable).join('\n')}\n`);
   return exitCodeOf(toWireError(error).code);
+}
+
+/** Limits redraws, because an upload reports every chunk. */
+const REDRAW_MS = 250;
+
+/** Shows progress in the status line of the terminal. */
+export function createProgressLine(
+  terminal: Pick<Terminal, 'status'>,
+  now: () => number = Date.now,
+): (progress: Progress) => void {
+  let drawnAt = Number.NEGATIVE_INFINITY;
+  return (progress) => {
+    if (now() - drawnAt < REDRAW_MS) return;
+    drawnAt = now();
+    terminal.status(`      ${progressText({ ...progress, text: oneLine(progress.text) })}`);
+  };
 }

@@ -1,28 +1,29 @@
 import { MusterError } from '../../shared/model/error.ts';
+import { confirmText } from '../../shared/words/cli.ts';
 import type { CommandContext } from './command-context.ts';
 
-export interface NameQuestion {
+export interface NameConfirmation {
   readonly clusterName: string;
-  /** The name, typed on the command line instead of at the question. */
+  /** The value of `--yes`. */
   readonly yes: string | null;
-  /** What is said besides where nobody is there to answer. */
-  readonly besides?: string;
+  /** Added to the error if there is no terminal. */
+  readonly warning?: string;
 }
 
 /**
- * Has the cluster's name typed before what cannot be undone; says so where it is not its name.
- * @throws MusterError `bad-input` where nobody is there to type it.
+ * Asks for the cluster's name before a destructive action.
+ * @throws MusterError `bad-input` if there is no terminal and no `--yes`.
  */
 export async function confirmName(
-  { terminal, say }: CommandContext,
-  { clusterName, yes, besides }: NameQuestion,
+  { terminal, print }: CommandContext,
+  { clusterName, yes, warning }: NameConfirmation,
 ): Promise<boolean> {
-  const typed = yes ?? (terminal.interactive ? await terminal.ask('Type the name of the cluster: ') : null);
+  const typed = yes ?? (terminal.interactive ? await terminal.ask(confirmText.prompt) : null);
   if (typed === null) {
-    const message = ['Nobody is there to confirm.', besides].filter((part) => part !== undefined).join(' ');
-    throw new MusterError('bad-input', message, { fix: `Add: --yes ${clusterName}` });
+    const message = [confirmText.noTerminal, warning].filter((part) => part !== undefined).join(' ');
+    throw new MusterError('bad-input', message, { fix: confirmText.addYes(clusterName) });
   }
   if (typed.trim() === clusterName) return true;
-  say('That is not its name. Nothing was changed.');
+  print(confirmText.wrongName);
   return false;
 }

@@ -1,23 +1,21 @@
 import type { ErrorCode } from '../../shared/model/error.ts';
 
-/** What the exit code of `muster` says. Documented in `muster --help` and the README; scripts lean on it. */
+/** Scripts depend on these values. They are documented in `muster --help` and the README. */
 export const exitCodes = {
   ok: 0,
-  /** A defect in Muster. */
-  defect: 1,
-  /** Wrong options, or a site file with problems. */
+  /** A bug in Muster. */
+  internal: 1,
+  /** Invalid options or site file. */
   badInput: 2,
-  /** The preflight found something that blocks. */
+  /** Preflight found a blocker. */
   blocked: 3,
-  /** A run stopped: a step failed or a deadline passed. It can be carried on. */
+  /** A step failed or timed out. The run can be resumed. */
   stopped: 4,
-  /** A host could not be reached or logged in to. */
+  /** Cannot reach or log in to a host. */
   host: 5,
-  /** The database cannot be used. */
   database: 6,
-  /** The artifacts are not right. */
   bundle: 7,
-  /** Stopped by a person. */
+  /** Ctrl-C, or a confirmation that was declined. */
   cancelled: 130,
 } as const;
 
@@ -42,7 +40,7 @@ const byErrorCode: Readonly<Record<ErrorCode, ExitCode>> = {
   'host-key-unknown': exitCodes.host,
   'host-login': exitCodes.host,
   'host-unreachable': exitCodes.host,
-  internal: exitCodes.defect,
+  internal: exitCodes.internal,
   'jump-host': exitCodes.host,
   'lock-lost': exitCodes.stopped,
   'node-failed': exitCodes.stopped,
@@ -54,19 +52,10 @@ const byErrorCode: Readonly<Record<ErrorCode, ExitCode>> = {
   'secret-sealed': exitCodes.badInput,
   'site-file': exitCodes.badInput,
   sudo: exitCodes.host,
-  unauthorized: exitCodes.defect,
+  unauthorized: exitCodes.internal,
   unsupported: exitCodes.badInput,
 };
 
-/** The exit code that stands for an error. */
 export function exitCodeOf(code: ErrorCode): ExitCode {
   return byErrorCode[code];
 }
-
-/** The table as `--help` shows it. */
-export const exitCodeHelp = `Exit codes:
-  0  done, paused, nothing to do     5  a host cannot be reached or logged in to
-  1  a defect in Muster              6  the database cannot be used
-  2  wrong options or site file      7  the artifacts are not right
-  3  preflight found a blocker     130  stopped by Ctrl-C
-  4  the run stopped; go on with: muster resume`;

@@ -1,3 +1,4 @@
+import { interruptText } from '../../shared/words/cli.ts';
 import { cancelledError, ShutdownError } from '../platform/call-context.ts';
 import { exitCodes } from './exit-codes.ts';
 
@@ -6,7 +7,7 @@ type Signal = 'SIGINT' | 'SIGTERM' | 'SIGHUP';
 
 type OutputListener = (error: NodeJS.ErrnoException) => void;
 
-/** The part of a process that hears signals, and that its output is not read any more. */
+/** The part of `process` that is used here. */
 export interface SignalSource {
   readonly stdout: {
     on(name: 'error', listener: OutputListener): unknown;
@@ -17,46 +18,42 @@ export interface SignalSource {
   exit(code: number): void;
 }
 
-/** How Ctrl-C and the end of a session reach what is under way. */
 export interface Interrupts {
   /** Stops everything, remote work included. */
   readonly signal: AbortSignal;
-  /** Asks to stop at the next good place. */
+  /** Requests a stop after the current steps. */
   readonly stopSoon: AbortSignal;
-  /** While this work is under way, the first Ctrl-C only asks. Elsewhere there is nothing to finish, and it stops at once. */
-  gently<T>(work: () => Promise<T>): Promise<T>;
+  /** While `work` runs, the first Ctrl-C only sets `stopSoon`. At other times it stops everything. */
+  withGracefulStop<T>(work: () => Promise<T>): Promise<T>;
   dispose(): void;
 }
 
-const words = {
-  soon: 'Stopping after the steps under way; press Ctrl-C again to stop them now.',
-  now: 'Stopping now; press Ctrl-C once more to leave at once.',
-  ending: 'Asked to end: stopping now.',
-} as const;
-
-/** Ctrl-C once asks (or stops, where nothing is half done), twice stops what is under way, three times leaves. SIGTERM and a terminal that closes are like twice, but playbooks finish on their hosts. */
-export function createInterrupts(source: SignalSource, say: (text: string) => void): Interrupts {
+/**
+ * The first Ctrl-C stops after the current steps, the second stops them, and the third exits. SIGTERM and SIGHUP act
+ * like the second, but let playbooks finish on their hosts.
+ */
+export function createInterrupts(source: SignalSource, print: (text: string) => void): Interrupts {
   const soon = new AbortController();
   const now = new AbortController();
-  let gentle = 0;
+  let gracefulCount = 0;
   const stopNow = (text: string, reason: Error) => {
-    say(`\n${text}\n`);
+    print(`\n${text}\n`);
     soon.abort(reason);
     now.abort(reason);
   };
   const onInterrupt = () => {
     if (now.signal.aborted) source.exit(exitCodes.cancelled);
-    else if (gentle > 0 && !soon.signal.aborted) {
-      say(`\n${words.soon}\n`);
+    else if (gracefulCount > 0 && !soon.signal.aborted) {
+      print(`\n${interruptText.stopSoon}\n`);
       soon.abort(cancelledError());
-    } else stopNow(words.now, cancelledError());
+    } else stopNow(interruptText.stopNow, cancelledError());
   };
   const onTerminate = () => {
-    if (!now.signal.aborted) stopNow(words.ending, new ShutdownError());
+    if (!now.signal.aborted) stopNow(interruptText.shutdown, new ShutdownError());
   };
   const onOutputError: OutputListener = (error) => {
-    // Whoever reads may leave early (`muster logs | head`). A run does not end by that: it is told in its log and its report.
-    if (isReaderGone(error) && gentle === 0) source.exit(exitCodes.ok);
+    // The reader may exit early (`muster logs | head`). A run continues, because it has its own log and report.
+    if (isReaderGone(error) && gracefulCount === 0) source.exit(exitCodes.ok);
   };
   source.stdout.on('error', onOutputError);
   source.on('SIGINT', onInterrupt);
@@ -65,12 +62,12 @@ export function createInterrupts(source: SignalSource, say: (text: string) => vo
   return {
     signal: now.signal,
     stopSoon: soon.signal,
-    gently: async (work) => {
-      gentle += 1;
+    withGracefulStop: async (work) => {
+      gracefulCount += 1;
       try {
         return await work();
       } finally {
-        gentle -= 1;
+        gracefulCount -= 1;
       }
     },
     dispose: () => {
@@ -82,7 +79,7 @@ export function createInterrupts(source: SignalSource, say: (text: string) => vo
   };
 }
 
-/** Whether nobody reads an output any more: a pipe was closed, or the terminal was. */
+/** Whether the pipe or the terminal was closed. */
 export function isReaderGone({ code }: NodeJS.ErrnoException): boolean {
   return code === 'EPIPE' || code === 'EIO';
 }

@@ -6,7 +6,7 @@ import { isReaderGone } from './interrupts.ts';
 import { runProgram } from './program.ts';
 import { processTerminal } from './terminal.ts';
 
-// That nobody reads any more is no defect of ours; what it ends, the command decides.
+// A closed output is not a bug. `createInterrupts` decides whether it ends the command.
 for (const output of [process.stdout, process.stderr]) {
   output.on('error', (error: NodeJS.ErrnoException) => {
     if (!isReaderGone(error)) throw error;

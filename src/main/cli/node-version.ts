@@ -1,10 +1,10 @@
-const wanted = 24;
+const required = 24;
 const found = Number(process.versions.node.split('.')[0]);
 
-// better-sqlite3 ends the process without a word on Node 20, so this import stands before all others.
-if (found !== wanted) {
+// better-sqlite3 crashes without a message on Node 20, so this module is imported first.
+if (found !== required) {
   process.stderr.write(
-    `muster needs Node.js ${wanted} and was started with ${process.version}. Start it through npm (npm exec muster) or install Node.js ${wanted}.\n`,
+    `muster needs Node.js ${required}, but was started with ${process.version}. Run it with \`npm exec muster\`, or install Node.js ${required}.\n`,
   );
   process.exit(2);
 }

@@ -2,75 +2,72 @@ import { type Command, InvalidArgumentError } from 'commander';
 import type { SiteFileText } from '../../shared/contract/sites.ts';
 import type { Cluster } from '../../shared/model/cluster.ts';
 import { MusterError } from '../../shared/model/error.ts';
-import { visible } from '../../shared/rules/plain-text.ts';
-import { trustKinds } from '../../shared/rules/site-trust.ts';
-import { readSiteText } from '../use-cases/site-file-text.ts';
-import { trustLine } from '../use-cases/site-trust.ts';
-import { importSite, problemLine, requireInstalledNodes, trustInFile } from '../use-cases/sites.ts';
+import { trustKinds } from '../../shared/rules/site/site-trust.ts';
+import { visible } from '../../shared/rules/text/plain-text.ts';
+import { help } from '../../shared/words/cli.ts';
+import { readSiteText } from '../use-cases/sites/site-file-text.ts';
+import { trustLine } from '../use-cases/sites/site-trust.ts';
+import { importSite, problemLine, requireInstalledNodes, trustInFile } from '../use-cases/sites/sites.ts';
 import type { CommandContext } from './command-context.ts';
 
-/** Options of a command that reads a site file, as they are parsed. */
 export interface SiteOptions {
   readonly cluster?: string;
   readonly accept: readonly string[];
 }
 
-/** The cluster that a command is about, and how it is found. */
 export interface SiteArgument {
   readonly siteFile: string;
-  /** Name of the cluster; null for the only one of the file. */
+  /** Null if the file has only one cluster. */
   readonly cluster: string | null;
-  /** What is trusted without a question, as the error of the same command names it. */
+  /** Values of `--accept`: changes that are trusted without a prompt. */
   readonly accept: readonly string[];
 }
 
-/** Gives a command the options that say how its site file is read. */
 export function addSiteOptions(command: Command): Command {
   return command
-    .option('--cluster <name>', 'which cluster of the file, where it has several')
-    .option(
-      '--accept <name>',
-      'accept new or changed hosts, host-keys, logins or clusters without asking, as KIND=DIGEST; can be repeated',
-      acceptedName,
-      [],
-    );
+    .option('--cluster <name>', help.options.cluster)
+    .option('--accept <name>', help.options.accept, parseAccept, []);
 }
 
 export function siteArgument(siteFile: string, { cluster, accept }: SiteOptions): SiteArgument {
   return { siteFile, cluster: cluster ?? null, accept };
 }
 
-function acceptedName(value: string, before: readonly string[]): readonly string[] {
+function parseAccept(value: string, before: readonly string[]): readonly string[] {
   const [kind, digest = ''] = value.split('=');
   if (trustKinds.some((known) => known === kind) && /^[0-9a-f]{20}$/.test(digest)) return [...before, value];
   throw new InvalidArgumentError(
-    'Expected KIND=DIGEST, such as hosts=3f9ac0…. To get the values, run: echo no | muster check site.yaml',
+    'Expected KIND=DIGEST, such as hosts=3f9ac0…. To get the values, run `echo no | muster check site.yaml`.',
   );
 }
 
 /**
- * Reads a site file into the database and returns its cluster. Whatever the file newly wants trusted is shown and confirmed first.
- * @throws MusterError `site-file` with all problems; `bad-input` where trust is refused; `not-found` where the file is not there or names
- * no such cluster.
+ * Imports a site file and returns its cluster. New or changed hosts, host keys and logins are confirmed first.
+ * @throws MusterError `site-file` with all problems; `bad-input` if the changes are rejected; `not-found` if the file or
+ * the cluster does not exist.
  */
 export async function clusterFromSiteFile(command: CommandContext, argument: SiteArgument): Promise<Cluster> {
   const file = await readSiteText(argument.siteFile);
   requireInstalledNodes(command.app.deps, file);
   const accepted = await confirmTrust(command, file, argument.accept);
   const { description, notes } = importSite(command.app.deps, file, accepted);
-  command.say(...notes.map((note) => `note: ${problemLine(note)}`));
+  command.print(...notes.map((note) => `note: ${problemLine(note)}`));
   const clusters = description.clusters.filter(
     ({ name }) => argument.cluster === null || name === argument.cluster,
   );
   const [only, second] = clusters;
   if (only !== undefined && second === undefined) return only;
   const names = description.clusters.map(({ name }) => name).join(', ') || 'none';
-  throw new MusterError('not-found', `Which cluster of ${file.fileName} is meant? It has: ${names}.`, {
-    fix: 'Name one with --cluster.',
-  });
+  throw new MusterError(
+    'not-found',
+    `Cannot choose a cluster from ${file.fileName}. Its clusters are: ${names}.`,
+    {
+      fix: 'Choose one with `--cluster`.',
+    },
+  );
 }
 
-/** @returns the names of everything that was accepted, by option or by answer. */
+/** @returns everything that was accepted, with `--accept` or at the prompt. */
 async function confirmTrust(
   { app, ctx, terminal }: CommandContext,
   file: SiteFileText,
@@ -93,6 +90,6 @@ async function confirmTrust(
   });
   if (answer.trim().toLowerCase() === 'yes') return [...accepted, ...accept.values()];
   throw new MusterError('bad-input', `${file.fileName} was not accepted. Nothing was changed.`, {
-    fix: 'Check the file with the person who sent it, and correct what is wrong.',
+    fix: 'Check the file with its sender, and correct any mistakes.',
   });
 }

@@ -1,5 +1,5 @@
 import { setFlagsFromString } from 'node:v8';
 
-// V8 lets the space for young objects grow to 3 × 16 MB for a throughput that nobody needs here: the laptop has other things open.
-// Of its flags only this one is still heard after the start. Measured with `npm run bench -- fleet`.
+// V8 grows its young generation to 3 × 16 MB for throughput that Muster does not need. Of the flags that limit this,
+// only this one works after startup. Measured with `npm run bench -- fleet`.
 setFlagsFromString('--semi-space-growth-factor=1');

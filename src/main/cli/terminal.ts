@@ -3,37 +3,34 @@ import type { Readable } from 'node:stream';
 import { Writable } from 'node:stream';
 import { cancelledError } from '../platform/call-context.ts';
 
-/** What belongs to a question besides its text. */
 export interface Question {
-  /** Lines above it, shown when its turn has come. */
+  /** Printed above the question, when it is asked. */
   readonly preface?: string;
-  /** Whoever stops the work takes its question back. */
+  /** Aborting cancels the question. */
   readonly signal?: AbortSignal;
 }
 
-/** The terminal as commands see it; tests hand in their own. */
 export interface Terminal {
-  /** For people: progress, findings. In `--json` mode only JSON lines go here. Held back while a question stands open. */
+  /** Standard output. It is buffered while a question is open. */
   out(text: string): void;
-  /** Errors. */
+  /** Standard error. */
   err(text: string): void;
-  /** Draws one passing line, such as how far an upload is; the next text takes its place. Nothing where lines cannot be redrawn. */
+  /** Draws a status line, such as upload progress, which the next output replaces. Does nothing unless `redraws` is set. */
   status(text: string): void;
-  /** Whether somebody is there to answer. */
+  /** Whether the user can answer questions. */
   readonly interactive: boolean;
   /** Whether lines may be redrawn. */
   readonly redraws: boolean;
   readonly columns: number;
   /**
-   * Asks and returns the line typed. Many hosts may ask at once; a person gets one question after the other.
-   * @throws MusterError `cancelled` for Ctrl-C and for an input that has ended; the signal's reason when it is stopped.
+   * Returns the typed line. Concurrent questions are asked one at a time.
+   * @throws MusterError `cancelled` on Ctrl-C or end of input; the signal's reason if it aborts.
    */
   ask(question: string, options?: Question): Promise<string>;
-  /** Asks without showing what is typed. */
+  /** Like `ask`, without echo. */
   askSecret(question: string, options?: Question): Promise<string>;
 }
 
-/** The streams of a terminal, and how Ctrl-C at a question reaches the rest of the process. */
 export interface TerminalStreams {
   readonly input: Readable & { readonly isTTY?: boolean };
   readonly output: Writable & { readonly isTTY?: boolean; readonly columns?: number };
@@ -41,11 +38,10 @@ export interface TerminalStreams {
   readonly interrupt: () => void;
 }
 
-/** The process' own terminal. */
 export function processTerminal(): Terminal {
   const { stdin, stdout, stderr } = process;
-  // While a line is read the terminal is in raw mode: Ctrl-C comes as a key and not as a signal.
-  // On Windows, sending the signal would end the process without calling its listeners.
+  // In raw mode, Ctrl-C arrives as a key, not as a signal. On Windows, sending the signal would end the process without
+  // calling its listeners.
   const interrupt = () => process.emit('SIGINT', 'SIGINT') || process.kill(process.pid, 'SIGINT');
   return createTerminal({ input: stdin, output: stdout, error: stderr, interrupt });
 }
@@ -53,22 +49,22 @@ export function processTerminal(): Terminal {
 const CLEAR_LINE = '\r\u001b[2K';
 
 export function createTerminal({ input, output, error, interrupt }: TerminalStreams): Terminal {
-  let held: string[] | null = null;
+  let buffered: string[] | null = null;
   let interrupted = false;
-  let passing = false;
-  const inTurn = turns();
+  let hasStatusLine = false;
+  const enqueue = createQueue();
   const redraws = output.isTTY === true && process.env.TERM !== 'dumb';
   const columns = output.columns ?? 100;
   const clear = () => {
-    if (passing) output.write(CLEAR_LINE);
-    passing = false;
+    if (hasStatusLine) output.write(CLEAR_LINE);
+    hasStatusLine = false;
   };
 
   const askNow = async (question: string, options: Question, secret: boolean): Promise<string> => {
     options.signal?.throwIfAborted();
     if (interrupted) throw cancelledError();
     clear();
-    held = [];
+    buffered = [];
     try {
       error.write(`${options.preface ?? ''}${secret ? question : ''}`);
       return await readAnswer({
@@ -83,51 +79,51 @@ export function createTerminal({ input, output, error, interrupt }: TerminalStre
       });
     } finally {
       if (secret) error.write('\n');
-      const texts = held;
-      held = null;
+      const texts = buffered;
+      buffered = null;
       for (const text of texts) output.write(text);
     }
   };
   return {
     out: (text) => {
       clear();
-      if (held === null) output.write(text);
-      else held.push(text);
+      if (buffered === null) output.write(text);
+      else buffered.push(text);
     },
     err: (text) => {
       clear();
       error.write(text);
     },
     status: (text) => {
-      if (!redraws || held !== null) return;
+      if (!redraws || buffered !== null) return;
       output.write(`${CLEAR_LINE}${text.slice(0, columns - 1)}`);
-      passing = true;
+      hasStatusLine = true;
     },
     interactive: input.isTTY === true && error.isTTY === true,
     redraws,
     columns,
-    ask: (question, options = {}) => inTurn(() => askNow(question, options, false)),
-    askSecret: (question, options = {}) => inTurn(() => askNow(question, options, true)),
+    ask: (question, options = {}) => enqueue(() => askNow(question, options, false)),
+    askSecret: (question, options = {}) => enqueue(() => askNow(question, options, true)),
   };
 }
 
-/** Lets through one piece of work at a time, in the order they came. */
-function turns(): <T>(work: () => Promise<T>) => Promise<T> {
+/** Runs tasks one at a time, in order. */
+function createQueue(): <T>(work: () => Promise<T>) => Promise<T> {
   let last: Promise<unknown> = Promise.resolve();
   return (work) => {
     const result = last.then(work);
-    // How it ended is for who asked; the next one only waits for the end.
+    // The caller handles the error. The next task only waits.
     last = result.catch(() => undefined);
     return result;
   };
 }
 
-/** Swallows what readline would echo. */
+/** Discards the echo of readline. */
 function mute(): Writable {
   return new Writable({ write: (_chunk, _encoding, done) => done() });
 }
 
-interface Reading {
+interface ReadOptions {
   readonly input: Readable;
   readonly output: Writable;
   readonly question: string;
@@ -135,7 +131,7 @@ interface Reading {
   readonly onInterrupt: () => void;
 }
 
-function readAnswer({ input, output, question, signal, onInterrupt }: Reading): Promise<string> {
+function readAnswer({ input, output, question, signal, onInterrupt }: ReadOptions): Promise<string> {
   const lines = createInterface({ input, output, terminal: true });
   return new Promise<string>((resolve, reject) => {
     const onAbort = () => {

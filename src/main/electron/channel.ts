@@ -1,15 +1,14 @@
-/** The one channel between the window and the app; what passes through is the contract and is parsed in the app. */
+/** The only channel between the renderer and the main process. The main process parses every message against the contract. */
 export const WIRE_CHANNEL = 'muster:wire';
 
-/** On it the window hears that the app closed the wire, because of what the window had said. */
+/** Tells the renderer that the main process closed the wire because of an invalid message. */
 export const WIRE_CLOSED_CHANNEL = 'muster:wire-closed';
 
-/** What the preload gives the page. Nothing of Electron, nothing of Node. */
+/** The API that the preload exposes to the page. It contains no Electron or Node objects. */
 export interface MusterBridge {
-  /** Says something of the contract. */
   send(message: unknown): void;
-  /** One listener; a later one replaces it. */
+  /** Replaces the previous listener. */
   onMessage(listener: (message: unknown) => void): void;
-  /** One listener; called when the app closed the wire. A reload opens the next one. */
+  /** Called when the main process has closed the wire; a reload opens a new one. Replaces the previous listener. */
   onClose(listener: () => void): void;
 }

@@ -6,39 +6,39 @@ import { isOurPage } from './window-options.ts';
 type Contents = Pick<WebContents, 'on' | 'removeListener' | 'send' | 'isDestroyed' | 'mainFrame'>;
 
 /**
- * Gives `serve` a new wire for each life of the page: a reload closes the old one and opens the next. Only the main frame of
- * our own page is heard; whatever else speaks is ignored.
+ * Calls `serve` with a new wire for each page load, and closes the previous wire. Only messages from the main frame of our own page
+ * are accepted.
  */
 export function ipcWires(
   ipc: Pick<IpcMain, 'on' | 'removeListener'>,
   contents: Contents,
   serve: (wire: Wire) => void,
 ): void {
-  let current: { readonly hear: (message: unknown) => void; readonly end: () => void } | null = null;
+  let current: { readonly receive: (message: unknown) => void; readonly end: () => void } | null = null;
 
   const renew = () => {
     current?.end();
-    let heard: (message: unknown) => void = () => undefined;
-    let closed: (why: WireEnd) => void = () => undefined;
+    let messageListener: (message: unknown) => void = () => undefined;
+    let closeListener: (why: WireEnd) => void = () => undefined;
     let open = true;
     const end = (why: WireEnd = 'gone') => {
       if (!open) return;
       open = false;
-      closed(why);
+      closeListener(why);
     };
-    current = { hear: (message) => open && heard(message), end };
+    current = { receive: (message) => open && messageListener(message), end };
     serve({
       send: (message) => {
         if (open && !contents.isDestroyed()) contents.send(WIRE_CHANNEL, message);
       },
       onMessage: (listener) => {
-        heard = listener;
+        messageListener = listener;
       },
       onClose: (listener) => {
-        closed = listener;
+        closeListener = listener;
       },
       close: (why) => {
-        // The page lives on, and would wait for answers that never come.
+        // The page is still running, and would wait forever for replies.
         if (open && !contents.isDestroyed()) contents.send(WIRE_CLOSED_CHANNEL);
         end(why);
       },
@@ -48,7 +48,7 @@ export function ipcWires(
   const onIpc = (event: IpcMainEvent, message: unknown) => {
     const { senderFrame } = event;
     if (senderFrame === null || senderFrame !== contents.mainFrame || !isOurPage(senderFrame.url)) return;
-    current?.hear(message);
+    current?.receive(message);
   };
   ipc.on(WIRE_CHANNEL, onIpc);
   contents.on('did-start-navigation', (details) => {

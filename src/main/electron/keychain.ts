@@ -7,10 +7,10 @@ type Keychain = NonNullable<AppOptions['keychain']>;
 const NO_KEYCHAIN_PREFIX = 'v10';
 
 /**
- * The system keychain: Keychain on macOS, DPAPI on Windows, GNOME Keyring or KWallet on Linux. Null when there is none, or when it is locked
- * and was not opened. Then the app falls back to the key file, and says so.
- * On Linux without a keyring Electron would encrypt with a fixed password (`basic_text`), which protects against nobody: that is refused.
- * Of the two interfaces of `safeStorage` only the synchronous one names the backend; the other can read what it wrote.
+ * The system keychain: Keychain on macOS, DPAPI on Windows, GNOME Keyring or KWallet on Linux. Null if there is none or it stayed
+ * locked. The app then falls back to the key file and tells the user.
+ * On Linux without a keyring, Electron would encrypt with a fixed password (`basic_text`). That is no protection, so it is refused.
+ * Only the synchronous API of `safeStorage` names its backend. The asynchronous API can read what it wrote.
  */
 export function systemKeychain(safeStorage: SafeStorage, platform: NodeJS.Platform): Keychain | null {
   const isLinux = platform === 'linux';

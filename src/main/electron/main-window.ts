@@ -4,12 +4,17 @@ import { app, BrowserWindow, dialog, ipcMain, Notification, screen } from 'elect
 import type { SnapshotSources } from '../api/fleet-snapshot.ts';
 import { type Handlers, serveWire } from '../api/router.ts';
 import type { Logger } from '../platform/log.ts';
-import { closingAnswer, closingQuestion, runsUnderWay } from './closing.ts';
-import { crashQuestion, createCrashWatch } from './crashes.ts';
+import {
+  closingAnswer,
+  closingQuestion,
+  crashQuestion,
+  createCrashWatch,
+  runsInProgress,
+} from './dialogs.ts';
 import { ipcWires } from './ipc-wire.ts';
-import { isUnseen, noticeBody, noticesOf } from './notices.ts';
+import { isHidden, notificationBody, notificationsOf } from './notifications.ts';
 import { PAGE_URL, windowOptions } from './window-options.ts';
-import { boundsOn, placeIn, readWindowState, type WindowState } from './window-state.ts';
+import { boundsOn, readWindowState, routeInUrl, type WindowState } from './window-state.ts';
 
 type RunSources = Pick<SnapshotSources, 'stores' | 'journal'>;
 
@@ -18,110 +23,107 @@ export interface MainWindowOptions {
   /** Tells the window which runs are in progress. */
   readonly sources: RunSources;
   readonly log: Logger;
-  /** A place of the page to open at, before the one the window was at last. */
-  readonly place: string | null;
+  /** The route to open instead of the saved one. */
+  readonly route: string | null;
 }
 
-/** The one window of the desktop face. */
 export interface MainWindow {
-  /** Brings it to the front, and to a place of the page where one is given. */
-  show(place: string | null): void;
+  /** Brings the window to the front, and navigates if a route is given. */
+  show(route: string | null): void;
 }
 
-/** Opens the window where it was, and keeps where it is. It asks before it closes over a run, and stays away while one goes on. */
-export function openMainWindow({ handlers, sources, log, place }: MainWindowOptions): MainWindow {
+/** Opens the window at its saved position and route. Closing it during a run asks first. */
+export function openMainWindow({ handlers, sources, log, route }: MainWindowOptions): MainWindow {
   const statePath = join(app.getPath('userData'), 'window.json');
-  const kept = readWindowState(contentOf(statePath));
+  const saved = readWindowState(contentOf(statePath));
   const displays = screen.getAllDisplays().map(({ workArea }) => workArea);
   const window = new BrowserWindow({
     ...windowOptions(join(import.meta.dirname, '../preload/index.cjs')),
-    ...(kept === null ? {} : boundsOn(displays, kept)),
+    ...(saved === null ? {} : boundsOn(displays, saved)),
   });
-  if (kept?.maximized === true) window.maximize();
+  if (saved?.maximized === true) window.maximize();
   ipcWires(ipcMain, window.webContents, (wire) => serveWire(wire, { handlers, log }));
   const show = (next: string | null) => {
-    // Muster is ending, and brings its runs to their end first.
+    // Muster is quitting, and waits for its runs to stop.
     if (window.isDestroyed()) return;
     if (window.isMinimized()) window.restore();
     window.show();
     window.focus();
     if (next !== null) load(window, next);
   };
-  // Before the window comes back by itself: then somebody sees it.
-  tellOutside(window, sources, show);
+  // Must be registered first: the next listener shows the hidden window again, and a visible window gets no notification.
+  notifyWhileHidden(window, sources, show);
   askBeforeClosing(window, sources);
-  keepState(window, statePath, log);
-  comeBackFromCrashes(window);
+  saveStateOnChange(window, statePath, log);
+  recoverFromCrashes(window);
   window.once('ready-to-show', () => window.show());
-  load(window, place ?? kept?.place ?? '');
+  load(window, route ?? saved?.place ?? '');
   return { show };
 }
 
-/** What a run comes to is told by the system while nobody sees the window; a click on it brings the run's screen. */
-function tellOutside(
+/** Shows a system notification for run results while the window is hidden. Clicking it opens the run. */
+function notifyWhileHidden(
   window: BrowserWindow,
   { journal }: RunSources,
-  show: (place: string | null) => void,
+  show: (route: string | null) => void,
 ): void {
-  // A notice that nothing holds is gone before it is clicked.
+  // Keep a reference, or the notification is garbage collected before it is clicked.
   const shown = new Set<Notification>();
   const stopListening = journal.onDidAppend((events) => {
-    if (window.isDestroyed() || !isUnseen(window) || !Notification.isSupported()) return;
-    for (const { title, body, place } of noticesOf(events, (runId) => journal.run(runId))) {
-      const notice = new Notification({ title, body: noticeBody(body, process.platform) });
-      notice.on('click', () => show(place));
-      notice.on('close', () => shown.delete(notice));
-      shown.add(notice);
-      notice.show();
+    if (window.isDestroyed() || !isHidden(window) || !Notification.isSupported()) return;
+    for (const { title, body, route } of notificationsOf(events, (runId) => journal.run(runId))) {
+      const notification = new Notification({ title, body: notificationBody(body, process.platform) });
+      notification.on('click', () => show(route));
+      notification.on('close', () => shown.delete(notification));
+      shown.add(notification);
+      notification.show();
     }
   });
   window.on('closed', stopListening);
 }
 
-function load(window: BrowserWindow, place: string): void {
-  window.loadURL(`${PAGE_URL}${place}`).catch((error: unknown) => {
-    process.stderr.write(`The window could not be loaded: ${String(error)}\n`);
+function load(window: BrowserWindow, route: string): void {
+  window.loadURL(`${PAGE_URL}${route}`).catch((error: unknown) => {
+    process.stderr.write(`Cannot load the window: ${String(error)}\n`);
   });
 }
 
-/** Kept on closing and on every move on the page, so that a process that ends otherwise comes back there too. */
-function keepState(window: BrowserWindow, path: string, log: Logger): void {
-  const keep = () => {
+/** Saves on close and on every navigation, so that the route also survives a crash. */
+function saveStateOnChange(window: BrowserWindow, path: string, log: Logger): void {
+  const save = () => {
     const { x, y, width, height } = window.getNormalBounds();
     const state: WindowState = {
       bounds: { x, y, width, height },
       maximized: window.isMaximized(),
-      place: placeIn(window.webContents.getURL()),
+      place: routeInUrl(window.webContents.getURL()),
     };
     try {
-      // Written beside and renamed: half a file would lose the place.
+      // Write and rename, so that the file is never partly written.
       writeFileSync(`${path}.new`, JSON.stringify(state));
       renameSync(`${path}.new`, path);
     } catch (error) {
-      // A full disk costs the window its place and nothing else.
-      log.warn(
-        `The window's place cannot be kept: ${error instanceof Error ? error.message : String(error)}`,
-      );
+      // A full disk must not crash the window.
+      log.warn(`Cannot save the window state: ${error instanceof Error ? error.message : String(error)}`);
     }
   };
-  window.webContents.on('did-navigate-in-page', keep);
-  window.on('close', keep);
+  window.webContents.on('did-navigate-in-page', save);
+  window.on('close', save);
 }
 
 function askBeforeClosing(window: BrowserWindow, { journal, stores }: RunSources): void {
-  const under = () =>
-    runsUnderWay(
+  const activeRuns = () =>
+    runsInProgress(
       stores.clusters.list().flatMap(({ id }) => journal.currentRun(id) ?? []),
       process.pid,
     );
   const stopListening = journal.onDidAppend((events) => {
-    // Nobody sees how it ended while the window is away. Only a run's own event can be that end: log lines come by the thousand.
+    // Show the hidden window when the last run ends. Only run events are checked, because there are thousands of log events.
     if (window.isDestroyed() || window.isVisible() || !events.some(({ body }) => body.type === 'run')) return;
-    if (under().length === 0) window.show();
+    if (activeRuns().length === 0) window.show();
   });
   window.on('closed', stopListening);
   window.on('close', (event) => {
-    const question = closingQuestion(under());
+    const question = closingQuestion(activeRuns());
     if (question === null) return;
     const { message, detail, buttons } = question;
     const index = dialog.showMessageBoxSync(window, {
@@ -139,10 +141,10 @@ function askBeforeClosing(window: BrowserWindow, { journal, stores }: RunSources
   });
 }
 
-function comeBackFromCrashes(window: BrowserWindow): void {
+function recoverFromCrashes(window: BrowserWindow): void {
   const watch = createCrashWatch(() => Date.now());
   window.webContents.on('render-process-gone', (_event, { reason }) => {
-    const next = watch.pageGone(reason);
+    const next = watch.onCrash(reason);
     if (next === 'reload') window.webContents.reload();
     if (next !== 'ask') return;
     const { message, detail, buttons } = crashQuestion;
@@ -158,7 +160,7 @@ function comeBackFromCrashes(window: BrowserWindow): void {
   });
 }
 
-/** Null where there is none yet. */
+/** Null if the file does not exist. */
 function contentOf(path: string): string | null {
   try {
     return readFileSync(path, 'utf8');

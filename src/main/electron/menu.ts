@@ -1,17 +1,16 @@
 import type { MenuItemConstructorOptions } from 'electron';
 
-/** What the menu does itself; the rest is the system's own. */
 export interface MenuActions {
-  /** Shows a place of the page, such as `#/fleet`. */
-  readonly onPlace: (place: string) => void;
+  /** Opens a route, such as `#/fleet`. */
+  readonly onNavigate: (route: string) => void;
 }
 
 /**
- * The menu. It has what people look for in a menu and nothing that is nowhere else: whatever can be done is in the window's own "Find or do".
- * No key of it is one of the page's or of a terminal's.
+ * Only standard menu items: every other command is in "Search or run a command". No shortcut here conflicts with one of the page or
+ * of a terminal.
  */
 export function menuTemplate(
-  { onPlace }: MenuActions,
+  { onNavigate }: MenuActions,
   platform: NodeJS.Platform,
 ): MenuItemConstructorOptions[] {
   const isMac = platform === 'darwin';
@@ -20,13 +19,13 @@ export function menuTemplate(
     {
       label: isMac ? 'File' : '&Muster',
       submenu: [
-        { label: 'Fleet', click: () => onPlace('#/fleet') },
-        { label: 'About and licences', click: () => onPlace('#/about') },
+        { label: 'Fleet', click: () => onNavigate('#/fleet') },
+        { label: 'About and licenses', click: () => onNavigate('#/about') },
         { type: 'separator' },
         { role: isMac ? 'close' : 'quit' },
       ],
     },
-    // Elsewhere these would only take keys from terminals: Ctrl C, Ctrl W.
+    // On other systems these menus would take Ctrl C and Ctrl W away from terminals.
     ...(isMac ? [{ role: 'editMenu' } as const, { role: 'windowMenu' } as const] : []),
     {
       label: '&View',

@@ -3,13 +3,12 @@ import { extname, join, normalize, sep } from 'node:path';
 import { pageFileTypes } from '../platform/page-file-types.ts';
 import { PAGE_ORIGIN, pageSecurityPolicy } from './window-options.ts';
 
-/** A file of the page, and what it is. */
 export interface PageFile {
   readonly path: string;
   readonly type: string;
 }
 
-/** The file behind a URL of the page's scheme; null for another host, another kind of file, a path out of the directory or one that does not decode. */
+/** Null for another host, an unknown file type, a path outside `directory`, or a path that cannot be decoded. */
 export function pageFile(url: string, directory: string): PageFile | null {
   if (!URL.canParse(url)) return null;
   const { protocol, host, pathname } = new URL(url);
@@ -22,11 +21,11 @@ export function pageFile(url: string, directory: string): PageFile | null {
   return { path, type };
 }
 
-/** Answers a request of the page's scheme: the file with the page's policy, or 404 for whatever is not one. */
-export async function answerPage(url: string, directory: string): Promise<Response> {
+/** Responds with the file and the content security policy, or with 404. */
+export async function servePage(url: string, directory: string): Promise<Response> {
   const file = pageFile(url, directory);
   const body = file === null ? null : await contentOf(file.path);
-  if (file === null || body === null) return new Response('There is nothing here.', { status: 404 });
+  if (file === null || body === null) return new Response('Not found.', { status: 404 });
   return new Response(body, {
     headers: {
       'Content-Type': file.type,
@@ -36,7 +35,7 @@ export async function answerPage(url: string, directory: string): Promise<Respon
   });
 }
 
-/** Null for a path with an escape that stands for nothing, or for what no file name has. */
+/** Null for an invalid escape or a NUL character. */
 function decode(pathname: string): string | null {
   try {
     const path = decodeURIComponent(pathname);
@@ -47,7 +46,7 @@ function decode(pathname: string): string | null {
   }
 }
 
-/** Null for a file that is not there. */
+/** Null if the file does not exist. */
 async function contentOf(path: string): Promise<Buffer<ArrayBuffer> | null> {
   try {
     return await readFile(path);

@@ -1,8 +1,8 @@
 import { contextBridge, ipcRenderer } from 'electron';
 import type { MusterBridge } from './channel.ts';
 
-// The preload is one CommonJS file that requires nothing but electron, so the channels' names are written out here; a test
-// compares them with channel.ts.
+// The preload must be one CommonJS file that requires only electron, so the channel names are repeated here. A test compares them
+// with channel.ts.
 const channel = 'muster:wire';
 const closedChannel = 'muster:wire-closed';
 

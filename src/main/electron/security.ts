@@ -1,8 +1,8 @@
 import type { App, Session, WebContents } from 'electron';
-import { answerPage } from './page-files.ts';
+import { servePage } from './page-files.ts';
 import { isOurPage, PAGE_SCHEME } from './window-options.ts';
 
-/** Denies what a page could ask of Electron and Muster never needs: other pages, windows, webviews, permissions, devices. */
+/** Denies navigation to other pages, new windows and webviews. */
 export function lockDown(app: App): void {
   app.on('web-contents-created', (_event, contents) => lockContents(contents));
 }
@@ -19,16 +19,16 @@ function lockContents(contents: WebContents): void {
   contents.setWindowOpenHandler(() => ({ action: 'deny' }));
 }
 
-/** Locks a session: no permission, no device, and only our own scheme is loaded. */
+/** Denies all permissions and devices, and all requests outside our own scheme. */
 export function lockSession(session: Session, rendererDirectory: string): void {
   session.setPermissionRequestHandler((_contents, _permission, decide) => decide(false));
   session.setPermissionCheckHandler(() => false);
   session.setDevicePermissionHandler(() => false);
   session.webRequest.onBeforeRequest((details, decide) => {
-    // blob: is the report that the page itself offers for saving.
+    // The page uses blob: URLs to save reports.
     const own =
       isOurPage(details.url) || details.url.startsWith('blob:') || details.url.startsWith('devtools:');
     decide({ cancel: !own });
   });
-  session.protocol.handle(PAGE_SCHEME, (request) => answerPage(request.url, rendererDirectory));
+  session.protocol.handle(PAGE_SCHEME, (request) => servePage(request.url, rendererDirectory));
 }

@@ -1,11 +1,11 @@
 import type { BrowserWindowConstructorOptions } from 'electron';
 
-/** Where the window's page lives; a scheme of its own, so that no file:// page can pass for it. */
+/** The page has its own scheme, so that no file:// page can impersonate it. */
 export const PAGE_SCHEME = 'app';
 export const PAGE_ORIGIN = 'app://muster';
 export const PAGE_URL = `${PAGE_ORIGIN}/index.html`;
 
-/** The window's security switches. All stand explicitly, so that a changed default cannot open one. */
+/** Every security option is set explicitly, so that a changed default cannot weaken it. */
 export function windowOptions(preload: string): BrowserWindowConstructorOptions {
   return {
     width: 1366,
@@ -33,13 +33,13 @@ export function windowOptions(preload: string): BrowserWindowConstructorOptions 
   };
 }
 
-/** Privileges of the page's scheme: a secure origin with storage, and nothing that reaches out. */
+/** A secure origin with storage, without CORS and without a CSP bypass. */
 export const pageSchemePrivileges = {
   scheme: PAGE_SCHEME,
   privileges: { standard: true, secure: true, supportFetchAPI: true, corsEnabled: false, bypassCSP: false },
 } as const;
 
-/** Content security policy of the desktop face: nothing is loaded but our own files, and nothing is connected to. */
+/** Loads only our own files, and allows no connections. */
 export const pageSecurityPolicy = [
   "default-src 'none'",
   "script-src 'self'",
@@ -52,7 +52,6 @@ export const pageSecurityPolicy = [
   "frame-ancestors 'none'",
 ].join('; ');
 
-/** Whether a frame is our page; only such a frame is answered. */
 export function isOurPage(url: string | undefined): boolean {
   return url !== undefined && (url === PAGE_ORIGIN || url.startsWith(`${PAGE_ORIGIN}/`));
 }

@@ -8,11 +8,10 @@ const boundsSchema = z.object({
 });
 export type Bounds = z.infer<typeof boundsSchema>;
 
-/** Where the window was, and where on the page. */
 export const windowStateSchema = z.object({
   bounds: boundsSchema,
   maximized: z.boolean(),
-  /** The part of the page's address after the #, with it. */
+  /** The route: the hash of the page's URL, including the #. The key is saved in window.json. */
   place: z
     .string()
     .regex(/^#\/[^\s]{0,400}$/)
@@ -20,30 +19,27 @@ export const windowStateSchema = z.object({
 });
 export type WindowState = z.infer<typeof windowStateSchema>;
 
-/** What was kept of a window; null for nothing, for another version's, or for what somebody else wrote there. */
+/** Null if nothing was saved or the content is invalid. */
 export function readWindowState(text: string | null): WindowState | null {
   if (text === null) return null;
   try {
-    const kept = windowStateSchema.safeParse(JSON.parse(text));
-    return kept.success ? kept.data : null;
+    const saved = windowStateSchema.safeParse(JSON.parse(text));
+    return saved.success ? saved.data : null;
   } catch (error) {
     if (error instanceof SyntaxError) return null;
     throw error;
   }
 }
 
-/** Of a window's bar so much must be on a display that a hand can take it, pixels. */
-const GRIP = 64;
+/** This much of the title bar must be on a display, so that the user can drag the window. */
+const MIN_VISIBLE_PX = 64;
 
-/**
- * Where to open the window: where it was, if a display still shows it there, and no larger than that display. Null lets the system choose,
- * for the display it was on may have stayed at the office.
- */
+/** The saved bounds, fitted to their display. Null if that display is no longer connected; the system then chooses. */
 export function boundsOn(
   displays: readonly Bounds[],
   { bounds }: Pick<WindowState, 'bounds'>,
 ): Bounds | null {
-  const display = displays.find((one) => showsGrip(one, bounds));
+  const display = displays.find((one) => showsTitleBar(one, bounds));
   if (display === undefined) return null;
   const width = Math.min(bounds.width, display.width);
   const height = Math.min(bounds.height, display.height);
@@ -55,14 +51,14 @@ export function boundsOn(
   };
 }
 
-function showsGrip(display: Bounds, { x, y, width }: Bounds): boolean {
+function showsTitleBar(display: Bounds, { x, y, width }: Bounds): boolean {
   const shown = Math.min(x + width, display.x + display.width) - Math.max(x, display.x);
-  return shown >= GRIP && y >= display.y && y <= display.y + display.height - GRIP;
+  return shown >= MIN_VISIBLE_PX && y >= display.y && y <= display.y + display.height - MIN_VISIBLE_PX;
 }
 
-/** The place on our page that an address shows; null for the bare page and for a token or whatever else stands there. */
-export function placeIn(url: string): string | null {
+/** Null if the hash is empty or not a route, such as a token. */
+export function routeInUrl(url: string): string | null {
   const hash = URL.canParse(url) ? new URL(url).hash : '';
-  const place = windowStateSchema.shape.place.safeParse(hash === '' ? null : hash);
-  return place.success ? place.data : null;
+  const route = windowStateSchema.shape.place.safeParse(hash === '' ? null : hash);
+  return route.success ? route.data : null;
 }

@@ -1,68 +1,67 @@
-import type { IncomingMessage } from 'node:http';
-import { request as httpRequest } from 'node:http';
+import { request as httpRequest, type IncomingMessage } from 'node:http';
 import { z } from 'zod';
 import { MusterError } from '../../shared/model/error.ts';
 import type { CallContext } from '../platform/call-context.ts';
-import type { ApiPlace } from './failures.ts';
-import { explainNoAnswer, explainStatus } from './failures.ts';
 import type { TunnelAgent, TunnelRequest } from './tunnel-agent.ts';
 
-/** More than any answer that is asked for here. */
+/** Larger than any response that Muster requests. */
 const MAX_BODY_BYTES = 64 * 1024 * 1024;
 
-export interface ApiAnswer {
+export interface ApiResponse {
   readonly status: number;
   readonly body: string;
 }
 
 export interface ApiClientOptions {
   readonly agent: TunnelAgent;
-  readonly place: ApiPlace;
+  readonly endpoint: ApiEndpoint;
   readonly host: string;
   readonly token: string | null;
 }
 
-/** A few calls of the Kubernetes API. Every limit of time is the context's. */
+/** A minimal Kubernetes API client. Time limits come from the context. */
 export interface ApiClient {
-  /** Whatever the server answered. @throws MusterError `cluster-api` without an answer. */
-  send(ctx: CallContext, method: 'GET' | 'DELETE', path: string): Promise<ApiAnswer>;
-  /** A document, parsed. @throws MusterError `cluster-api` for every status but 200, and for a document of another shape. */
+  /**
+   * Resolves for any status.
+   * @throws MusterError `cluster-api` if there is no response.
+   */
+  send(ctx: CallContext, method: 'GET' | 'DELETE', path: string): Promise<ApiResponse>;
+  /** @throws MusterError `cluster-api` for any status except 200, or if the body does not match the schema. */
   get<T>(ctx: CallContext, path: string, schema: z.ZodType<T>): Promise<T>;
-  /** The error of an answer that is not the one wanted. */
-  failure(answer: ApiAnswer): MusterError;
+  failure(response: ApiResponse): MusterError;
 }
 
 const statusSchema = z.object({ message: z.string() });
 
 export function createApiClient(options: ApiClientOptions): ApiClient {
-  const { place } = options;
-  const failure = ({ status, body }: ApiAnswer) => explainStatus(status, messageOf(body), place);
+  const { endpoint } = options;
+  const failure = ({ status, body }: ApiResponse) => explainStatus(status, statusMessageOf(body), endpoint);
   const send: ApiClient['send'] = async (ctx, method, path) => {
     try {
       return await sendOnce(ctx, options, { method, path });
     } catch (error) {
       ctx.signal.throwIfAborted();
-      // A connection that lay idle may have died unseen. Both methods may be repeated safely.
-      if (!(error instanceof StaleConnection)) throw explainNoAnswer(error, place);
+      // An idle connection may have died unnoticed. GET and DELETE are both safe to retry.
+      if (!(error instanceof StaleConnection)) throw explainNoResponse(error, endpoint);
     }
     try {
       return await sendOnce(ctx, options, { method, path });
     } catch (error) {
       ctx.signal.throwIfAborted();
-      throw explainNoAnswer(error instanceof StaleConnection ? error.cause : error, place);
+      throw explainNoResponse(error instanceof StaleConnection ? error.cause : error, endpoint);
     }
   };
   return {
     send,
     failure,
     get: async (ctx, path, schema) => {
-      const answer = await send(ctx, 'GET', path);
-      if (answer.status !== 200) throw failure(answer);
-      const parsed = schema.safeParse(jsonOf(answer.body));
+      const response = await send(ctx, 'GET', path);
+      if (response.status !== 200) throw failure(response);
+      const parsed = schema.safeParse(parseJson(response.body));
       if (parsed.success) return parsed.data;
       throw new MusterError(
         'cluster-api',
-        `The Kubernetes API on ${place.server} gave an unexpected answer to ${path}.`,
+        `The Kubernetes API on ${endpoint.server} returned an unexpected response for ${path}.`,
         {
           detail: z.prettifyError(parsed.error),
         },
@@ -71,14 +70,14 @@ export function createApiClient(options: ApiClientOptions): ApiClient {
   };
 }
 
-/** The connection was a kept one and broke before any answer. */
+/** A reused connection broke before the response started. */
 class StaleConnection extends Error {}
 
 function sendOnce(
   ctx: CallContext,
   options: ApiClientOptions,
   what: { readonly method: string; readonly path: string },
-): Promise<ApiAnswer> {
+): Promise<ApiResponse> {
   const { agent, host, token } = options;
   const headers = {
     accept: 'application/json',
@@ -87,22 +86,22 @@ function sendOnce(
   };
   return new Promise((resolve, reject) => {
     const { signal } = ctx;
-    const wanted: TunnelRequest = { ...what, agent, headers, signal, tunnelSignal: signal };
-    const request = httpRequest(wanted);
-    let answered = false;
+    const requestOptions: TunnelRequest = { ...what, agent, headers, signal, tunnelSignal: signal };
+    const request = httpRequest(requestOptions);
+    let hasResponse = false;
     request.once('response', (response) => {
-      answered = true;
+      hasResponse = true;
       readBody(response).then(resolve, reject);
     });
-    // A broken connection can report more than one error; each but the first is none of anybody's business.
+    // A broken connection can emit several errors, so the listener must stay attached.
     request.on('error', (error) => {
-      reject(request.reusedSocket && !answered ? new StaleConnection('stale', { cause: error }) : error);
+      reject(request.reusedSocket && !hasResponse ? new StaleConnection('stale', { cause: error }) : error);
     });
     request.end();
   });
 }
 
-async function readBody(response: IncomingMessage): Promise<ApiAnswer> {
+async function readBody(response: IncomingMessage): Promise<ApiResponse> {
   const chunks: Buffer[] = [];
   let size = 0;
   for await (const chunk of response) {
@@ -110,14 +109,14 @@ async function readBody(response: IncomingMessage): Promise<ApiAnswer> {
     size += chunk.length;
     if (size > MAX_BODY_BYTES) {
       response.destroy();
-      throw new Error(`the answer is longer than ${MAX_BODY_BYTES} bytes`);
+      throw new Error(`the response is longer than ${MAX_BODY_BYTES} bytes`);
     }
     chunks.push(chunk);
   }
   return { status: response.statusCode ?? 0, body: Buffer.concat(chunks).toString('utf8') };
 }
 
-function jsonOf(body: string): unknown {
+function parseJson(body: string): unknown {
   try {
     return JSON.parse(body);
   } catch {
@@ -125,7 +124,111 @@ function jsonOf(body: string): unknown {
   }
 }
 
-function messageOf(body: string): string {
-  const parsed = statusSchema.safeParse(jsonOf(body));
+function statusMessageOf(body: string): string {
+  const parsed = statusSchema.safeParse(parseJson(body));
   return parsed.success ? parsed.data.message : '';
+}
+
+/** Identifies the API server in messages. */
+interface ApiEndpoint {
+  readonly server: string;
+  readonly port: number;
+}
+
+const certificateCodes: Readonly<Record<string, readonly [what: string, fix: string]>> = {
+  CERT_HAS_EXPIRED: [
+    'has expired',
+    'Check the clocks on the laptop and the server. RKE2 and K3s renew their certificates when the service restarts.',
+  ],
+  CERT_NOT_YET_VALID: [
+    'is not valid yet',
+    "The laptop's clock is behind the server's. Correct it, then try again.",
+  ],
+  ERR_TLS_CERT_ALTNAME_INVALID: [
+    'was issued for other names',
+    "The service on that port is not this cluster's API server. Find out what is listening there.",
+  ],
+};
+
+const OTHER_CA = [
+  "is not signed by the cluster's CA",
+  'The server was reinstalled, or another service is listening on that port. Try again to reload the kubeconfig.',
+] as const;
+
+const otherCaCodes: readonly string[] = [
+  'DEPTH_ZERO_SELF_SIGNED_CERT',
+  'SELF_SIGNED_CERT_IN_CHAIN',
+  'UNABLE_TO_GET_ISSUER_CERT',
+  'UNABLE_TO_GET_ISSUER_CERT_LOCALLY',
+  'UNABLE_TO_VERIFY_LEAF_SIGNATURE',
+  'CERT_SIGNATURE_FAILURE',
+];
+
+function codeOf(error: unknown): string {
+  return error instanceof Error && 'code' in error ? String(error.code) : '';
+}
+
+/** Explains a request that got no response. SSH errors are returned unchanged. */
+function explainNoResponse(error: unknown, endpoint: ApiEndpoint): MusterError {
+  if (error instanceof MusterError) return error;
+  const api = `The Kubernetes API on ${endpoint.server}`;
+  const code = codeOf(error);
+  const certificate = otherCaCodes.includes(code) ? OTHER_CA : certificateCodes[code];
+  if (certificate !== undefined) {
+    const [what, fix] = certificate;
+    return new MusterError('cluster-api', `${api} presented a certificate that ${what}.`, {
+      fix,
+      detail: code,
+      cause: error,
+    });
+  }
+  const detail = error instanceof Error ? error.message : String(error);
+  if (code === 'ECONNRESET' || code === 'EPIPE' || code === 'ERR_STREAM_PREMATURE_CLOSE') {
+    return new MusterError('cluster-api', `${api} closed the connection. It is starting or shutting down.`, {
+      detail,
+      retryable: true,
+      cause: error,
+    });
+  }
+  if (code.startsWith('ERR_SSL') || code === 'EPROTO') {
+    return new MusterError('cluster-api', `${api} failed the TLS handshake on port ${endpoint.port}.`, {
+      fix: 'Find out what is listening on that port.',
+      detail,
+      cause: error,
+    });
+  }
+  return new MusterError(
+    'cluster-api',
+    `${api} is not responding: nothing accepts connections on port ${endpoint.port}.`,
+    {
+      fix: 'It may still be starting. If not, check the journal of the RKE2 or K3s service.',
+      detail,
+      retryable: true,
+      cause: error,
+    },
+  );
+}
+
+/** @param text the message of the Kubernetes Status object, or empty. */
+function explainStatus(status: number, text: string, endpoint: ApiEndpoint): MusterError {
+  const api = `The Kubernetes API on ${endpoint.server}`;
+  const detail = `HTTP ${status}${text === '' ? '' : `: ${text}`}`;
+  if (status === 401) {
+    return new MusterError('cluster-api', `${api} rejected the certificate from its own admin kubeconfig.`, {
+      fix: 'The cluster was reinstalled, or its certificates were replaced. Try again to reload the kubeconfig.',
+      detail,
+    });
+  }
+  if (status === 403) {
+    return new MusterError('cluster-api', `${api} denied this request to the cluster admin.`, {
+      fix: "Check whether the cluster's admin role binding was changed.",
+      detail,
+    });
+  }
+  const busy = status === 429 || status >= 500;
+  const what = status === 503 ? 'is not ready yet' : `returned HTTP ${status}`;
+  return new MusterError('cluster-api', `${api} ${what}${text === '' ? '' : `: ${text}`}.`, {
+    detail,
+    retryable: busy,
+  });
 }

@@ -1,20 +1,19 @@
+import { z } from 'zod';
 import type { Cluster } from '../../shared/model/cluster.ts';
 import { MusterError } from '../../shared/model/error.ts';
-import { traitsOf } from '../../shared/rules/distributions.ts';
+import { traitsOf } from '../../shared/rules/cluster/distributions.ts';
 import { type CallContext, withDeadline } from '../platform/call-context.ts';
-import type { ClusterAccess, ClusterApi } from '../ports/cluster-api.ts';
+import type { ClusterAccess, ClusterApi, ClusterNode } from '../ports/cluster-api.ts';
 import { catCommand } from '../ports/commands.ts';
 import type { HostTarget } from '../ports/host-target.ts';
 import type { HostReader } from '../ports/hosts.ts';
-import type { ApiClient } from './api-client.ts';
-import { createApiClient } from './api-client.ts';
-import { createClusterApi } from './cluster-api.ts';
+import { type ApiClient, createApiClient } from './api-client.ts';
 import { createEtcdAccess } from './etcd-access.ts';
 import { parseKubeconfig } from './kubeconfig.ts';
 import { TunnelAgent } from './tunnel-agent.ts';
 
-/** A frozen API server accepts the connection and never answers. */
-const FIRST_ANSWER_MS = 10_000;
+/** A frozen API server accepts the connection but never responds. */
+const FIRST_RESPONSE_MS = 10_000;
 
 export interface ClusterAccessOptions {
   readonly hosts: Pick<HostReader, 'reader' | 'tunnel'>;
@@ -25,7 +24,7 @@ interface Session {
   readonly agent: TunnelAgent;
 }
 
-/** Reaches Kubernetes APIs through SSH alone. Keeps what it opened until `close`, or until the API refuses it. */
+/** Reaches Kubernetes APIs through SSH. Sessions are cached until `close`, or until the API rejects them. */
 export function createClusterAccess({ hosts }: ClusterAccessOptions): ClusterAccess {
   const sessions = new Map<string, Session>();
   const forget = (key: string) => {
@@ -37,15 +36,15 @@ export function createClusterAccess({ hosts }: ClusterAccessOptions): ClusterAcc
     const key = keyOf(server, cluster);
     const where = `${traitsOf(cluster.distribution).kubeconfigFile} on ${server.name}`;
     const credentials = parseKubeconfig(await readKubeconfig(ctx, hosts, { server, cluster }), where);
-    const place = { server: server.name, port: credentials.port };
+    const endpoint = { server: server.name, port: credentials.port };
     const agent = new TunnelAgent(
       (signal) => hosts.tunnel({ ...ctx, signal }, server, credentials.port),
       credentials,
     );
-    const plain = createApiClient({ agent, place, host: credentials.host, token: credentials.token });
-    const client = watched(plain, () => forget(key));
+    const plain = createApiClient({ agent, endpoint, host: credentials.host, token: credentials.token });
+    const client = watchRejections(plain, () => forget(key));
     try {
-      const limit = { ms: FIRST_ANSWER_MS, what: `Connecting to the API on ${server.name}` };
+      const limit = { ms: FIRST_RESPONSE_MS, what: `Connecting to the API on ${server.name}` };
       await withDeadline(ctx, limit, (limited) => client.send(limited, 'GET', '/version'));
     } catch (error) {
       agent.destroy();
@@ -53,7 +52,7 @@ export function createClusterAccess({ hosts }: ClusterAccessOptions): ClusterAcc
     }
     const other = sessions.get(key);
     if (other !== undefined) {
-      // Somebody else was quicker, and may be asking through it already.
+      // A concurrent call opened a session first, and may already be using it.
       agent.destroy();
       return other;
     }
@@ -63,7 +62,7 @@ export function createClusterAccess({ hosts }: ClusterAccessOptions): ClusterAcc
   };
 
   return {
-    through: async (ctx, server, cluster) => {
+    connect: async (ctx, server, cluster) => {
       const session = sessions.get(keyOf(server, cluster)) ?? (await open(ctx, server, cluster));
       return session.api;
     },
@@ -80,11 +79,11 @@ function keyOf(server: HostTarget, cluster: Cluster): string {
 }
 
 /**
- * Tells when the API no longer takes what was read of its kubeconfig: after a reinstall authority and certificates are others,
- * and the next one who asks must read them again.
+ * Calls `onRefused` when the cached credentials stop working. A reinstall changes the CA and certificates, so the next call must
+ * read the kubeconfig again.
  */
-function watched(client: ApiClient, onRefused: () => void): ApiClient {
-  const noting = async <T>(work: Promise<T>): Promise<T> => {
+function watchRejections(client: ApiClient, onRefused: () => void): ApiClient {
+  const watch = async <T>(work: Promise<T>): Promise<T> => {
     try {
       return await work;
     } catch (error) {
@@ -94,27 +93,133 @@ function watched(client: ApiClient, onRefused: () => void): ApiClient {
   };
   return {
     send: async (ctx, method, path) => {
-      const answer = await noting(client.send(ctx, method, path));
-      if (answer.status === 401) onRefused();
-      return answer;
+      const response = await watch(client.send(ctx, method, path));
+      if (response.status === 401) onRefused();
+      return response;
     },
-    get: (ctx, path, schema) => noting(client.get(ctx, path, schema)),
-    failure: (answer) => client.failure(answer),
+    get: (ctx, path, schema) => watch(client.get(ctx, path, schema)),
+    failure: (response) => client.failure(response),
   };
 }
 
 async function readKubeconfig(
   ctx: CallContext,
   hosts: ClusterAccessOptions['hosts'],
-  of: { readonly server: HostTarget; readonly cluster: Cluster },
+  request: { readonly server: HostTarget; readonly cluster: Cluster },
 ): Promise<string> {
-  const { server, cluster } = of;
+  const { server, cluster } = request;
   const { title, kubeconfigFile } = traitsOf(cluster.distribution);
   const reader = await hosts.reader(ctx, server);
   const { exitCode, stdout } = await reader.read(ctx, catCommand(kubeconfigFile));
   if (exitCode === 0 && stdout.trim() !== '') return stdout;
   throw new MusterError('not-found', `${server.name} has no kubeconfig at ${kubeconfigFile} yet.`, {
-    fix: `${title} writes it when its first server has started; look into the journal of its unit if it does not come.`,
+    fix: `${title} writes it once the first server has started. If it does not appear, check the service's journal.`,
     retryable: true,
   });
+}
+
+/** Nodes per page. Any single-site cluster fits on one page. */
+const PAGE_SIZE = 500;
+
+function createClusterApi(client: ApiClient): ClusterApi {
+  return {
+    readiness: async (ctx) => {
+      try {
+        const response = await client.send(ctx, 'GET', '/readyz?verbose');
+        if (response.status === 200) return { ready: true, reason: 'ok' };
+        const failed = failedChecks(response.body);
+        if (failed.length > 0) return { ready: false, reason: `failing checks: ${failed.join(', ')}` };
+        throw client.failure(response);
+      } catch (error) {
+        ctx.signal.throwIfAborted();
+        if (error instanceof MusterError && error.retryable) {
+          return { ready: false, reason: error.message };
+        }
+        throw error;
+      }
+    },
+    nodes: async (ctx) => {
+      const nodes: ClusterNode[] = [];
+      let next = '';
+      do {
+        const query = new URLSearchParams({
+          limit: String(PAGE_SIZE),
+          ...(next !== '' && { continue: next }),
+        });
+        const list = await client.get(ctx, `/api/v1/nodes?${query}`, nodeListSchema);
+        nodes.push(...list.items.map(clusterNodeOf));
+        next = list.metadata.continue;
+      } while (next !== '');
+      return nodes;
+    },
+    deleteNode: async (ctx, name) => {
+      const response = await client.send(ctx, 'DELETE', `/api/v1/nodes/${encodeURIComponent(name)}`);
+      const accepted = response.status === 200 || response.status === 202 || response.status === 404;
+      if (!accepted) throw client.failure(response);
+    },
+    hasSecret: async (ctx, { namespace, name }) => {
+      const path = `/api/v1/namespaces/${encodeURIComponent(namespace)}/secrets/${encodeURIComponent(name)}`;
+      const response = await client.send(ctx, 'GET', path);
+      if (response.status !== 200 && response.status !== 404) throw client.failure(response);
+      return response.status === 200;
+    },
+  };
+}
+
+/** `/readyz?verbose` reports a failed check as `[-]etcd failed: reason withheld`. */
+function failedChecks(body: string): readonly string[] {
+  return [...body.matchAll(/^\[-\](\S+)/gm)].map(([, check = '']) => check);
+}
+
+const conditionSchema = z.object({
+  type: z.string(),
+  status: z.enum(['True', 'False', 'Unknown']),
+  reason: z.string().default(''),
+  message: z.string().default(''),
+  lastHeartbeatTime: z.string().nullable().default(null),
+});
+
+/** The fields of a v1 Node that Muster reads. A new node may have no status yet. */
+const nodeObjectSchema = z.object({
+  metadata: z.object({
+    name: z.string(),
+    labels: z.record(z.string(), z.string()).default({}),
+    annotations: z.record(z.string(), z.string()).default({}),
+    deletionTimestamp: z.string().optional(),
+  }),
+  spec: z
+    .object({
+      unschedulable: z.boolean().default(false),
+      taints: z
+        .array(z.object({ key: z.string(), value: z.string().default(''), effect: z.string() }))
+        .default([]),
+    })
+    .default({ unschedulable: false, taints: [] }),
+  status: z
+    .object({
+      conditions: z.array(conditionSchema).default([]),
+      addresses: z.array(z.object({ type: z.string(), address: z.string() })).default([]),
+      nodeInfo: z.object({ kubeletVersion: z.string(), bootID: z.string() }).optional(),
+    })
+    .default({ conditions: [], addresses: [] }),
+});
+
+const nodeListSchema = z.object({
+  metadata: z.object({ continue: z.string().default('') }),
+  items: z.array(nodeObjectSchema),
+});
+
+function clusterNodeOf({ metadata, spec, status }: z.infer<typeof nodeObjectSchema>): ClusterNode {
+  return {
+    name: metadata.name,
+    labels: metadata.labels,
+    annotations: metadata.annotations,
+    taints: spec.taints,
+    conditions: status.conditions,
+    unschedulable: spec.unschedulable,
+    deleting: metadata.deletionTimestamp !== undefined,
+    kubeletVersion: status.nodeInfo?.kubeletVersion ?? '',
+    bootId: status.nodeInfo?.bootID ?? '',
+    internalIp: status.addresses.find(({ type }) => type === 'InternalIP')?.address ?? null,
+  };
 }

@@ -1,44 +1,53 @@
+import { type ClientHttp2Session, connect, constants, type IncomingHttpHeaders } from 'node:http2';
 import type { Cluster } from '../../shared/model/cluster.ts';
 import { MusterError } from '../../shared/model/error.ts';
-import { dataPathsOf } from '../../shared/rules/distributions.ts';
+import { dataPathsOf } from '../../shared/rules/cluster/distributions.ts';
+import { decodePercent } from '../../shared/rules/text/decode.ts';
 import type { CallContext } from '../platform/call-context.ts';
-import type { ClusterAccess } from '../ports/cluster-api.ts';
+import type { ClusterAccess, EtcdMember } from '../ports/cluster-api.ts';
 import { catCommand } from '../ports/commands.ts';
 import type { HostTarget } from '../ports/host-target.ts';
 import type { HostReader } from '../ports/hosts.ts';
-import { callEtcd, type EtcdPlace, etcdPort } from './etcd-client.ts';
-import { membersIn, removalOf } from './etcd-messages.ts';
+import { type OpenTunnel, secureTunnel, type TlsCredentials } from './tunnel-agent.ts';
 
-/** MemberListRequest{linearizable: true} (etcd rpc.proto): otherwise a member answers by what it knows itself, which may be old, also without a quorum. */
+/**
+ * MemberListRequest{linearizable: true} (etcd rpc.proto). Without it, a member returns its local and possibly stale view, even
+ * without quorum.
+ */
 const LINEARIZABLE = Uint8Array.of(0x08, 0x01);
 
-/** What of {@link ClusterAccess} is asked of etcd itself. Nothing is kept open: it is asked a few times in the life of a cluster. */
+/** The etcd part of {@link ClusterAccess}. Connections are not cached, because these calls are rare. */
 export function createEtcdAccess(
   hosts: Pick<HostReader, 'reader' | 'tunnel'>,
 ): Pick<ClusterAccess, 'etcdMembers' | 'removeEtcdMember'> {
-  const list = async (ctx: CallContext, place: EtcdPlace) =>
-    callEtcd(ctx, place, { method: 'MemberList', message: LINEARIZABLE, read: membersIn });
+  const list = async (ctx: CallContext, endpoint: EtcdEndpoint) =>
+    callEtcd(ctx, endpoint, { method: 'MemberList', message: LINEARIZABLE, decode: decodeMembers });
   return {
-    etcdMembers: async (ctx, server, cluster) => list(ctx, await placeOf(ctx, hosts, { server, cluster })),
+    etcdMembers: async (ctx, server, cluster) =>
+      list(ctx, await loadEndpoint(ctx, hosts, { server, cluster })),
     removeEtcdMember: async (ctx, { id, ...where }) => {
-      const place = await placeOf(ctx, hosts, where);
+      const endpoint = await loadEndpoint(ctx, hosts, where);
       try {
-        await callEtcd(ctx, place, { method: 'MemberRemove', message: removalOf(id), read: () => null });
+        await callEtcd(ctx, endpoint, {
+          method: 'MemberRemove',
+          message: encodeMemberRemove(id),
+          decode: () => null,
+        });
       } catch (error) {
         ctx.signal.throwIfAborted();
-        // Removed by somebody else meanwhile, or by this very request, whose answer was lost.
-        if ((await list(ctx, place)).some((member) => member.id === id)) throw error;
+        // The member may have been removed by another client, or by this request if only the response was lost.
+        if ((await list(ctx, endpoint)).some((member) => member.id === id)) throw error;
       }
     },
   };
 }
 
-/** Reads what every server lays down for its own use (RKE2 and K3s: server/tls/etcd). */
-async function placeOf(
+/** Reads the etcd client certificates that every server has (RKE2 and K3s: server/tls/etcd). */
+async function loadEndpoint(
   ctx: CallContext,
   hosts: Pick<HostReader, 'reader' | 'tunnel'>,
   { server, cluster }: { readonly server: HostTarget; readonly cluster: Cluster },
-): Promise<EtcdPlace> {
+): Promise<EtcdEndpoint> {
   const { etcdTls } = dataPathsOf(cluster.distribution, cluster.dataDir);
   const reader = await hosts.reader(ctx, server);
   const read = async (name: string) => {
@@ -46,9 +55,9 @@ async function placeOf(
     if (exitCode === 0 && stdout.trim() !== '') return stdout;
     throw new MusterError(
       'not-found',
-      `${server.name} has no ${etcdTls}/${name}, so its etcd cannot be asked.`,
+      `Cannot query etcd on ${server.name}: ${etcdTls}/${name} is missing.`,
       {
-        fix: 'Check that its data directory is the one in the site file, and that the server has started once.',
+        fix: "Check that the server's data directory matches the site file, and that the server has started at least once.",
         retryable: true,
       },
     );
@@ -63,4 +72,222 @@ async function placeOf(
     open: (signal) => hosts.tunnel({ ...ctx, signal }, server, etcdPort),
     credentials: { host: '127.0.0.1', ca, clientCertificate, clientKey },
   };
+}
+
+/** etcd's client port on each server's loopback interface (RKE2 and K3s docs: requirements). */
+const etcdPort = 2379;
+
+interface EtcdEndpoint {
+  /** The server's name in messages. */
+  readonly server: string;
+  readonly open: OpenTunnel;
+  readonly credentials: TlsCredentials;
+}
+
+/** A call to etcd's Cluster service. */
+export interface EtcdCall<T> {
+  readonly method: 'MemberList' | 'MemberRemove';
+  readonly message: Uint8Array;
+  /** @throws Error for a malformed response. */
+  readonly decode: (response: Uint8Array) => T;
+}
+
+/** gRPC codes of temporary errors: deadline exceeded, resource exhausted, failed precondition, aborted, unavailable. */
+const retryableStatuses: ReadonlySet<number> = new Set([4, 8, 9, 10, 14]);
+
+interface GrpcResponse {
+  readonly headers: IncomingHttpHeaders;
+  readonly body: Buffer;
+}
+
+/**
+ * Uses gRPC, which every version serves on the client port. Depending on the distribution, the JSON API is on another port or
+ * disabled. Time limits come from the context.
+ * @throws MusterError `cluster-api` if the member does not respond or rejects the call.
+ */
+async function callEtcd<T>(ctx: CallContext, endpoint: EtcdEndpoint, call: EtcdCall<T>): Promise<T> {
+  let response: GrpcResponse;
+  try {
+    response = await sendOnce(ctx, endpoint, call);
+  } catch (error) {
+    ctx.signal.throwIfAborted();
+    throw noResponseError(error, endpoint);
+  }
+  const status = response.headers['grpc-status'];
+  if (status === undefined)
+    throw noResponseError(new Error('the connection closed without a gRPC status'), endpoint);
+  if (status !== '0') throw rejectedError(Number(status), response.headers, endpoint);
+  try {
+    return call.decode(unframeMessage(response.body));
+  } catch (error) {
+    throw noResponseError(error, endpoint);
+  }
+}
+
+type Request = Pick<EtcdCall<unknown>, 'method' | 'message'>;
+
+async function sendOnce(ctx: CallContext, endpoint: EtcdEndpoint, request: Request): Promise<GrpcResponse> {
+  const socket = await secureTunnel(endpoint.open, endpoint.credentials, {
+    signal: ctx.signal,
+    protocol: 'h2',
+  });
+  const session = connect(`https://127.0.0.1:${etcdPort}`, { createConnection: () => socket });
+  const stop = () => session.destroy(asError(ctx.signal.reason));
+  ctx.signal.addEventListener('abort', stop, { once: true });
+  try {
+    return await unary(session, request);
+  } finally {
+    ctx.signal.removeEventListener('abort', stop);
+    session.destroy();
+    socket.destroy();
+  }
+}
+
+function unary(session: ClientHttp2Session, { method, message }: Request): Promise<GrpcResponse> {
+  return new Promise((resolve, reject) => {
+    session.on('error', reject);
+    const stream = session.request({
+      [constants.HTTP2_HEADER_METHOD]: 'POST',
+      [constants.HTTP2_HEADER_PATH]: `/etcdserverpb.Cluster/${method}`,
+      [constants.HTTP2_HEADER_CONTENT_TYPE]: 'application/grpc',
+      [constants.HTTP2_HEADER_TE]: 'trailers',
+    });
+    let headers: IncomingHttpHeaders = {};
+    const chunks: Buffer[] = [];
+    stream.on('error', reject);
+    // The status is in the trailers, or in the headers if the response has no body.
+    stream.on('response', (first) => {
+      headers = { ...first };
+    });
+    stream.on('trailers', (last) => {
+      headers = { ...headers, ...last };
+    });
+    stream.on('data', (chunk: Buffer) => chunks.push(chunk));
+    stream.on('close', () => resolve({ headers, body: Buffer.concat(chunks) }));
+    stream.end(frameMessage(message));
+  });
+}
+
+function noResponseError(error: unknown, { server }: EtcdEndpoint): MusterError {
+  if (error instanceof MusterError) return error;
+  return new MusterError('cluster-api', `etcd on ${server} did not return a valid response.`, {
+    fix: `Check the journal of the RKE2 or K3s service on ${server}.`,
+    detail: error instanceof Error ? error.message : String(error),
+    retryable: true,
+    cause: error,
+  });
+}
+
+function rejectedError(status: number, headers: IncomingHttpHeaders, { server }: EtcdEndpoint): MusterError {
+  const sent = String(headers['grpc-message'] ?? '');
+  // The message is percent-encoded (gRPC over HTTP/2). If decoding fails, it is used as it is.
+  const reason = decodePercent(sent) ?? sent;
+  return new MusterError(
+    'cluster-api',
+    `etcd on ${server} rejected the request: ${reason === '' ? 'no reason given' : reason}.`,
+    {
+      detail: `gRPC status ${status}`,
+      retryable: retryableStatuses.has(status),
+    },
+  );
+}
+
+function asError(error: unknown): Error {
+  return error instanceof Error ? error : new Error(String(error));
+}
+
+/** A protobuf field: an integer of up to 64 bits, or bytes. */
+interface Field {
+  readonly number: number;
+  readonly value: bigint | Uint8Array;
+}
+
+/**
+ * Decodes a MemberListResponse (etcd rpc.proto).
+ * @throws Error if it is malformed.
+ */
+export function decodeMembers(response: Uint8Array): readonly EtcdMember[] {
+  return bytesOf([...fieldsOf(response)], 2).map((member) => {
+    const fields = [...fieldsOf(member)];
+    const [name] = bytesOf(fields, 2);
+    return {
+      id: String(numberOf(fields, 1)),
+      name: name === undefined ? '' : decodeText(name),
+      peerUrls: bytesOf(fields, 3).map(decodeText),
+      isLearner: numberOf(fields, 5) !== 0n,
+    };
+  });
+}
+
+/** Encodes a MemberRemoveRequest. */
+export function encodeMemberRemove(id: string): Uint8Array {
+  const bytes = [0x08];
+  let rest = BigInt.asUintN(64, BigInt(id));
+  while (rest > 0x7fn) {
+    bytes.push(Number(rest & 0x7fn) | 0x80);
+    rest >>= 7n;
+  }
+  return Uint8Array.from([...bytes, Number(rest)]);
+}
+
+/** A gRPC frame: a compression flag (0), the length, and the message. */
+export function frameMessage(message: Uint8Array): Buffer {
+  const head = Buffer.alloc(5);
+  head.writeUInt32BE(message.length, 1);
+  return Buffer.concat([head, message]);
+}
+
+/** @throws Error if the body does not contain a complete message. */
+function unframeMessage(body: Buffer): Uint8Array {
+  if (body.length < 5 || body[0] !== 0 || body.length < 5 + body.readUInt32BE(1)) throw malformedError();
+  return body.subarray(5, 5 + body.readUInt32BE(1));
+}
+
+function decodeText(bytes: Uint8Array): string {
+  return Buffer.from(bytes).toString('utf8');
+}
+
+function bytesOf(fields: readonly Field[], number: number): readonly Uint8Array[] {
+  return fields.flatMap((field) =>
+    field.number === number && typeof field.value !== 'bigint' ? [field.value] : [],
+  );
+}
+
+/** Protobuf omits fields whose value is 0. */
+function numberOf(fields: readonly Field[], number: number): bigint {
+  const found = fields.find((field) => field.number === number)?.value;
+  return typeof found === 'bigint' ? found : 0n;
+}
+
+/** Each field starts with its number and wire type (protobuf.dev: encoding). */
+function* fieldsOf(message: Uint8Array): Generator<Field> {
+  let at = 0;
+  const bytes = (length: number): Uint8Array => {
+    if (at + length > message.length) throw malformedError();
+    at += length;
+    return message.subarray(at - length, at);
+  };
+  const varint = (): bigint => {
+    let value = 0n;
+    for (let shift = 0n; shift < 70n; shift += 7n) {
+      const [byte = 0] = bytes(1);
+      value |= BigInt(byte & 0x7f) << shift;
+      if (byte < 0x80) return BigInt.asUintN(64, value);
+    }
+    throw malformedError();
+  };
+  while (at < message.length) {
+    const tag = varint();
+    const number = Number(tag >> 3n);
+    const kind = Number(tag & 7n);
+    if (kind === 0) yield { number, value: varint() };
+    else if (kind === 1) yield { number, value: bytes(8) };
+    else if (kind === 2) yield { number, value: bytes(Number(varint())) };
+    else if (kind === 5) yield { number, value: bytes(4) };
+    else throw malformedError();
+  }
+}
+
+function malformedError(): Error {
+  return new Error('the response is truncated or in an unknown format');
 }

@@ -2,32 +2,32 @@ import { parseDocument, stringify, visit } from 'yaml';
 import { z } from 'zod';
 import { MusterError } from '../../shared/model/error.ts';
 
-/** What is needed to talk to an API server as the admin of its cluster. Lives in memory only. */
+/** The admin credentials for an API server. They are kept only in memory. */
 export interface ApiCredentials {
-  /** As the kubeconfig names the server: the name its certificate is checked for. */
+  /** The server's name in the kubeconfig. Its certificate is verified against this name. */
   readonly host: string;
   readonly port: number;
   /** PEM. */
   readonly ca: string;
-  /** PEM, or null where a token is used. */
+  /** PEM, or null if a token is used. */
   readonly clientCertificate: string | null;
   readonly clientKey: string | null;
   readonly token: string | null;
 }
 
-/** An admin kubeconfig has about 6 KB; certificates with long chains have a few more. */
+/** An admin kubeconfig is about 6 KB, or a little more with long certificate chains. */
 const MAX_CHARACTERS = 64 * 1024;
 
 const pemBlocks = (label: string) =>
   new RegExp(`^(?:-----BEGIN ${label}-----\\s[A-Za-z0-9+/=\\s]+-----END ${label}-----\\s*)+$`);
 
-/** PEM of one kind in base64, and nothing beside it. */
+/** Base64-encoded PEM blocks of one type, with no other content. */
 function pemData(label: string) {
   const pattern = pemBlocks(label);
   return z.base64().transform((data, context) => {
     const text = Buffer.from(data, 'base64').toString('utf8');
     if (pattern.test(text)) return text;
-    context.addIssue({ code: 'custom', message: 'no PEM' });
+    context.addIssue({ code: 'custom', message: 'not PEM' });
     return z.NEVER;
   });
 }
@@ -42,13 +42,13 @@ const serverUrl = z.string().transform((text, context) => {
     const host = url.hostname.replace(/^\[|\]$/g, '');
     return { host, port: url.port === '' ? 443 : Number(url.port) };
   }
-  context.addIssue({ code: 'custom', message: 'no address of an API server' });
+  context.addIssue({ code: 'custom', message: 'not an API server URL' });
   return z.NEVER;
 });
 
 /**
- * The kubeconfig that RKE2 and K3s write, and nothing else. A host could send entries that make kubectl run a program (`exec`,
- * `auth-provider`), read files of the laptop (`tokenFile`, `client-key`) or talk to somebody else (`proxy-url`), so the schema is strict.
+ * Accepts only the kubeconfig that RKE2 and K3s write. A hostile host could add entries that make kubectl run a program (`exec`,
+ * `auth-provider`), read files on the laptop (`tokenFile`, `client-key`) or connect elsewhere (`proxy-url`).
  */
 const kubeconfigSchema = z.strictObject({
   apiVersion: z.literal('v1'),
@@ -86,19 +86,19 @@ const kubeconfigSchema = z.strictObject({
 });
 
 /**
- * Reads the one context of an admin kubeconfig.
- * @param where for the sentence, such as `/etc/rancher/rke2/rke2.yaml on km7-s1`.
- * @throws MusterError `cluster-api` for a file with anything but server, authority and credentials; its text is a secret and never part of the error.
+ * @param where names the file in errors, such as `/etc/rancher/rke2/rke2.yaml on km7-s1`.
+ * @throws MusterError `cluster-api` if the file contains anything except server, CA and credentials. The text is secret and never
+ * quoted.
  */
 export function parseKubeconfig(text: string, where: string): ApiCredentials {
   const parsed = kubeconfigSchema.safeParse(parseYaml(text, where));
-  if (!parsed.success) throw unusable(where, describeIssues(parsed.error));
+  if (!parsed.success) throw unusableError(where, describeIssues(parsed.error));
   const { clusters, users, contexts, 'current-context': current } = parsed.data;
   const [{ name: clusterName, cluster }] = clusters;
   const [{ name: userName, user }] = users;
   const [{ name: contextName, context }] = contexts;
   if (current !== contextName || context.cluster !== clusterName || context.user !== userName)
-    throw unusable(where, 'its current context names nothing in it');
+    throw unusableError(where, 'its current context refers to entries that do not exist');
   return {
     ...cluster.server,
     ca: cluster['certificate-authority-data'],
@@ -108,16 +108,15 @@ export function parseKubeconfig(text: string, where: string): ApiCredentials {
   };
 }
 
-/** How a kubeconfig becomes one that works from elsewhere. */
 export interface KubeconfigRewrite {
-  /** Address, VIP or DNS name through which the API is reached from outside; null keeps the one in the text. */
+  /** The address, VIP or DNS name of the API from outside the cluster. Null keeps the original address. */
   readonly address: string | null;
-  /** The cluster's own name, so that several kubeconfigs can be merged. */
+  /** The cluster's name, so that several kubeconfigs can be merged. */
   readonly name: string;
 }
 
 /**
- * Writes a new kubeconfig with the credentials of the admin kubeconfig of a server. Nothing is copied from the text but values that were parsed.
+ * Builds a portable kubeconfig from a server's admin kubeconfig. Only parsed values are copied.
  * @throws MusterError `cluster-api`, see `parseKubeconfig`.
  */
 export function rewriteKubeconfig(text: string, { address, name }: KubeconfigRewrite): string {
@@ -149,42 +148,43 @@ export function rewriteKubeconfig(text: string, { address, name }: KubeconfigRew
     ],
     contexts: [{ name, context: { cluster: name, user: name } }],
   };
-  // Quoted, because kubectl reads YAML 1.1, where a cluster called "yes" or "1e3" is no text.
+  // Strings are quoted because kubectl reads YAML 1.1, where a name such as "yes" or "1e3" is not a string.
   return stringify(config, { lineWidth: 0, defaultStringType: 'QUOTE_DOUBLE', defaultKeyType: 'PLAIN' });
 }
 
 function parseYaml(text: string, where: string): unknown {
-  if (text.length > MAX_CHARACTERS) throw unusable(where, `it is larger than ${MAX_CHARACTERS / 1024} KiB`);
+  if (text.length > MAX_CHARACTERS)
+    throw unusableError(where, `it is larger than ${MAX_CHARACTERS / 1024} KiB`);
   const document = parseDocument(text);
   const [problem] = document.errors;
-  // Only the kind of the problem: yaml's messages quote the text.
-  if (problem !== undefined) throw unusable(where, `it is not YAML (${problem.code.toLowerCase()})`);
+  // Report only the error code, because the parser's messages quote the text.
+  if (problem !== undefined) throw unusableError(where, `it is not YAML (${problem.code.toLowerCase()})`);
   visit(document, {
     Alias: () => {
-      throw unusable(where, 'it contains YAML aliases');
+      throw unusableError(where, 'it contains YAML aliases');
     },
   });
   return document.toJS();
 }
 
-/** Entries by their place. Names that a host chose are shown only where they look like names. */
+/** Lists the paths of invalid entries. Keys come from the host, so they are shown only if they look harmless. */
 function describeIssues({ issues }: z.ZodError): string {
   const refused = issues.flatMap((issue) =>
     issue.code === 'unrecognized_keys' ? issue.keys.map((key) => [...issue.path, key].join('.')) : [],
   );
   if (refused.length > 0) {
-    const shown = refused.map((place) => (/^[\w.-]{1,80}$/.test(place) ? place : 'an unreadable name'));
-    return `Muster accepts only server, certificates and token from a host, and it also contains ${shown.slice(0, 5).join(', ')}`;
+    const shown = refused.map((path) => (/^[\w.-]{1,80}$/.test(path) ? path : 'an unreadable name'));
+    return `Muster accepts only the server address, certificates and a token from a host, but it also contains ${shown.slice(0, 5).join(', ')}`;
   }
   if (issues.some(({ path, code }) => path.length === 0 && code === 'invalid_type')) {
     return 'it is not a kubeconfig';
   }
-  const places = issues.map(({ path }) => path.join('.')).slice(0, 5);
-  return `these entries are missing or malformed: ${places.join(', ')}`;
+  const paths = issues.map(({ path }) => path.join('.')).slice(0, 5);
+  return `these entries are missing or malformed: ${paths.join(', ')}`;
 }
 
-function unusable(where: string, why: string): MusterError {
+function unusableError(where: string, why: string): MusterError {
   return new MusterError('cluster-api', `${where} cannot be used: ${why}.`, {
-    fix: 'The distribution writes this file when its service starts: remove the file and restart the service.',
+    fix: 'Remove the file and restart the RKE2 or K3s service, which writes it again.',
   });
 }

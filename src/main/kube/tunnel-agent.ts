@@ -4,26 +4,23 @@ import type { Duplex } from 'node:stream';
 import { connect } from 'node:tls';
 import type { ApiCredentials } from './kubeconfig.ts';
 
-/** Opens a byte stream to the API's port; stops when the signal says so. */
 export type OpenTunnel = (signal: AbortSignal) => Promise<Duplex>;
 
-/** What TLS is shaken hands with. */
 export type TlsCredentials = Pick<ApiCredentials, 'host' | 'ca' | 'clientCertificate' | 'clientKey'>;
 
-/** A request through a {@link TunnelAgent}. Node keeps `signal` from agents, so the tunnel has a signal of its own name. */
+/** Node does not pass `signal` to agents, so the tunnel's signal needs another name. */
 export interface TunnelRequest extends ClientRequestArgs {
   readonly tunnelSignal: AbortSignal;
 }
 
-/** Every connection is an SSH channel of its own, and a host allows few. */
+/** Each connection uses an SSH channel, and a host allows only a few. */
 const MAX_CONNECTIONS = 2;
 
-/** An idle channel is given back after this long, milliseconds. */
 const IDLE_MS = 20_000;
 
 /**
- * Keep-alive connections through SSH with TLS inside, checked against the cluster's own authority for the name in the
- * kubeconfig. Plain `Agent` and not https': the stream it is handed is encrypted already.
+ * Keeps TLS connections alive inside SSH tunnels. It extends the plain HTTP `Agent`, because the stream it returns is already
+ * encrypted.
  */
 export class TunnelAgent extends Agent {
   readonly #open: OpenTunnel;
@@ -41,7 +38,7 @@ export class TunnelAgent extends Agent {
   ): undefined {
     secureTunnel(this.#open, this.#credentials, { signal: options.tunnelSignal }).then(
       (stream) => callback?.(null, stream),
-      // Node's own agent hands over no stream with an error; its type does not say so.
+      // Node's own agent passes no stream with an error, although the type requires one.
       (error: unknown) => callback?.(asError(error), undefined as unknown as Duplex),
     );
     return undefined;
@@ -49,8 +46,8 @@ export class TunnelAgent extends Agent {
 }
 
 /**
- * A tunnel with TLS in it, shaken hands on. The certificate is always checked: against this authority, for this name.
- * @param options.protocol what is spoken inside, where the other side wants to be told (ALPN).
+ * Opens a tunnel and completes a TLS handshake. The certificate is always verified against the given CA and host name.
+ * @param options.protocol the ALPN protocol, for servers that require one.
  */
 export async function secureTunnel(
   open: OpenTunnel,
@@ -89,7 +86,7 @@ export async function secureTunnel(
 }
 
 function closedEarly(): Error {
-  return Object.assign(new Error('closed before the TLS handshake was over'), { code: 'ECONNRESET' });
+  return Object.assign(new Error('the connection closed during the TLS handshake'), { code: 'ECONNRESET' });
 }
 
 function asError(error: unknown): Error {

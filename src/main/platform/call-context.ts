@@ -4,29 +4,25 @@ import { systemClock } from './clock.ts';
 import type { LogFields, Logger } from './log.ts';
 import { silentLogger } from './log.ts';
 
-/** How far a long piece of work has come. */
 export interface Progress {
   readonly text: string;
   readonly done?: number;
   readonly total?: number;
-  /** What the work is about; bound on its way up, as log lines are. */
+  /** Added by `withFields`, like the fields of log lines. */
   readonly about?: LogFields;
 }
 
-/**
- * First parameter of every slow function: who may stop it, until when, and whom to tell.
- * A deadline aborts `signal`, so nobody below needs a timeout of its own.
- */
+/** The first parameter of every slow function. A deadline aborts `signal`, so callees need no timeouts of their own. */
 export interface CallContext {
   readonly signal: AbortSignal;
-  /** Asks to stop at the next good place: what is under way is finished. Where nobody can ask, it never fires. */
+  /** Requests a graceful stop: steps in progress finish, and no new ones start. */
   readonly stopSoon: AbortSignal;
   readonly log: Logger;
   readonly clock: Clock;
   readonly progress: (progress: Progress) => void;
 }
 
-/** A context that nothing stops; the root from which faces and tests derive theirs. */
+/** The root context for front ends and tests. By default it never aborts. */
 export function rootContext(options: Partial<CallContext> = {}): CallContext {
   return {
     signal: options.signal ?? new AbortController().signal,
@@ -37,7 +33,7 @@ export function rootContext(options: Partial<CallContext> = {}): CallContext {
   };
 }
 
-/** The same context with log lines and progress bound to more fields. */
+/** Adds fields to the log lines and the progress of a context. */
 export function withFields(ctx: CallContext, fields: LogFields): CallContext {
   return {
     ...ctx,
@@ -47,8 +43,8 @@ export function withFields(ctx: CallContext, fields: LogFields): CallContext {
 }
 
 /**
- * Runs `work` under a deadline.
- * @throws MusterError `deadline` with `what` in its sentence when time runs out; otherwise whatever `work` throws.
+ * Runs `work` with a time limit.
+ * @throws MusterError `deadline` on timeout, with a message that starts with `what`; otherwise the error of `work`.
  */
 export async function withDeadline<T>(
   ctx: CallContext,
@@ -57,10 +53,10 @@ export async function withDeadline<T>(
 ): Promise<T> {
   const ended = new AbortController();
   const seconds = Math.max(1, Math.round(limit.ms / 1000));
-  const late = new MusterError('deadline', `${limit.what} took longer than ${seconds} s.`, {
+  const timeout = new MusterError('deadline', `${limit.what} took longer than ${seconds} s.`, {
     retryable: true,
   });
-  const timer = setTimeout(() => ended.abort(late), limit.ms);
+  const timer = setTimeout(() => ended.abort(timeout), limit.ms);
   try {
     return await work({ ...ctx, signal: AbortSignal.any([ctx.signal, ended.signal]) });
   } finally {
@@ -68,17 +64,16 @@ export async function withDeadline<T>(
   }
 }
 
-/** Throws the signal's reason when the work has been stopped. */
 export function throwIfStopped(ctx: CallContext): void {
   ctx.signal.throwIfAborted();
 }
 
-/** The reason a person's cancel carries. How to go on is for whatever was stopped to say: a look has nothing to go on with. */
+/** The abort reason when the user cancels. It has no fix, because only the caller knows whether there is something to resume. */
 export function cancelledError(): MusterError {
   return new MusterError('cancelled', 'Stopped as requested.');
 }
 
-/** The process has to end, as on a shutdown or when its terminal closes. Unlike a cancel by the user, this lets playbooks finish. */
+/** The abort reason on a shutdown, or when the terminal closes. Unlike a cancel by the user, it lets playbooks finish. */
 export class ShutdownError extends MusterError {
   constructor() {
     super('cancelled', 'Stopped because Muster was shut down.');

@@ -1,12 +1,11 @@
-/** Time, so that tests can hold it still. */
+/** Lets tests control time. */
 export interface Clock {
   /** Milliseconds since the epoch. */
   now(): number;
-  /** Resolves after `ms`, or rejects at once with the signal's reason. */
+  /** Resolves after `ms`, or rejects with the signal's reason when it aborts. */
   sleep(ms: number, signal: AbortSignal): Promise<void>;
 }
 
-/** The machine's own clock. */
 export const systemClock: Clock = {
   now: () => Date.now(),
   sleep: (ms, signal) =>
@@ -27,7 +26,7 @@ export const systemClock: Clock = {
     }),
 };
 
-/** The clock's time as ISO 8601 in UTC, the form that is stored. */
+/** ISO 8601 in UTC, the format in the database. */
 export function isoNow(clock: Clock): string {
   return new Date(clock.now()).toISOString();
 }

@@ -3,8 +3,8 @@ import { randomBytes } from 'node:crypto';
 const alphabet = '0123456789abcdefghjkmnpqrstvwxyz';
 
 /**
- * A new identifier such as `run-01k8x…`: time first, so that ids sort by age, then 50 random bits.
- * @param prefix says what it names: `run`, `node`, `site` …
+ * An id such as `run-01k8x…`: the time first, so that ids sort by age, then 50 random bits.
+ * @param prefix the kind of object, such as `run`, `node` or `site`.
  */
 export function newId(prefix: string, now: number = Date.now()): string {
   let time = '';

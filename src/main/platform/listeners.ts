@@ -1,12 +1,11 @@
-/** Those who want to hear of something. */
 export interface Listeners<T> {
   add(listener: (value: T) => void): () => void;
-  tell(value: T): void;
+  emit(value: T): void;
 }
 
 /**
- * A listener that throws harms neither the others nor the one who tells: what it was told of is on disk already.
- * Its error is not lost; the process warns of it.
+ * A listener that throws affects neither the other listeners nor the emitter, whose change is already saved. The error becomes a
+ * process warning.
  */
 export function createListeners<T>(): Listeners<T> {
   const listeners = new Set<(value: T) => void>();
@@ -15,7 +14,7 @@ export function createListeners<T>(): Listeners<T> {
       listeners.add(listener);
       return () => void listeners.delete(listener);
     },
-    tell: (value) => {
+    emit: (value) => {
       for (const listener of [...listeners]) {
         try {
           listener(value);

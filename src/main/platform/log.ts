@@ -1,6 +1,5 @@
 import type { LogLevel } from '../../shared/model/event.ts';
 
-/** What a line of log is about; bound once, not repeated at each call. */
 export interface LogFields {
   readonly run?: string;
   readonly phase?: string;
@@ -13,10 +12,10 @@ export interface LogRecord extends LogFields {
   readonly text: string;
 }
 
-/** Where records go. A sink never throws into the code that logs. */
+/** A sink must not throw. */
 export type LogSink = (record: LogRecord) => void;
 
-/** Logger bound to fields. Texts pass the redactor before they reach a sink. */
+/** Every text is redacted before it reaches the sink. */
 export interface Logger {
   debug(text: string): void;
   info(text: string): void;
@@ -29,12 +28,10 @@ export interface Logger {
 
 export interface LoggerOptions {
   readonly sink: LogSink;
-  /** Takes secrets out of a text. */
   readonly redact: (text: string) => string;
   readonly fields?: LogFields;
 }
 
-/** Makes a logger whose every text is redacted before it leaves. */
 export function createLogger(options: LoggerOptions): Logger {
   const { sink, redact, fields = {} } = options;
   const write = (level: LogLevel) => (text: string) =>
@@ -50,5 +47,4 @@ export function createLogger(options: LoggerOptions): Logger {
   };
 }
 
-/** For tests and for calls whose log nobody reads. */
 export const silentLogger: Logger = createLogger({ sink: () => undefined, redact: (text) => text });

@@ -1,4 +1,4 @@
-/** What the files of the built renderer are, by their ending. A file with another ending is none of the renderer's. */
+/** MIME types by extension. Files with other extensions are not served. */
 export const pageFileTypes: Readonly<Record<string, string>> = {
   '.css': 'text/css; charset=utf-8',
   '.html': 'text/html; charset=utf-8',

@@ -4,31 +4,29 @@ import type { Finding } from '../../shared/model/finding.ts';
 import type { CallContext } from '../platform/call-context.ts';
 import type { ReadRunner, WriteRunner } from './hosts.ts';
 
-/** What reading an artifact directory gives: the bundle where it could be understood, and what is wrong with it. */
+/** `bundle` is null if the directory could not be recognized as a bundle. */
 export interface BundleReading {
   readonly bundle: Bundle | null;
   readonly findings: readonly Finding[];
 }
 
-/** A file of the bundle that is not, or not rightly, on a node. */
+/** A bundle file that is missing or damaged on a node. */
 export interface StagingGap {
   readonly file: BundleFile;
   readonly reason: 'missing' | 'checksum';
 }
 
-/** What the one who asks knows about the use of a bundle. */
-export interface BundleUse {
-  /** A private registry has the images, so that a missing image archive is a warning and does not block. */
+export interface VerifyOptions {
+  /** A private registry has the images, so a missing image archive is only a warning. */
   readonly registryServesImages?: boolean;
   /** File name → sha256, pinned in the site file. */
   readonly checksums?: Readonly<Record<string, string>>;
-  /** Hash every file again: size and times of files on a removable disk can be set by who wrote it. */
+  /** Hashes every file again, because sizes and times on a removable disk can be forged. */
   readonly rehash?: boolean;
 }
 
-/** What became of a file of trusted checksums. */
 export interface ChecksumImport {
-  /** Files that it lists. */
+  /** The files listed in the checksum file. */
   readonly names: readonly string[];
   /** How many checksums were added or removed. */
   readonly changed: number;
@@ -36,33 +34,36 @@ export interface ChecksumImport {
 
 export interface BundleLibrary {
   /**
-   * Reads a directory of RKE2 or K3s artifacts and hashes every file (a file unchanged in size and time since it was last
-   * verified is not hashed again). @throws MusterError `bundle-unreadable` where the directory cannot be read.
+   * Reads an RKE2 or K3s bundle and hashes its files, except those whose size and time are unchanged since the last verification.
+   * @throws MusterError `bundle-unreadable` if the directory cannot be read.
    */
-  verify(ctx: CallContext, directory: string, use?: BundleUse): Promise<BundleReading>;
+  verify(ctx: CallContext, directory: string, options?: VerifyOptions): Promise<BundleReading>;
   /**
-   * Trusts the checksums of a file from another source than the bundles, or no longer does.
-   * @throws MusterError `bad-input` for another kind of file, or one that lies beside artifacts.
+   * Adds or removes trusted checksums. They must come from another source than the bundle.
+   * @throws MusterError `bad-input` if it is not a checksum file, or if it is in a bundle's directory.
    */
   trust(
     ctx: CallContext,
     request: { readonly path: string; readonly remove: boolean },
   ): Promise<ChecksumImport>;
   /**
-   * The files one node needs: its architecture, the cluster's network, nothing more.
-   * @throws MusterError `bundle-incomplete` naming what the bundle lacks for it.
+   * The files that a node needs for its architecture and the cluster's network.
+   * @throws MusterError `bundle-incomplete` naming the missing files.
    */
   filesFor(bundle: Bundle, cluster: Cluster, architecture: string): readonly BundleFile[];
-  /** What is not rightly there. Checks sums on the node itself. */
-  gaps(ctx: CallContext, node: ReadRunner, files: readonly BundleFile[]): Promise<readonly StagingGap[]>;
-  /** Sends what is missing and nothing else; progress in bytes. @throws MusterError `disk-full` and what an upload throws. */
+  /** Computes the checksums on the node. */
+  findGaps(ctx: CallContext, node: ReadRunner, files: readonly BundleFile[]): Promise<readonly StagingGap[]>;
+  /**
+   * Uploads only the files in `gaps`, and reports progress in bytes.
+   * @throws MusterError `disk-full`, and other upload errors.
+   */
   stage(
     ctx: CallContext,
     node: WriteRunner,
     request: { readonly bundle: Bundle; readonly gaps: readonly StagingGap[] },
   ): Promise<void>;
-  /** Takes the artifacts off a node, and the directory they lay in; what is not there is fine. */
+  /** Removes the bundle and its directory from a node, if they exist. */
   unstage(ctx: CallContext, node: WriteRunner): Promise<void>;
-  /** Directory on the nodes, such as /var/lib/muster/bundle. */
+  /** The directory on the nodes, such as /var/lib/muster/bundle. */
   readonly stagingDirectory: string;
 }

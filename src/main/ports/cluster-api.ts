@@ -2,7 +2,6 @@ import type { Cluster } from '../../shared/model/cluster.ts';
 import type { CallContext } from '../platform/call-context.ts';
 import type { HostTarget } from './host-target.ts';
 
-/** A condition as Kubernetes tells it: status is a string, `Unknown` included. */
 export interface NodeCondition {
   readonly type: string;
   readonly status: 'True' | 'False' | 'Unknown';
@@ -11,7 +10,7 @@ export interface NodeCondition {
   readonly lastHeartbeatTime: string | null;
 }
 
-/** What Muster reads of a Node object. */
+/** The fields of a Node object that Muster reads. */
 export interface ClusterNode {
   readonly name: string;
   readonly labels: Readonly<Record<string, string>>;
@@ -25,11 +24,10 @@ export interface ClusterNode {
   readonly internalIp: string | null;
 }
 
-/** A member of a cluster's etcd, as etcd itself lists it. */
 export interface EtcdMember {
-  /** 64 bits, in decimal: more than a number holds. */
+  /** A 64-bit decimal, which is too large for a number. */
   readonly id: string;
-  /** The node's name and eight hex digits; empty for one that was added and never started. */
+  /** The node's name and eight hex digits. Empty for a member that was added but never started. */
   readonly name: string;
   readonly peerUrls: readonly string[];
   readonly isLearner: boolean;
@@ -37,12 +35,15 @@ export interface EtcdMember {
 
 /** The Kubernetes API of one cluster, through an SSH tunnel to one of its servers. */
 export interface ClusterApi {
-  /** `ok`, or the reason it is not, a connection that may come back included. @throws MusterError for what waiting cannot fix. */
+  /**
+   * The reason is `ok` or explains why the API is not ready, including temporary connection errors.
+   * @throws MusterError for problems that waiting cannot fix.
+   */
   readiness(ctx: CallContext): Promise<{ readonly ready: boolean; readonly reason: string }>;
   nodes(ctx: CallContext): Promise<readonly ClusterNode[]>;
-  /** Deletes the Node object; absent is fine. */
+  /** Succeeds if the Node object does not exist. */
   deleteNode(ctx: CallContext, name: string): Promise<void>;
-  /** Whether a secret is there; its content is not read. */
+  /** The secret's content is not used. */
   hasSecret(
     ctx: CallContext,
     secret: { readonly namespace: string; readonly name: string },
@@ -51,22 +52,25 @@ export interface ClusterApi {
 
 export interface ClusterAccess {
   /**
-   * Opens the API of a cluster through `server`, with the admin kubeconfig that lies there (read with sudo, kept in memory).
-   * @throws MusterError `not-found` where the server has no kubeconfig yet; `cluster-api` where the API does not answer.
+   * Opens a cluster's API through `server`, with that server's admin kubeconfig (read with sudo, kept in memory).
+   * @throws MusterError `not-found` if the server has no kubeconfig yet; `cluster-api` if the API does not respond.
    */
-  through(ctx: CallContext, server: HostTarget, cluster: Cluster): Promise<ClusterApi>;
-  /** The admin kubeconfig as it lies on the server, untouched. */
+  connect(ctx: CallContext, server: HostTarget, cluster: Cluster): Promise<ClusterApi>;
+  /** The server's admin kubeconfig, unmodified. */
   adminKubeconfig(ctx: CallContext, server: HostTarget, cluster: Cluster): Promise<string>;
   /**
-   * The members of etcd, asked on `server` with the certificates that lie there (read with sudo, kept in memory). Without a quorum etcd
-   * does not answer: the limit of time is the context's.
-   * @throws MusterError `not-found` where the server has no certificates; `cluster-api` where etcd does not answer.
+   * Queries etcd on `server` with that server's certificates (read with sudo, kept in memory). etcd does not respond without
+   * quorum, so the context needs a deadline.
+   * @throws MusterError `not-found` if the server has no certificates; `cluster-api` if etcd does not respond.
    */
   etcdMembers(ctx: CallContext, server: HostTarget, cluster: Cluster): Promise<readonly EtcdMember[]>;
-  /** Takes a member out of etcd; one that is not there is fine. @throws as `etcdMembers`, and what etcd says against it. */
+  /**
+   * Succeeds if the member does not exist.
+   * @throws the errors of `etcdMembers`, and `cluster-api` if etcd refuses.
+   */
   removeEtcdMember(
     ctx: CallContext,
-    of: { readonly server: HostTarget; readonly cluster: Cluster; readonly id: string },
+    request: { readonly server: HostTarget; readonly cluster: Cluster; readonly id: string },
   ): Promise<void>;
   close(): Promise<void>;
 }

@@ -1,6 +1,6 @@
 import type { MusterError } from '../../shared/model/error.ts';
 import type { FoundLease } from '../../shared/model/lease.ts';
-import type { LockScope } from '../../shared/rules/lock-majority.ts';
+import type { LockScope } from '../../shared/rules/runs/lock.ts';
 import type { CallContext } from '../platform/call-context.ts';
 import type { HostTarget } from './host-target.ts';
 
@@ -11,42 +11,50 @@ export interface LockOwner {
   readonly operation: string;
 }
 
-/** What to lock: the servers that can be reached are among those of the scope. */
+/** `targets` are the servers of the scope that Muster can connect to. */
 export interface LockRequest extends LockScope {
   readonly targets: readonly HostTarget[];
 }
 
-/** The lock of one run on its cluster: a lease on each server, of which a majority is needed. */
+/** One run's lock on its cluster. It needs a lease on a majority of the servers. */
 export interface ClusterLock {
   /**
-   * Locks the servers and renews their leases from then on. A lease that a dead process of this laptop left is taken over and logged.
-   * Servers that do not answer are passed over as long as a majority is locked; on any failure nothing stays locked.
-   * @throws MusterError `cluster-locked` naming owner, run and age; `host-unreachable` where too few servers answer; and whatever else
-   * reaching a server throws.
+   * Locks the servers and keeps renewing their leases. A lease left by a dead process on this laptop is taken over, with a warning.
+   * Unreachable servers are skipped as long as a majority is locked. After a failure, nothing stays locked.
+   * @throws MusterError `cluster-locked` naming owner, run and age; `host-unreachable` if too few servers respond; other connection
+   * errors.
    */
   acquire(ctx: CallContext, request: LockRequest): Promise<void>;
-  /** Asks the servers whether this run still has its majority. @returns evidence, or null. */
-  look(ctx: CallContext): Promise<string | null>;
-  /** Fires with a MusterError `lock-lost` when the majority was lost: to someone else, or because it could not be renewed in time. */
+  /**
+   * Asks the servers whether this run still has a majority.
+   * @returns evidence, or null if it does not.
+   */
+  verify(ctx: CallContext): Promise<string | null>;
+  /** Aborts with MusterError `lock-lost` if the majority was taken by another run or could not be renewed in time. */
   readonly lost: AbortSignal;
   /**
-   * Stops renewing and removes the leases, with their directory where nothing else is in it. Never throws: a server that does not answer is
-   * a warning, and its lease becomes stale.
+   * Stops renewing and removes the leases, and their directory if it is empty. Never throws: an unreachable server causes a
+   * warning, and its lease becomes stale.
    */
   release(ctx: CallContext): Promise<void>;
 }
 
-/** Locks on clusters: one laptop at a time changes a cluster. They are kept on its servers because laptops do not know each other. */
+/** Only one laptop at a time may change a cluster. Locks are stored on its servers, because laptops do not know about each other. */
 export interface ClusterLocks {
   forRun(owner: LockOwner): ClusterLock;
-  /** The lease on one server; null where there is none. */
-  look(ctx: CallContext, server: HostTarget): Promise<FoundLease | null>;
-  /** The error `cluster-locked` if an active run has locked one of these servers. Stale locks and servers that cannot be asked do not count. */
+  read(ctx: CallContext, server: HostTarget): Promise<FoundLease | null>;
+  /**
+   * Returns a `cluster-locked` error if an active run has locked one of these servers. Stale locks and unreachable servers are
+   * ignored.
+   */
   findConflict(
     ctx: CallContext,
     clusterName: string,
     servers: readonly HostTarget[],
   ): Promise<MusterError | null>;
-  /** Removes the lease that was found. @returns false where it is another one by now, or none. */
+  /**
+   * Removes the given lease.
+   * @returns false if it has been replaced or removed in the meantime.
+   */
   break(ctx: CallContext, server: HostTarget, found: FoundLease): Promise<boolean>;
 }

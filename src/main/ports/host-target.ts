@@ -1,14 +1,14 @@
 import type { Credential } from '../../shared/model/credential.ts';
 import type { NodeId } from '../../shared/model/ids.ts';
 
-/** All that is needed to reach one host, the way to it included. */
+/** Everything needed to connect to a host, including its jump hosts. */
 export interface HostTarget {
   readonly nodeId: NodeId;
-  /** For sentences and logs. */
+  /** For messages and logs. */
   readonly name: string;
   readonly address: string;
   readonly port: number;
   readonly credential: Credential;
-  /** The host to pass through, which may have one of its own. */
+  /** A jump host can have a jump host of its own. */
   readonly jump: HostTarget | null;
 }

@@ -12,142 +12,140 @@ export interface ExecResult {
   readonly stderr: string;
 }
 
-/** Looks at a host and cannot do anything else: its type has no way to write. */
+/** Accepts only commands that cannot change the host. */
 export interface ReadRunner {
   readonly target: HostTarget;
-  /** @throws MusterError `remote-command` for an exit code the command does not allow. */
+  /** @throws MusterError `remote-command` for an exit code that the command does not allow. */
   read(ctx: CallContext, command: ReadCommand): Promise<ExecResult>;
 }
 
-/** Where a file goes on a host, and what must be true of it there. */
 export interface UploadRequest {
   readonly localPath: string;
   readonly remotePath: string;
   readonly sha256: string;
   readonly sizeBytes: number;
-  /** File mode, such as 0o644. */
+  /** Such as 0o644. */
   readonly mode: number;
 }
 
-/** Text written through standard input and renamed into place, so that it is never half there and never in an argument. */
+/** The content is passed on standard input, never as an argument, and the file is replaced atomically. */
 export interface WriteRequest {
   readonly remotePath: string;
   readonly content: string;
   readonly mode: number;
 }
 
-/** Changes a host. */
 export interface WriteRunner extends ReadRunner {
-  /** @throws MusterError `remote-command` for an exit code the command does not allow. */
+  /** @throws MusterError `remote-command` for an exit code that the command does not allow. */
   exec(ctx: CallContext, command: Command): Promise<ExecResult>;
-  /** Sends a file as root: resumes a half-sent one, checks its sum there, renames at the end. */
+  /** Uploads a file as root. Resumes a partial upload, verifies the checksum on the host, then renames the file. */
   upload(ctx: CallContext, request: UploadRequest): Promise<void>;
   write(ctx: CallContext, request: WriteRequest): Promise<void>;
 }
 
-/** What reading phases get. */
+/** Host access for read-only phases. */
 export interface HostReader {
-  /** Opens (or reuses) a connection. @throws MusterError with its own code for each way a login can fail. */
+  /**
+   * Opens or reuses a connection.
+   * @throws MusterError with a specific code for each kind of connection or login failure.
+   */
   reader(ctx: CallContext, target: HostTarget): Promise<ReadRunner>;
-  /** Everything worth knowing about a host, in one round trip; with the data directory of its cluster where one is named. */
+  /** Gathers all facts in one round trip, including those about `dataDirectory` if it is given. */
   facts(ctx: CallContext, target: HostTarget, dataDirectory?: string): Promise<HostFacts>;
-  /** A byte stream to `port` on the host's own loopback, through SSH. */
+  /** Opens a stream through SSH to `port` on the host's loopback interface. */
   tunnel(ctx: CallContext, target: HostTarget, port: number): Promise<Duplex>;
 }
 
-/** What changing phases get. */
+/** Host access for phases that make changes. */
 export interface HostWriter extends HostReader {
   writer(ctx: CallContext, target: HostTarget): Promise<WriteRunner>;
 }
 
-/** How a shell ended: by itself, or because its connection did. */
 export type ShellEnd =
   | { readonly kind: 'exited'; readonly code: number | null; readonly signal: string | null }
   | { readonly kind: 'lost'; readonly error: MusterError };
 
-/** How many characters a shell may draw on. */
 export interface ShellSize {
   readonly columns: number;
   readonly rows: number;
 }
 
-/** A login shell on a terminal of its own. */
+/** A login shell on its own PTY. */
 export interface RemoteShell {
-  /** One listener. Told nothing between `pause` and `resume`; then the host waits. */
+  /** Supports one listener. Between `pause` and `resume` it is not called, and the host is blocked. */
   onOutput(listener: (chunk: Buffer) => void): void;
   pause(): void;
   resume(): void;
-  /** Resolves when the host can take more, or never will. */
+  /** Resolves when the host can accept more data, or when the shell has closed. */
   write(data: Buffer): Promise<void>;
   resize(size: ShellSize): void;
-  /** Hangs up. */
   close(): void;
   readonly ended: Promise<ShellEnd>;
 }
 
-/** A file that a person sends to a host, under the rights of the one who logs in there. */
-export interface IncomingRequest {
-  /** Where it goes; empty for the home directory, or below it with `~/`. */
+/** A file that the user uploads from a terminal. It is written as the login user, without sudo. */
+export interface FileUploadRequest {
+  /** Empty for the home directory. May start with `~/`. */
   readonly directory: string;
   readonly name: string;
-  /** Whether another file of that name may go. */
+  /** Whether to overwrite an existing file. */
   readonly replace: boolean;
 }
 
-/** A file on its way. It has no name of its own until `finish`. */
-export interface IncomingFile {
-  /** What it will be called. */
+/** The file has a temporary name until `finish`. */
+export interface FileUpload {
+  /** The final path. */
   readonly path: string;
   write(chunk: Buffer): Promise<void>;
-  /** @throws MusterError `bad-input` when there is such a file by now and it was not to be replaced. */
+  /** @throws MusterError `bad-input` if the file exists by now and `replace` is false. */
   finish(): Promise<void>;
-  /** Leaves nothing behind; never throws. */
+  /** Removes the partial file. Never throws. */
   discard(): Promise<void>;
 }
 
-/** What a person does on a host with their own hands. Apart from the connections that runs use, so that neither is in the other's way. */
+/** Interactive access. It uses separate connections, so that terminals and runs do not block each other. */
 export interface HostShells {
-  /** @throws MusterError with its own code for each way a login can fail. */
+  /** @throws MusterError with a specific code for each kind of connection or login failure. */
   shell(ctx: CallContext, target: HostTarget, size: ShellSize): Promise<RemoteShell>;
-  receive(ctx: CallContext, target: HostTarget, request: IncomingRequest): Promise<IncomingFile>;
+  startUpload(ctx: CallContext, target: HostTarget, request: FileUploadRequest): Promise<FileUpload>;
 }
 
-/** A key as a host shows it, before anything is proved to the host. */
-export interface ShownHostKey {
+/** A key that a host presents in the handshake. */
+export interface OfferedHostKey {
   readonly algorithm: string;
   /** base64 */
   readonly key: string;
   readonly fingerprint: string;
 }
 
-/** How the key a host shows stands to those pinned for it. */
-export interface KeyVerdict {
+export interface HostKeyCheck {
   readonly verdict: 'known' | 'unknown' | 'changed';
-  readonly shown: ShownHostKey;
+  readonly offered: OfferedHostKey;
   readonly pinned: readonly HostKey[];
 }
 
-/** A port of an address. */
 export interface Endpoint {
   readonly address: string;
   readonly port: number;
 }
 
-/** What is asked of hosts before anything is proved to them. */
-export interface HostContact {
-  /** Looks at the key of a host and hangs up. @throws MusterError `host-unreachable`, `jump-host`, `host-key-unknown` for a jump host. */
-  key(ctx: CallContext, target: HostTarget): Promise<KeyVerdict>;
-  /** What an SSH server says first, as it came; null where none answers. Nothing is sent. */
-  greeting(ctx: CallContext, endpoint: Endpoint): Promise<string | null>;
+/** Requests that need no login on the host. */
+export interface HostProbes {
+  /**
+   * Fetches a host's key and compares it with the pinned ones.
+   * @throws MusterError `host-unreachable`, `jump-host`, or `host-key-unknown` for a jump host.
+   */
+  checkKey(ctx: CallContext, target: HostTarget): Promise<HostKeyCheck>;
+  /** Reads the SSH banner without sending anything. Null if no SSH server responds. */
+  readBanner(ctx: CallContext, endpoint: Endpoint): Promise<string | null>;
 }
 
-/** The adapter as the composition root sees it. */
-export interface Hosts extends HostWriter, HostShells, HostContact {
+export interface Hosts extends HostWriter, HostShells, HostProbes {
   close(): Promise<void>;
 }
 
-/** Asked at first contact. A changed key is never asked about here: it stops everything. */
+/** Called on the first connection to a host. A changed key is always an error and never gets here. */
 export interface HostKeyDecider {
-  /** Whether to pin a key nobody has confirmed yet. */
+  /** @returns whether to pin the key. */
   confirm(ctx: CallContext, offer: { readonly target: HostTarget; readonly key: HostKey }): Promise<boolean>;
 }

@@ -3,8 +3,8 @@ import type { RunEvent, RunEventBody } from '../../shared/model/event.ts';
 import type { ClusterId, RunId, StepId } from '../../shared/model/ids.ts';
 import type {
   BusyRunStatus,
+  IdleRunStatus,
   PhaseStatus,
-  RestingRunStatus,
   Run,
   RunPhase,
   RunStep,
@@ -23,53 +23,43 @@ export type StepChange =
   /** `failed` does not replace the result of a rollback; the error becomes a log line then. */
   | { readonly status: 'failed' | 'interrupted' | 'rollback-failed'; readonly error: WireError };
 
-/** A run as far as its row can be read. */
-export interface RecordedRun {
+export interface RunFilter {
+  /** Null or absent for all clusters. */
+  readonly clusterId?: ClusterId | null;
+  readonly runId?: RunId;
+  readonly limit?: number;
+}
+
+/** A run without its plan. Every row has a header, even if it is damaged. */
+export interface SavedRunHeader {
   readonly id: RunId;
   readonly clusterId: ClusterId;
-  /** As it stands in the row; of a later version it may be a word that this one does not know. */
+  /** The operation and the status are not validated: a newer version may have saved values that this one does not know. */
   readonly operation: string;
   readonly status: string;
   readonly startedAt: string;
   readonly finishedAt: string | null;
-  /** Null where it cannot be read; then `reason` says why. */
-  readonly run: Run | null;
-  readonly reason: string | null;
+  /** Null if it cannot be read. */
+  readonly owner: Run['owner'] | null;
+  /** The validated fields, for lists. Null if one of them cannot be read. */
+  readonly parsed: (Omit<Run, 'plan' | 'owner'> & { readonly clusterName: string }) | null;
 }
 
-/** Which runs are asked for their times. */
 export interface PastRunsRequest {
   readonly operation: OperationId;
   readonly clusterIds: readonly ClusterId[];
   readonly limit: number;
 }
 
-/** The times of a run that came to its end. */
+/** The timestamps of a completed run. */
 export interface PastRun {
   readonly run: Pick<Run, 'startedAt' | 'finishedAt'>;
   readonly phases: readonly Pick<RunPhase, 'phaseId' | 'status' | 'startedAt' | 'finishedAt'>[];
-  /** Steps that went alike stand here once. */
+  /** Steps with identical values appear once. */
   readonly steps: readonly Pick<RunStep, 'phaseId' | 'status' | 'attempt'>[];
 }
 
-/** A run as a list has it: neither its plan nor the process that owns it. */
-export type ListedRun = Omit<Run, 'plan' | 'owner'> & { readonly clusterName: string };
-
-/** The newest runs, newest first. */
-export interface ListedRuns {
-  readonly runs: readonly ListedRun[];
-  /** Whether there are older ones. */
-  readonly more: boolean;
-}
-
-/** How a run stands, whatever else of its row can be read. */
-export interface RunStanding {
-  readonly status: string;
-  /** Null for an owner that cannot be read. */
-  readonly owner: Run['owner'] | null;
-}
-
-/** What can be said of the process that has a run: on another machine it cannot be looked at. */
+/** The process that owns a run. One on another machine (`elsewhere`) cannot be checked. */
 export type OwnerState = 'alive' | 'gone' | 'elsewhere';
 
 /**
@@ -88,35 +78,30 @@ export interface Journal {
   /** `running` counts an attempt. */
   setStep(runId: RunId, stepId: StepId, change: StepChange): void;
   setPhase(runId: RunId, phaseId: string, status: PhaseStatus): void;
-  finishRun(runId: RunId, status: RestingRunStatus, error: WireError | null): void;
+  finishRun(runId: RunId, status: IdleRunStatus, error: WireError | null): void;
   /** Ends the runs whose process has died: `running` becomes `interrupted`, and `rolling-back` becomes `needs-attention`. @returns those runs. */
   reap(isAlive: (owner: Run['owner'], runId: RunId) => boolean): readonly Run[];
   /** For events without a row of their own: log lines, findings, node statuses. */
   append(runId: RunId, bodies: readonly RunEventBody[]): void;
 
+  /** @throws UnreadableRowError if the row is damaged. */
   run(runId: RunId): Run | null;
-  /** Newest first, as they began: the laptop's clock may have gone back in between. Runs that cannot be read are missing. */
+  /** Newest first by insertion order, because the laptop's clock may have been set back. Unreadable runs are left out. */
   runsOf(clusterId: ClusterId | null): readonly Run[];
-  /** The run of a cluster that is under way, an older one too, else its newest; null where none can be read. Quick also where there are many. */
+  /** The run in progress, or else the newest readable one. Fast even if the cluster has many runs. */
   currentRun(clusterId: ClusterId): Run | null;
-  /** The newest runs for a list; quick whatever the size of their plans. Those that cannot be read are missing, and count towards the limit. */
-  listed(clusterId: ClusterId | null, limit: number): ListedRuns;
-  /** The times of runs that came to their end, newest first; quick whatever the size of their plans. */
+  /** Newest first, including runs that cannot be read. Fast, because plans are not read. */
+  headers(filter?: RunFilter): readonly SavedRunHeader[];
+  /** The timestamps of completed runs, newest first. Fast, because plans are not read. */
   pastRuns(request: PastRunsRequest): readonly PastRun[];
-  /** The same as `runsOf`, with the runs that cannot be read in their places. */
-  history(clusterId: ClusterId | null): readonly RecordedRun[];
-  /** How a run stands, from two columns of its row; null where there is no such run. */
-  standing(runId: RunId): RunStanding | null;
-  /** How every run of a cluster stands, from one column: also those that cannot be read are in it. */
-  standings(clusterId: ClusterId): readonly string[];
-  /** Rows of the phases and steps of a run that cannot be read, and are missing from `phases` and `steps`: where and why. */
+  /** One line for each damaged row that `phases` and `steps` leave out. */
   unreadableRows(runId: RunId): readonly string[];
   phases(runId: RunId): readonly RunPhase[];
   steps(runId: RunId): readonly SavedStep[];
   /** Events after `afterSequence`, oldest first, at most `limit`. */
   events(runId: RunId, afterSequence: number, limit: number): readonly RunEvent[];
-  /** Number of the newest event of a run; 0 where there is none. */
+  /** The sequence number of the newest event, or 0. */
   lastSequence(runId: RunId): number;
-  /** Called after each commit with what was written. @returns how to stop listening. */
+  /** Calls the listener after each commit. @returns a function that unsubscribes. */
   onDidAppend(listener: (events: readonly RunEvent[]) => void): () => void;
 }

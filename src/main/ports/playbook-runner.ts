@@ -5,54 +5,51 @@ import type { Node } from '../../shared/model/node.ts';
 import type { CallContext } from '../platform/call-context.ts';
 import type { HostTarget } from './host-target.ts';
 
-/** The playbooks that Muster runs, by file name without its ending. */
+/** File names without the extension. */
 export const playbookNames = [
   'prepare_hosts',
   'install_initial_server',
   'install_joining_servers',
   'install_agents',
   'uninstall',
-  'take_back_nodes',
+  'uninstall_distribution',
   'restore_hosts',
   'restore_names',
 ] as const;
 export type PlaybookName = (typeof playbookNames)[number];
 
-/** A host of a playbook run: what the database knows, and how to get there. */
 export interface PlaybookHost {
   readonly node: Node;
   readonly target: HostTarget;
 }
 
-/** A name in the hosts file of a node. */
+/** An entry in a node's /etc/hosts. */
 export type HostsEntry = { readonly name: string; readonly address: string };
 
 export interface PlaybookRequest {
   readonly playbook: PlaybookName;
   readonly cluster: Cluster;
-  /** Hosts that were installed for another site are refused; not checked when absent. */
+  /** If set, hosts that were installed for another site are refused. */
   readonly siteName?: string;
-  /** The hosts the playbook runs on. */
   readonly hosts: readonly PlaybookHost[];
-  /** All nodes of the cluster, for what a configuration says of the others (names, addresses, certificates' names). */
+  /** All nodes of the cluster, because a node's configuration refers to the others (names, addresses, certificate SANs). */
   readonly allNodes: readonly Node[];
-  /** Address of the server to join through; the cluster's registration address when absent. */
+  /** The address of the server to join. Defaults to the cluster's registration address. */
   readonly joinAddress?: string;
-  /** Needed to join; absent for playbooks that do not write a configuration. */
+  /** The join token. Absent for playbooks that do not write a configuration. */
   readonly token?: string;
-  /** Image archives to place, by file name within the staged bundle. */
+  /** File names of the image archives to install from the staged bundle. */
   readonly imageArchives?: readonly string[];
-  /** Directory on the nodes where the verified artifacts lie. */
+  /** The directory of the verified bundle on the nodes. */
   readonly bundleDirectory: string;
   /** Passwords of private registries by host. */
   readonly registryPasswords?: Readonly<Record<string, string>>;
-  /** For `restore_names`: the nodes that the hosts file is to name. */
+  /** For `restore_names`: the entries that /etc/hosts should have. */
   readonly names?: readonly HostsEntry[];
   /** Check mode with diffs: nothing is changed. */
   readonly check?: boolean;
 }
 
-/** One task's outcome on one host, as it happens. */
 export interface TaskEvent {
   readonly nodeId: NodeId;
   readonly task: string;
@@ -61,7 +58,7 @@ export interface TaskEvent {
   readonly message?: string;
 }
 
-/** How a playbook ended on one host. A host without any result has failed. */
+/** A host without a result has failed. */
 export interface PlaybookHostResult {
   readonly ok: boolean;
   readonly changed: number;
@@ -86,8 +83,8 @@ export interface PlaybookRunner {
   /** Verifies the Ansible packages that ship with Muster. @throws MusterError `ansible-missing`. */
   check(): Promise<void>;
   /**
-   * Removes Ansible from those hosts that have no other change by Muster. Failures are logged as warnings.
-   * With `fromDisk` false, it removes only the temporary copy that check mode has sent.
+   * Removes Ansible from the hosts that Muster has not otherwise changed. Failures are logged as warnings.
+   * If `fromDisk` is false, it removes only the temporary copy from check mode.
    */
   cleanUp(
     ctx: CallContext,

@@ -5,14 +5,12 @@ import type { Node } from '../../shared/model/node.ts';
 import type { Run, RunPhase, RunStep } from '../../shared/model/run.ts';
 import type { Site } from '../../shared/model/site.ts';
 
-/** A document in the two forms that are text. */
 export interface Document {
   readonly markdown: string;
-  /** Self-contained: no request leaves the page. */
+  /** Self-contained: the page makes no network requests. */
   readonly html: string;
 }
 
-/** A document in one form, as a file. */
 export interface ReportFile {
   readonly fileName: string;
   readonly mediaType: string;
@@ -40,13 +38,12 @@ export interface PreflightReportInput {
   readonly madeAt: string;
 }
 
-/** Takes secrets out of a text. */
+/** Removes secrets from a text. */
 export type Redact = (text: string) => string;
 
-/** Writes reports. `redact` sees each text of one as it is: escaped, a secret would not be known any more. */
+/** `redact` is applied before escaping, because an escaped secret would not be recognized. */
 export interface ReportRenderer {
   run(input: RunReportInput, redact: Redact): Document;
   preflight(input: PreflightReportInput, redact: Redact): Document;
-  /** The same for paper. */
   runPdf(input: RunReportInput, redact: Redact): Promise<Uint8Array>;
 }

@@ -2,7 +2,7 @@ import type { KeyStorageKind, NewPassphrase, VaultStatus } from '../../shared/co
 import type { SecretSource } from '../../shared/model/credential.ts';
 import type { CallContext } from '../platform/call-context.ts';
 
-/** What a sealed value is, and of whom: `cluster-token/<cluster id>`, `credential-key/<credential id>` … */
+/** The kind and owner of a secret: `cluster-token/<cluster id>`, `credential-key/<credential id>` … */
 export interface SecretName {
   readonly kind:
     | 'cluster-token'
@@ -15,64 +15,71 @@ export interface SecretName {
   readonly id: string;
 }
 
-/** Keeps secrets sealed in the database and opens them in memory. Every value that passes is known to the redactor. */
+/** Keeps secrets encrypted in the database and decrypts them in memory. Every value is registered with the redactor. */
 export interface SecretVault {
   seal(name: SecretName, value: string): void;
-  /** Null where nothing is sealed under that name. @throws MusterError `secret-sealed` when the key does not fit. */
+  /**
+   * Null if nothing is stored under that name.
+   * @throws MusterError `secret-sealed` if the key is wrong.
+   */
   open(name: SecretName): string | null;
-  /** Whether something is sealed under that name. Needs no key. */
+  /** Does not need the key. */
   has(name: SecretName): boolean;
   forget(name: SecretName): void;
-  /** Keeps a value in memory, for as long as the process lives, as the answer to an `ask` source. */
+  /** Keeps the answer to an `ask` source in memory until the process exits. */
   answer(name: SecretName, value: string): void;
-  /** Whether an `ask` source of that name has its answer. */
   isAnswered(name: SecretName): boolean;
   /**
-   * Makes sure that stored secrets can be opened, before work that needs them. Asks for the passphrase when there is one, once per process.
+   * Call this before work that needs stored secrets. It asks for the passphrase, if one is set, once per process.
    * @throws MusterError `secret-sealed`.
    */
   requireKey(ctx: CallContext): Promise<void>;
   /**
-   * The value a source points to. `stored` opens `name`; `ask` asks the person once per process.
-   * @throws MusterError `secret-sealed` or `not-found`, saying which secret of whom is missing.
+   * Returns the value of a source. `stored` decrypts `name`; `ask` prompts the user once per process.
+   * @throws MusterError `secret-sealed` or `not-found`, naming the missing secret and its owner.
    */
   resolve(ctx: CallContext, source: SecretSource, name: SecretName): Promise<string>;
-  /** Takes every secret that ever passed out of a text. */
+  /** Removes every secret that the vault has handled from a text. */
   redact(text: string): string;
-  /** The same for a text that comes in pieces. */
-  redactPieces(): RedactedPieces;
+  /** Like `redact`, for text that arrives in chunks. */
+  createStreamRedactor(): StreamRedactor;
 }
 
-/** A text without its secrets, piece by piece. What may be the beginning of a secret is kept until the next piece tells. */
-export interface RedactedPieces {
-  /** @returns what can be told of the text by now. */
-  push(piece: string): string;
-  /** @returns what was kept back: nothing more comes for now. */
+/** Text that may be the start of a secret is buffered until the next chunk settles it. */
+export interface StreamRedactor {
+  /** @returns the text that is safe to output so far. */
+  push(chunk: string): string;
+  /** @returns the buffered text. */
   flush(): string;
-  /** Whether something is kept back; never more than the longest secret. */
-  readonly holds: boolean;
+  /** The buffer is never longer than the longest secret. */
+  readonly isBuffering: boolean;
 }
 
-/** Asks a person for a secret; a face that has nobody to ask has none. */
+/** A non-interactive front end has no prompt. */
 export type SecretPrompt = (ctx: CallContext, question: string) => Promise<string>;
 
-/** What protects the key of the stored secrets, and how a user changes it. Synchronous: a change is complete when it returns. */
+/** Shows and changes how the vault key is protected. Each change is complete when its method returns. */
 export interface VaultKeyControl {
   status(): VaultStatus;
-  /** For as long as the process runs. @throws MusterError `secret-sealed` for a wrong passphrase, `bad-input` when none is set. */
+  /**
+   * Lasts until the process exits.
+   * @throws MusterError `secret-sealed` for a wrong passphrase; `bad-input` if none is set.
+   */
   unlock(passphrase: string): void;
   /**
    * Protects the key with this passphrase, and with the system keychain where there is one. Deletes the key file unless it is kept.
    * @throws MusterError `bad-input` for a short passphrase, `secret-sealed` while locked; nothing was changed then.
    */
   setPassphrase(request: NewPassphrase): void;
-  /** Leaves the key to the system keychain, or to the key file where there is none. @throws as `setPassphrase`. */
+  /**
+   * Protects the key with the system keychain, or with a key file if there is no keychain.
+   * @throws the errors of `setPassphrase`.
+   */
   removePassphrase(): void;
-  /** Completes a change that was interrupted before the old key file was deleted. For the process that owns the database. */
+  /** Completes a change that was interrupted before the old key file was deleted. Only for the process that owns the database. */
   deleteOldKeyFile(): void;
 }
 
-/** A new key for all secrets, as it replaces the old one. */
 export interface KeyReplacement {
   readonly wrapped: ReadonlyMap<KeyStorageKind, string>;
   /** @returns the secret encrypted with the new key. @param label see {@link secretLabel}. */
@@ -81,12 +88,12 @@ export interface KeyReplacement {
   readonly oldKeyFile: string | null;
 }
 
-/** Stores sealed bytes. Has no key: only the vault can read them. */
+/** Stores encrypted bytes. Only the vault has the key. */
 export interface SealedSecretStore {
   get(name: SecretName): Uint8Array | null;
   put(name: SecretName, sealed: Uint8Array): void;
   remove(name: SecretName): void;
-  /** The vault key, encrypted once for each storage that opens it. */
+  /** The vault key, encrypted once for each key storage. */
   wrappedKeys(): ReadonlyMap<KeyStorageKind, string>;
   putWrappedKey(storage: KeyStorageKind, wrapped: string): void;
   /** Replaces key and secrets in one transaction, and leaves no copy of the old ones in the database or its WAL. */
@@ -94,11 +101,11 @@ export interface SealedSecretStore {
   /** Fingerprint of a key file that is no longer used and has not been deleted yet. */
   oldKeyFile(): string | null;
   setOldKeyFile(fingerprint: string | null): void;
-  /** The name of the cluster or credential that a secret belongs to; null when it is not known. */
+  /** The name of the cluster or login that a secret belongs to, or null if it is unknown. */
   ownerName(name: SecretName): string | null;
 }
 
-/** Encrypted into each secret, so that a row that was moved under another name does not open. */
+/** Bound to each encrypted secret, so that a row copied to another name cannot be decrypted. */
 export function secretLabel({ kind, id }: { readonly kind: string; readonly id: string }): string {
   return `${kind}/${id}`;
 }

@@ -11,8 +11,8 @@ import type { Node, NodeStatus } from '../../shared/model/node.ts';
 import type { Site } from '../../shared/model/site.ts';
 
 /**
- * Repositories. Each method is one whole transaction and is synchronous, so none can span an `await`.
- * Reading parses: a row that does not parse is parked and reported by `db verify`, never deleted.
+ * Each store method is one synchronous transaction, so a transaction cannot span an `await`.
+ * Rows are parsed when read. A row that does not parse is kept and reported by `db verify`.
  */
 export interface SiteStore {
   list(): readonly Site[];
@@ -28,26 +28,25 @@ export interface ClusterStore {
   setInstallStage(id: ClusterId, stage: InstallStage): void;
 }
 
-/** What may change when a node's status moves. */
 export interface NodeStatusChange {
   readonly status: NodeStatus;
-  /** Set on entering `installing`. */
+  /** Set when the status becomes `installing`. */
   readonly startedAt?: string;
-  /** Set on leaving it. */
+  /** Set when the status leaves `installing`. */
   readonly finishedAt?: string;
   readonly error?: string | null;
 }
 
 export interface NodeStore {
   ofSite(siteId: SiteId): readonly Node[];
-  /** Nodes of a cluster without the removed ones: servers first, the initial one leading, then by hostname. */
+  /** Excludes removed nodes. Order: the initial server, other servers, then agents, each by hostname. */
   ofCluster(clusterId: ClusterId): readonly Node[];
   byId(id: NodeId): Node | null;
   setFacts(id: NodeId, facts: HostFacts): void;
-  /** The same for many at once, all or none. */
+  /** Saves all of them or none. */
   setFactsOfAll(facts: ReadonlyMap<NodeId, HostFacts>): void;
-  /** @throws MusterError `internal` for a move the life of a node does not allow. */
-  moveStatus(id: NodeId, change: NodeStatusChange): void;
+  /** @throws MusterError `internal` for an invalid status transition. */
+  setStatus(id: NodeId, change: NodeStatusChange): void;
 }
 
 export interface CredentialStore {
@@ -58,14 +57,14 @@ export interface CredentialStore {
 export interface HostKeyStore {
   byEndpoint(endpoint: string): readonly HostKey[];
   pin(key: HostKey): void;
-  /** Pins a key in the place of all that were pinned for its endpoint. Where the site file vouched for one of those, it vouches for this one now. */
+  /** Replaces all keys that are pinned for the endpoint. If one of them came from the site file, the new key takes its place there. */
   replace(key: HostKey): void;
   all(): readonly HostKey[];
 }
 
-/** Hosts that a run continued without, and that are not clean yet. */
+/** Hosts that a run skipped and that still need to be cleaned up. */
 export interface CleanupStore {
-  /** By hostname. */
+  /** Sorted by hostname. */
   list(): readonly SavedCleanup[];
   /** Replaces what was saved for the same host. */
   save(cleanup: SavedCleanup): void;
@@ -78,64 +77,64 @@ export interface BundleStore {
 }
 
 export interface FindingStore {
-  /** Findings of one run replace earlier ones of that run. */
+  /** Replaces all findings of the run. */
   replace(runId: RunId, findings: readonly Finding[]): void;
   ofRun(runId: RunId): readonly Finding[];
 }
 
-/** An entry to be added to the audit trail. The store adds who it was. */
+/** The store adds the user. */
 export interface NewAuditEntry extends Pick<AuditEntry, 'at' | 'what' | 'subject'> {
-  /** Clusters, hosts and runs that it concerns, besides `subject`: the trail can be filtered by them. */
+  /** Related clusters, hosts and runs besides `subject`, for filtering. */
   readonly names?: readonly string[];
-  /** `done` when absent. */
+  /** Defaults to `done`. */
   readonly result?: AuditResult;
   readonly detail?: string;
 }
 
-/** Only entries for which all of this is true. */
+/** An entry must match every field that is set. */
 export interface AuditFilter {
-  /** Of a cluster, host, run or site. */
+  /** The name of a cluster, host, run or site. */
   readonly name?: string;
   /** ISO 8601, UTC, both inclusive. */
   readonly since?: string;
   readonly until?: string;
-  /** A text that any field contains. */
+  /** A substring of any field. */
   readonly search?: string;
-  /** A part of what was done. */
+  /** A substring of the action. */
   readonly what?: string;
   readonly result?: AuditResult;
 }
 
 export interface AuditStore {
-  record(entry: NewAuditEntry): void;
+  append(entry: NewAuditEntry): void;
   /** Newest first, at most `limit`. */
   list(limit: number, filter?: AuditFilter): readonly AuditEntry[];
 }
 
-/** Small texts that are remembered between starts. */
+/** Small values that persist across restarts. */
 export interface SettingStore {
   text(key: string): string | null;
   setText(key: string, text: string): void;
 }
 
-/** A whole site as a site file describes it; written in one transaction. */
+/** A whole site, as in a site file. It is saved in one transaction. */
 export interface SiteDescription {
   readonly site: Site;
   readonly credentials: readonly Credential[];
   readonly clusters: readonly Cluster[];
   readonly nodes: readonly Node[];
-  /** Host keys that the file vouches for. */
+  /** Host keys listed in the site file. */
   readonly hostKeys: readonly HostKey[];
 }
 
 export interface SiteDescriptionStore {
   /**
-   * Brings the rows of a site to the description: adds, changes and, for nodes never installed, removes.
-   * Status, facts and install stage of what is already there stay. Ids of existing rows are kept by name.
-   * @returns the rows as stored.
+   * Updates a site's rows to match the description. Nodes are removed only if they were never installed.
+   * Existing rows are matched by name, and keep their id, status, facts and install stage.
+   * @returns the rows as saved.
    */
   apply(description: SiteDescription): SiteDescription;
-  /** The rows as `apply` would store them, refusals included; nothing is kept. */
+  /** Returns or throws what `apply` would, without saving anything. */
   preview(description: SiteDescription): SiteDescription;
   load(siteId: SiteId): SiteDescription | null;
 }

@@ -1,34 +1,27 @@
 import type { Terminal, TerminalItem, TerminalSize } from '../../shared/contract/terminals.ts';
-import type { NodeId, SendingId, TerminalId } from '../../shared/model/ids.ts';
+import type { NodeId, TerminalId, UploadId } from '../../shared/model/ids.ts';
 import type { CallContext } from '../platform/call-context.ts';
-import type { IncomingRequest } from './hosts.ts';
+import type { FileUploadRequest } from './hosts.ts';
 
-/** A file that a window sends to the host of a terminal. */
-export interface FileToSend extends IncomingRequest {
+/** A file to upload to a terminal's host. */
+export interface FileToSend extends FileUploadRequest {
   readonly sizeBytes: number;
 }
 
-/**
- * The shells of this process. They live as long as the app; windows come and go.
- * All throw or reject with a MusterError for what a person can mend.
- */
+/** Terminals belong to the process, so they outlive windows. Problems that the user can fix are thrown as MusterError. */
 export interface TerminalServices {
   list(): readonly Terminal[];
-  /** @throws MusterError `not-found`, `bad-input` beyond the limits. */
+  /** @throws MusterError `not-found`, or `bad-input` if too many terminals are open. */
   open(nodeId: NodeId, size: TerminalSize): Terminal;
   output(id: TerminalId, signal: AbortSignal): AsyncIterable<TerminalItem>;
-  /** @returns those that took nothing. */
+  /** @returns the terminals that did not accept the input. */
   write(ids: readonly TerminalId[], data: Buffer): Promise<TerminalId[]>;
   resize(id: TerminalId, size: TerminalSize): void;
   reconnect(id: TerminalId): void;
   close(id: TerminalId): Promise<void>;
   record(id: TerminalId, on: boolean): Promise<Terminal>;
-  send(
-    ctx: CallContext,
-    id: TerminalId,
-    request: FileToSend,
-  ): Promise<{ sendingId: SendingId; path: string }>;
-  sendPiece(id: SendingId, at: number, data: Buffer): Promise<void>;
-  sendEnd(id: SendingId): Promise<void>;
-  sendCancel(id: SendingId): Promise<void>;
+  send(ctx: CallContext, id: TerminalId, request: FileToSend): Promise<{ sendingId: UploadId; path: string }>;
+  sendChunk(id: UploadId, at: number, data: Buffer): Promise<void>;
+  sendEnd(id: UploadId): Promise<void>;
+  sendCancel(id: UploadId): Promise<void>;
 }

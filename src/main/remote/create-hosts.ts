@@ -1,4 +1,5 @@
 import type { Duplex } from 'node:stream';
+import { MusterError } from '../../shared/model/error.ts';
 import type { CallContext } from '../platform/call-context.ts';
 import type { Clock } from '../platform/clock.ts';
 import type { Command } from '../ports/commands.ts';
@@ -6,46 +7,46 @@ import type { HostTarget } from '../ports/host-target.ts';
 import type { ExecResult, HostKeyDecider, Hosts, ReadRunner, WriteRunner } from '../ports/hosts.ts';
 import type { SecretVault } from '../ports/secrets.ts';
 import type { HostKeyStore } from '../ports/stores.ts';
-import { checkExit } from './exec/check-exit.ts';
+import { checkExit } from './exec/command-errors.ts';
 import { createKillers } from './exec/group-killer.ts';
-import { type Remote, remoteFor } from './exec/remote.ts';
+import { createRemote, type Remote } from './exec/remote.ts';
 import { gatherFacts } from './facts/gather-facts.ts';
-import { uploadFile } from './files/upload.ts';
-import { writeFile } from './files/write.ts';
-import { hearGreeting } from './scan/hear-greeting.ts';
+import { uploadFile, writeFile } from './file-transfer.ts';
 import { openShell } from './shells/open-shell.ts';
-import { receiveFile } from './shells/receive-file.ts';
-import { Gate } from './ssh/gate.ts';
+import { startSftpUpload } from './shells/sftp-upload.ts';
+import { isChannelRefusal, LostBeforeStart } from './ssh/connection.ts';
+import { describeTarget, messageOf } from './ssh/errors.ts';
 import { HostKeys } from './ssh/host-keys.ts';
 import { ConnectionPool } from './ssh/pool.ts';
-import { openTunnel } from './ssh/tunnel.ts';
+import { readBanner } from './ssh/read-banner.ts';
+import { Semaphore } from './ssh/semaphore.ts';
 
-/** Handshakes of runs at work at once, over all hosts. */
-const HANDSHAKES = 8;
-/** And of what people do by hand: a terminal does not wait behind twenty hosts that a run looks at. */
-const SHELL_HANDSHAKES = 4;
+/** Concurrent handshakes for runs, over all hosts. */
+const MAX_HANDSHAKES = 8;
+/** Terminals have their own limit, so that they do not wait behind a run that connects to twenty hosts. */
+const MAX_SHELL_HANDSHAKES = 4;
 
 export interface HostsOptions {
   readonly vault: SecretVault;
   readonly hostKeys: HostKeyStore;
   readonly decider: HostKeyDecider;
   readonly clock: Clock;
-  /** Socket of the person's ssh-agent; SSH_AUTH_SOCK where it is not given. */
+  /** The socket of the user's ssh-agent. Defaults to SSH_AUTH_SOCK. */
   readonly agentSocket?: string;
 }
 
-/** Hosts over SSH. `close` must be called in the end: open connections keep the process alive. */
+/** The caller must call `close`: open connections keep the process alive. */
 export function createHosts({ vault, hostKeys, decider, clock, agentSocket }: HostsOptions): Hosts {
   const connector = {
     vault,
     agentSocket: agentSocket ?? process.env.SSH_AUTH_SOCK,
     hostKeys: new HostKeys(hostKeys, decider, clock),
   };
-  const pool = new ConnectionPool({ ...connector, handshakes: new Gate(HANDSHAKES) });
-  // What people do by hand has connections of its own: a shell that prints without end fills its connection and takes its sessions.
-  const shells = new ConnectionPool({ ...connector, handshakes: new Gate(SHELL_HANDSHAKES) });
+  const pool = new ConnectionPool({ ...connector, handshakes: new Semaphore(MAX_HANDSHAKES) });
+  // Terminals have their own connections, because a shell with endless output saturates its connection and uses up sessions.
+  const shells = new ConnectionPool({ ...connector, handshakes: new Semaphore(MAX_SHELL_HANDSHAKES) });
   const killers = createKillers();
-  const remote = (target: HostTarget) => remoteFor({ pool, vault, killers }, target);
+  const remote = (target: HostTarget) => createRemote({ pool, vault, killers }, target);
   return {
     reader: async (ctx, target) => {
       await pool.get(ctx, target);
@@ -59,9 +60,9 @@ export function createHosts({ vault, hostKeys, decider, clock, agentSocket }: Ho
     tunnel: (ctx: CallContext, target: HostTarget, port: number): Promise<Duplex> =>
       openTunnel(ctx, pool, { target, port }),
     shell: (ctx, target, size) => openShell(ctx, shells, { target, size }),
-    receive: (ctx, target, request) => receiveFile(ctx, shells, { ...request, target }),
-    key: (ctx, target) => pool.key(ctx, target),
-    greeting: (ctx, endpoint) => hearGreeting(ctx, endpoint),
+    startUpload: (ctx, target, request) => startSftpUpload(ctx, shells, { ...request, target }),
+    checkKey: (ctx, target) => pool.checkKey(ctx, target),
+    readBanner: (ctx, endpoint) => readBanner(ctx, endpoint),
     close: async () => {
       await Promise.all([pool.close(), shells.close()]);
     },
@@ -85,4 +86,28 @@ async function run(ctx: CallContext, remote: Remote, command: Command): Promise<
   const { argv, sudo = false, stdin = '', onStdout, allowExit = [] } = command;
   const result = await remote.run(ctx, { argv, root: sudo, input: stdin, ...(onStdout && { onStdout }) });
   return checkExit(result, { target: remote.target, argv, allowExit, redact: remote.redact });
+}
+
+export interface TunnelEnd {
+  readonly target: HostTarget;
+  /** A port on the host's loopback interface. */
+  readonly port: number;
+}
+
+/** @throws MusterError `host-unreachable` if nothing is listening or the host forbids forwarding, and login errors. */
+async function openTunnel(ctx: CallContext, pool: ConnectionPool, end: TunnelEnd): Promise<Duplex> {
+  const attempt = async () => (await pool.get(ctx, end.target)).forward(ctx, '127.0.0.1', end.port);
+  try {
+    return await attempt();
+  } catch (error) {
+    if (error instanceof LostBeforeStart) return attempt();
+    if (!isChannelRefusal(error)) throw error;
+    const why = messageOf(error).replace(/^.*Channel open failure: /, '');
+    const message = `Port ${end.port} of ${describeTarget(end.target)} cannot be reached through SSH: ${why.toLowerCase()}.`;
+    throw new MusterError('host-unreachable', message, {
+      fix: 'Check that the service is running, and that AllowTcpForwarding is enabled in sshd_config.',
+      retryable: true,
+      cause: error,
+    });
+  }
 }

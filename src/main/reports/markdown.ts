@@ -1,20 +1,20 @@
-import { oneLine, visible } from '../../shared/rules/plain-text.ts';
+import { oneLine, visible } from '../../shared/rules/text/plain-text.ts';
 import type { Block, Cell, Page } from './page.ts';
 import { cellText } from './page.ts';
 
-/** A page as Markdown (CommonMark with GitHub's tables). No text of the page can become markup. */
+/** CommonMark with GitHub's tables. All text is escaped. */
 export function toMarkdown(page: Page): string {
   const parts = [
     `# ${inline(page.title)}`,
-    inline(page.lead),
+    inline(page.subtitle),
     ...page.blocks.map(block),
     '---',
-    inline(page.foot),
+    inline(page.footer),
   ];
   return `${parts.join('\n\n')}\n`;
 }
 
-/** Text on one line with everything escaped that Markdown or HTML would read as markup. */
+/** One line, with all Markdown and HTML markup escaped. */
 function inline(text: string): string {
   return oneLine(text)
     .replace(/[\\`*_[\]<>|~&$]/g, (character) => (character === '<' ? '&lt;' : `\\${character}`))
@@ -23,7 +23,7 @@ function inline(text: string): string {
     .replace(/:\/\//g, '\\://');
 }
 
-/** A machine's value in a code span; inside one nothing is markup but the fence. */
+/** In a code span only backticks are markup, so the fence is longer than any run of them. */
 function codeSpan(text: string): string {
   const value = oneLine(text);
   if (value === '') return '';
@@ -40,7 +40,7 @@ function cell(value: Cell): string {
   return typeof value !== 'string' && 'machine' in value ? codeSpan(value.machine) : inline(cellText(value));
 }
 
-/** In a table a bar ends the cell even within a code span, so a value with one is written as escaped text. */
+/** A `|` ends a table cell even inside a code span, so such a value is written as escaped text. */
 function tableCell(value: Cell): string {
   return cellText(value).includes('|') ? inline(cellText(value)) : cell(value);
 }

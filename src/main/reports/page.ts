@@ -1,7 +1,7 @@
-/** How a thing went, for colour and mark; the words always say it, too. */
+/** Selects a color and a shape. The text always gives the status too. */
 export type Tone = 'good' | 'unchanged' | 'moving' | 'waits' | 'bad' | 'quiet';
 
-/** A cell of a table: plain text, a name or value as machines write it, or a state. */
+/** Plain text, a value in monospace, or a status. */
 export type Cell = string | { readonly machine: string } | { readonly state: string; readonly tone: Tone };
 
 export type Block =
@@ -15,7 +15,7 @@ export type Block =
       readonly rows: readonly (readonly Cell[])[];
     }
   | { readonly kind: 'list'; readonly ordered: boolean; readonly items: readonly string[] }
-  /** Something that must not be missed. */
+  /** A highlighted box. */
   | {
       readonly kind: 'note';
       readonly tone: Tone;
@@ -23,31 +23,30 @@ export type Block =
       readonly text: string;
       readonly steps: readonly string[];
     }
-  /** Output of a machine, as it is. */
+  /** Preformatted output from a host. */
   | { readonly kind: 'evidence'; readonly title: string; readonly text: string };
 
-/** A report before it has a form. All its texts are data: whoever gives it a form escapes every one of them. */
+/** A report, independent of its format. No text in it is escaped: each format must escape all of it. */
 export interface Page {
   readonly title: string;
   /** One line below the title. */
-  readonly lead: string;
+  readonly subtitle: string;
   readonly blocks: readonly Block[];
-  /** Last line: who made it, and when. */
-  readonly foot: string;
+  readonly footer: string;
 }
 
-/** The same page with every text changed; what it is a text of stays. */
-export function withTexts(page: Page, change: (text: string) => string): Page {
-  const { title, lead, foot } = page;
+/** Applies `change` to every text of a page. */
+export function mapTexts(page: Page, change: (text: string) => string): Page {
+  const { title, subtitle, footer } = page;
   return {
     title: change(title),
-    lead: change(lead),
-    blocks: page.blocks.map((block) => blockWith(block, change)),
-    foot: change(foot),
+    subtitle: change(subtitle),
+    blocks: page.blocks.map((block) => mapBlockTexts(block, change)),
+    footer: change(footer),
   };
 }
 
-function blockWith(block: Block, change: (text: string) => string): Block {
+function mapBlockTexts(block: Block, change: (text: string) => string): Block {
   const cell = (value: Cell): Cell => {
     if (typeof value === 'string') return change(value);
     return 'machine' in value ? { machine: change(value.machine) } : { ...value, state: change(value.state) };
@@ -74,7 +73,6 @@ function blockWith(block: Block, change: (text: string) => string): Block {
   }
 }
 
-/** The words of a cell. */
 export function cellText(cell: Cell): string {
   if (typeof cell === 'string') return cell;
   return 'machine' in cell ? cell.machine : cell.state;

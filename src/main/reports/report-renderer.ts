@@ -2,19 +2,19 @@ import type { Document, ReportRenderer } from '../ports/reports.ts';
 import { toHtml } from './html.ts';
 import { toMarkdown } from './markdown.ts';
 import type { Page } from './page.ts';
-import { withTexts } from './page.ts';
+import { mapTexts } from './page.ts';
 import { preflightPage } from './preflight-report.ts';
 import { runPage } from './run-report.ts';
 
-/** Makes the documents that are handed over. Pure: same input, same bytes. */
+/** The same input always gives the same bytes. */
 export function createReportRenderer(): ReportRenderer {
   return {
-    run: (input, redact) => documentOf(withTexts(runPage(input), redact)),
-    preflight: (input, redact) => documentOf(withTexts(preflightPage(input), redact)),
+    run: (input, redact) => documentOf(mapTexts(runPage(input), redact)),
+    preflight: (input, redact) => documentOf(mapTexts(preflightPage(input), redact)),
     runPdf: async (input, redact) => {
-      // Loaded when one is wanted: it takes longer to load than most commands take.
+      // Loaded on demand, because loading it takes longer than most commands.
       const { toPdf } = await import('./pdf/write-pdf.ts');
-      return toPdf(withTexts(runPage(input), redact), input.madeAt);
+      return toPdf(mapTexts(runPage(input), redact), input.madeAt);
     },
   };
 }

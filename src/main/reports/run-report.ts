@@ -1,89 +1,96 @@
 import type { WireError } from '../../shared/model/error.ts';
-import { isPartlyRolledBack, type RunStatus } from '../../shared/model/run.ts';
+import type { Node } from '../../shared/model/node.ts';
+import type { PlannedPhase } from '../../shared/model/plan.ts';
+import {
+  isPartlyRolledBack,
+  type RunPhase,
+  type RunStatus,
+  type RunStep,
+  type StepStatus,
+} from '../../shared/model/run.ts';
 import { operationInfo } from '../../shared/operations/index.ts';
-import { traitsOf } from '../../shared/rules/distributions.ts';
-import { limitText, NO_CHANGES_IN_LIMIT } from '../../shared/rules/limit-text.ts';
+import { traitsOf } from '../../shared/rules/cluster/distributions.ts';
+import { count } from '../../shared/words/count.ts';
 import { fixLines } from '../../shared/words/fixes.ts';
-import { capitalize, describeRunStatus } from '../../shared/words/status.ts';
+import { AFTER_LIMIT, limitText, NO_CHANGES_IN_LIMIT, restartCommand } from '../../shared/words/limit.ts';
+import { reportText } from '../../shared/words/report.ts';
+import { capitalize, describeRunStatus, phaseStatusText, stepStatusText } from '../../shared/words/status.ts';
 import type { RunReportInput } from '../ports/reports.ts';
+import { clusterSection, topologySection } from './cluster-sections.ts';
 import { findingsSection } from './findings-section.ts';
-import { between, count, moment, sentence } from './format.ts';
-import { nextSteps } from './next-steps.ts';
-import type { Block, Page, Tone } from './page.ts';
-import { heading } from './page.ts';
-import { phasesSection } from './phases-section.ts';
-import { takenBackSection } from './taken-back-section.ts';
-import { clusterSection, topologySection } from './topology.ts';
+import { formatElapsed, formatTime, sentence } from './format.ts';
+import { type Block, type Cell, heading, type Page, type Tone } from './page.ts';
 
-/** The detail follows the status in the title, where the status alone does not say enough. */
-const outcomes: Readonly<Record<RunStatus, { readonly detail: string | null; readonly tone: Tone }>> = {
-  running: { detail: 'the run had not ended when this was written', tone: 'moving' },
-  interrupted: { detail: 'the process that ran it ended', tone: 'waits' },
-  cancelled: { detail: null, tone: 'waits' },
-  stopped: { detail: null, tone: 'bad' },
-  done: { detail: null, tone: 'good' },
-  unchanged: { detail: 'everything was there already', tone: 'good' },
-  paused: { detail: null, tone: 'waits' },
-  'rolling-back': { detail: 'the rollback had not ended when this was written', tone: 'moving' },
-  'needs-attention': { detail: 'the rollback stopped', tone: 'bad' },
-  'rolled-back': { detail: null, tone: 'good' },
+const outcomeTones: Readonly<Record<RunStatus, Tone>> = {
+  running: 'moving',
+  interrupted: 'waits',
+  cancelled: 'waits',
+  stopped: 'bad',
+  done: 'good',
+  unchanged: 'good',
+  paused: 'waits',
+  'rolling-back': 'moving',
+  'needs-attention': 'bad',
+  'rolled-back': 'good',
 };
 
-/** What happened in one run, for whoever looks after the cluster from now on. */
 export function runPage(input: RunReportInput): Page {
   const { site, cluster, nodes, run, phases, steps, findings } = input;
   return {
     title: `${operationInfo(run.operation).title} of ${cluster.name}`,
-    lead: `${leadOf(input)} Site ${site.name}.`,
+    subtitle: `${subtitleOf(input)} Site ${site.name}.`,
     blocks: [
       outcomeNote(input),
       ...errorSection(input),
-      heading('What to do next'),
+      heading(reportText.headings.nextSteps),
       { kind: 'list', ordered: true, items: nextSteps(input) },
-      ...takenBackSection(input),
+      ...rollbackSection(input),
       ...clusterSection(input),
       ...topologySection(input),
       ...phasesSection({ planned: run.plan.phases, phases, steps, nodes }),
       ...findingsSection(findings),
       ...notesSection(site.notes),
     ],
-    foot: `Written by Muster on ${moment(input.madeAt)} from its journal of run ${run.id}.`,
+    footer: reportText.run.footer(formatTime(input.madeAt), run.id),
   };
 }
 
-function leadOf({ cluster, nodes: all, run }: RunReportInput): string {
+function subtitleOf({ cluster, nodes: all, run }: RunReportInput): string {
   const nodes = all.filter(
     ({ hostname, status }) => status === 'active' || (run.plan.limit?.includes(hostname) ?? true),
   );
   const servers = nodes.filter(({ role }) => role === 'server').length;
   const agents = nodes.filter(({ role }) => role === 'agent').length;
-  const parts = [count(servers, 'server'), ...(agents > 0 ? [count(agents, 'agent')] : [])];
+  const parts = [
+    count(servers, 'server', 'servers'),
+    ...(agents > 0 ? [count(agents, 'agent', 'agents')] : []),
+  ];
   return `${traitsOf(cluster.distribution).title} ${cluster.version} on ${parts.join(' and ')}.`;
 }
 
-/** Taken back in part, a run stands still in good order. */
-const partlyBack = { detail: 'it can be resumed', tone: 'waits' } as const;
-
 function outcomeNote({ run }: RunReportInput): Block {
-  const { detail, tone } = isPartlyRolledBack(run) ? partlyBack : outcomes[run.status];
+  // A partial rollback leaves the status of a failed run, but it is not a failure.
+  const isPartial = isPartlyRolledBack(run);
+  const detail = isPartial ? reportText.run.partlyRolledBackDetail : reportText.run.outcomeDetail[run.status];
+  const tone = isPartial ? 'waits' : outcomeTones[run.status];
   const status = capitalize(describeRunStatus(run));
   const title = detail === null ? status : `${status}: ${detail}`;
-  const began = `Started ${moment(run.startedAt)}`;
+  const started = `Started ${formatTime(run.startedAt)}`;
   const ended =
     run.finishedAt === null
       ? ''
-      : `, ended ${moment(run.finishedAt)}, took ${between(run.startedAt, run.finishedAt)}`;
+      : `, ended ${formatTime(run.finishedAt)}, took ${formatElapsed(run.startedAt, run.finishedAt)}`;
   const limit = run.plan.limit === undefined ? '' : ` ${limitText(run.plan.limit)}`;
   return {
     kind: 'note',
     tone,
     title: limit !== '' && run.status === 'unchanged' ? NO_CHANGES_IN_LIMIT : title,
-    text: `${began}${ended}.${limit}`,
+    text: `${started}${ended}.${limit}`,
     steps: [],
   };
 }
 
-/** The error that ended the run, and those of single nodes that say something else. */
+/** The error that ended the run, and the errors of nodes that differ from it. */
 function errorSection({ run, steps, nodes }: RunReportInput): readonly Block[] {
   const failed = steps.flatMap(({ error, nodeId, title }) => {
     const where = nodes.find(({ id }) => id === nodeId)?.hostname ?? title;
@@ -92,7 +99,7 @@ function errorSection({ run, steps, nodes }: RunReportInput): readonly Block[] {
   const others = failed.filter(({ error }) => error.message !== run.error?.message);
   if (run.error === null && others.length === 0) return [];
   return [
-    heading('What went wrong'),
+    heading(reportText.headings.errors),
     ...(run.error === null ? [] : errorBlocks(run.error, null)),
     ...others.flatMap(({ where, error }) => errorBlocks(error, where)),
   ];
@@ -101,11 +108,156 @@ function errorSection({ run, steps, nodes }: RunReportInput): readonly Block[] {
 function errorBlocks(error: WireError, where: string | null): readonly Block[] {
   const title = `${where === null ? '' : `${where}: `}${sentence(error.message)}`;
   const steps = fixLines(error.fix, 'cli');
-  const note: Block = { kind: 'note', tone: 'bad', title, text: `Error ${error.code}.`, steps };
+  const note: Block = { kind: 'note', tone: 'bad', title, text: `Error code: ${error.code}.`, steps };
   if (error.detail === undefined || error.detail.trim() === '') return [note];
   return [note, { kind: 'evidence', title: 'Evidence', text: error.detail }];
 }
 
 function notesSection(notes: string): readonly Block[] {
-  return notes.trim() === '' ? [] : [heading('Notes on the site'), { kind: 'paragraph', text: notes }];
+  return notes.trim() === '' ? [] : [heading(reportText.headings.notes), { kind: 'paragraph', text: notes }];
+}
+
+function nextSteps(input: RunReportInput): readonly string[] {
+  const { run, findings, steps } = input;
+  const hasRolledBack = run.error === null && steps.some(({ status }) => status === 'rolled-back');
+  const warnings = findings.filter(({ severity }) => severity === 'warn').length;
+  const review = warnings === 0 ? [] : [reportText.nextSteps.reviewWarnings(warnings)];
+  if (!['done', 'unchanged'].includes(run.status))
+    return [...unfinishedSteps(run.status, restartCommand(run.plan), hasRolledBack), ...review];
+  const afterLimit = run.plan.limit === undefined ? [] : [AFTER_LIMIT];
+  return [...review, ...afterLimit, ...operationInfo(run.operation).words.nextSteps];
+}
+
+function unfinishedSteps(status: RunStatus, restart: string, hasRolledBack: boolean): readonly string[] {
+  const text = reportText.nextSteps;
+  if (status === 'running') return [text.waitForRun];
+  if (status === 'rolling-back') return [text.waitForRollback];
+  if (status === 'needs-attention') return [text.fixErrors, text.continueRollback];
+  if (status === 'rolled-back') return [text.restart(restart)];
+  if (status === 'stopped') return hasRolledBack ? [text.partlyRolledBack] : [text.fixErrors, text.resume];
+  return [text.resume];
+}
+
+/** The steps that were rolled back, in the order of the rollback. */
+function rollbackSection({ steps, nodes, run }: RunReportInput): readonly Block[] {
+  const rolledBack = steps
+    .filter(({ status, undoStartedAt }) => undoStartedAt !== null && isRollbackStatus(status))
+    .toSorted((a, b) => ((a.undoFinishedAt ?? '') < (b.undoFinishedAt ?? '') ? -1 : 1));
+  if (rolledBack.length === 0) return [];
+  const titles = new Map(run.plan.phases.map(({ id, title }) => [id, title]));
+  const rows = rolledBack.map((step): readonly Cell[] => {
+    const node = nodes.find(({ id }) => id === step.nodeId);
+    return [
+      node === undefined ? 'cluster' : { machine: node.hostname },
+      titles.get(step.phaseId) ?? step.phaseId,
+      stepStatusCell(step.status),
+      step.undoFinishedAt === null ? '' : formatTime(step.undoFinishedAt),
+      formatElapsed(step.undoStartedAt, step.undoFinishedAt),
+      step.error?.message ?? step.output ?? '',
+    ];
+  });
+  return [
+    heading(reportText.headings.rolledBack),
+    { kind: 'table', columns: ['Host', 'Phase', 'Result', 'Time', 'Duration', 'Evidence'], rows },
+  ];
+}
+
+function isRollbackStatus(status: RunReportInput['steps'][number]['status']): boolean {
+  return status === 'rolled-back' || status === 'rollback-failed' || status === 'rolling-back';
+}
+
+export interface RunJournal {
+  readonly planned: readonly PlannedPhase[];
+  readonly phases: readonly RunPhase[];
+  readonly steps: readonly RunStep[];
+  readonly nodes: readonly Node[];
+}
+
+const stepTones: Readonly<Record<StepStatus, Tone>> = {
+  pending: 'quiet',
+  running: 'moving',
+  waiting: 'waits',
+  unchanged: 'unchanged',
+  done: 'good',
+  failed: 'bad',
+  interrupted: 'waits',
+  skipped: 'quiet',
+  'rolling-back': 'moving',
+  'rolled-back': 'quiet',
+  'rollback-failed': 'bad',
+};
+
+function stepStatusCell(status: StepStatus): Cell {
+  return { state: stepStatusText[status], tone: stepTones[status] };
+}
+
+function phasesSection(journal: RunJournal): readonly Block[] {
+  const rows = journal.planned.map((planned, index) => phaseRow(journal, planned, index));
+  const columns = ['', 'Phase', 'Result', 'Duration', 'Steps'];
+  return [
+    heading(reportText.headings.phases),
+    { kind: 'table', columns, rows },
+    heading(reportText.headings.steps),
+    ...journal.planned.flatMap((planned) => stepsOf(journal, planned)),
+  ];
+}
+
+function phaseRow(journal: RunJournal, planned: PlannedPhase, index: number): readonly Cell[] {
+  const phase = journal.phases.find(({ phaseId }) => phaseId === planned.id);
+  const steps = journal.steps.filter(({ phaseId }) => phaseId === planned.id);
+  const status = phase?.status ?? 'pending';
+  return [
+    String(index + 1),
+    planned.title,
+    { state: phaseStatusText[status], tone: stepTones[status] },
+    phaseDuration(phase),
+    stepCounts(steps),
+  ];
+}
+
+/** A rolled-back phase has no duration, because its start and end enclose all later phases. */
+function phaseDuration(phase: RunPhase | undefined): string {
+  if (phase === undefined || phase.status === 'rolled-back' || phase.status === 'rolling-back') return '';
+  return formatElapsed(phase.startedAt, phase.finishedAt);
+}
+
+/** `2 done, 1 failed`. */
+function stepCounts(steps: readonly RunStep[]): string {
+  const counts = new Map<string, number>();
+  for (const { status } of steps) {
+    const state = stepStatusText[status];
+    counts.set(state, (counts.get(state) ?? 0) + 1);
+  }
+  if (counts.size === 0) return '0 steps';
+  return [...counts].map(([state, amount]) => `${amount} ${state}`).join(', ');
+}
+
+/** Empty for a phase that the run did not reach. */
+function stepsOf(journal: RunJournal, planned: PlannedPhase): readonly Block[] {
+  const steps = journal.steps.filter(({ phaseId, status }) => phaseId === planned.id && status !== 'pending');
+  if (steps.length === 0) return [];
+  const nameOf = (step: RunStep): Cell => {
+    const node = journal.nodes.find(({ id }) => id === step.nodeId);
+    return node === undefined ? 'cluster' : { machine: node.hostname };
+  };
+  const rows = steps.map((step) => [
+    nameOf(step),
+    stepStatusCell(step.status),
+    formatElapsed(step.startedAt, step.finishedAt),
+    evidenceOf(step),
+  ]);
+  return [
+    heading(planned.title, 3),
+    { kind: 'table', columns: ['Host', 'Result', 'Duration', 'Evidence'], rows },
+  ];
+}
+
+function evidenceOf(step: RunStep): string {
+  const attempts = step.attempt > 1 ? ` (attempt ${step.attempt})` : '';
+  if (step.error !== null) return `${step.error.message}${attempts}`;
+  if (step.status === 'waiting' || step.status === 'interrupted') {
+    const waited = [step.waitingFor, step.lastReason].filter((text) => text !== null).join(': ');
+    return `${waited === '' ? step.title : `waited for ${waited}`}${attempts}`;
+  }
+  return `${step.output ?? step.title}${attempts}`;
 }

@@ -1,5 +1,10 @@
+import { readFile } from 'node:fs/promises';
+import { homedir } from 'node:os';
+import { join } from 'node:path';
 import type { SecretSource } from '../../shared/model/credential.ts';
 import { MusterError } from '../../shared/model/error.ts';
+import { decodeText } from '../../shared/rules/text/decode.ts';
+import { isHomePath } from '../../shared/rules/text/laptop-paths.ts';
 import type { CallContext } from '../platform/call-context.ts';
 import {
   type SealedSecretStore,
@@ -8,28 +13,25 @@ import {
   type SecretVault,
   secretLabel,
 } from '../ports/secrets.ts';
-import { describeSecret } from './describe-secret.ts';
 import { createRedactor, type Redactor } from './redactor.ts';
 import { openBox, sealBox } from './sealed-box.ts';
-import { fromEnvironment, fromFile, nobodyToAsk, nothingTyped, notStored } from './secret-sources.ts';
 import type { VaultKey } from './vault-key.ts';
 
 export interface VaultOptions {
   readonly store: SealedSecretStore;
   readonly key: VaultKey;
-  /** Absent where nobody is there to answer. */
+  /** Absent when Muster runs unattended. */
   readonly prompt?: SecretPrompt;
-  /** Where `env` sources look; the process' own by default. */
+  /** Defaults to `process.env`. */
   readonly env?: Readonly<Record<string, string | undefined>>;
   readonly redactor?: Redactor;
 }
 
-/** The vault over the sealed rows of one database. */
 export function createVault(options: VaultOptions): SecretVault {
   const { store, key, redactor = createRedactor() } = options;
   const answers = new Map<string, Promise<string>>();
   const describe = (name: SecretName) => describeSecret(name, store.ownerName(name));
-  const know = (name: SecretName, value: string) => {
+  const register = (name: SecretName, value: string) => {
     redactor.register(value, name.kind === 'cluster-kubeconfig' ? 'document' : 'secret');
     return value;
   };
@@ -37,12 +39,16 @@ export function createVault(options: VaultOptions): SecretVault {
     const sealed = store.get(name);
     if (sealed === null) return null;
     const content = openBox(key.forOpening(), secretLabel(name), sealed);
-    if (content !== null) return know(name, content.toString('utf8'));
-    throw new MusterError('secret-sealed', `The key of this database does not open ${describe(name)}.`, {
-      fix: 'Give the secret anew; it was sealed with another key or the row was changed.',
-    });
+    if (content !== null) return register(name, content.toString('utf8'));
+    throw new MusterError(
+      'secret-sealed',
+      `Cannot decrypt ${describe(name)}: it was encrypted with another key, or its row in the database was changed.`,
+      {
+        fix: 'Store the secret again.',
+      },
+    );
   };
-  const requireKey = passphraseQuestion(key, options.prompt);
+  const requireKey = createPassphrasePrompt(key, options.prompt);
   const read = async (ctx: CallContext, source: SecretSource, name: SecretName): Promise<string> => {
     switch (source.from) {
       case 'stored': {
@@ -61,7 +67,7 @@ export function createVault(options: VaultOptions): SecretVault {
   };
   return {
     seal: (name, value) => {
-      know(name, value);
+      register(name, value);
       store.put(name, sealBox(key.forSealing(), secretLabel(name), Buffer.from(value, 'utf8')));
     },
     open,
@@ -70,16 +76,16 @@ export function createVault(options: VaultOptions): SecretVault {
       answers.delete(secretLabel(name));
       store.remove(name);
     },
-    answer: (name, value) => void answers.set(secretLabel(name), Promise.resolve(know(name, value))),
+    answer: (name, value) => void answers.set(secretLabel(name), Promise.resolve(register(name, value))),
     isAnswered: (name) => answers.has(secretLabel(name)),
     requireKey,
-    resolve: async (ctx, source, name) => know(name, await read(ctx, source, name)),
+    resolve: async (ctx, source, name) => register(name, await read(ctx, source, name)),
     redact: (text) => redactor.redact(text),
-    redactPieces: () => redactor.pieces(),
+    createStreamRedactor: () => redactor.pieces(),
   };
 }
 
-/** Many hosts with one credential ask one question. A question that was not answered may be asked again. */
+/** Hosts that share a login share one prompt. A prompt that failed or was cancelled can be shown again. */
 function askOnce(
   answers: Map<string, Promise<string>>,
   label: string,
@@ -96,17 +102,17 @@ function askOnce(
 }
 
 async function ask(ctx: CallContext, prompt: SecretPrompt | undefined, what: string): Promise<string> {
-  if (prompt === undefined) throw nobodyToAsk(what);
+  if (prompt === undefined) throw cannotPrompt(what);
   const answer = await prompt(ctx, `${what.charAt(0).toUpperCase()}${what.slice(1)}: `);
-  if (answer === '') throw nothingTyped(what);
+  if (answer === '') throw emptyAnswer(what);
   return answer;
 }
 
-/** How often a passphrase can be mistyped before the command ends. */
+/** The command fails after this many wrong passphrases. */
 const ATTEMPTS = 3;
 
-/** Unlocks the stored secrets when they are needed. Callers that need them at the same time share one question. */
-function passphraseQuestion(key: VaultKey, prompt: SecretPrompt | undefined): SecretVault['requireKey'] {
+/** Unlocks the stored secrets on first use. Concurrent callers share one prompt. */
+function createPassphrasePrompt(key: VaultKey, prompt: SecretPrompt | undefined): SecretVault['requireKey'] {
   let asking: Promise<void> | null = null;
   const askForPassphrase = async (ctx: CallContext, question: SecretPrompt) => {
     for (let attempt = 1; ; attempt += 1) {
@@ -128,4 +134,107 @@ function passphraseQuestion(key: VaultKey, prompt: SecretPrompt | undefined): Se
     });
     await asking;
   };
+}
+
+const secretKindNames: Readonly<Record<SecretName['kind'], readonly [what: string, owner: string]>> = {
+  'cluster-token': ['join token', 'cluster'],
+  'cluster-kubeconfig': ['kubeconfig', 'cluster'],
+  'credential-key': ['private key', 'login'],
+  'credential-passphrase': ['key passphrase', 'login'],
+  'credential-password': ['password', 'login'],
+  'credential-sudo': ['sudo password', 'login'],
+  'registry-password': ['password', 'registry'],
+};
+
+/** Example: `the sudo password of login "ops"`. */
+function describeSecret(name: SecretName, ownerName: string | null): string {
+  const [what, owner] = secretKindNames[name.kind];
+  return `the ${what} of ${owner} "${ownerName ?? name.id}"`;
+}
+
+function missingSecret(what: string, message: string, fix: string, cause?: unknown): MusterError {
+  return new MusterError('not-found', `${capitalize(what)} is missing: ${message}`, { fix, cause });
+}
+
+/** @param what the result of `describeSecret`. */
+function fromEnvironment(
+  source: Extract<SecretSource, { from: 'env' }>,
+  what: string,
+  env: Readonly<Record<string, string | undefined>>,
+): string {
+  const value = env[source.name];
+  if (value !== undefined && value !== '') return value;
+  throw missingSecret(
+    what,
+    `the environment variable ${source.name} is ${value === '' ? 'empty' : 'not set'}.`,
+    `Set ${source.name} before you start Muster (${setVariableCommand(source.name)}), or set another source in the site file.`,
+  );
+}
+
+/** Prompts for the value, so that it stays out of the shell's history. */
+function setVariableCommand(name: string): string {
+  return process.platform === 'win32'
+    ? `in PowerShell: $env:${name} = (Get-Credential ${name}).GetNetworkCredential().Password`
+    : `read -rs ${name}; export ${name}`;
+}
+
+/** Removes the trailing newline that editors add. A leading `~/` is the user's home directory. */
+async function fromFile(
+  ctx: CallContext,
+  source: Extract<SecretSource, { from: 'file' }>,
+  what: string,
+): Promise<string> {
+  const path = isHomePath(source.path) ? join(homedir(), source.path.slice(2)) : source.path;
+  const text = await readSecret(ctx, path, what);
+  const value = text.includes('-----BEGIN ') ? text : text.replace(/\r?\n$/, '');
+  if (value !== '') return value;
+  throw missingSecret(
+    what,
+    `the file ${path} is empty.`,
+    'Save the secret in the file, or set another source in the site file.',
+  );
+}
+
+async function readSecret(ctx: CallContext, path: string, what: string): Promise<string> {
+  try {
+    return decodeText(await readFile(path, { signal: ctx.signal }));
+  } catch (cause) {
+    ctx.signal.throwIfAborted();
+    const code = cause instanceof Error && 'code' in cause ? String(cause.code) : 'unreadable';
+    const why = code === 'ENOENT' ? 'does not exist' : `cannot be read (${code})`;
+    throw missingSecret(
+      what,
+      `the file ${path} ${why}.`,
+      'Check the path in the site file, and that you can read the file.',
+      cause,
+    );
+  }
+}
+
+function cannotPrompt(what: string): MusterError {
+  return missingSecret(
+    what,
+    'its source is "ask", but Muster cannot prompt for it here.',
+    'Run the command in a terminal, or set an environment variable or a file as the source in the site file.',
+  );
+}
+
+function emptyAnswer(what: string): MusterError {
+  return missingSecret(
+    what,
+    'nothing was entered.',
+    'Run the command again and enter it, or set another source in the site file.',
+  );
+}
+
+function notStored(what: string): MusterError {
+  return missingSecret(
+    what,
+    'it is not stored in the database.',
+    'Enter it once in the app, or set another source in the site file.',
+  );
+}
+
+function capitalize(text: string): string {
+  return text.charAt(0).toUpperCase() + text.slice(1);
 }

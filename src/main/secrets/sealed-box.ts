@@ -1,29 +1,28 @@
 import { createCipheriv, createDecipheriv, randomBytes } from 'node:crypto';
 
-/** AES-256 in Galois counter mode: nobody reads it without the key, and nobody changes it unnoticed. */
+/** Authenticated encryption: a box cannot be read or changed without the key. */
 const CIPHER = 'aes-256-gcm';
-/** Bytes of a key. */
 export const KEY_BYTES = 32;
 const NONCE_BYTES = 12;
 const TAG_BYTES = 16;
-/** First byte of a box, so that another form can be told from this one later. */
-const FORM = 1;
+/** The first byte of a box, so that the format can change later. */
+const FORMAT_VERSION = 1;
 
 /**
- * Seals bytes under a key. Form: 1 byte form, 12 bytes nonce, 16 bytes tag, the rest is the content.
- * @param label is sealed in too: a box that was moved under another label does not open.
+ * Encrypts `content`. Layout: 1 byte format, 12 bytes nonce, 16 bytes tag, ciphertext.
+ * @param label is authenticated too, so a box cannot be decrypted under another label.
  */
 export function sealBox(key: Uint8Array, label: string, content: Uint8Array): Buffer {
   const nonce = randomBytes(NONCE_BYTES);
   const cipher = createCipheriv(CIPHER, key, nonce, { authTagLength: TAG_BYTES });
   cipher.setAAD(Buffer.from(label, 'utf8'));
   const sealed = Buffer.concat([cipher.update(content), cipher.final()]);
-  return Buffer.concat([Buffer.of(FORM), nonce, cipher.getAuthTag(), sealed]);
+  return Buffer.concat([Buffer.of(FORMAT_VERSION), nonce, cipher.getAuthTag(), sealed]);
 }
 
-/** Opens what {@link sealBox} made. @returns null where the key or the label does not fit, or the box was changed. */
+/** Decrypts the result of {@link sealBox}. Returns null if the key or the label is wrong, or the box was changed. */
 export function openBox(key: Uint8Array, label: string, box: Uint8Array): Buffer | null {
-  if (box[0] !== FORM || box.length < 1 + NONCE_BYTES + TAG_BYTES) return null;
+  if (box[0] !== FORMAT_VERSION || box.length < 1 + NONCE_BYTES + TAG_BYTES) return null;
   const nonceEnd = 1 + NONCE_BYTES;
   const tagEnd = nonceEnd + TAG_BYTES;
   try {
@@ -32,7 +31,7 @@ export function openBox(key: Uint8Array, label: string, box: Uint8Array): Buffer
     decipher.setAuthTag(box.subarray(nonceEnd, tagEnd));
     return Buffer.concat([decipher.update(box.subarray(tagEnd)), decipher.final()]);
   } catch {
-    // The only way this fails is the check of the tag: "does not fit" is the answer, not an accident.
+    // Only the tag check can fail here, and that is an expected result.
     return null;
   }
 }

@@ -7,16 +7,15 @@ import {
 import { MusterError, toWireError, type WireError } from '../../shared/model/error.ts';
 import { commandStep } from '../../shared/model/fix.ts';
 import type { SealedSecretStore, VaultKeyControl } from '../ports/secrets.ts';
-import { type KeyFile, keyFileStorage } from './key-storage/key-file.ts';
-import type { KeyStorage } from './key-storage/key-storage.ts';
-import { type Keychain, keychainStorage } from './key-storage/keychain.ts';
-import { passphraseStorage, type ScryptCost } from './key-storage/passphrase.ts';
+import { type KeyFile, keyFileStorage } from './key-file.ts';
+import type { KeyStorage } from './key-storage.ts';
+import { type Keychain, keychainStorage, passphraseStorage, type ScryptCost } from './key-storage.ts';
 import type { Redactor } from './redactor.ts';
 import { KEY_BYTES, openBox, sealBox } from './sealed-box.ts';
 
 type WrappedKeys = ReturnType<SealedSecretStore['wrappedKeys']>;
 
-/** Moments during a change of the key at which tests kill the process. */
+/** Crash points during a key change, at which tests kill the process. */
 export const keyChangePoints = ['wrapped', 'resealing', 'committed', 'key-file-deleted'] as const;
 
 export interface VaultKeyOptions {
@@ -26,9 +25,9 @@ export interface VaultKeyOptions {
   /** Only the desktop app has one. */
   readonly keychain?: Keychain | null;
   readonly redactor: Pick<Redactor, 'register'>;
-  /** Only tests use another cost than the default. */
+  /** Only tests override the default. */
   readonly scryptCost?: ScryptCost;
-  /** Called at each point of a change. Only tests use it. */
+  /** Only tests use this. */
   readonly onChangePoint?: (point: (typeof keyChangePoints)[number]) => void;
 }
 
@@ -36,7 +35,7 @@ export interface VaultKeyOptions {
 export interface VaultKey extends VaultKeyControl {
   /** @throws MusterError `secret-sealed` while the secrets are locked. */
   forOpening(): Uint8Array;
-  /** The same; creates the key when there is none yet. */
+  /** Like `forOpening`, but creates the key if there is none yet. */
   forSealing(): Uint8Array;
 }
 
@@ -115,16 +114,16 @@ function createKeyHolder(options: VaultKeyOptions, { keyFile, keychain }: KeySto
       key = created;
       return created;
     },
-    /** Uses a key that a passphrase has opened. */
+    /** Uses a key that was unlocked with a passphrase. */
     adopt: (opened: Uint8Array): void => {
       key = opened;
-      // From another computer, or the keychain was reset: this one opens the secrets from now on.
+      // The database came from another computer, or the keychain was reset. From now on, this keychain unlocks the secrets.
       if (keychain !== null) store.putWrappedKey(keychain.kind, wrapAndVerify(keychain, opened));
     },
     /**
-     * Replaces the key, so that copies of the old one open nothing that is stored from now on. One transaction encrypts all secrets
-     * with the new key and drops every storage that is not named; the old key file is deleted after that.
-     * @param oldKeyFile fingerprint of the key file to delete.
+     * Replaces the key, so that copies of the old one cannot decrypt new secrets. One transaction re-encrypts all secrets and drops
+     * every storage that is not listed. The old key file is deleted after that.
+     * @param oldKeyFile the fingerprint of the key file to delete.
      */
     replace: (storages: readonly (KeyStorage | null)[], oldKeyFile: string | null): void => {
       const old = store.wrappedKeys().size === 0 ? null : open();
@@ -154,21 +153,21 @@ function reseal(
   sealed: Uint8Array,
 ): Uint8Array {
   const content = openBox(old, label, sealed);
-  // Damaged before this change. It stays as it is, and the error appears when it is needed.
+  // The row was already damaged. Keep it; the error appears when the secret is needed.
   if (content === null) return sealed;
   const resealed = sealBox(next, label, content);
   content.fill(0);
   return resealed;
 }
 
-/** Deletes the key file that a change has replaced, when it is still the same file. */
+/** Deletes a replaced key file, but only if its fingerprint still matches. */
 function deleteOldKeyFile({ store, onChangePoint }: VaultKeyOptions, keyFile: KeyFile): void {
   const old = store.oldKeyFile();
   if (old === null) return;
   try {
     if (!store.wrappedKeys().has('key-file') && keyFile.fingerprint() === old) keyFile.destroy();
   } catch {
-    // The status says that it is still there, and the next start tries again.
+    // The status reports that the file still exists, and the next start tries again.
     return;
   }
   onChangePoint?.('key-file-deleted');
@@ -188,7 +187,7 @@ function unwrapWithPassphrase(wrapped: WrappedKeys, lock: KeyStorage, keyFile: K
   return keyFile.unwrapWithLockedCopy(withFile, lock);
 }
 
-/** Encrypts the key and reads it back: nothing else may be removed before this has worked. */
+/** Checks that the key can be decrypted again. Nothing may be removed before this succeeds. */
 function wrapAndVerify(storage: KeyStorage, key: Uint8Array): string {
   const wrapped = storage.wrap(key);
   const unwrapped = storage.unwrap(wrapped);
@@ -197,7 +196,7 @@ function wrapAndVerify(storage: KeyStorage, key: Uint8Array): string {
     'secret-sealed',
     `The key could not be read back from ${storageNames[storage.kind]}.`,
     {
-      fix: 'Nothing was changed. Use another way to protect it.',
+      fix: 'Nothing was changed. Choose another way to protect the key.',
     },
   );
 }
@@ -223,7 +222,7 @@ function needsPassphrase(cause: unknown): MusterError {
   });
 }
 
-/** A locked copy of an old key file may open the secrets, or belong to another backup: only trying tells. */
+/** A locked copy of an old key file may belong to this database or to another backup. Only the passphrase can show which. */
 function mayBeBackup(cause: unknown): MusterError {
   const { message, fix = [] } = toWireError(cause);
   return new MusterError('secret-sealed', message, {
@@ -240,8 +239,8 @@ const storageNames: Readonly<Record<KeyStorageKind, string>> = {
 
 function lockedElsewhere(kinds: readonly KeyStorageKind[]): MusterError {
   const names = kinds.map((kind) => storageNames[kind]).join(' or ');
-  return new MusterError('secret-sealed', `The stored secrets can only be opened with ${names}.`, {
-    fix: 'Unlock the keychain and start the desktop app again. A recovery passphrase set there opens them everywhere.',
+  return new MusterError('secret-sealed', `The stored secrets can only be unlocked with ${names}.`, {
+    fix: 'Unlock the keychain and restart the desktop app. Set a recovery passphrase there to unlock the secrets without the keychain.',
   });
 }
 
@@ -259,7 +258,7 @@ function checkStrength(passphrase: NewPassphrase['passphrase']): void {
   });
 }
 
-/** Why the key does not open; null when it does. */
+/** Returns the reason why the key cannot be unlocked, or null. */
 function problemOf(open: () => unknown): WireError | null {
   try {
     open();

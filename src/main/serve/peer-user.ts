@@ -5,17 +5,17 @@ import type { Socket } from 'node:net';
 const tables = ['/proc/net/tcp', '/proc/net/tcp6'];
 
 /**
- * The other user of this machine whose program opened a connection; null for our own user, for root, and where the system does not say
- * (other systems than Linux). Loopback is shared by all users, and a link is visible to them while a browser starts with it in its arguments.
+ * The uid of another local user who opened this connection. Null for our own user, for root, and on systems other than Linux. All
+ * users share loopback, and they can read the link in the arguments of a browser that is starting.
  */
 export function otherUserOf({ remoteAddress, remotePort, localAddress, localPort }: Socket): number | null {
   const uid = process.getuid?.();
   if (uid === undefined || remoteAddress === undefined) return null;
   const peer = userOfSocket(
-    inTable(remoteAddress, remotePort ?? 0),
-    inTable(localAddress ?? '', localPort ?? 0),
+    toTableFormat(remoteAddress, remotePort ?? 0),
+    toTableFormat(localAddress ?? '', localPort ?? 0),
   );
-  // With sudo, the browser still runs as the person who typed it.
+  // With sudo, the browser still runs as the original user.
   const isOurs = peer === uid || (uid === 0 && String(peer) === process.env.SUDO_UID);
   return peer === null || peer === 0 || isOurs ? null : peer;
 }
@@ -40,7 +40,7 @@ function readTable(path: string): string {
 }
 
 /** `127.0.0.1:80` is `0100007F:0050`: the address in the processor's byte order. */
-function inTable(address: string, port: number): string {
+function toTableFormat(address: string, port: number): string {
   const hex = (value: number, digits: number) => value.toString(16).toUpperCase().padStart(digits, '0');
   const bytes = address.split('.').reverse();
   return `${bytes.map((byte) => hex(Number(byte), 2)).join('')}:${hex(port, 4)}`;

@@ -1,23 +1,23 @@
 import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
 import { once } from 'node:events';
 import type { WebSocket } from 'ws';
-import { helloSchema, type KeyKind, proofSchema, proofText } from '../../shared/contract/greeting.ts';
+import { helloSchema, type KeyKind, proofSchema, proofText } from '../../shared/contract/handshake.ts';
 import { parseJson } from './socket-wire.ts';
 
-/** An unused link loses nothing by expiring: no window was ever open. */
+/** Only an unused link expires, so expiry never affects an open page. */
 const LINK_LIFE_MS = 10 * 60_000;
-/** For each message of the greeting. */
+/** For each message of the handshake. */
 const MESSAGE_TIMEOUT_MS = 10_000;
 
-/** Who may use the browser front end: the page that knows a key. There is no cookie, because a browser sends cookies to every port. */
+/** Admits only pages that know a key. There is no cookie, because browsers send cookies to every port of an address. */
 export interface Session {
   /** For the URL's fragment, which a browser never sends. Works once, within ten minutes. */
   readonly linkKey: string;
-  /** Greets a page. @returns whether it proved a valid key. */
+  /** Runs the handshake. @returns whether the page has a valid key. */
   admit(socket: WebSocket): Promise<boolean>;
 }
 
-/** Both keys end with the process. */
+/** Both keys are valid only for this process. */
 export function createSession(nowMs: () => number): Session {
   const linkKey = randomValue();
   const sessionKey = randomValue();
@@ -37,12 +37,13 @@ export function createSession(nowMs: () => number): Session {
       const nonces = { page: hello.data.nonce, muster: randomValue() };
       send({ nonce: nonces.muster, proof: proofOf(key, proofText('muster', nonces)) });
       const answer = proofSchema.safeParse(await nextMessage(socket));
-      if (!answer.success || !same(answer.data.proof, proofOf(key, proofText('page', nonces)))) return false;
+      if (!answer.success || !isEqual(answer.data.proof, proofOf(key, proofText('page', nonces))))
+        return false;
       if (hello.data.key === 'session') {
         send({});
         return true;
       }
-      // Another window may have used the link since it was looked up.
+      // Another page may have used the link during the handshake.
       if (keyOf('link') === null) return false;
       linkUsed = true;
       send({ session: sessionKey });
@@ -51,7 +52,7 @@ export function createSession(nowMs: () => number): Session {
   };
 }
 
-/** The next message as JSON; null when none comes, or it is something else. */
+/** Null on timeout or invalid JSON. */
 async function nextMessage(socket: WebSocket): Promise<unknown> {
   try {
     const [data] = await once(socket, 'message', { signal: AbortSignal.timeout(MESSAGE_TIMEOUT_MS) });
@@ -69,7 +70,7 @@ function proofOf(key: string, text: string): string {
   return createHmac('sha256', key).update(text).digest('base64url');
 }
 
-function same(left: string, right: string): boolean {
+function isEqual(left: string, right: string): boolean {
   const a = Buffer.from(left);
   const b = Buffer.from(right);
   return a.length === b.length && timingSafeEqual(a, b);

@@ -2,9 +2,9 @@ import type { WebSocket } from 'ws';
 import { MISUNDERSTOOD_CODE, type Wire } from '../../shared/contract/wire.ts';
 import type { Logger } from '../platform/log.ts';
 
-/** The contract's wire over a WebSocket. A frame that is no JSON closes it. */
+/** A frame that is not JSON closes the wire. */
 export function socketWire(socket: WebSocket, log: Logger): Wire {
-  socket.on('error', (error) => log.warn(`A window's connection failed: ${error.message}`));
+  socket.on('error', (error) => log.warn(`A browser connection failed: ${error.message}`));
   return {
     send: (message) => {
       if (socket.readyState === socket.OPEN) socket.send(JSON.stringify(message));
@@ -12,7 +12,7 @@ export function socketWire(socket: WebSocket, log: Logger): Wire {
     onMessage: (listener) => {
       socket.removeAllListeners('message');
       socket.on('message', (data, isBinary) => {
-        // Text comes as one Buffer; ws gives other forms only to those who ask for them.
+        // With its default binaryType, ws delivers text as one Buffer.
         const text = isBinary || !Buffer.isBuffer(data) ? null : parseJson(data.toString('utf8'));
         if (text === null) socket.close(MISUNDERSTOOD_CODE, 'not JSON');
         else listener(text);

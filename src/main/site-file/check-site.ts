@@ -1,15 +1,11 @@
-import { normaliseAddress } from '../../shared/rules/addresses.ts';
-import { traitsOf } from '../../shared/rules/distributions.ts';
-import { imageKey, replaceableImages } from '../../shared/rules/image-overrides.ts';
-import { hostnameProblem, labelKeyProblem, plainNameProblem } from '../../shared/rules/names.ts';
-import { isSecretName, variableKeyProblem } from '../../shared/rules/protected-variables.ts';
-import { sharedValues } from '../../shared/rules/topology.ts';
-import { versionProblem } from '../../shared/rules/versions.ts';
-import { readHostKey } from './host-key-text.ts';
-import { explainIssues } from './problems/explain-issue.ts';
-import { nearest } from './problems/nearest.ts';
-import type { Path, Trouble } from './problems/problem.ts';
-import { pathText, quoted } from './problems/shown-value.ts';
+import { imageKey, replaceableImages, traitsOf } from '../../shared/rules/cluster/distributions.ts';
+import { findDuplicates } from '../../shared/rules/cluster/topology.ts';
+import { versionProblem } from '../../shared/rules/cluster/versions.ts';
+import { normalizeAddress } from '../../shared/rules/hosts/addresses.ts';
+import { hostnameProblem, labelKeyProblem, plainNameProblem } from '../../shared/rules/hosts/names.ts';
+import { isSecretName, variableKeyProblem } from '../../shared/rules/site/protected-variables.ts';
+import { parseHostKey } from './host-key-text.ts';
+import { explainIssues } from './schema/explain-issues.ts';
 import { authority } from './schema/fields.ts';
 import { checkPlainValues } from './schema/plain-values.ts';
 import {
@@ -19,10 +15,12 @@ import {
   type SiteFile,
   siteFileSchema,
 } from './schema/site-file-schema.ts';
+import type { Path, SiteProblem } from './site-problem.ts';
+import { formatPath, nearest, quoted } from './site-problem.ts';
 
 export type CheckedSite =
   | { readonly ok: true; readonly site: SiteFile }
-  | { readonly ok: false; readonly troubles: readonly Trouble[] };
+  | { readonly ok: false; readonly problems: readonly SiteProblem[] };
 
 /**
  * Validates a site, whether it comes from a site file or from the editor: plain values, then the schema, then names and references.
@@ -30,124 +28,130 @@ export type CheckedSite =
  */
 export function checkSite(site: unknown): CheckedSite {
   const unsafe = checkPlainValues(site);
-  if (unsafe.length > 0) return { ok: false, troubles: unsafe };
+  if (unsafe.length > 0) return { ok: false, problems: unsafe };
   const parsed = siteFileSchema.safeParse(site);
-  if (!parsed.success) return { ok: false, troubles: explainIssues(parsed.error.issues, site) };
-  const troubles = [...checkNames(parsed.data), ...checkReferences(parsed.data)];
-  return troubles.length === 0 ? { ok: true, site: parsed.data } : { ok: false, troubles };
+  if (!parsed.success) return { ok: false, problems: explainIssues(parsed.error.issues, site) };
+  const problems = [...checkNames(parsed.data), ...checkReferences(parsed.data)];
+  return problems.length === 0 ? { ok: true, site: parsed.data } : { ok: false, problems };
 }
 
-type Judge = (name: string) => string | null;
+type NameCheck = (name: string) => string | null;
 
-function badKeys(map: object | undefined, path: Path, judge: Judge): readonly Trouble[] {
+function checkKeys(map: object | undefined, path: Path, check: NameCheck): readonly SiteProblem[] {
   return Object.keys(map ?? {}).flatMap((key) => {
-    const problem = judge(key);
+    const problem = check(key);
     if (problem === null) return [];
-    const message = `${quoted(key)} cannot be a key in ${pathText(path)}: ${problem}.`;
-    return [{ path: [...path, key], atKey: true, message, fix: 'Write another name, or remove it.' }];
+    const message = `${quoted(key)} is not a valid key in ${formatPath(path)}: ${problem}.`;
+    return [{ path: [...path, key], atKey: true, message, fix: 'Use another name, or remove it.' }];
   });
 }
 
-/** Texts below keys that name a secret, at any depth of free variables. */
-function hiddenSecrets(value: unknown, path: Path): readonly Trouble[] {
-  if (Array.isArray(value)) return value.flatMap((item, index) => hiddenSecrets(item, [...path, index]));
+/** Finds keys that look like secrets at any depth of the variables. */
+function findSecrets(value: unknown, path: Path): readonly SiteProblem[] {
+  if (Array.isArray(value)) return value.flatMap((item, index) => findSecrets(item, [...path, index]));
   if (value === null || typeof value !== 'object') return [];
   return Object.entries(value).flatMap(([key, inner]) => {
     const here = [...path, key];
-    if (!isSecretName(key)) return hiddenSecrets(inner, here);
-    const message = `${pathText(here)} names a secret, and a site file holds none.`;
-    return [{ path: here, atKey: true, message, fix: 'Remove it; Muster asks for secrets and seals them.' }];
+    if (!isSecretName(key)) return findSecrets(inner, here);
+    const message = `${formatPath(here)} looks like a secret, and a site file must not contain secrets.`;
+    return [
+      {
+        path: here,
+        atKey: true,
+        message,
+        fix: 'Remove it. Muster prompts for secrets and stores them encrypted.',
+      },
+    ];
   });
 }
 
-function variables(values: FileHost['variables'], path: Path): readonly Trouble[] {
-  const named = badKeys(values, path, variableKeyProblem);
-  const deeper = Object.entries(values ?? {}).flatMap(([key, value]) => hiddenSecrets(value, [...path, key]));
+function checkVariables(values: FileHost['variables'], path: Path): readonly SiteProblem[] {
+  const named = checkKeys(values, path, variableKeyProblem);
+  const deeper = Object.entries(values ?? {}).flatMap(([key, value]) => findSecrets(value, [...path, key]));
   return [...named, ...deeper];
 }
 
-function hostKeys(host: FileHost, path: Path): readonly Trouble[] {
+function checkHostKeys(host: FileHost, path: Path): readonly SiteProblem[] {
   const listed = Array.isArray(host.hostKey);
   const keys = host.hostKey === undefined ? [] : [host.hostKey].flat();
   return keys.flatMap((text, index) => {
-    const read = readHostKey(text);
+    const read = parseHostKey(text);
     if (typeof read !== 'string') return [];
     const here = [...path, 'hostKey', ...(listed ? [index] : [])];
     const fix =
-      'Copy the line from /etc/ssh/ssh_host_ed25519_key.pub on the host, or what `ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub` prints there.';
-    return [{ path: here, message: `${pathText(here)} is ${quoted(text)}: ${read}.`, fix }];
+      'Copy the line from /etc/ssh/ssh_host_ed25519_key.pub on the host, or the output of `ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub`.';
+    return [{ path: here, message: `${formatPath(here)} is ${quoted(text)}: ${read}.`, fix }];
   });
 }
 
-function hostTroubles(name: string, host: FileHost): readonly Trouble[] {
+function checkHostNames(name: string, host: FileHost): readonly SiteProblem[] {
   const path = ['hosts', name];
-  const labels = badKeys(host.labels, [...path, 'labels'], labelKeyProblem);
-  return [...labels, ...variables(host.variables, [...path, 'variables']), ...hostKeys(host, path)];
+  const labels = checkKeys(host.labels, [...path, 'labels'], labelKeyProblem);
+  return [...labels, ...checkVariables(host.variables, [...path, 'variables']), ...checkHostKeys(host, path)];
 }
 
-function registryName(name: string): string | null {
+function registryNameProblem(name: string): string | null {
   return name === '*' || authority.safeParse(name).success
     ? null
-    : 'it is no registry such as registry.site:5000';
+    : 'it is not a registry name such as registry.site:5000';
 }
 
-function clusterTroubles(name: string, cluster: FileCluster): readonly Trouble[] {
+function checkClusterNames(name: string, cluster: FileCluster): readonly SiteProblem[] {
   const path = ['clusters', name];
   const known = replaceableImages[cluster.distribution].join(', ');
   const isImage = (text: string) =>
-    imageKey(cluster.distribution, text) === null ? `it is none of ${known}` : null;
+    imageKey(cluster.distribution, text) === null ? `it is not one of ${known}` : null;
   return [
-    ...variables(cluster.variables, [...path, 'variables']),
-    ...badKeys(cluster.registry?.mirrors, [...path, 'registry', 'mirrors'], registryName),
-    ...badKeys(cluster.registry?.configs, [...path, 'registry', 'configs'], registryName),
-    ...badKeys(cluster.imageOverrides, [...path, 'imageOverrides'], isImage),
+    ...checkVariables(cluster.variables, [...path, 'variables']),
+    ...checkKeys(cluster.registry?.mirrors, [...path, 'registry', 'mirrors'], registryNameProblem),
+    ...checkKeys(cluster.registry?.configs, [...path, 'registry', 'configs'], registryNameProblem),
+    ...checkKeys(cluster.imageOverrides, [...path, 'imageOverrides'], isImage),
   ];
 }
 
-/** Names that people chose: of hosts, clusters, credentials, labels, variables and registries. */
-function checkNames(file: SiteFile): readonly Trouble[] {
+/** Checks the names of hosts, clusters, logins, labels, variables and registries. */
+function checkNames(file: SiteFile): readonly SiteProblem[] {
   return [
-    ...badKeys(file.hosts, ['hosts'], hostnameProblem),
-    ...badKeys(file.credentials, ['credentials'], plainNameProblem),
-    ...badKeys(file.clusters, ['clusters'], plainNameProblem),
-    ...Object.entries(file.hosts).flatMap(([name, host]) => hostTroubles(name, host)),
-    ...Object.entries(file.clusters ?? {}).flatMap(([name, cluster]) => clusterTroubles(name, cluster)),
+    ...checkKeys(file.hosts, ['hosts'], hostnameProblem),
+    ...checkKeys(file.credentials, ['credentials'], plainNameProblem),
+    ...checkKeys(file.clusters, ['clusters'], plainNameProblem),
+    ...Object.entries(file.hosts).flatMap(([name, host]) => checkHostNames(name, host)),
+    ...Object.entries(file.clusters ?? {}).flatMap(([name, cluster]) => checkClusterNames(name, cluster)),
   ];
 }
 
-/** A place where a host is named as part of a cluster. */
+/** An entry for a host under a cluster's servers or agents. */
 interface Membership {
   readonly host: string;
   readonly path: Path;
   readonly atKey: boolean;
 }
 
-/** Where a name is looked up: a part of the file by its name, and what is in it. */
-interface Among {
+/** A top-level section of the file, in which names are looked up. */
+interface Section {
   readonly what: string;
   readonly entries: Readonly<Record<string, unknown>>;
 }
 
-function unknownName(path: Path, name: string, among: Among): Trouble {
-  const names = Object.keys(among.entries);
+function unknownName(path: Path, name: string, section: Section): SiteProblem {
+  const names = Object.keys(section.entries);
   const near = nearest(name, names);
   const known = names.slice(0, 10).join(', ') || 'none';
   const fix =
     near === null
-      ? `Describe it under ${among.what}, or name one of: ${known}.`
-      : `Write ${near}, or describe ${quoted(name)} under ${among.what}.`;
+      ? `Add it under ${section.what}, or use one of: ${known}.`
+      : `Use ${near}, or add ${quoted(name)} under ${section.what}.`;
   return {
     path,
-    message: `${pathText(path)} names ${quoted(name)}, which is not under ${among.what}.`,
+    message: `${formatPath(path)} refers to ${quoted(name)}, which is not defined under ${section.what}.`,
     fix,
   };
 }
 
-function reference(path: Path, name: string | undefined, among: Among): readonly Trouble[] {
-  return name === undefined || Object.hasOwn(among.entries, name) ? [] : [unknownName(path, name, among)];
+function checkReference(path: Path, name: string | undefined, section: Section): readonly SiteProblem[] {
+  return name === undefined || Object.hasOwn(section.entries, name) ? [] : [unknownName(path, name, section)];
 }
 
-/** Every mention of a host as server or agent. */
 function memberships(name: string, cluster: FileCluster): readonly Membership[] {
   const path = ['clusters', name];
   const servers = Object.keys(cluster.servers).map((host) => ({
@@ -163,7 +167,7 @@ function memberships(name: string, cluster: FileCluster): readonly Membership[] 
   return [...servers, ...agents];
 }
 
-function checkMembers(file: SiteFile): readonly Trouble[] {
+function checkMembers(file: SiteFile): readonly SiteProblem[] {
   const hosts = { what: 'hosts', entries: file.hosts };
   const all = Object.entries(file.clusters ?? {}).flatMap(([name, cluster]) => memberships(name, cluster));
   const first = new Map<string, Membership>();
@@ -175,40 +179,47 @@ function checkMembers(file: SiteFile): readonly Trouble[] {
       first.set(host, member);
       return [];
     }
-    const message = `${host} has a place already: ${pathText(before.path)}.`;
-    return [{ path, atKey, message, fix: 'A host has one place in one cluster: remove one of the two.' }];
+    const message = `${host} is already listed at ${formatPath(before.path)}.`;
+    return [
+      {
+        path,
+        atKey,
+        message,
+        fix: 'Remove one of the entries. A host can have only one role, in one cluster.',
+      },
+    ];
   });
 }
 
-function checkInitial(name: string, cluster: FileCluster): readonly Trouble[] {
+function checkInitial(name: string, cluster: FileCluster): readonly SiteProblem[] {
   const path = ['clusters', name, 'servers'];
   const initial = Object.entries(cluster.servers).filter(([, server]) => server?.initial === true);
   const isEmpty = Object.keys(cluster.servers).length + (cluster.agents ?? []).length === 0;
-  // A cluster whose topology is still to be drawn: it is described, and nothing can be installed of it yet.
+  // An empty cluster is valid, so that its hosts can be added later. It cannot be installed yet.
   if (initial.length === 1 || isEmpty) return [];
   const names = initial.map(([server]) => server).join(', ');
   const message =
     initial.length === 0
-      ? `${pathText(path)} has no initial server.`
-      : `${pathText(path)} has ${initial.length} initial servers: ${names}.`;
-  const fix = 'Write "initial: true" below exactly one server: the one that bootstraps the cluster.';
+      ? `${formatPath(path)} has no initial server.`
+      : `${formatPath(path)} has ${initial.length} initial servers: ${names}.`;
+  const fix = 'Set "initial: true" on exactly one server: the one that bootstraps the cluster.';
   return [{ path, atKey: true, message, fix }];
 }
 
-function checkProduct(name: string, cluster: FileCluster): readonly Trouble[] {
+function checkDistribution(name: string, cluster: FileCluster): readonly SiteProblem[] {
   const path = ['clusters', name];
   const { title, cnis, exampleVersion } = traitsOf(cluster.distribution);
   const problem = versionProblem(cluster.distribution, cluster.version);
   const version = {
     path: [...path, 'version'],
-    message: `${pathText([...path, 'version'])} is ${quoted(cluster.version)}: ${problem}.`,
-    fix: `Write a version such as ${exampleVersion}.`,
+    message: `${formatPath([...path, 'version'])} is ${quoted(cluster.version)}: ${problem}.`,
+    fix: `Use a version such as ${exampleVersion}.`,
   };
   const { cni } = cluster;
   const network = {
     path: [...path, 'cni'],
-    message: `${pathText([...path, 'cni'])} is "${cni}", which ${title} does not bring along.`,
-    fix: `Write one of ${cnis.join(', ')}.`,
+    message: `${formatPath([...path, 'cni'])} is "${cni}", which ${title} does not include.`,
+    fix: `Use one of ${cnis.join(', ')}.`,
   };
   return [
     ...(problem === null ? [] : [version]),
@@ -216,10 +227,10 @@ function checkProduct(name: string, cluster: FileCluster): readonly Trouble[] {
   ];
 }
 
-function checkAddresses(name: string, cluster: FileCluster, file: SiteFile): readonly Trouble[] {
+function checkAddresses(name: string, cluster: FileCluster, file: SiteFile): readonly SiteProblem[] {
   const members = memberships(name, cluster).filter(({ host }) => Object.hasOwn(file.hosts, host));
-  const shared = sharedValues(members, {
-    value: ({ host }) => normaliseAddress(file.hosts[host]?.address ?? ''),
+  const shared = findDuplicates(members, {
+    value: ({ host }) => normalizeAddress(file.hosts[host]?.address ?? ''),
     name: ({ host }) => host,
   });
   return [...shared].flatMap(([address, hosts]) => {
@@ -232,12 +243,12 @@ function checkAddresses(name: string, cluster: FileCluster, file: SiteFile): rea
   });
 }
 
-/** One SSH address has one host key: a second host there would change whom Muster trusts as the first. */
-function checkSshAddresses(file: SiteFile): readonly Trouble[] {
-  const shared = sharedValues(Object.entries(file.hosts), {
+/** Host keys are pinned per SSH address, so a second host at the same address could replace the key of the first. */
+function checkSshAddresses(file: SiteFile): readonly SiteProblem[] {
+  const shared = findDuplicates(Object.entries(file.hosts), {
     value: ([, host]) => {
       const address = host.useExternalAddress === true ? host.externalAddress : host.address;
-      return JSON.stringify([normaliseAddress(address ?? '') ?? address, host.port ?? 22, host.jump]);
+      return JSON.stringify([normalizeAddress(address ?? '') ?? address, host.port ?? 22, host.jump]);
     },
     name: ([name]) => name,
   });
@@ -251,71 +262,75 @@ function checkSshAddresses(file: SiteFile): readonly Trouble[] {
   });
 }
 
-function checkCluster(name: string, cluster: FileCluster, file: SiteFile): readonly Trouble[] {
+function checkCluster(name: string, cluster: FileCluster, file: SiteFile): readonly SiteProblem[] {
   const credentials = { what: 'credentials', entries: file.credentials ?? {} };
   return [
-    ...checkProduct(name, cluster),
-    ...reference(['clusters', name, 'credential'], cluster.credential, credentials),
+    ...checkDistribution(name, cluster),
+    ...checkReference(['clusters', name, 'credential'], cluster.credential, credentials),
     ...checkInitial(name, cluster),
     ...checkAddresses(name, cluster, file),
   ];
 }
 
-/** The hosts on the way to a host, itself first; ends where a host comes again. */
-function wayTo(file: SiteFile, name: string): readonly string[] {
-  const way: string[] = [];
+/** Returns the host followed by its jump hosts. In a loop, the last entry is the first host that repeats. */
+function routeTo(file: SiteFile, name: string): readonly string[] {
+  const route: string[] = [];
   let here: string | undefined = name;
-  while (here !== undefined && !way.includes(here) && Object.hasOwn(file.hosts, here)) {
-    way.push(here);
+  while (here !== undefined && !route.includes(here) && Object.hasOwn(file.hosts, here)) {
+    route.push(here);
     here = file.hosts[here]?.jump;
   }
-  return here !== undefined && way.includes(here) ? [...way, here] : way;
+  return here !== undefined && route.includes(here) ? [...route, here] : route;
 }
 
-function checkJump(file: SiteFile, name: string): readonly Trouble[] {
-  const way = wayTo(file, name);
-  if (way.length < 2 || way.at(-1) !== name) return [];
+function checkJump(file: SiteFile, name: string): readonly SiteProblem[] {
+  const route = routeTo(file, name);
+  if (route.length < 2 || route.at(-1) !== name) return [];
   const path = ['hosts', name, 'jump'];
   return [
     {
       path,
-      message: `The way to ${name} is a circle: ${way.join(' → ')}.`,
-      fix: 'Remove one jump of the circle.',
+      message: `The jump hosts for ${name} form a loop: ${route.join(' → ')}.`,
+      fix: 'Remove "jump" from one of these hosts.',
     },
   ];
 }
 
-/** Which cluster names a host first, and whether one names a host that is not there. Found once: a site may have 5,000 hosts. */
-interface Places {
+/** Computed once, because a site can have 5,000 hosts. */
+interface MemberIndex {
   readonly clusterOf: ReadonlyMap<string, readonly [string, FileCluster]>;
-  readonly strays: boolean;
+  readonly hasUnknownHosts: boolean;
 }
 
-function placesIn(file: SiteFile): Places {
+function indexMembers(file: SiteFile): MemberIndex {
   const clusterOf = new Map<string, readonly [string, FileCluster]>();
   for (const [key, cluster] of Object.entries(file.clusters ?? {}))
     for (const { host } of memberships(key, cluster))
       if (!clusterOf.has(host)) clusterOf.set(host, [key, cluster]);
-  const strays = [...clusterOf.keys()].some((host) => !Object.hasOwn(file.hosts, host));
-  return { clusterOf, strays };
+  const hasUnknownHosts = [...clusterOf.keys()].some((host) => !Object.hasOwn(file.hosts, host));
+  return { clusterOf, hasUnknownHosts };
 }
 
 /**
- * Hosts that have no credential of their own and none from a cluster: there is no silent root. A host that no cluster names is left in
- * peace while a cluster names one that is not there: it may be the same one, misspelt.
+ * Every host needs a login, its own or its cluster's; there is no default of root. A spare host is not reported while a cluster
+ * refers to an unknown host, because that may be a misspelling of its name.
  */
-function checkLogin(file: SiteFile, name: string, { clusterOf, strays }: Places): readonly Trouble[] {
+function checkLogin(
+  file: SiteFile,
+  name: string,
+  { clusterOf, hasUnknownHosts }: MemberIndex,
+): readonly SiteProblem[] {
   const cluster = clusterOf.get(name);
-  if (cluster === undefined && strays) return [];
+  if (cluster === undefined && hasUnknownHosts) return [];
   if (file.hosts[name]?.credential !== undefined || cluster?.[1].credential !== undefined) return [];
   const fix =
     cluster === undefined
       ? 'Add "credential:" to the host.'
       : `Add "credential:" to the host or to clusters.${cluster[0]}.`;
-  return [{ path: ['hosts', name], atKey: true, message: `Nothing says how to log in to ${name}.`, fix }];
+  return [{ path: ['hosts', name], atKey: true, message: `${name} has no login.`, fix }];
 }
 
-function checkHost(file: SiteFile, name: string, places: Places): readonly Trouble[] {
+function checkHost(file: SiteFile, name: string, members: MemberIndex): readonly SiteProblem[] {
   const host = file.hosts[name];
   const path = ['hosts', name];
   const external =
@@ -323,48 +338,48 @@ function checkHost(file: SiteFile, name: string, places: Places): readonly Troub
       ? [
           {
             path: [...path, 'useExternalAddress'],
-            message: `${name} has no externalAddress that could be used.`,
+            message: `${name} has useExternalAddress set, but has no externalAddress.`,
             fix: 'Add externalAddress, or remove useExternalAddress.',
           },
         ]
       : [];
   return [
-    ...reference([...path, 'jump'], host?.jump, { what: 'hosts', entries: file.hosts }),
-    ...reference([...path, 'credential'], host?.credential, {
+    ...checkReference([...path, 'jump'], host?.jump, { what: 'hosts', entries: file.hosts }),
+    ...checkReference([...path, 'credential'], host?.credential, {
       what: 'credentials',
       entries: file.credentials ?? {},
     }),
     ...checkJump(file, name),
-    ...checkLogin(file, name, places),
+    ...checkLogin(file, name, members),
     ...external,
   ];
 }
 
 const methods = ['key', 'password', 'keyboardInteractive', 'agent'] as const;
 
-function checkCredential(name: string, credential: FileCredential): readonly Trouble[] {
+function checkCredential(name: string, credential: FileCredential): readonly SiteProblem[] {
   const path = ['credentials', name];
   const used = methods.filter((method) => credential[method] !== undefined && credential[method] !== false);
   const one = `exactly one of ${methods.join(', ')}`;
   if (used.length !== 1) {
-    const seen = used.length === 0 ? 'no way to log in' : `${used.length} ways to log in: ${used.join(', ')}`;
-    return [{ path, atKey: true, message: `${pathText(path)} has ${seen}.`, fix: `Give it ${one}.` }];
+    const found = used.length === 0 ? 'no login method' : `${used.length} login methods: ${used.join(', ')}`;
+    return [{ path, atKey: true, message: `${formatPath(path)} has ${found}.`, fix: `Set ${one}.` }];
   }
   return credential.passphrase !== undefined && used[0] !== 'key'
     ? [
         {
           path: [...path, 'passphrase'],
           atKey: true,
-          message: `${pathText(path)} has a passphrase and no key.`,
+          message: `${formatPath(path)} has a passphrase but no key.`,
           fix: 'Remove the passphrase.',
         },
       ]
     : [];
 }
 
-/** What only shows when the parts of the file are seen together. */
-function checkReferences(file: SiteFile): readonly Trouble[] {
-  const places = placesIn(file);
+/** Checks the rules that involve more than one part of the site. */
+function checkReferences(file: SiteFile): readonly SiteProblem[] {
+  const members = indexMembers(file);
   const clusters = Object.entries(file.clusters ?? {}).flatMap(([name, cluster]) =>
     checkCluster(name, cluster, file),
   );
@@ -373,7 +388,7 @@ function checkReferences(file: SiteFile): readonly Trouble[] {
     ...Object.entries(file.credentials ?? {}).flatMap(([name, credential]) =>
       checkCredential(name, credential),
     ),
-    ...Object.keys(file.hosts).flatMap((name) => checkHost(file, name, places)),
+    ...Object.keys(file.hosts).flatMap((name) => checkHost(file, name, members)),
     ...checkMembers(file),
     ...clusters,
     ...checkSshAddresses(file).filter(({ path }) => !reported.has(path.join('\n'))),

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { Cluster, Distribution, RegistrySettings } from '../../shared/model/cluster.ts';
 import type { AuthMethod, Credential, SecretSource } from '../../shared/model/credential.ts';
-import { endpointOf, type HostKey, type KeyedWay } from '../../shared/model/host-key.ts';
+import { endpointOf, type HostKey, type HostRoute } from '../../shared/model/host-key.ts';
 import {
   type ClusterId,
   type CredentialId,
@@ -13,13 +13,17 @@ import {
   siteIdSchema,
 } from '../../shared/model/ids.ts';
 import { type Node, sshAddressOf, type Taint } from '../../shared/model/node.ts';
-import { normaliseAddress } from '../../shared/rules/addresses.ts';
-import { defaultAgentBatchSize, networkDefaults, traitsOf } from '../../shared/rules/distributions.ts';
-import { formatTaint, parseTaint } from '../../shared/rules/names.ts';
+import {
+  defaultAgentBatchSize,
+  networkDefaults,
+  traitsOf,
+} from '../../shared/rules/cluster/distributions.ts';
+import { normalizeAddress } from '../../shared/rules/hosts/addresses.ts';
+import { formatTaint, parseTaint } from '../../shared/rules/hosts/names.ts';
 import type { SiteCheck } from '../ports/site-file.ts';
 import type { SiteDescription } from '../ports/stores.ts';
 import { checkSite } from './check-site.ts';
-import { readHostKey, writeHostKey } from './host-key-text.ts';
+import { formatHostKey, parseHostKey } from './host-key-text.ts';
 import { exportProblem } from './schema/plain-values.ts';
 import type {
   FileCluster,
@@ -30,7 +34,7 @@ import type {
   SiteFile,
 } from './schema/site-file-schema.ts';
 
-/** What a cluster gets where the file says nothing; the same values are left out when a file is written. */
+/** Values that equal these defaults are omitted when a file is written. */
 type ClusterDefaults = Pick<
   Cluster,
   'cni' | 'dataDir' | 'clusterCidr' | 'serviceCidr' | 'clusterDns' | 'clusterDomain' | 'agentBatchSize'
@@ -49,8 +53,8 @@ function clusterDefaults(distribution: Distribution): ClusterDefaults {
 }
 
 /**
- * Ids made from names, so that reading a file twice gives the same description and parts of it can refer to each other. The store
- * keeps the ids of rows it knows by name and gives another id where one is taken.
+ * Ids are derived from names, so parsing a file twice gives the same description. The store keeps the ids of rows that it finds by
+ * name, and generates a new id if one is taken.
  */
 interface SiteIds {
   readonly site: SiteId;
@@ -73,8 +77,7 @@ function siteIds(site: string): SiteIds {
   };
 }
 
-/** Where a host stands. */
-interface Place {
+interface Membership {
   readonly cluster: string;
   readonly role: 'server' | 'agent';
   readonly isInitial: boolean;
@@ -109,12 +112,11 @@ function toCredential(ids: SiteIds, [name, credential]: readonly [string, FileCr
   };
 }
 
-/** An address in its one form; a name as it is. */
+/** Normalizes an IP address, and returns a DNS name unchanged. */
 function addressText(text: string): string {
-  return normaliseAddress(text) ?? text;
+  return normalizeAddress(text) ?? text;
 }
 
-/** A text that may be absent, as something else or null. */
 function orNull<T>(text: string | undefined, read: (text: string) => T): T | null {
   return text === undefined ? null : read(text);
 }
@@ -127,11 +129,10 @@ function toRegistry(file: FileRegistry | undefined): RegistrySettings {
   };
 }
 
-/** Settings that have a default, the file's own before it. */
 function toSettings(file: FileCluster): ClusterDefaults {
   const { cni, dataDir, clusterCidr, serviceCidr, clusterDns, clusterDomain, agentBatchSize } = file;
   const own = { cni, dataDir, clusterCidr, serviceCidr, clusterDns, clusterDomain, agentBatchSize };
-  return { ...clusterDefaults(file.distribution), ...present(own) };
+  return { ...clusterDefaults(file.distribution), ...omitUndefined(own) };
 }
 
 function toCluster(ids: SiteIds, [name, file]: readonly [string, FileCluster]): Cluster {
@@ -157,30 +158,30 @@ function toCluster(ids: SiteIds, [name, file]: readonly [string, FileCluster]): 
 
 type Defined<T> = { [K in keyof T]: Exclude<T[K], undefined> };
 
-/** The schema types absent settings as `undefined`; here their keys are left out. */
-function present<T extends object>(settings: T): Partial<Defined<T>> {
+/** The schema types an absent setting as `undefined`, but the model omits the key. */
+function omitUndefined<T extends object>(settings: T): Partial<Defined<T>> {
   const given = Object.entries(settings).filter(([, value]) => value !== undefined);
-  // Only keys without a value were left out, which is what the type says.
+  // The cast is safe: only keys without a value were removed.
   return Object.fromEntries(given) as Partial<Defined<T>>;
 }
 
 function withoutUndefined<T extends object>(map: Readonly<Record<string, T>>): Record<string, Defined<T>> {
-  // A required setting is never undefined, so none of them was left out.
+  // The cast is safe: a required setting is never undefined, so none was removed.
   const entries = Object.entries(map).map(
-    ([name, settings]) => [name, present(settings) as Defined<T>] as const,
+    ([name, settings]) => [name, omitUndefined(settings) as Defined<T>] as const,
   );
   return Object.fromEntries(entries);
 }
 
-function placesIn(file: SiteFile): ReadonlyMap<string, Place> {
-  const places = new Map<string, Place>();
+function membershipsIn(file: SiteFile): ReadonlyMap<string, Membership> {
+  const memberships = new Map<string, Membership>();
   for (const [cluster, { servers, agents }] of Object.entries(file.clusters ?? {})) {
     for (const [host, server] of Object.entries(servers)) {
-      places.set(host, { cluster, role: 'server', isInitial: server?.initial ?? false });
+      memberships.set(host, { cluster, role: 'server', isInitial: server?.initial ?? false });
     }
-    for (const host of agents ?? []) places.set(host, { cluster, role: 'agent', isInitial: false });
+    for (const host of agents ?? []) memberships.set(host, { cluster, role: 'agent', isInitial: false });
   }
-  return places;
+  return memberships;
 }
 
 function toTaints(host: FileHost): Taint[] {
@@ -189,13 +190,13 @@ function toTaints(host: FileHost): Taint[] {
 
 function toNode(
   ids: SiteIds,
-  host: { readonly name: string; readonly file: FileHost; readonly place: Place | undefined },
+  host: { readonly name: string; readonly file: FileHost; readonly membership: Membership | undefined },
 ): Node {
-  const { name, file, place } = host;
+  const { name, file, membership } = host;
   return {
     id: ids.node(name),
     siteId: ids.site,
-    clusterId: orNull(place?.cluster, ids.cluster),
+    clusterId: orNull(membership?.cluster, ids.cluster),
     hostname: name,
     internalIp: addressText(file.address),
     externalIp: orNull(file.externalAddress, addressText),
@@ -203,8 +204,8 @@ function toNode(
     sshPort: file.port ?? defaultSshPort,
     jumpHostId: orNull(file.jump, ids.node),
     credentialId: orNull(file.credential, ids.credential),
-    role: place?.role ?? null,
-    isInitial: place?.isInitial ?? false,
+    role: membership?.role ?? null,
+    isInitial: membership?.isInitial ?? false,
     status: 'pending',
     labels: file.labels ?? {},
     taints: toTaints(file),
@@ -217,7 +218,7 @@ function toNode(
 }
 
 /** Returns the route that a node's host key is pinned under. It ends where a loop begins, which `checkSite` reports. */
-function routeTo(node: Node, nodes: readonly Node[], visited: readonly Node[] = []): KeyedWay {
+function routeTo(node: Node, nodes: readonly Node[], visited: readonly Node[] = []): HostRoute {
   const jump = node.jumpHostId === null ? undefined : nodes.find(({ id }) => id === node.jumpHostId);
   return {
     address: sshAddressOf(node),
@@ -229,7 +230,7 @@ function routeTo(node: Node, nodes: readonly Node[], visited: readonly Node[] = 
 function toHostKeys(file: SiteFile, nodes: readonly Node[], now: string): readonly HostKey[] {
   return nodes.flatMap((node) => {
     const texts = [file.hosts[node.hostname]?.hostKey ?? []].flat();
-    const keys = texts.map(readHostKey).filter((key) => typeof key !== 'string');
+    const keys = texts.map(parseHostKey).filter((key) => typeof key !== 'string');
     return keys.map((key) => ({
       endpoint: endpointOf(routeTo(node, nodes)),
       ...key,
@@ -239,12 +240,12 @@ function toHostKeys(file: SiteFile, nodes: readonly Node[], now: string): readon
   });
 }
 
-/** Turns a checked file into rows. `now` is when its host keys count as confirmed (ISO 8601). */
+/** Converts a validated file to the model. `now` is the confirmation time of its host keys (ISO 8601). */
 export function toDescription(file: SiteFile, now: string): SiteDescription {
   const ids = siteIds(file.site.name);
-  const places = placesIn(file);
+  const memberships = membershipsIn(file);
   const nodes = Object.entries(file.hosts).map(([name, host]) =>
-    toNode(ids, { name, file: host, place: places.get(name) }),
+    toNode(ids, { name, file: host, membership: memberships.get(name) }),
   );
   return {
     site: { id: ids.site, name: file.site.name, notes: file.site.notes ?? '' },
@@ -271,18 +272,16 @@ function fileCredential({ user, auth, sudoPassword }: Credential): FileCredentia
   return { user, ...fileLogin(auth), ...(sudoPassword && { sudoPassword: fileSecret(sudoPassword) }) };
 }
 
-/** The map, or nothing where it is empty. */
-function filled<T extends object>(map: T): T | undefined {
+function omitEmptyMap<T extends object>(map: T): T | undefined {
   return Object.keys(map).length === 0 ? undefined : map;
 }
 
-function listed<T>(list: readonly T[]): T[] | undefined {
+function omitEmptyList<T>(list: readonly T[]): T[] | undefined {
   return list.length === 0 ? undefined : [...list];
 }
 
-/** The value, or nothing where the file says it by saying nothing. */
-function unless<T>(value: T, silent: T): T | undefined {
-  return value === silent ? undefined : value;
+function omitDefault<T>(value: T, defaults: T): T | undefined {
+  return value === defaults ? undefined : value;
 }
 
 function nameOf<Id>(
@@ -294,29 +293,29 @@ function nameOf<Id>(
 
 function fileHost(node: Node, description: SiteDescription): FileHost {
   const endpoint = endpointOf(routeTo(node, description.nodes));
-  const keys = description.hostKeys.filter((key) => key.endpoint === endpoint).map(writeHostKey);
+  const keys = description.hostKeys.filter((key) => key.endpoint === endpoint).map(formatHostKey);
   return {
     address: node.internalIp,
     externalAddress: node.externalIp ?? undefined,
-    useExternalAddress: unless(node.useExternalIp, false),
-    port: unless(node.sshPort, defaultSshPort),
+    useExternalAddress: omitDefault(node.useExternalIp, false),
+    port: omitDefault(node.sshPort, defaultSshPort),
     jump:
       node.jumpHostId === null
         ? undefined
         : description.nodes.find(({ id }) => id === node.jumpHostId)?.hostname,
     credential: nameOf(description.credentials, node.credentialId),
     hostKey: keys.length > 1 ? keys : keys[0],
-    labels: filled(node.labels),
-    taints: listed(node.taints.map(formatTaint)),
-    variables: filled(node.variables),
+    labels: omitEmptyMap(node.labels),
+    taints: omitEmptyList(node.taints.map(formatTaint)),
+    variables: omitEmptyMap(node.variables),
   };
 }
 
 function fileRegistry({ systemDefault, mirrors, configs }: RegistrySettings): FileRegistry | undefined {
-  return filled({
+  return omitEmptyMap({
     ...(systemDefault !== null && { systemDefault }),
-    ...(filled(mirrors) && { mirrors }),
-    ...(filled(configs) && { configs }),
+    ...(omitEmptyMap(mirrors) && { mirrors }),
+    ...(omitEmptyMap(configs) && { configs }),
   });
 }
 
@@ -328,28 +327,28 @@ function fileServers(nodes: readonly Node[]): FileCluster['servers'] {
 }
 
 function fileCluster(cluster: Cluster, description: SiteDescription): FileCluster {
-  const silent = clusterDefaults(cluster.distribution);
+  const defaults = clusterDefaults(cluster.distribution);
   const nodes = description.nodes.filter(({ clusterId }) => clusterId === cluster.id);
   return {
     distribution: cluster.distribution,
     version: cluster.version,
     bundle: cluster.bundlePath ?? undefined,
-    bundleChecksums: filled(cluster.bundleChecksums),
+    bundleChecksums: omitEmptyMap(cluster.bundleChecksums),
     apiAddress: cluster.apiAddress ?? undefined,
     credential: nameOf(description.credentials, cluster.credentialId),
-    cni: unless(cluster.cni, silent.cni),
-    dataDir: unless(cluster.dataDir, silent.dataDir),
-    clusterCidr: unless(cluster.clusterCidr, silent.clusterCidr),
-    serviceCidr: unless(cluster.serviceCidr, silent.serviceCidr),
-    clusterDns: unless(cluster.clusterDns, silent.clusterDns),
-    clusterDomain: unless(cluster.clusterDomain, silent.clusterDomain),
-    tlsSans: listed(cluster.tlsSans),
+    cni: omitDefault(cluster.cni, defaults.cni),
+    dataDir: omitDefault(cluster.dataDir, defaults.dataDir),
+    clusterCidr: omitDefault(cluster.clusterCidr, defaults.clusterCidr),
+    serviceCidr: omitDefault(cluster.serviceCidr, defaults.serviceCidr),
+    clusterDns: omitDefault(cluster.clusterDns, defaults.clusterDns),
+    clusterDomain: omitDefault(cluster.clusterDomain, defaults.clusterDomain),
+    tlsSans: omitEmptyList(cluster.tlsSans),
     registry: fileRegistry(cluster.registry),
-    imageOverrides: filled(cluster.imageOverrides),
-    variables: filled(cluster.variables),
-    agentBatchSize: unless(cluster.agentBatchSize, silent.agentBatchSize),
+    imageOverrides: omitEmptyMap(cluster.imageOverrides),
+    variables: omitEmptyMap(cluster.variables),
+    agentBatchSize: omitDefault(cluster.agentBatchSize, defaults.agentBatchSize),
     servers: fileServers(nodes),
-    agents: listed(nodes.filter(({ role }) => role === 'agent').map(({ hostname }) => hostname)),
+    agents: omitEmptyList(nodes.filter(({ role }) => role === 'agent').map(({ hostname }) => hostname)),
   };
 }
 
@@ -360,15 +359,15 @@ function byName<T extends { readonly name: string }, U>(
   return Object.fromEntries(rows.map((row) => [row.name, write(row)]));
 }
 
-/** A description in the shape of the file, keys in the order in which they are written. Values that go without saying are `undefined`. */
+/** Converts the model to the structure of a site file, with the keys in output order. Default values become `undefined`. */
 export function fromDescription(description: SiteDescription): SiteFile {
   const { site, credentials, clusters, nodes } = description;
   return {
     muster: 1,
-    site: { name: site.name, notes: unless(site.notes, '') },
-    credentials: filled(byName(credentials, fileCredential)),
+    site: { name: site.name, notes: omitDefault(site.notes, '') },
+    credentials: omitEmptyMap(byName(credentials, fileCredential)),
     hosts: Object.fromEntries(nodes.map((node) => [node.hostname, fileHost(node, description)])),
-    clusters: filled(byName(clusters, (cluster) => fileCluster(cluster, description))),
+    clusters: omitEmptyMap(byName(clusters, (cluster) => fileCluster(cluster, description))),
   };
 }
 
@@ -376,7 +375,7 @@ export function fromDescription(description: SiteDescription): SiteFile {
 export function checkDescription(description: SiteDescription, now: string): SiteCheck {
   const site = fromDescription(description);
   const checked = checkSite(site);
-  if (!checked.ok) return { ok: false, problems: checked.troubles };
+  if (!checked.ok) return { ok: false, problems: checked.problems };
   const problem = exportProblem(site);
   if (problem !== null) return { ok: false, problems: [problem] };
   return { ok: true, description: toDescription(checked.site, now) };

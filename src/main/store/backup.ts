@@ -8,13 +8,13 @@ import { createPrivateFile } from './private-files.ts';
 import { storeError } from './store-error.ts';
 
 /**
- * Copies the database while it is in use, into a new file that only this user can read. Stopped or failed, it leaves nothing behind.
- * The key that opens the sealed secrets is not in the copy: it lies apart, and without it they stay sealed.
- * @throws MusterError `bad-input` where the target exists or has no directory; `disk-full`.
+ * Copies the database, even while it is in use, to a new file that only this user can read. Leaves nothing behind if it fails or is
+ * cancelled. The key file is not part of the backup, so the secrets stay encrypted.
+ * @throws MusterError `bad-input` if the target exists or its directory does not; `disk-full`.
  */
 export async function backupDatabase(ctx: CallContext, db: MusterDatabase, target: string): Promise<void> {
   checkTarget(target);
-  // In a shared directory another user could create a file with a name that is known beforehand.
+  // The name is random because another user could create a predictable file in a shared directory.
   const partial = `${target}.${newId('partial')}`;
   try {
     createPrivateFile(partial);
@@ -32,18 +32,22 @@ export async function backupDatabase(ctx: CallContext, db: MusterDatabase, targe
   }
 }
 
-/** Pages copied before others get their turn: 1 MiB, a few milliseconds. */
+/** Pages to copy before yielding to the event loop: 1 MiB, which takes a few milliseconds. */
 const PAGES_PER_TURN = 256;
 
 function checkTarget(target: string): void {
   if (existsSync(target)) {
-    throw new MusterError('bad-input', `${target} is there already; a backup overwrites nothing.`, {
-      fix: 'Name a file that does not exist yet.',
+    throw new MusterError('bad-input', `${target} already exists. A backup never overwrites a file.`, {
+      fix: 'Choose another file name.',
     });
   }
   if (!existsSync(dirname(target))) {
-    throw new MusterError('bad-input', `There is no directory ${dirname(target)} to put the backup in.`, {
-      fix: 'Make the directory, or name another one.',
-    });
+    throw new MusterError(
+      'bad-input',
+      `Cannot save the backup: the directory ${dirname(target)} does not exist.`,
+      {
+        fix: 'Create the directory, or choose another one.',
+      },
+    );
   }
 }

@@ -8,28 +8,26 @@ import { isRunning } from '../platform/process-identity.ts';
 import type { OwnerState } from '../ports/journal.ts';
 import { createPrivateFile, writePrivateFile } from './private-files.ts';
 
-/** Who has a database. */
 const holderSchema = z.object({ pid: z.number().int(), startedAt: z.string(), host: z.string() });
 export type Holder = z.infer<typeof holderSchema>;
 
-/** The lock on a database, held until released or until the process ends in whatever way. */
+/** Lasts until it is released or the process ends, even by a crash. */
 export interface DatabaseLock {
   release(): void;
 }
 
-/** This process, as it stands beside a database it holds and in the rows of its runs. */
+/** Identifies this process in the holder file and in the rows of its runs. */
 export function currentHolder(): Holder {
   const startedAt = new Date(Date.now() - process.uptime() * 1000).toISOString();
   return { pid: process.pid, startedAt, host: hostname() };
 }
 
 /**
- * Takes the database for this process alone.
+ * Locks the database for this process.
  *
- * What excludes others is a transaction on a small file of its own that stays open: the kernel gives it back when
- * the process dies, so there is no stale lock to recognise and no process id to be fooled by. The text file beside it
- * only tells people who it is; it is written after the lock was taken, and nothing is decided by it.
- * @throws MusterError `database-busy` naming process and time.
+ * The lock is an open transaction on a separate file. The kernel releases it when the process dies, so stale locks and reused
+ * process ids are not a problem. The holder file is written afterwards and is only used for error messages.
+ * @throws MusterError `database-busy` with the holder's process id and start time.
  */
 export function lockDatabase(path: string): DatabaseLock {
   const lockPath = `${path}.lock`;
@@ -57,12 +55,12 @@ export function lockDatabase(path: string): DatabaseLock {
   };
 }
 
-/** Null where nobody is named, or where what is written there says nothing. */
+/** Returns null if the file is missing or invalid. */
 function readHolder(holderPath: string): Holder | null {
   try {
     return holderSchema.parse(JSON.parse(readFileSync(holderPath, 'utf8')));
   } catch {
-    // The file is a courtesy: between taking the lock and naming itself a process is nameless for a moment.
+    // The file does not exist yet for a moment after a process takes the lock.
     return null;
   }
 }
@@ -74,7 +72,7 @@ function busyError(path: string, holder: Holder | null, cause: unknown): MusterE
       : `process ${holder.pid} on ${holder.host}, since ${holder.startedAt}`;
   return new MusterError('database-busy', `The database ${path} is in use by ${who}.`, {
     fix: [
-      'Wait until that process is done, or stop it: close its window, or press Ctrl-C in its terminal.',
+      'Wait for that process to finish, or stop it: close its window, or press Ctrl-C in its terminal.',
       commandStep('To see its progress', 'status'),
     ],
     retryable: true,
@@ -83,11 +81,11 @@ function busyError(path: string, holder: Holder | null, cause: unknown): MusterE
 }
 
 /**
- * Whether the process that a row names still has the database, found without touching the lock: trying to take it would now and then
- * turn away the very process that has a right to it.
+ * Checks whether a process still has the database open. It does not try to take the lock, because that could block a process that
+ * is starting.
  *
- * A number may belong to another process by now, and start times shift with the clock, so on Linux what counts is that the process has
- * the lock's file open. Elsewhere, that there is a process of that number.
+ * Process ids are reused and start times shift with the clock, so on Linux the process must have the lock file open. On other
+ * systems, the process id only has to exist.
  */
 export function ownerState(path: string, owner: Holder): OwnerState {
   if (owner.host !== hostname()) return 'elsewhere';
@@ -102,12 +100,12 @@ function hasOpen(pid: number, path: string): boolean {
     const real = realpathSync(path);
     return readdirSync(files).some((name) => linkOf(`${files}/${name}`) === real);
   } catch {
-    // No lock file, or a process of somebody else, who cannot have opened a file that is this user's alone.
+    // There is no lock file, or the process belongs to another user and cannot have opened this private file.
     return false;
   }
 }
 
-/** Null for a file that the process closed while it was looked at. */
+/** Returns null if the process has closed the file in the meantime. */
 function linkOf(path: string): string | null {
   try {
     return readlinkSync(path);

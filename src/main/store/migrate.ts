@@ -4,9 +4,9 @@ import { MusterError } from '../../shared/model/error.ts';
 import { commandStep } from '../../shared/model/fix.ts';
 import { createPrivateFile } from './private-files.ts';
 
-/** One change of the schema. Written once; what is published is never edited, only followed by another. */
+/** Never change the SQL of a released migration. Add a new one. */
 export interface Migration {
-  /** Counts from 1 without gaps; the database keeps the highest one applied in `user_version`. */
+  /** Starts at 1 and has no gaps. The last one applied is saved in `user_version`. */
   readonly number: number;
   readonly name: string;
   readonly statements: readonly string[];
@@ -16,40 +16,37 @@ export interface MigrateOptions {
   readonly path: string;
   readonly migrations: readonly Migration[];
   readonly now: Date;
-  /** Hears where the copy lies that was made before a migration; null where the database is a copy itself and needs none. */
+  /** Receives the path of the backup made before each migration. Null means no backup, for a database that is already a copy. */
   readonly onBackup: ((path: string) => void) | null;
 }
 
-/** The number of the last migration that the file has seen; 0 for a new file. */
+/** Returns the number of the last migration applied, or 0 for a new file. */
 export function versionOf(sqlite: Database.Database): number {
   return Number(sqlite.pragma('user_version', { simple: true }));
 }
 
-/**
- * Refuses a database this program cannot use.
- * @throws MusterError `database-from-future` naming both numbers; `unsupported` for an older one that may not be migrated.
- */
+/** @throws MusterError `database-from-future` for a newer schema; `unsupported` for an older schema that must be current. */
 export function checkVersion(
   sqlite: Database.Database,
   path: string,
   migrations: readonly Migration[],
-  wanted: 'must-be-current' | 'may-be-older',
+  mode: 'must-be-current' | 'may-be-older',
 ): void {
   const found = versionOf(sqlite);
   const known = migrations.length;
   if (found > known) {
     throw new MusterError(
       'database-from-future',
-      `The database ${path} has schema ${found}; this version of Muster knows schemas up to ${known}.`,
+      `The database ${path} has schema version ${found}, but this version of Muster supports only up to ${known}.`,
       {
-        fix: `Use the newer Muster that wrote it, or put back the copy it left beside it (…before-${known + 1}.…).`,
+        fix: `Use a newer version of Muster, or restore the backup in the same directory (…before-${known + 1}.…).`,
       },
     );
   }
-  if (found === known || wanted === 'may-be-older') return;
+  if (found === known || mode === 'may-be-older') return;
   throw new MusterError(
     'unsupported',
-    `The database ${path} has schema ${found}; this version of Muster reads schema ${known}.`,
+    `The database ${path} has schema version ${found}, but this version of Muster needs ${known}.`,
     {
       fix: [
         commandStep('To back up the database and update it', 'serve'),
@@ -60,8 +57,8 @@ export function checkVersion(
 }
 
 /**
- * Applies what is missing, each migration in a transaction of its own, each after a copy of the file was made
- * (a new file needs none). A migration that fails leaves the file at the last one that did not.
+ * Applies the pending migrations, each in its own transaction and after a backup (except for a new file). If one fails, the
+ * database stays at the last successful one.
  */
 export function migrate(sqlite: Database.Database, options: MigrateOptions): void {
   checkOrder(options.migrations);
@@ -83,21 +80,24 @@ function backUpBefore(sqlite: Database.Database, migration: Migration, options: 
   const base = `${options.path}.before-${migration.number}.${time}`;
   let backup = base;
   for (let copy = 2; existsSync(backup); copy += 1) backup = `${base}-${copy}`;
-  // SQLite copies into an empty file that is there already, so the copy is private from its first byte.
+  // SQLite accepts an existing empty file as the target, so the backup is private from the start.
   createPrivateFile(backup);
   sqlite.prepare('VACUUM INTO ?').run(backup);
   return backup;
 }
 
 function applyOne(sqlite: Database.Database, migration: Migration): void {
-  // A table that is rebuilt is dropped for a moment; references are checked as a whole before the commit instead.
+  // Rebuilding a table drops it for a moment, so foreign keys are checked once before the commit instead.
   sqlite.pragma('foreign_keys = OFF');
   const apply = sqlite.transaction(() => {
     for (const statement of migration.statements) sqlite.exec(statement);
     const broken = sqlite.prepare('SELECT "table" FROM pragma_foreign_key_check').pluck().all();
     if (broken.length > 0) {
       const tables = [...new Set(broken.map(String))].join(', ');
-      throw new MusterError('internal', `Migration ${migration.number} would break references in ${tables}.`);
+      throw new MusterError(
+        'internal',
+        `Migration ${migration.number} would break foreign keys in ${tables}.`,
+      );
     }
     sqlite.pragma(`user_version = ${migration.number}`);
   });

@@ -12,30 +12,28 @@ import { migrations } from './migrations/index.ts';
 import { createPrivateDirectory, createPrivateFile } from './private-files.ts';
 import { storeError } from './store-error.ts';
 
-/** Name of the database in the data directory. */
 export const DATABASE_FILE = 'muster.db';
 
-/** Marks the file as Muster's (`MUST` in ASCII), so that somebody else's database is not migrated by mistake. */
+/** `MUST` in ASCII. It prevents migrating another program's database by mistake. */
 const APPLICATION_ID = 0x4d555354;
 
-/** How long a writer waits for a reader's checkpoint before it gives up, milliseconds. */
+/** How long SQLite waits for another connection's lock. */
 const BUSY_TIMEOUT_MS = 5000;
 
 export interface OpenOptions {
-  /** The data directory; made if it is not there, readable by this user alone. */
+  /** The data directory. It is created if needed, and only this user can read it. */
   readonly directory: string;
-  /** Looks beside a process that has the database; never waits for it, never migrates. */
+  /** Reads without taking the lock, so another process may have the database open. Never migrates. */
   readonly readOnly?: boolean;
-  /** Works on a copy in memory of what is there now, or of nothing: no write reaches the file, and who has it does not matter. */
+  /** Works on an in-memory copy, which is empty if there is no database. Takes no lock and never writes to the file. */
   readonly copy?: boolean;
-  /** Hears of slow calls, parked rows and backups. */
   readonly notify?: (notice: StoreNotice) => void;
 }
 
 /**
- * Opens the database of a data directory, makes it if needed, and brings its schema up to date (after a backup).
- * @throws MusterError `database-busy`, `database-from-future`, `database-corrupt`; `not-found` when only reading and nothing is there;
- * `bad-input` for a directory that is not this user's alone.
+ * Opens or creates the database in a data directory, and migrates it after making a backup.
+ * @throws MusterError `database-busy`, `database-from-future`, `database-corrupt`; `not-found` if `readOnly` is set and there is no
+ * database; `bad-input` if other users can change the directory.
  */
 export function openDatabase(options: OpenOptions): MusterDatabase {
   const path = join(options.directory, DATABASE_FILE);
@@ -51,7 +49,7 @@ function openToRead(path: string, notify: MusterDatabase['notify']): MusterDatab
       fix: [commandStep('To install a cluster from a site file', 'up', 'site.yaml')],
     });
   }
-  return guarded(path, () => {
+  return withStoreErrors(path, () => {
     const sqlite = new Database(path, { readonly: true, timeout: BUSY_TIMEOUT_MS });
     try {
       sqlite.pragma('foreign_keys = ON');
@@ -67,8 +65,8 @@ function openToRead(path: string, notify: MusterDatabase['notify']): MusterDatab
 
 /** @throws MusterError `database-from-future`, `database-corrupt`. */
 function openCopy(path: string, notify: MusterDatabase['notify']): MusterDatabase {
-  return guarded(path, () => {
-    const sqlite = new Database(existsSync(path) ? contentOf(path) : ':memory:');
+  return withStoreErrors(path, () => {
+    const sqlite = new Database(existsSync(path) ? serializeDatabase(path) : ':memory:');
     try {
       prepare(sqlite, path, null);
     } catch (error) {
@@ -79,11 +77,11 @@ function openCopy(path: string, notify: MusterDatabase['notify']): MusterDatabas
   });
 }
 
-/** Where the header of a database says how it is written and read; 1 is a rollback journal, 2 a WAL, which memory has none of. */
+/** Header offsets of the write and read format: 1 is a rollback journal, 2 is WAL. An in-memory database cannot use WAL. */
 const FORMAT_BYTES = [18, 19];
 
-/** The whole database as bytes, what is only in the WAL yet included. */
-function contentOf(path: string): Buffer {
+/** Includes changes that are only in the WAL. */
+function serializeDatabase(path: string): Buffer {
   const sqlite = new Database(path, { readonly: true, timeout: BUSY_TIMEOUT_MS });
   try {
     const bytes = sqlite.serialize();
@@ -95,19 +93,19 @@ function contentOf(path: string): Buffer {
 }
 
 function openToWrite(directory: string, path: string, notify: MusterDatabase['notify']): MusterDatabase {
-  const lock = guarded(path, () => {
+  const lock = withStoreErrors(path, () => {
     createPrivateDirectory(directory);
     return lockDatabase(path);
   });
   let sqlite: Database.Database | undefined;
   try {
-    return guarded(path, () => {
+    return withStoreErrors(path, () => {
       createPrivateFile(path);
       const opened = new Database(path, { timeout: BUSY_TIMEOUT_MS });
       sqlite = opened;
       prepare(opened, path, (backup) => notify({ kind: 'backup', path: backup }));
       const close = () => {
-        bringHome(opened);
+        checkpoint(opened);
         opened.close();
         lock.release();
       };
@@ -120,12 +118,12 @@ function openToWrite(directory: string, path: string, notify: MusterDatabase['no
   }
 }
 
-/** Brings what is only in the WAL into the file, also while somebody reads beside: then a copy of the file at rest is whole. */
-function bringHome(sqlite: Database.Database): void {
+/** Moves the WAL into the main file, even while another process reads, so that a plain copy of a closed database is complete. */
+function checkpoint(sqlite: Database.Database): void {
   try {
     if (sqlite.open) sqlite.pragma('wal_checkpoint(PASSIVE)');
   } catch {
-    // On a full disk it stays in the WAL, where the next process finds it: nothing is lost.
+    // On a full disk the changes stay in the WAL, where the next process finds them.
   }
 }
 
@@ -137,7 +135,7 @@ function prepare(sqlite: Database.Database, path: string, onBackup: ((path: stri
   // On macOS, a plain fsync does not flush the disk's cache.
   sqlite.pragma('fullfsync = ON');
   sqlite.pragma('trusted_schema = OFF');
-  // A deleted secret is overwritten, not only forgotten.
+  // Overwrites deleted secrets.
   sqlite.pragma('secure_delete = ON');
   sqlite.pragma(`application_id = ${APPLICATION_ID}`);
   migrate(sqlite, {
@@ -153,12 +151,12 @@ function checkIdentity(sqlite: Database.Database, path: string): void {
   const id = sqlite.pragma('application_id', { simple: true });
   const tables = sqlite.prepare('SELECT count(*) FROM sqlite_schema').pluck().get();
   if (id === APPLICATION_ID || (id === 0 && tables === 0)) return;
-  throw new MusterError('database-corrupt', `${path} is a database, but not one of Muster.`, {
-    fix: 'Name another data directory, or move that file away.',
+  throw new MusterError('database-corrupt', `${path} is not a Muster database.`, {
+    fix: 'Use another data directory, or move that file.',
   });
 }
 
-function guarded<T>(path: string, work: () => T): T {
+function withStoreErrors<T>(path: string, work: () => T): T {
   try {
     return work();
   } catch (error) {

@@ -4,7 +4,10 @@ import { requireOwnDirectory, restrictToOwner } from '../platform/own-directory.
 const OWNER_ONLY_FILE = 0o600;
 const OWNER_ONLY_DIRECTORY = 0o700;
 
-/** A directory only this user can look into; an existing one is narrowed. @throws as {@link requireOwnDirectory}. */
+/**
+ * Also restricts the permissions of an existing directory.
+ * @throws the errors of {@link requireOwnDirectory}.
+ */
 export function createPrivateDirectory(path: string): void {
   mkdirSync(path, { recursive: true, mode: OWNER_ONLY_DIRECTORY });
   requireOwnDirectory(path);
@@ -12,16 +15,16 @@ export function createPrivateDirectory(path: string): void {
 }
 
 /**
- * An empty file only this user can read; the content of an existing one stays. SQLite gives its side files the same mode.
- * An existing file is not opened: closing it again would take away the locks that SQLite holds on it elsewhere in this process
- * (SQLite, "How To Corrupt", 2.2).
+ * Creates an empty file that only this user can read, or restricts an existing one. SQLite gives its WAL and SHM files the same
+ * mode. An existing file is not opened, because closing it would release this process's SQLite locks on it (SQLite, "How To
+ * Corrupt", 2.2).
  */
 export function createPrivateFile(path: string): void {
   if (!existsSync(path)) closeSync(openSync(path, 'a', OWNER_ONLY_FILE));
   restrictToOwner(path);
 }
 
-/** Writes a small file in one go: readers see the old content or the new one. */
+/** Writes atomically: readers see either the old or the new content. */
 export function writePrivateFile(path: string, content: string): void {
   const temporary = `${path}.new`;
   writeFileSync(temporary, content, { mode: OWNER_ONLY_FILE });

@@ -9,13 +9,13 @@ interface Explanation {
   readonly retryable: boolean;
 }
 
-/** SQLite's result codes that a person can do something about, by the part that all their extended forms share. */
+/** SQLite errors that the user can fix, by the prefix that their extended result codes share. */
 const explanations: readonly (readonly [prefix: string, Explanation])[] = [
   [
     'SQLITE_FULL',
     {
       code: 'disk-full',
-      message: (path) => `The laptop's disk is full: nothing more can be written to ${path}.`,
+      message: (path) => `Cannot write to ${path}: the disk is full.`,
       fix: [
         'Free some space on that disk, then try again.',
         { action: 'resume', purpose: 'If a run was interrupted' },
@@ -27,8 +27,8 @@ const explanations: readonly (readonly [prefix: string, Explanation])[] = [
     'SQLITE_BUSY',
     {
       code: 'database-busy',
-      message: (path) => `Another program holds ${path}.`,
-      fix: 'Close the other program (a database viewer, a backup) and try again.',
+      message: (path) => `${path} is locked by another program.`,
+      fix: 'Close the other program (such as a database viewer or backup tool), then try again.',
       retryable: true,
     },
   ],
@@ -38,8 +38,8 @@ const explanations: readonly (readonly [prefix: string, Explanation])[] = [
     'SQLITE_READONLY',
     {
       code: 'unsupported',
-      message: (path) => `${path} is open for reading only.`,
-      fix: 'Check that the file and its directory belong to you and can be written.',
+      message: (path) => `${path} is read-only.`,
+      fix: 'Check that you own the file and its directory, and that both are writable.',
       retryable: false,
     },
   ],
@@ -62,18 +62,18 @@ function corrupt(): Explanation {
   };
 }
 
-/** What a full disk says to who writes a file, or maps one (SQLite's index of the log). */
+/** The codes that a full disk causes when a file is written or mapped (SQLite maps its WAL index). */
 const fullDisk = ['ENOSPC', 'EDQUOT', 'SQLITE_IOERR_SHMSIZE', 'SQLITE_IOERR_SHMOPEN'];
 
-/** SQLite's errors, and a full disk's, as errors for people; anything else is returned as it is. */
+/** Converts SQLite and full-disk errors to a MusterError. Returns other errors unchanged. */
 export function storeError(error: unknown, call: string, path: string): unknown {
   const code = codeOf(error);
   const known = explanations.find(([prefix]) =>
     fullDisk.includes(code) ? prefix === 'SQLITE_FULL' : code.startsWith(prefix),
   )?.[1];
-  if (known !== undefined) return explained(known, error, { call, path });
+  if (known !== undefined) return toMusterError(known, error, { call, path });
   if (!(error instanceof Database.SqliteError)) return error;
-  return new MusterError('internal', `The database refused a change: ${error.message}.`, {
+  return new MusterError('internal', `The database rejected a change: ${error.message}.`, {
     detail: `${call}: ${error.code}: ${error.message}`,
     cause: error,
   });
@@ -83,17 +83,16 @@ function codeOf(error: unknown): string {
   return error instanceof Error && 'code' in error && typeof error.code === 'string' ? error.code : '';
 }
 
-function explained(
+function toMusterError(
   { code, message, fix, retryable }: Explanation,
   cause: unknown,
   { call, path }: { readonly call: string; readonly path: string },
 ): MusterError {
-  const said = cause instanceof Error ? cause.message : String(cause);
-  const detail = `${call}: ${codeOf(cause)}: ${said}`;
+  const causeMessage = cause instanceof Error ? cause.message : String(cause);
+  const detail = `${call}: ${codeOf(cause)}: ${causeMessage}`;
   return new MusterError(code, message(path), { fix, detail, retryable, cause });
 }
 
-/** Whether an error says that a row with the same unique value is there already. */
 export function isUniqueViolation(error: unknown): boolean {
   return (
     error instanceof Database.SqliteError &&

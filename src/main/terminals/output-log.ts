@@ -1,11 +1,11 @@
 const LINE_FEED = 10;
-const FIRST_BYTES = 16 * 1024;
-/** How far a beginning of a line is looked for. */
+const INITIAL_BYTES = 16 * 1024;
+/** How far to search for the start of a line. */
 const LINE_BYTES = 64 * 1024;
 
 /**
- * The last bytes a terminal printed, named by their place in all it ever printed. A ring that grows to `capacity` and no further; chunks
- * are copied, because those of a connection are slices of far larger buffers.
+ * A ring buffer with a terminal's latest output, addressed by offset into all its output. It grows up to `capacity`.
+ * Chunks are copied, because those from a connection are slices of much larger buffers.
  */
 export class OutputLog {
   readonly capacity: number;
@@ -15,53 +15,53 @@ export class OutputLog {
 
   constructor(capacity: number) {
     this.capacity = capacity;
-    this.#ring = Buffer.allocUnsafe(Math.min(FIRST_BYTES, capacity));
+    this.#ring = Buffer.allocUnsafe(Math.min(INITIAL_BYTES, capacity));
   }
 
-  /** Place of the first byte that is still kept. */
+  /** The offset of the oldest byte in the buffer. */
   get start(): number {
     return this.#start;
   }
 
-  /** Place behind the last byte. */
+  /** The offset after the last byte. */
   get end(): number {
     return this.#end;
   }
 
   append(chunk: Buffer): void {
-    this.#makeRoom(this.#end - this.#start + chunk.length);
+    this.#grow(this.#end - this.#start + chunk.length);
     const kept = chunk.subarray(Math.max(0, chunk.length - this.#ring.length));
     this.#end += chunk.length;
     this.#put(this.#end - kept.length, kept);
     this.#start = Math.max(this.#start, this.#end - this.#ring.length);
   }
 
-  /** A copy of what stands at `from` and behind, `most` bytes at most; what is kept no longer is left out. */
-  read(from: number, most: number): Buffer {
+  /** Copies up to `maxBytes` from the offset `from`. Bytes that were already dropped are skipped. */
+  read(from: number, maxBytes: number): Buffer {
     const first = Math.min(Math.max(from, this.#start), this.#end);
-    const length = Math.min(most, this.#end - first);
+    const length = Math.min(maxBytes, this.#end - first);
     const at = first % this.#ring.length;
     const straight = this.#ring.subarray(at, at + length);
     return Buffer.concat([straight, this.#ring.subarray(0, length - straight.length)]);
   }
 
-  /** Where a reader begins who wants all that is kept: with a whole line, unless nothing was lost. */
+  /** The offset at which a new reader starts: 0 if nothing was dropped, otherwise the first complete line. */
   get firstLine(): number {
     if (this.#start === 0) return 0;
     const feed = this.read(this.#start, LINE_BYTES).indexOf(LINE_FEED);
     return feed < 0 ? this.#start : this.#start + feed + 1;
   }
 
-  #makeRoom(wanted: number): void {
+  #grow(needed: number): void {
     const { length } = this.#ring;
-    if (wanted <= length || length >= this.capacity) return;
+    if (needed <= length || length >= this.capacity) return;
     const kept = this.read(this.#start, this.#end - this.#start);
-    this.#ring = Buffer.allocUnsafe(Math.min(this.capacity, Math.max(2 * length, wanted)));
+    this.#ring = Buffer.allocUnsafe(Math.min(this.capacity, Math.max(2 * length, needed)));
     this.#put(this.#start, kept);
   }
 
-  #put(place: number, bytes: Buffer): void {
-    const at = place % this.#ring.length;
+  #put(offset: number, bytes: Buffer): void {
+    const at = offset % this.#ring.length;
     const straight = bytes.copy(this.#ring, at);
     bytes.copy(this.#ring, 0, straight);
   }

@@ -6,28 +6,29 @@ import { newId } from '../platform/ids.ts';
 import type { Logger } from '../platform/log.ts';
 import type { HostTarget } from '../ports/host-target.ts';
 import type { HostShells } from '../ports/hosts.ts';
-import type { RedactedPieces } from '../ports/secrets.ts';
+import type { StreamRedactor } from '../ports/secrets.ts';
 import type { TerminalServices } from '../ports/terminals.ts';
-import { followTerminal } from './follow.ts';
 import { startRecorder } from './recorder.ts';
-import { Sendings } from './sendings.ts';
-import { TerminalSession } from './session.ts';
+import { followTerminal, TerminalSession } from './session.ts';
+import { Uploads } from './uploads.ts';
 
-/** Shells on one host; its connection has room for eight. */
+/** Terminals per host. A connection has eight sessions for them. */
 const HOST_LIMIT = 8;
 
 export interface TerminalsOptions {
   readonly hosts: HostShells;
   readonly clock: Clock;
   readonly log: Logger;
-  readonly redactPieces: () => RedactedPieces;
-  /** The way to a host as it is recorded now; asked again for each connection. @throws MusterError `not-found`. */
+  readonly createRedactor: () => StreamRedactor;
+  /**
+   * Called for each connection, so that edits to the host take effect.
+   * @throws MusterError `not-found`.
+   */
   readonly targetOf: (nodeId: NodeId) => HostTarget;
-  /** Where a recording of a host goes now: with the run of its cluster, or with no run. */
+  /** The directory for a new recording: that of the cluster's run, if there is one. */
   readonly recordingDirectory: (nodeId: NodeId) => string;
 }
 
-/** What the app's owner has beyond what windows have. */
 export interface Terminals extends TerminalServices {
   closeAll(): Promise<void>;
 }
@@ -35,15 +36,15 @@ export interface Terminals extends TerminalServices {
 export function createTerminals(options: TerminalsOptions): Terminals {
   const { hosts, clock, targetOf } = options;
   const sessions = new Map<TerminalId, TerminalSession>();
-  /** Those whose recording is about to begin: a second wish for it must not make a second file. */
-  const beginning = new Set<TerminalId>();
-  const sendings = new Sendings();
+  /** Terminals whose recording is starting. A second request must not create a second file. */
+  const startingRecordings = new Set<TerminalId>();
+  const uploads = new Uploads();
 
   const session = (id: TerminalId): TerminalSession => {
     const found = sessions.get(id);
     if (found !== undefined) return found;
-    throw new MusterError('not-found', 'This terminal is not open any more.', {
-      fix: 'Open a new one to the host.',
+    throw new MusterError('not-found', 'This terminal is no longer open.', {
+      fix: 'Open a new terminal to the host.',
     });
   };
   const close = async (id: TerminalId) => {
@@ -55,18 +56,18 @@ export function createTerminals(options: TerminalsOptions): Terminals {
     list: () => [...sessions.values()].map(({ terminal }) => terminal),
     open: (nodeId, size) => {
       const target = targetOf(nodeId);
-      checkRoom([...sessions.values()], target);
-      const opened = newSession(options, target, size);
+      checkLimits([...sessions.values()], target);
+      const opened = createSession(options, target, size);
       const { id } = opened.terminal;
       sessions.set(id, opened);
       return opened.terminal;
     },
     output: (id, signal) => followTerminal(session(id), { clock, signal }),
     write: async (ids, data) => {
-      // One that does not read must not keep the others waiting.
-      if (ids.length > 1) return ids.filter((id) => !isTyped(sessions.get(id), data));
-      const took = await Promise.all(ids.map((id) => writeTo(sessions.get(id), data)));
-      return ids.filter((_, index) => took[index] !== true);
+      // When broadcasting, one blocked terminal must not delay the others.
+      if (ids.length > 1) return ids.filter((id) => !writeWithoutWaiting(sessions.get(id), data));
+      const accepted = await Promise.all(ids.map((id) => writeTo(sessions.get(id), data)));
+      return ids.filter((_, index) => accepted[index] !== true);
     },
     resize: (id, size) => session(id).resize(size),
     reconnect: (id) => session(id).reconnect(),
@@ -74,26 +75,26 @@ export function createTerminals(options: TerminalsOptions): Terminals {
     record: async (id, on) => {
       const recorded = session(id);
       if (!on) await recorded.stopRecording();
-      else if (!recorded.isRecording && !beginning.has(id)) {
-        beginning.add(id);
-        await record(options, recorded).finally(() => beginning.delete(id));
+      else if (!recorded.isRecording && !startingRecordings.has(id)) {
+        startingRecordings.add(id);
+        await startRecording(options, recorded).finally(() => startingRecordings.delete(id));
       }
       return recorded.terminal;
     },
     send: (ctx, id, { sizeBytes, ...request }) => {
       const { nodeId } = session(id).terminal;
-      return sendings.begin(sizeBytes, () => hosts.receive(ctx, targetOf(nodeId), request));
+      return uploads.start(sizeBytes, () => hosts.startUpload(ctx, targetOf(nodeId), request));
     },
-    sendPiece: (id, at, data) => sendings.piece(id, at, data),
-    sendEnd: (id) => sendings.end(id),
-    sendCancel: (id) => sendings.cancel(id),
+    sendChunk: (id, at, data) => uploads.write(id, at, data),
+    sendEnd: (id) => uploads.end(id),
+    sendCancel: (id) => uploads.cancel(id),
     closeAll: async () => {
-      await Promise.all([sendings.close(), ...[...sessions.keys()].map(close)]);
+      await Promise.all([uploads.close(), ...[...sessions.keys()].map(close)]);
     },
   };
 }
 
-function newSession(options: TerminalsOptions, target: HostTarget, size: TerminalSize): TerminalSession {
+function createSession(options: TerminalsOptions, target: HostTarget, size: TerminalSize): TerminalSession {
   const { hosts, clock, log, targetOf } = options;
   return new TerminalSession({
     id: terminalIdSchema.parse(newId('terminal', clock.now())),
@@ -106,8 +107,11 @@ function newSession(options: TerminalsOptions, target: HostTarget, size: Termina
   });
 }
 
-/** Hands keys to one of several, without waiting until they are taken. */
-function isTyped(session: TerminalSession | undefined, data: Buffer): boolean {
+/**
+ * Writes without waiting for the host.
+ * @returns false if the terminal is not open.
+ */
+function writeWithoutWaiting(session: TerminalSession | undefined, data: Buffer): boolean {
   if (session?.terminal.state.kind !== 'open') return false;
   void session.write(data);
   return true;
@@ -117,48 +121,44 @@ async function writeTo(session: TerminalSession | undefined, data: Buffer): Prom
   return session !== undefined && (await session.write(data));
 }
 
-function checkRoom(open: readonly TerminalSession[], { name, nodeId }: HostTarget): void {
-  const living = open.filter(({ isOver }) => !isOver);
+function checkLimits(open: readonly TerminalSession[], { name, nodeId }: HostTarget): void {
+  const active = open.filter(({ hasEnded }) => !hasEnded);
   if (open.length >= TERMINAL_LIMIT)
-    throw new MusterError('bad-input', `${TERMINAL_LIMIT} terminals are open already.`, {
-      fix: 'Close one that is not needed.',
+    throw new MusterError('bad-input', `${TERMINAL_LIMIT} terminals are already open.`, {
+      fix: 'Close a terminal that you no longer need.',
     });
-  if (living.filter(({ terminal }) => terminal.nodeId === nodeId).length >= HOST_LIMIT)
+  if (active.filter(({ terminal }) => terminal.nodeId === nodeId).length >= HOST_LIMIT)
     throw new MusterError(
       'bad-input',
-      `${HOST_LIMIT} terminals to ${name} are open already, and its sshd allows no more.`,
+      `${HOST_LIMIT} terminals to ${name} are already open, which is the limit for one SSH connection.`,
       {
-        fix: `Close a terminal to ${name} that is not needed.`,
+        fix: `Close a terminal to ${name} that you no longer need.`,
       },
     );
 }
 
-async function record(options: TerminalsOptions, session: TerminalSession): Promise<void> {
+async function startRecording(options: TerminalsOptions, session: TerminalSession): Promise<void> {
   const { terminal, size, log, flow } = session;
-  const reading = flow.read(log.end);
+  const cursor = flow.addReader(log.end);
   try {
     const recorder = await startRecorder({
       directory: options.recordingDirectory(terminal.nodeId),
       hostname: terminal.hostname,
       size,
       clock: options.clock,
-      redacted: options.redactPieces(),
+      redactor: options.createRedactor(),
       log,
-      reading,
+      cursor,
       onDidStop: (recording) => session.recordingStopped(recording),
     });
-    session.recordWith(recorder);
-    // It was closed while the file was made: nobody else would close that.
-    if (session.isOver) await session.stopRecording();
+    session.setRecorder(recorder);
+    // The terminal ended while the file was being created, so nothing else would close the file.
+    if (session.hasEnded) await session.stopRecording();
   } catch (error) {
-    reading.leave();
-    throw new MusterError(
-      'bad-input',
-      `A recording of ${terminal.hostname} cannot be written on this laptop.`,
-      {
-        fix: 'Check the free space and the rights of the data directory.',
-        detail: error instanceof Error ? error.message : String(error),
-      },
-    );
+    cursor.close();
+    throw new MusterError('bad-input', `Cannot save a recording of ${terminal.hostname} on this laptop.`, {
+      fix: 'Check the free space and permissions of the data directory.',
+      detail: error instanceof Error ? error.message : String(error),
+    });
   }
 }

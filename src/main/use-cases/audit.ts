@@ -4,37 +4,38 @@ import type { Run } from '../../shared/model/run.ts';
 import type { CallContext } from '../platform/call-context.ts';
 import { isoNow } from '../platform/clock.ts';
 import type { HostShells } from '../ports/hosts.ts';
+import type { VaultKeyControl } from '../ports/secrets.ts';
 import type { NewAuditEntry, Stores } from '../ports/stores.ts';
 import type { AppDeps } from './deps.ts';
 
-/** What was done; now, where no time is given. */
-export type AuditedAct = Omit<NewAuditEntry, 'at'> & Partial<Pick<NewAuditEntry, 'at'>>;
+/** `at` defaults to the current time. */
+export type AuditedAction = Omit<NewAuditEntry, 'at'> & Partial<Pick<NewAuditEntry, 'at'>>;
 
 type AuditDeps = Pick<AppDeps, 'clock'> & { readonly stores: Pick<Stores, 'audit'> };
 
-/** Adds an entry to the audit trail. Texts may name secrets, but never hold one. */
-export function recordAct({ stores, clock }: AuditDeps, act: AuditedAct): void {
-  stores.audit.record({ at: isoNow(clock), ...act });
+/** The entry may name a secret, but must never contain its value. */
+export function addAuditEntry({ stores, clock }: AuditDeps, action: AuditedAction): void {
+  stores.audit.append({ at: isoNow(clock), ...action });
 }
 
-/** A run that continues or is rolled back. The journal adds the entries for its start and its end. */
-export function auditedRun({ id, plan }: Run): Omit<AuditedAct, 'what'> {
+/** Audit fields for a resume or a rollback. The journal adds the entries for a run's start and end. */
+export function auditedRun({ id, plan }: Run): Omit<AuditedAction, 'what'> {
   return { subject: plan.clusterName, names: [id], result: 'started', detail: id };
 }
 
-/** Records every terminal that is opened on a host and every file that is sent there. */
+/** Adds every opened terminal and every uploaded file to the audit trail. */
 export function auditedShells(deps: Pick<AppDeps, 'clock' | 'stores'>, hosts: HostShells): HostShells {
   return {
     shell: (ctx, target, size) =>
       audited(ctx, deps, { what: 'open terminal', ...target }, () => hosts.shell(ctx, target, size)),
-    receive: (ctx, target, request) =>
+    startUpload: (ctx, target, request) =>
       audited(ctx, deps, { what: `send file ${request.name}`, ...target }, () =>
-        hosts.receive(ctx, target, request),
+        hosts.startUpload(ctx, target, request),
       ),
   };
 }
 
-interface HostAct {
+interface HostAction {
   readonly what: string;
   readonly nodeId: NodeId;
   readonly name: string;
@@ -44,23 +45,23 @@ interface HostAct {
 async function audited<T>(
   ctx: CallContext,
   deps: Pick<AppDeps, 'clock' | 'stores'>,
-  { what, nodeId, name, credential }: HostAct,
+  { what, nodeId, name, credential }: HostAction,
   work: () => Promise<T>,
 ): Promise<T> {
   const record = (outcome: Pick<NewAuditEntry, 'result' | 'detail'>) => {
     try {
-      recordAct(deps, { what, subject: name, names: clustersOf(deps, nodeId), ...outcome });
+      addAuditEntry(deps, { what, subject: name, names: clustersOf(deps, nodeId), ...outcome });
     } catch (error) {
-      // A full disk on the laptop must not keep an engineer away from a host.
+      // A full disk on the laptop must not lock the user out of a host.
       ctx.log.warn(`"${what}" on ${name} could not be added to the audit trail: ${String(error)}`);
     }
   };
   try {
-    const made = await work();
+    const result = await work();
     record({ result: 'done', detail: `as ${credential.user}` });
-    return made;
+    return result;
   } catch (error) {
-    // A terminal reconnects every few seconds while a host is down. Only a refusal is an event.
+    // A terminal reconnects every few seconds while a host is down, so only permanent failures are added.
     if (error instanceof MusterError && !error.retryable && !ctx.signal.aborted) {
       record({ result: 'failed', detail: toWireError(error).message });
     }
@@ -73,4 +74,22 @@ export function clustersOf({ stores }: Pick<AppDeps, 'stores'>, nodeId: NodeId):
   const clusterId = stores.nodes.byId(nodeId)?.clusterId ?? null;
   const cluster = clusterId === null ? null : stores.clusters.byId(clusterId);
   return cluster === null ? [] : [cluster.name];
+}
+
+/** Adds passphrase changes to the audit trail. */
+export function auditedVaultKey(
+  deps: Pick<AppDeps, 'stores' | 'clock'>,
+  key: VaultKeyControl,
+): VaultKeyControl {
+  return {
+    ...key,
+    setPassphrase: (request) => {
+      key.setPassphrase(request);
+      addAuditEntry(deps, { what: 'set vault passphrase', subject: 'stored secrets' });
+    },
+    removePassphrase: () => {
+      key.removePassphrase();
+      addAuditEntry(deps, { what: 'remove vault passphrase', subject: 'stored secrets' });
+    },
+  };
 }

@@ -16,7 +16,7 @@ import type { SecretVault } from '../ports/secrets.ts';
 import type { SiteFileCodec } from '../ports/site-file.ts';
 import type { Stores } from '../ports/stores.ts';
 
-/** What the use cases are made from; built once by the composition root. */
+/** The dependencies of the use cases. `app.ts` builds them once. */
 export interface AppDeps {
   readonly stores: Stores;
   readonly journal: Journal;
@@ -29,11 +29,11 @@ export interface AppDeps {
   readonly siteFile: SiteFileCodec;
   readonly reports: ReportRenderer;
   readonly clock: Clock;
-  /** This process, as it stands in the rows of its runs. */
+  /** Identifies this process in the runs that it owns. */
   readonly owner: Run['owner'];
-  /** Whether the process that a run names as its owner is still there. */
+  /** Whether the process that owns a run is still alive. */
   readonly ownerState: (owner: Run['owner']) => OwnerState;
-  /** Where each run has a directory of its own, for this user alone: log, events, report, evidence. */
+  /** Contains a private directory for each run, with its log, events, report and evidence. */
   readonly runsDirectory: string;
   readonly logSink: LogSink;
   readonly crash: CrashHook;

@@ -16,47 +16,45 @@ import {
 import { fromWireError, MusterError } from '../../shared/model/error.ts';
 import { shellText } from '../../shared/words/shell.ts';
 
-/** What a reader of a stream is told. */
 export interface StreamReader<T> {
-  /** Where it gives a promise, the app sends the next item in its place only when that resolves: for what takes its time to be drawn. */
+  /** Return a promise to apply back-pressure: credit for the next item is granted only when it resolves. */
   onItem(item: T): void | Promise<void>;
-  /** Called once, when the app ended the stream or the wire closed; not after `close()`. */
+  /** Called once, when the stream ends or the connection closes. Not called after `close()`. */
   readonly onEnd: (error: MusterError | null) => void;
 }
 
-/** A stream that is being read. */
 export interface OpenStream {
   close(): void;
 }
 
-/** The contract, typed, over one wire. Rejects with the app's MusterError, or `internal` (retryable) when the wire closes. */
+/** A typed client for the contract. Calls reject with a MusterError; a closed connection gives a retryable `internal` error. */
 export interface Client {
   call<N extends CallName>(name: N, input: InputOf<N>): Promise<OutputOf<N>>;
   stream<N extends StreamName>(name: N, input: InputOf<N>, reader: StreamReader<ItemOf<N>>): OpenStream;
 }
 
-interface Waiting {
+interface PendingRequest {
   readonly message: (message: ServerMessage) => void;
   readonly lost: (error: MusterError) => void;
 }
 
-/** Makes a client of one wire; both end together. */
+/** The client stops working when its wire closes. */
 export function createClient(wire: Wire): Client {
-  const waiting = new Map<number, Waiting>();
+  const pending = new Map<number, PendingRequest>();
   let nextId = 1;
   let closed = false;
   const send = (message: ClientMessage) => wire.send(message);
 
   wire.onMessage((raw) => {
     const parsed = serverMessageSchema.safeParse(raw);
-    if (parsed.success) waiting.get(parsed.data.id)?.message(parsed.data);
+    if (parsed.success) pending.get(parsed.data.id)?.message(parsed.data);
     else wire.close('misunderstood');
   });
   wire.onClose(() => {
     closed = true;
-    const lost = [...waiting.values()];
-    waiting.clear();
-    for (const { lost: tell } of lost) tell(connectionLost());
+    const lost = [...pending.values()];
+    pending.clear();
+    for (const { lost: fail } of lost) fail(connectionLost());
   });
 
   return {
@@ -64,10 +62,10 @@ export function createClient(wire: Wire): Client {
       if (closed) return Promise.reject(connectionLost());
       const id = nextId++;
       return new Promise((resolve, reject) => {
-        waiting.set(id, {
+        pending.set(id, {
           lost: reject,
           message: (message) => {
-            waiting.delete(id);
+            pending.delete(id);
             settleCall(name, message, { resolve, reject });
           },
         });
@@ -77,10 +75,10 @@ export function createClient(wire: Wire): Client {
     stream: (name, input, reader) => {
       const id = nextId++;
       const end = (error: MusterError | null) => {
-        if (waiting.delete(id)) reader.onEnd(error);
+        if (pending.delete(id)) reader.onEnd(error);
       };
       if (closed) return endedStream(reader);
-      waiting.set(id, {
+      pending.set(id, {
         lost: (error) => reader.onEnd(error),
         message: (message) => {
           if (message.type === 'error') return end(fromWireError(message.error));
@@ -88,27 +86,26 @@ export function createClient(wire: Wire): Client {
           const item = contract[name].item.safeParse(message.item);
           if (!item.success) {
             send({ type: 'close', id });
-            return end(otherVersion(name));
+            return end(versionMismatch(name));
           }
-          // Parsed by the schema of this very name; TypeScript cannot follow the index.
-          const taken = reader.onItem(item.data as ItemOf<typeof name>);
-          whenTaken(taken, () => waiting.has(id) && send({ type: 'credit', id, count: 1 }));
+          // The item was parsed with the schema for `name`, but TypeScript cannot follow the index.
+          const handled = reader.onItem(item.data as ItemOf<typeof name>);
+          afterHandled(handled, () => pending.has(id) && send({ type: 'credit', id, count: 1 }));
         },
       });
       send({ type: 'open', id, name, input, credit: STREAM_CREDIT });
       return {
         close: () => {
-          if (waiting.delete(id)) send({ type: 'close', id });
+          if (pending.delete(id)) send({ type: 'close', id });
         },
       };
     },
   };
 }
 
-/** At once, or when what takes its time is done. */
-function whenTaken(taken: void | Promise<void>, grant: () => void): void {
-  if (taken === undefined) grant();
-  else void taken.then(grant);
+function afterHandled(handled: void | Promise<void>, grant: () => void): void {
+  if (handled === undefined) grant();
+  else void handled.then(grant);
 }
 
 function endedStream({ onEnd }: Pick<StreamReader<never>, 'onEnd'>): OpenStream {
@@ -116,7 +113,7 @@ function endedStream({ onEnd }: Pick<StreamReader<never>, 'onEnd'>): OpenStream 
   return { close: () => undefined };
 }
 
-/** Turns the one answer of a call into the value that its entry of the contract promises. */
+/** Validates the response against the contract, then resolves or rejects the call. */
 function settleCall<N extends CallName>(
   name: N,
   message: ServerMessage,
@@ -127,12 +124,12 @@ function settleCall<N extends CallName>(
     return;
   }
   const output = contract[name].output.safeParse(message.type === 'result' ? message.output : null);
-  // The output was parsed by the schema of this very name; TypeScript cannot follow the index.
+  // The output was parsed with the schema for `name`, but TypeScript cannot follow the index.
   if (output.success) resolve(output.data as OutputOf<N>);
-  else reject(otherVersion(name));
+  else reject(versionMismatch(name));
 }
 
-/** Whether a call or stream ended because the wire did, and not because of what the app answered. */
+/** Distinguishes a lost connection from an error response. */
 export function isConnectionLost(error: unknown): boolean {
   return error instanceof MusterError && error.code === 'internal' && error.retryable;
 }
@@ -141,7 +138,7 @@ function connectionLost(): MusterError {
   return new MusterError('internal', shellText.connection.lost, { retryable: true });
 }
 
-function otherVersion(name: string): MusterError {
+function versionMismatch(name: string): MusterError {
   return new MusterError('internal', shellText.connection.otherVersion(name), {
     fix: shellText.connection.otherVersionFix,
   });

@@ -3,8 +3,8 @@ import { MusterError } from '../../shared/model/error.ts';
 import { type Client, createClient } from './client.ts';
 
 /**
- * `refused`: this window has no right to connect, and asking again does not help. `misunderstood`: one end said what the other does not
- * know, and would again; only a reload helps. Times are of this window's clock.
+ * `refused`: this window is not authorized, and retrying does not help. `misunderstood`: one side sent a message that the other
+ * could not parse, and only a reload helps. Times are by this window's clock.
  */
 export type ConnectionState =
   | { readonly status: 'connecting'; readonly sinceMs: number }
@@ -12,28 +12,28 @@ export type ConnectionState =
   | { readonly status: 'lost'; readonly sinceMs: number }
   | { readonly status: 'refused' | 'misunderstood' };
 
-/** A connection that comes back by itself. */
+/** A connection that reconnects automatically. */
 export interface Connection {
   state(): ConnectionState;
-  /** @returns how to stop listening. */
+  /** @returns a function that removes the listener. */
   onDidChange(listener: (state: ConnectionState) => void): () => void;
 }
 
 export interface ConnectionOptions {
-  /** @throws MusterError `unauthorized` when trying again does not help. */
+  /** @throws MusterError `unauthorized` if retrying does not help. */
   readonly openWire: () => Promise<Wire>;
   readonly nowMs: () => number;
   readonly sleep: (ms: number) => Promise<void>;
 }
 
-/** Between two attempts, milliseconds; the last one is repeated. */
-const pauses = [250, 500, 1000, 2000, 5000];
+/** The last delay is repeated. */
+const RETRY_DELAYS_MS = [250, 500, 1000, 2000, 5000];
 
-/** Opens a wire, and opens it again whenever it closes. */
+/** Opens a wire, and reopens it whenever it closes. */
 export function createConnection(options: ConnectionOptions): Connection {
   const listeners = new Set<(state: ConnectionState) => void>();
   let state: ConnectionState = { status: 'connecting', sinceMs: options.nowMs() };
-  const become = (next: ConnectionState) => {
+  const setState = (next: ConnectionState) => {
     state = next;
     for (const listener of listeners) listener(next);
   };
@@ -42,19 +42,19 @@ export function createConnection(options: ConnectionOptions): Connection {
     for (let attempt = 0; ; attempt += 1) {
       try {
         const wire = await options.openWire();
-        const client = createClient(watched(wire, onEnd));
-        become({ status: 'open', client });
+        const client = createClient(withCloseListener(wire, onEnd));
+        setState({ status: 'open', client });
         return;
       } catch (error) {
         if (error instanceof MusterError && error.code === 'unauthorized')
-          return become({ status: 'refused' });
-        await options.sleep(pauses[Math.min(attempt, pauses.length - 1)] ?? 0);
+          return setState({ status: 'refused' });
+        await options.sleep(RETRY_DELAYS_MS[Math.min(attempt, RETRY_DELAYS_MS.length - 1)] ?? 0);
       }
     }
   };
-  const onEnd = (why: WireEnd) => {
-    if (why === 'misunderstood') return become({ status: 'misunderstood' });
-    become({ status: 'lost', sinceMs: options.nowMs() });
+  const onEnd = (reason: WireEnd) => {
+    if (reason === 'misunderstood') return setState({ status: 'misunderstood' });
+    setState({ status: 'lost', sinceMs: options.nowMs() });
     void open();
   };
 
@@ -68,14 +68,14 @@ export function createConnection(options: ConnectionOptions): Connection {
   };
 }
 
-/** The same wire, with one more listener to its end, called after the client's own. */
-function watched(wire: Wire, onEnd: (why: WireEnd) => void): Wire {
+/** Adds a close listener that runs after the client's own. */
+function withCloseListener(wire: Wire, onEnd: (reason: WireEnd) => void): Wire {
   return {
     ...wire,
     onClose: (listener) =>
-      wire.onClose((why) => {
-        listener(why);
-        onEnd(why);
+      wire.onClose((reason) => {
+        listener(reason);
+        onEnd(reason);
       }),
   };
 }

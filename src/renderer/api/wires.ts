@@ -4,17 +4,17 @@ import {
   proofText,
   REFUSED_CODE,
   welcomeSchema,
-} from '../../shared/contract/greeting.ts';
+} from '../../shared/contract/handshake.ts';
 import { MISUNDERSTOOD_CODE, type Wire, type WireEnd } from '../../shared/contract/wire.ts';
 import { MusterError } from '../../shared/model/error.ts';
 import { shellText } from '../../shared/words/shell.ts';
 import { toBase64 } from './base64.ts';
 
-/** What the desktop face's preload gives; the browser face has none. */
+/** Provided by the desktop app's preload script. It does not exist in a browser. */
 interface MusterBridge {
   send(message: unknown): void;
   onMessage(listener: (message: unknown) => void): void;
-  /** Called when the app closed the wire because of what this page had said. */
+  /** Called when the main process closes the wire because this page sent an invalid message. */
   onClose(listener: () => void): void;
 }
 
@@ -24,20 +24,23 @@ declare global {
   }
 }
 
-/** Opens the wire of whichever face this page runs in. @throws MusterError `unauthorized` in a browser without a right to connect. */
+/**
+ * Uses the desktop bridge if there is one, otherwise a WebSocket.
+ * @throws MusterError `unauthorized` in a browser that has no valid key.
+ */
 export async function openWire(): Promise<Wire> {
   const bridge = window.musterBridge;
   return bridge === undefined ? openSocketWire() : bridgeWire(bridge);
 }
 
-/** The desktop's wire lives as long as the page does, unless one end does not understand the other: then a reload makes a new one. */
+/** This wire lasts as long as the page. After an invalid message it closes, and only a reload creates a new one. */
 function bridgeWire(bridge: MusterBridge): Wire {
   let open = true;
-  let closed: (why: WireEnd) => void = () => undefined;
-  const close = (why: WireEnd = 'gone') => {
+  let closed: (reason: WireEnd) => void = () => undefined;
+  const close = (reason: WireEnd = 'gone') => {
     if (!open) return;
     open = false;
-    closed(why);
+    closed(reason);
   };
   bridge.onClose(() => close('misunderstood'));
   return {
@@ -50,10 +53,10 @@ function bridgeWire(bridge: MusterBridge): Wire {
   };
 }
 
-/** Where all tabs of this address find the session's key. It is worthless once Muster has ended. */
+/** The localStorage entry through which tabs share the session key. The key is useless once Muster exits. */
 const SESSION_KEY = 'muster.session';
 
-/** Connects with the key of the address, which works once, or with the one that was received for it. */
+/** Connects with the one-time key from the link, or with the session key received in exchange for it. */
 async function openSocketWire(): Promise<Wire> {
   const linkKey = /^#token=(.+)$/.exec(location.hash)?.[1];
   const byLink = linkKey === undefined ? null : await connect('link', linkKey);
@@ -65,15 +68,15 @@ async function openSocketWire(): Promise<Wire> {
   throw new MusterError('unauthorized', shellText.connection.linkUsed);
 }
 
-/** @returns null where the other end does not accept the key, or does not know it itself. */
+/** @returns null if the server rejects the key, or cannot prove that it knows the key. */
 async function connect(kind: KeyKind, key: string): Promise<Wire | null> {
   const socket = new WebSocket(`ws://${location.host}/wire`);
   await new Promise<void>((resolve, reject) => {
     socket.onopen = () => resolve();
-    // A socket may also close before it opens.
+    // A socket can close before it opens.
     socket.onerror = socket.onclose = () => reject(noAnswer());
   });
-  const welcome = await greet(socket, kind, key);
+  const welcome = await handshake(socket, kind, key);
   if (welcome === null) {
     socket.close();
     return null;
@@ -82,24 +85,28 @@ async function connect(kind: KeyKind, key: string): Promise<Wire | null> {
   return socketWire(socket);
 }
 
-/** Proves the key, once the other end has proved that it is Muster. The key itself is never sent. */
-async function greet(socket: WebSocket, kind: KeyKind, key: string) {
+/** Mutual authentication: the server proves first that it knows the key, then the page does. The key itself is never sent. */
+async function handshake(socket: WebSocket, kind: KeyKind, key: string) {
   const bytes = (text: string) => new TextEncoder().encode(text);
   const algorithm = { name: 'HMAC', hash: 'SHA-256' };
   const hmac = await crypto.subtle.importKey('raw', bytes(key), algorithm, false, ['sign']);
   const proofOf = async (text: string) => toBase64Url(await crypto.subtle.sign('HMAC', hmac, bytes(text)));
   const page = toBase64Url(crypto.getRandomValues(new Uint8Array(32)).buffer);
 
-  const challenge = challengeSchema.safeParse(await ask(socket, { key: kind, nonce: page }));
+  const challenge = challengeSchema.safeParse(await exchange(socket, { key: kind, nonce: page }));
   if (!challenge.success) return null;
   const nonces = { page, muster: challenge.data.nonce };
   if (challenge.data.proof !== (await proofOf(proofText('muster', nonces)))) return null;
-  const welcome = await ask(socket, { proof: await proofOf(proofText('page', nonces)) });
+  const welcome = await exchange(socket, { proof: await proofOf(proofText('page', nonces)) });
   return welcomeSchema.safeParse(welcome).data ?? null;
 }
 
-/** Sends one message of the greeting. @returns the answer; null when the connection was refused. @throws when it was lost. */
-function ask(socket: WebSocket, message: unknown): Promise<unknown> {
+/**
+ * Sends one handshake message.
+ * @returns the response, or null if the server refused the connection.
+ * @throws if the connection is lost.
+ */
+function exchange(socket: WebSocket, message: unknown): Promise<unknown> {
   return new Promise((resolve, reject) => {
     socket.onmessage = ({ data }) => resolve(JSON.parse(String(data)));
     socket.onclose = ({ code }) => (code === REFUSED_CODE ? resolve(null) : reject(noAnswer()));
@@ -116,7 +123,7 @@ function noAnswer(): MusterError {
 }
 
 function socketWire(socket: WebSocket): Wire {
-  let closed: (why: WireEnd) => void = () => undefined;
+  let closed: (reason: WireEnd) => void = () => undefined;
   socket.onclose = ({ code }) => closed(code === MISUNDERSTOOD_CODE ? 'misunderstood' : 'gone');
   return {
     send: (message) => {
@@ -128,6 +135,6 @@ function socketWire(socket: WebSocket): Wire {
     onClose: (listener) => {
       closed = listener;
     },
-    close: (why = 'gone') => socket.close(why === 'misunderstood' ? MISUNDERSTOOD_CODE : 1000),
+    close: (reason = 'gone') => socket.close(reason === 'misunderstood' ? MISUNDERSTOOD_CODE : 1000),
   };
 }

@@ -1,56 +1,56 @@
 import { useEffect, useState } from 'react';
 import { useStore } from 'zustand';
+import type { WireError } from '../../shared/model/error.ts';
 import type { ClusterId } from '../../shared/model/ids.ts';
 import { text } from '../../shared/words/text.ts';
 import type { Connection } from '../api/connection.ts';
 import type { ReadableFile } from '../features/site-file/read-text.ts';
-import type { Files } from '../features/terminals/sending.ts';
+import type { Transfers } from '../features/terminals/transfers.ts';
 import type { FleetStore } from '../stores/projections/fleet-store.ts';
 import type { TopologyStore } from '../stores/view/topology-store.ts';
 import type { ViewStore } from '../stores/view/view-store.ts';
-import { DoThis, Note } from '../ui/parts.tsx';
-import { doFix } from './do-fix.ts';
+import { ConfirmDialog } from '../ui/dialog.tsx';
+import { ErrorNote, FixSteps, Note } from '../ui/notes/note.tsx';
 import { chooseFiles } from './file-drop.tsx';
-import type { FleetAsk } from './fleet-asks.tsx';
-import { useNotices } from './notices.ts';
-import { pageTitle } from './page-title.ts';
-import { go, hashOf, useRoute } from './route.ts';
-import { type RefusedStart, ScreenOfRoute } from './screen-of-route.tsx';
-import { Shell } from './shell.tsx';
-import { SiteFileAsks } from './site-file-asks.tsx';
-import { StartRefused } from './start-refused.tsx';
+import { openFix } from './open-fix.ts';
+import { CurrentPage, type StartFailure } from './pages/current-page.tsx';
+import { hashOf, navigate, useRoute } from './route.ts';
+import { useNotifications } from './shell/notifications.ts';
+import { pageTitle } from './shell/screens.ts';
+import { Shell } from './shell/shell.tsx';
+import type { SiteDialog } from './site/site-dialogs.tsx';
+import { SiteFileImport } from './site/site-file-import.tsx';
 import { useConnection } from './use-connection.ts';
 
 export interface AppProps {
   readonly connection: Connection;
   readonly fleet: FleetStore;
   readonly view: ViewStore;
-  /** The draft of a cluster; the same one for as long as the window lives. */
+  /** Returns the same store for a cluster for the lifetime of the window. */
   readonly draftOf: (clusterId: ClusterId) => TopologyStore;
-  /** What people send to hosts; it goes on whatever the screen. */
-  readonly files: Files;
+  /** File transfers to hosts. They continue when the screen changes. */
+  readonly files: Transfers;
 }
 
-/** The shell: bar, the screen of the route, and the dialogs that several screens open. */
 export function App({ connection, fleet, view, draftOf, files }: AppProps) {
   const route = useRoute();
   const state = useConnection(connection);
   const live = useStore(fleet);
-  const [refused, setRefused] = useState<RefusedStart | null>(null);
+  const [startError, setStartError] = useState<StartFailure | null>(null);
   const [siteFiles, setSiteFiles] = useState<readonly ReadableFile[] | null>(null);
-  const [asking, setAsking] = useState<FleetAsk | null>(null);
-  const plan = (clusterId: ClusterId) => go({ screen: 'plan', clusterId });
-  useNotices(fleet);
+  const [dialog, setDialog] = useState<SiteDialog | null>(null);
+  const plan = (clusterId: ClusterId) => navigate({ screen: 'plan', clusterId });
+  useNotifications(fleet);
   const shownRun = useStore(view, (state) => state.shownRun);
   const title = pageTitle(route, live.known, shownRun);
   useEffect(() => {
     document.title = title;
   }, [title]);
   const screen = hashOf(route);
-  // biome-ignore lint/correctness/useExhaustiveDependencies: another sheet has other marks and cells, so the choice ends with it.
+  // biome-ignore lint/correctness/useExhaustiveDependencies: the selection is reset when the screen changes.
   useEffect(() => view.setState({ mark: null, cell: null, follow: true }), [screen, view]);
-  if (state.status === 'refused') return <Refused />;
-  if (state.status === 'misunderstood') return <Misunderstood />;
+  if (state.status === 'refused') return <LinkExpired />;
+  if (state.status === 'misunderstood') return <Incompatible />;
   return (
     <Shell
       route={route}
@@ -59,73 +59,94 @@ export function App({ connection, fleet, view, draftOf, files }: AppProps) {
       view={view}
       draftOf={draftOf}
       files={files}
-      asking={asking}
-      onAsk={setAsking}
+      dialog={dialog}
+      onOpenDialog={setDialog}
       onInstall={plan}
-      onReadFile={() => chooseFiles('.yaml,.yml', setSiteFiles)}
+      onImportFile={() => chooseFiles('.yaml,.yml', setSiteFiles)}
     >
-      <ScreenOfRoute
+      <CurrentPage
         route={route}
         connection={connection}
         fleet={fleet}
         view={view}
         draftOf={draftOf}
         files={files}
-        onAsk={setAsking}
+        onOpenDialog={setDialog}
         onPlan={plan}
-        onRefused={setRefused}
+        onRefused={setStartError}
         onFix={(clusterId, quickFix) =>
-          doFix(quickFix, { clusterId, fleet: live.known, draftOf, onAsk: setAsking })
+          openFix(quickFix, { clusterId, fleet: live.known, draftOf, onOpenDialog: setDialog })
         }
         onSiteFiles={setSiteFiles}
       />
-      <SiteFileAsks
+      <SiteFileImport
         connection={connection}
         files={siteFiles}
         offered={route.screen === 'open'}
         onFiles={setSiteFiles}
-        onAnswered={() => {
+        onDone={() => {
           setSiteFiles(null);
-          // Another file may be asked for later, by the same address.
-          if (route.screen === 'open') go({ screen: 'fleet' });
+          // Leave the route, so that the system can use it again to open another file.
+          if (route.screen === 'open') navigate({ screen: 'fleet' });
         }}
       />
-      {refused === null ? null : (
-        <StartRefused
-          clusterName={live.known?.clusters.find(({ id }) => id === refused.clusterId)?.name ?? ''}
-          error={refused.error}
+      {startError === null ? null : (
+        <StartFailedDialog
+          clusterName={live.known?.clusters.find(({ id }) => id === startError.clusterId)?.name ?? ''}
+          error={startError.error}
           onPlan={() => {
-            setRefused(null);
-            plan(refused.clusterId);
+            setStartError(null);
+            plan(startError.clusterId);
           }}
-          onClose={() => setRefused(null)}
+          onClose={() => setStartError(null)}
         />
       )}
     </Shell>
   );
 }
 
-function Refused() {
+function LinkExpired() {
   return (
     <main className="sheet-alone">
-      <Note tone="ochre" mark="warns" title={<h1>{text.refused.title}</h1>}>
-        <p className="say">{text.refused.say}</p>
-        <DoThis steps={text.refused.fix} />
+      <Note tone="ochre" mark="warns" title={<h1>{text.linkExpired.title}</h1>}>
+        <p className="say">{text.linkExpired.message}</p>
+        <FixSteps steps={text.linkExpired.fix} />
       </Note>
     </main>
   );
 }
 
-/** The window and the app do not speak the same contract; said at once, for the page would wait for ever. */
-function Misunderstood() {
+/** The window and the main process use different contracts. Without this message, the page would wait forever. */
+function Incompatible() {
   return (
     <main className="sheet-alone">
-      <Note tone="red" mark="blocks" title={<h1>{text.misunderstood.title}</h1>}>
-        <p className="say">{text.misunderstood.say}</p>
+      <Note tone="red" mark="blocks" title={<h1>{text.incompatible.title}</h1>}>
+        <p className="say">{text.incompatible.message}</p>
         <button type="button" className="btn primary" onClick={() => location.reload()}>
           {text.crashed.reload}
         </button>
       </Note>
     </main>
+  );
+}
+
+interface StartFailedDialogProps {
+  readonly clusterName: string;
+  readonly error: WireError;
+  readonly onPlan: () => void;
+  readonly onClose: () => void;
+}
+
+/** Tells a user who has left the plan that the run did not start. */
+function StartFailedDialog({ clusterName, error, onPlan, onClose }: StartFailedDialogProps) {
+  return (
+    <ConfirmDialog
+      title={text.plan.refusedTitle(clusterName)}
+      cancelLabel={text.close}
+      answers={[{ label: text.plan.backToPlan, tone: 'primary', onAnswer: onPlan }]}
+      onClose={onClose}
+    >
+      <ErrorNote error={error} />
+    </ConfirmDialog>
   );
 }

@@ -1,8 +1,7 @@
 import { useEffect, useRef, useState } from 'react';
 import { text } from '../../shared/words/text.ts';
-import { isDialogOpen } from '../ui/typing.ts';
+import { isDialogOpen } from '../ui/keyboard.ts';
 
-/** Asks the person for files by the browser's own dialog. */
 export function chooseFiles(accept: string, onFiles: (files: readonly File[]) => void): void {
   const input = document.createElement('input');
   input.type = 'file';
@@ -15,27 +14,27 @@ export function chooseFiles(accept: string, onFiles: (files: readonly File[]) =>
 }
 
 export interface FileDropProps {
-  /** Null while no file is taken; a dropped one is then ignored, and never opened instead of the app. */
+  /** Null while drops are disabled. A dropped file is then ignored, so the browser never navigates to it. */
   readonly onFiles: ((files: readonly File[]) => void) | null;
 }
 
 /**
- * Takes files that are dropped anywhere on the window, and says while they are held over it what a drop would do. What has a use of its own for them
- * (a terminal sends them) comes first, and behind an open dialog nothing is opened.
+ * Accepts files dropped anywhere in the window, and shows a hint during the drag. Elements that handle drops themselves (terminals)
+ * take priority. Drops are ignored while a dialog is open.
  */
 export function FileDrop({ onFiles }: FileDropProps) {
   const [over, setOver] = useState(false);
-  const take = useRef(onFiles);
-  take.current = onFiles;
+  const handler = useRef(onFiles);
+  handler.current = onFiles;
   useEffect(() => {
     const hasFiles = (event: DragEvent) => event.dataTransfer?.types.includes('Files') === true;
     const onOver = (event: DragEvent) => {
       if (!hasFiles(event)) return;
       if (event.defaultPrevented) return setOver(false);
       event.preventDefault();
-      const taken = take.current !== null && !isDialogOpen();
-      if (event.dataTransfer !== null) event.dataTransfer.dropEffect = taken ? 'copy' : 'none';
-      setOver(taken);
+      const isAccepted = handler.current !== null && !isDialogOpen();
+      if (event.dataTransfer !== null) event.dataTransfer.dropEffect = isAccepted ? 'copy' : 'none';
+      setOver(isAccepted);
     };
     const onLeave = (event: DragEvent) => {
       if (event.relatedTarget === null) setOver(false);
@@ -44,7 +43,7 @@ export function FileDrop({ onFiles }: FileDropProps) {
       setOver(false);
       if (!hasFiles(event) || event.defaultPrevented) return;
       event.preventDefault();
-      if (!isDialogOpen()) take.current?.([...(event.dataTransfer?.files ?? [])]);
+      if (!isDialogOpen()) handler.current?.([...(event.dataTransfer?.files ?? [])]);
     };
     addEventListener('dragover', onOver);
     addEventListener('dragleave', onLeave);

@@ -1,16 +1,16 @@
-import { isDialogOpen } from '../ui/typing.ts';
+import { isDialogOpen } from '../ui/keyboard.ts';
 
-/** After this long nobody waits for a thing to be shown any more, milliseconds. */
-const PATIENCE_MS = 2000;
+/** How long to wait for the element to appear. */
+const TIMEOUT_MS = 2000;
 
-/** Gives the focus to what a selector names, as soon as it is on the page. */
+/** Focuses the element that matches `selector` as soon as it exists. */
 export function focusWhenShown(selector: string): void {
   if (focusOn(selector)) return;
-  const watch = new MutationObserver(() => {
-    if (focusOn(selector)) watch.disconnect();
+  const observer = new MutationObserver(() => {
+    if (focusOn(selector)) observer.disconnect();
   });
-  watch.observe(document.body, { childList: true, subtree: true });
-  setTimeout(() => watch.disconnect(), PATIENCE_MS);
+  observer.observe(document.body, { childList: true, subtree: true });
+  setTimeout(() => observer.disconnect(), TIMEOUT_MS);
 }
 
 function focusOn(selector: string): boolean {

@@ -3,18 +3,17 @@ import { StrictMode } from 'react';
 import { createRoot } from 'react-dom/client';
 import { createConnection } from '../api/connection.ts';
 import { openWire } from '../api/wires.ts';
-import { Files } from '../features/terminals/sending.ts';
+import { Transfers } from '../features/terminals/transfers.ts';
 import { createFleetStore } from '../stores/projections/fleet-store.ts';
 import { createDrafts } from '../stores/view/topology-store.ts';
-import { createViewStore, type FlagMemory } from '../stores/view/view-store.ts';
+import { createViewStore, type FlagStorage } from '../stores/view/view-store.ts';
 import { App } from './app.tsx';
-import { CrashSheet } from './crash-sheet.tsx';
+import { ErrorBoundary } from './error-boundary.tsx';
 
 const THEME_KEY = 'muster.theme';
-const PLACE_KEY = 'muster.place';
+const ROUTE_KEY = 'muster.place';
 
-/** A choice of yes or no that outlives the window. */
-const flagAt = (key: string): FlagMemory => ({
+const storedFlag = (key: string): FlagStorage => ({
   read: () => localStorage.getItem(key) === 'on',
   write: (on) => localStorage.setItem(key, on ? 'on' : 'off'),
 });
@@ -30,46 +29,46 @@ const view = createViewStore(
     write: (theme) => localStorage.setItem(THEME_KEY, theme),
   },
   matchMedia('(prefers-color-scheme: dark)').matches,
-  { touch: flagAt('muster.touch'), allPhases: flagAt('muster.all-phases') },
+  { touch: storedFlag('muster.touch'), allPhases: storedFlag('muster.all-phases') },
 );
-// A draft outlives a reload, not the window: two windows may draw different things.
+// Drafts use sessionStorage: they survive a reload, and each window has its own.
 const draftOf = createDrafts((clusterId) => ({
   read: () => sessionStorage.getItem(`muster.draft.${clusterId}`),
   write: (text) => sessionStorage.setItem(`muster.draft.${clusterId}`, text),
 }));
-const files = new Files(() => {
+const files = new Transfers(() => {
   const state = connection.state();
   return state.status === 'open' ? state.client : null;
 });
-const showTheme = () => {
+const applyTheme = () => {
   const { theme, touch } = view.getState();
   document.documentElement.dataset.theme = theme;
   document.documentElement.dataset.touch = touch ? 'on' : 'off';
 };
-view.subscribe(showTheme);
-showTheme();
+view.subscribe(applyTheme);
+applyTheme();
 
-// A new start of Muster has a new address: given to the same tab, it comes back to where the tab was.
+// Muster prints a new link on every start. If it is opened in the same tab, return to the previous screen.
 const stopWaiting = connection.onDidChange(({ status }) => {
   if (status !== 'open') return;
   stopWaiting();
-  const place = sessionStorage.getItem(PLACE_KEY);
-  if (location.hash === '' && place !== null) location.hash = place;
+  const route = sessionStorage.getItem(ROUTE_KEY);
+  if (location.hash === '' && route !== null) location.hash = route;
 });
 addEventListener('hashchange', () => {
-  if (location.hash.startsWith('#/')) sessionStorage.setItem(PLACE_KEY, location.hash);
+  if (location.hash.startsWith('#/')) sessionStorage.setItem(ROUTE_KEY, location.hash);
 });
 
-// Another address given to the tab that is open already changes only what stands behind the #: the page would not load anew.
+// A new link differs only after the #, so the browser would not reload the page for it.
 addEventListener('hashchange', () => {
   if (location.hash.startsWith('#token=')) location.reload();
 });
 
 const root = document.getElementById('root');
-if (root === null) throw new Error('the page has no root element');
+if (root === null) throw new Error('The page has no root element');
 createRoot(root).render(
   <StrictMode>
-    <CrashSheet>
+    <ErrorBoundary>
       <App
         connection={connection}
         fleet={createFleetStore(connection, () => Date.now())}
@@ -77,6 +76,6 @@ createRoot(root).render(
         draftOf={draftOf}
         files={files}
       />
-    </CrashSheet>
+    </ErrorBoundary>
   </StrictMode>,
 );

@@ -11,32 +11,32 @@ import {
 import { operationIdSchema } from '../../shared/model/plan.ts';
 import type { OperationId } from '../../shared/operations/index.ts';
 import { defaultOperation } from '../../shared/operations/index.ts';
-import { fromPercent } from '../../shared/rules/percent.ts';
+import { decodePercent } from '../../shared/rules/text/decode.ts';
 
-/** Where the window is; kept in the address, so that a reload comes back to it. */
+/** Stored in the URL, so a reload returns to the same screen. */
 export type Route =
   | { readonly screen: 'fleet' | 'history' | 'audit' | 'about' | 'open' }
   | { readonly screen: 'topology'; readonly clusterId: ClusterId }
-  /** An install, where nothing else is said. */
+  /** Without `operation`, the default operation is planned. */
   | { readonly screen: 'plan'; readonly clusterId: ClusterId; readonly operation?: OperationId }
   | { readonly screen: 'run'; readonly runId: RunId }
-  /** A cluster or a site; with a node, a terminal is opened on it. */
+  /** `placeId` is a cluster or a site. If `nodeId` is set, a terminal is opened on that node. */
   | { readonly screen: 'terminals'; readonly placeId: string; readonly nodeId: NodeId | null };
 
-/** Screens that are the same whatever is recorded. `open` is the fleet with the question about the file the system asked to open. */
-const sheets = ['history', 'audit', 'about', 'open'] as const;
+/** Screens without parameters. `open` is the fleet plus the import dialog for a file that the system opened. */
+const simpleScreens = ['history', 'audit', 'about', 'open'] as const;
 
-/** The route an address means; anything unknown is the fleet. */
+/** Unknown URLs lead to the fleet. */
 export function routeOf(hash: string): Route {
-  const sheet = sheets.find((name) => hash === `#/${name}`);
-  if (sheet !== undefined) return { screen: sheet };
-  return terminalsRoute(hash) ?? operationRoute(hash) ?? sheetRoute(hash);
+  const simple = simpleScreens.find((name) => hash === `#/${name}`);
+  if (simple !== undefined) return { screen: simple };
+  return terminalsRoute(hash) ?? operationRoute(hash) ?? idRoute(hash);
 }
 
 function terminalsRoute(hash: string): Route | null {
   const [, place = '', node = ''] = /^#\/terminals\/([^/]+)(?:\/([^/]+))?$/.exec(hash) ?? [];
-  const placeId = fromPercent(place) ?? '';
-  const nodeId = nodeIdSchema.safeParse(fromPercent(node) ?? '');
+  const placeId = decodePercent(place) ?? '';
+  const nodeId = nodeIdSchema.safeParse(decodePercent(node) ?? '');
   return placeId === ''
     ? null
     : { screen: 'terminals', placeId, nodeId: nodeId.success ? nodeId.data : null };
@@ -45,13 +45,13 @@ function terminalsRoute(hash: string): Route | null {
 function operationRoute(hash: string): Route | null {
   const [, name = '', id] = /^#\/plan\/([^/]+)\/([^/]+)$/.exec(hash) ?? [];
   const operation = operationIdSchema.safeParse(id);
-  const clusterId = clusterIdSchema.safeParse(fromPercent(name) ?? '');
+  const clusterId = clusterIdSchema.safeParse(decodePercent(name) ?? '');
   return clusterId.success && operation.success ? planRoute(clusterId.data, operation.data) : null;
 }
 
-function sheetRoute(hash: string): Route {
+function idRoute(hash: string): Route {
   const [, screen, text] = /^#\/(run|topology|plan)\/(.+)$/.exec(hash) ?? [];
-  const name = text === undefined ? '' : (fromPercent(text) ?? '');
+  const name = text === undefined ? '' : (decodePercent(text) ?? '');
   const runId = runIdSchema.safeParse(name);
   if (screen === 'run' && runId.success) return { screen, runId: runId.data };
   const clusterId = clusterIdSchema.safeParse(name);
@@ -60,12 +60,10 @@ function sheetRoute(hash: string): Route {
   return { screen: 'fleet' };
 }
 
-/** Where the plan of an operation is. */
 export function planRoute(clusterId: ClusterId, operation: OperationId): Route {
   return { screen: 'plan', clusterId, ...(operation !== defaultOperation && { operation }) };
 }
 
-/** The address of a route. */
 export function hashOf(route: Route): string {
   if (route.screen === 'terminals') {
     const parts = [route.placeId, ...(route.nodeId === null ? [] : [route.nodeId])];
@@ -77,21 +75,20 @@ export function hashOf(route: Route): string {
   return `#/${route.screen}/${encodeURIComponent(route.clusterId)}${end}`;
 }
 
-/** Goes there; the browser's back button comes back. */
-export function go(route: Route): void {
+/** Adds a history entry, so the browser's back button works. */
+export function navigate(route: Route): void {
   location.hash = hashOf(route);
 }
 
-/** Opens a terminal on a host, among those of its cluster, or of its site where it has none. */
+/** Opens the terminal on the screen of the host's cluster, or of its site for a spare host. */
 export function goToTerminal(node: {
   readonly id: NodeId;
   readonly clusterId: ClusterId | null;
   readonly siteId: SiteId;
 }): void {
-  go({ screen: 'terminals', placeId: node.clusterId ?? node.siteId, nodeId: node.id });
+  navigate({ screen: 'terminals', placeId: node.clusterId ?? node.siteId, nodeId: node.id });
 }
 
-/** The route of the window, redrawing when it changes. */
 export function useRoute(): Route {
   const [hash, setHash] = useState(location.hash);
   useEffect(() => {

@@ -5,35 +5,33 @@ import type { RunId } from '../../shared/model/ids.ts';
 import { text } from '../../shared/words/text.ts';
 import type { Connection, ConnectionState } from '../api/connection.ts';
 import { type FollowedRun, followRun } from '../stores/projections/run-store.ts';
-import { useShown } from '../ui/use-shown.ts';
+import { useMounted } from '../ui/use-mounted.ts';
 
-/** What a person is told whose click reaches nobody. */
+/** The error for a request made while disconnected. */
 export const notConnected: WireError = { code: 'internal', ...text.notConnected, retryable: true };
 
-/** Tells of a failure in the dialog while it is open, and after that wherever the page shows one: what was begun goes on without the dialog. */
+/** Reports an error in the dialog while it is open, and on the page after that. A request continues when its dialog is closed. */
 export function useFailure(inDialog: (error: WireError) => void, elsewhere: (error: WireError) => void) {
-  const open = useShown();
-  return (failure: unknown) => (open.current ? inDialog : elsewhere)(toWireError(failure));
+  const mounted = useMounted();
+  return (failure: unknown) => (mounted.current ? inDialog : elsewhere)(toWireError(failure));
 }
 
-/** How the window is connected now. */
 export function useConnection(connection: Connection): ConnectionState {
   return useSyncExternalStore(connection.onDidChange, connection.state);
 }
 
-/** What the app says of itself, once it has said it. */
 export function useAbout(connection: Connection): About | null {
   const [about, setAbout] = useState<About | null>(null);
   const state = useConnection(connection);
   useEffect(() => {
     if (state.status !== 'open') return;
-    // Without an answer the corner of the sheet stays empty; the sheet itself says why.
+    // On failure the details stay empty. The screen already shows the connection error.
     state.client.call('app.about', {}).then(setAbout, () => undefined);
   }, [state]);
   return about;
 }
 
-/** A run, followed for as long as it is shown. */
+/** Follows a run while the component is mounted. */
 export function useRun(connection: Connection, runId: RunId): FollowedRun | null {
   const [followed, setFollowed] = useState<FollowedRun | null>(null);
   useEffect(() => {

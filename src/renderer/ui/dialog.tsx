@@ -8,7 +8,10 @@ export interface DialogProps {
   readonly children: ReactNode;
 }
 
-/** A modal dialog. Focus goes to the element marked `data-first` (the safe button), stays inside, and goes back to where it was; Esc closes. */
+/**
+ * A modal dialog. It focuses the element marked `data-first` (the safe button), traps the focus, and restores it on close. Esc
+ * closes it.
+ */
 export function Dialog({ label, head, foot, onClose, children }: DialogProps) {
   const dialog = useRef<HTMLDialogElement>(null);
   useEffect(() => {
@@ -16,7 +19,7 @@ export function Dialog({ label, head, foot, onClose, children }: DialogProps) {
     const before = document.activeElement;
     element?.showModal();
     element?.querySelector<HTMLElement>('[data-first]')?.focus();
-    // The browser gives focus back when a dialog closes, but not when it is taken out of the page.
+    // The browser restores the focus when a dialog closes, but not when it is removed from the page.
     return () => {
       if (before instanceof HTMLElement && before.isConnected) before.focus();
     };
@@ -27,5 +30,94 @@ export function Dialog({ label, head, foot, onClose, children }: DialogProps) {
       <div className="dialog-body">{children}</div>
       <div className="dialog-foot">{foot}</div>
     </dialog>
+  );
+}
+
+export interface DialogFooterProps {
+  /** The effect of the action, the reason it is disabled, or its progress. */
+  readonly message: string;
+  /** The label of the button that closes the dialog. */
+  readonly cancelLabel: string;
+  readonly onCancel: () => void;
+  readonly submitLabel: string;
+  readonly disabled: boolean;
+  readonly onSubmit: () => void;
+  /** An extra action at the start of the footer. */
+  readonly children?: ReactNode;
+}
+
+export function DialogFooter({
+  message,
+  cancelLabel,
+  onCancel,
+  submitLabel,
+  disabled,
+  onSubmit,
+  children,
+}: DialogFooterProps) {
+  return (
+    <>
+      {children}
+      <span className="say">{message}</span>
+      <span className="push" />
+      <button type="button" className="btn" onClick={onCancel}>
+        {cancelLabel}
+      </button>
+      <button type="button" className="btn primary" disabled={disabled} onClick={onSubmit}>
+        {submitLabel}
+      </button>
+    </>
+  );
+}
+
+export interface Answer {
+  readonly label: string;
+  /** Use `bad` for destructive actions. */
+  readonly tone: 'plain' | 'primary' | 'bad';
+  readonly onAnswer: () => void;
+  /** Set while the action is in progress. */
+  readonly disabled?: boolean;
+}
+
+export interface ConfirmDialogProps {
+  readonly title: string;
+  /** The label of the button that changes nothing. It has the focus, and Esc does the same. */
+  readonly cancelLabel: string;
+  readonly answers: readonly Answer[];
+  readonly onClose: () => void;
+  readonly children: ReactNode;
+}
+
+const classes = { plain: 'btn', primary: 'btn primary', bad: 'btn bad' } as const;
+
+/** The safe button comes first. */
+export function ConfirmDialog({ title, cancelLabel, answers, onClose, children }: ConfirmDialogProps) {
+  return (
+    <Dialog
+      label={title}
+      onClose={onClose}
+      head={<h1>{title}</h1>}
+      foot={
+        <>
+          <span className="push" />
+          <button type="button" className="btn" data-first onClick={onClose}>
+            {cancelLabel}
+          </button>
+          {answers.map(({ label, tone, onAnswer, disabled }) => (
+            <button
+              key={label}
+              type="button"
+              className={classes[tone]}
+              disabled={disabled}
+              onClick={onAnswer}
+            >
+              {label}
+            </button>
+          ))}
+        </>
+      }
+    >
+      {children}
+    </Dialog>
   );
 }

@@ -2,7 +2,7 @@ import type { ReactNode } from 'react';
 import { isPartlyRolledBack, type RunOutcome, type RunStatus } from '../../shared/model/run.ts';
 import { text } from '../../shared/words/text.ts';
 
-/** Every state the app can draw. The silhouette says it first, the letter second, the colour third. */
+/** Every status the app can show. Marks differ by shape first, then letter, then color. */
 export const markNames = [
   'pending',
   'queued',
@@ -44,17 +44,17 @@ export function runMark(run: RunOutcome): MarkName {
   return isPartlyRolledBack(run) ? 'rolled-back' : runMarks[run.status];
 }
 
-/** Colour of a state; the third carrier, never the only one. */
+/** Color must never be the only thing that distinguishes two statuses. */
 export type Tone = 'green' | 'blue' | 'ochre' | 'red' | 'plum' | 'ink';
 
 interface Drawing {
   readonly shape: ReactNode;
-  readonly colour: string;
+  readonly color: string;
   readonly style: 'filled' | 'hollow' | 'dashed';
   readonly letter: string;
-  /** Where the letter's foot stands in the 20 unit box. */
+  /** The letter's baseline position in the 20-unit box. */
   readonly at: readonly [number, number];
-  /** Height of the letter; a diamond has less room. */
+  /** The font size. A diamond has less room. */
   readonly size?: number;
 }
 
@@ -65,44 +65,44 @@ const triangle = <path d="M10 1.5 19.2 18H.8z" />;
 const onwards = <path d="M2 3h9l7.5 7-7.5 7H2z" />;
 const upwards = <path d="M3 18.500V8.500L10 1.500l7 7v10z" />;
 const downwards = <path d="M3 1.500v10l7 7 7-7v-10z" />;
-/** The way back: a run's arrow turned round. */
+/** Rollback: the arrow for running, reversed. */
 const backwards = <path d="M18 3H9L1.500 10 9 17h9z" />;
 const torn = <path d="M2 3h6l-2.5 3.5 3 3.5-3 3.500L8 17H2zM11 3l7.5 7L11 17l-2-3.5 3-3.5-3-3.500z" />;
 
 const drawings: Readonly<Record<MarkName, Drawing>> = {
-  pending: { shape: circle, colour: 'var(--ink3)', style: 'dashed', letter: 'P', at: [10, 14] },
-  // A wait that has not begun: the diamond of a wait, not yet filled.
-  queued: { shape: diamond, colour: 'var(--ink3)', style: 'dashed', letter: 'Q', at: [10, 13.5], size: 10 },
-  unseen: { shape: circle, colour: 'var(--ink3)', style: 'dashed', letter: '?', at: [10, 14] },
-  active: { shape: circle, colour: 'var(--green)', style: 'filled', letter: 'A', at: [10, 14] },
-  done: { shape: circle, colour: 'var(--green)', style: 'filled', letter: '✓', at: [10, 14] },
-  unchanged: { shape: circle, colour: 'var(--green)', style: 'hollow', letter: '=', at: [10, 14] },
-  running: { shape: onwards, colour: 'var(--blue)', style: 'filled', letter: 'R', at: [8.6, 14] },
-  // Coming up, as draining goes down.
-  installing: { shape: upwards, colour: 'var(--blue)', style: 'filled', letter: 'I', at: [10, 16] },
-  draining: { shape: downwards, colour: 'var(--blue)', style: 'filled', letter: 'D', at: [10, 12.5] },
-  interrupted: { shape: torn, colour: 'var(--ochre)', style: 'hollow', letter: '', at: [10, 14] },
+  pending: { shape: circle, color: 'var(--ink3)', style: 'dashed', letter: 'P', at: [10, 14] },
+  // The diamond for waiting, not yet filled.
+  queued: { shape: diamond, color: 'var(--ink3)', style: 'dashed', letter: 'Q', at: [10, 13.5], size: 10 },
+  unseen: { shape: circle, color: 'var(--ink3)', style: 'dashed', letter: '?', at: [10, 14] },
+  active: { shape: circle, color: 'var(--green)', style: 'filled', letter: 'A', at: [10, 14] },
+  done: { shape: circle, color: 'var(--green)', style: 'filled', letter: '✓', at: [10, 14] },
+  unchanged: { shape: circle, color: 'var(--green)', style: 'hollow', letter: '=', at: [10, 14] },
+  running: { shape: onwards, color: 'var(--blue)', style: 'filled', letter: 'R', at: [8.6, 14] },
+  // The opposite of the arrow for draining.
+  installing: { shape: upwards, color: 'var(--blue)', style: 'filled', letter: 'I', at: [10, 16] },
+  draining: { shape: downwards, color: 'var(--blue)', style: 'filled', letter: 'D', at: [10, 12.5] },
+  interrupted: { shape: torn, color: 'var(--ochre)', style: 'hollow', letter: '', at: [10, 14] },
   waiting: {
     shape: diamond,
-    colour: 'var(--ochre)',
+    color: 'var(--ochre)',
     style: 'filled',
     letter: 'W',
     at: [10, 13.5],
     size: 10.5,
   },
-  failed: { shape: square, colour: 'var(--red)', style: 'filled', letter: 'F', at: [10, 14] },
-  removed: { shape: square, colour: 'var(--ink3)', style: 'hollow', letter: 'X', at: [10, 14] },
-  skipped: { shape: circle, colour: 'var(--ink3)', style: 'hollow', letter: '/', at: [10, 14] },
-  'rolling-back': { shape: backwards, colour: 'var(--blue)', style: 'filled', letter: 'U', at: [11.4, 14] },
-  'rolled-back': { shape: backwards, colour: 'var(--ink3)', style: 'hollow', letter: 'U', at: [11.4, 14] },
-  warns: { shape: triangle, colour: 'var(--ochre)', style: 'filled', letter: '!', at: [10, 16] },
-  blocks: { shape: triangle, colour: 'var(--red)', style: 'filled', letter: '!', at: [10, 16] },
-  // Plum is drawn and not recorded.
-  adds: { shape: circle, colour: 'var(--plum)', style: 'hollow', letter: '+', at: [10, 14] },
-  leaves: { shape: square, colour: 'var(--plum)', style: 'hollow', letter: '-', at: [10, 14] },
+  failed: { shape: square, color: 'var(--red)', style: 'filled', letter: 'F', at: [10, 14] },
+  removed: { shape: square, color: 'var(--ink3)', style: 'hollow', letter: 'X', at: [10, 14] },
+  skipped: { shape: circle, color: 'var(--ink3)', style: 'hollow', letter: '/', at: [10, 14] },
+  'rolling-back': { shape: backwards, color: 'var(--blue)', style: 'filled', letter: 'U', at: [11.4, 14] },
+  'rolled-back': { shape: backwards, color: 'var(--ink3)', style: 'hollow', letter: 'U', at: [11.4, 14] },
+  warns: { shape: triangle, color: 'var(--ochre)', style: 'filled', letter: '!', at: [10, 16] },
+  blocks: { shape: triangle, color: 'var(--red)', style: 'filled', letter: '!', at: [10, 16] },
+  // Plum means an unsaved change.
+  adds: { shape: circle, color: 'var(--plum)', style: 'hollow', letter: '+', at: [10, 14] },
+  leaves: { shape: square, color: 'var(--plum)', style: 'hollow', letter: '-', at: [10, 14] },
 };
 
-/** Letters that are drawn: a font's own stand too high or too low in a shape. */
+/** These characters are drawn as paths, because the font's glyphs are not centered in a shape. */
 const signs: Readonly<Record<string, string>> = {
   '✓': 'm6 10.300 2.800 2.900L14 7.200',
   '=': 'M6.2 8h7.600M6.2 12.200h7.6',
@@ -110,11 +110,11 @@ const signs: Readonly<Record<string, string>> = {
   '-': 'M5.800 10h8.4',
 };
 
-/** A state as a shape. `label` replaces the state's name for people who hear the page; an empty one hides the mark from them. */
+/** A status symbol. `label` overrides its accessible name; an empty label hides it from screen readers. */
 export function Mark({ name, size = 18, label }: { name: MarkName; size?: number; label?: string }) {
-  const { shape, colour, style, letter, at, size: letterSize = 12 } = drawings[name];
-  const letterColour = style === 'filled' ? 'var(--paper)' : colour;
-  const spoken = label ?? text.marks[name];
+  const { shape, color, style, letter, at, size: letterSize = 12 } = drawings[name];
+  const letterColor = style === 'filled' ? 'var(--paper)' : color;
+  const accessibleName = label ?? text.marks[name];
   return (
     <svg
       className="mark"
@@ -122,21 +122,21 @@ export function Mark({ name, size = 18, label }: { name: MarkName; size?: number
       height={size}
       viewBox="-.5 -.5 21 21"
       role="img"
-      aria-label={spoken}
-      aria-hidden={spoken === ''}
+      aria-label={accessibleName}
+      aria-hidden={accessibleName === ''}
     >
       <g
-        fill={style === 'filled' ? colour : 'var(--paper)'}
-        stroke={colour}
+        fill={style === 'filled' ? color : 'var(--paper)'}
+        stroke={color}
         strokeWidth={1.6}
         strokeDasharray={style === 'dashed' ? '3 2.2' : undefined}
       >
         {shape}
       </g>
       {signs[letter] !== undefined ? (
-        <path d={signs[letter]} fill="none" stroke={letterColour} strokeWidth={2.2} />
+        <path d={signs[letter]} fill="none" stroke={letterColor} strokeWidth={2.2} />
       ) : (
-        <text x={at[0]} y={at[1]} textAnchor="middle" fontSize={letterSize} fill={letterColour}>
+        <text x={at[0]} y={at[1]} textAnchor="middle" fontSize={letterSize} fill={letterColor}>
           {letter}
         </text>
       )}
@@ -144,8 +144,8 @@ export function Mark({ name, size = 18, label }: { name: MarkName; size?: number
   );
 }
 
-/** The initial server: one per cluster. An empty `label` hides it from people who hear the page. */
-export function Pennant({ label = text.fleet.initial }: { label?: string }) {
+/** Marks the initial server. An empty `label` hides it from screen readers. */
+export function InitialFlag({ label = text.fleet.initial }: { label?: string }) {
   return (
     <svg
       className="mark"
@@ -164,5 +164,42 @@ export function Pennant({ label = text.fleet.initial }: { label?: string }) {
         strokeLinejoin="round"
       />
     </svg>
+  );
+}
+
+/** A final result with its time. Do not use it for anything that can still change. */
+export function Stamp({ tone, children }: { tone: Tone; children: ReactNode }) {
+  return <span className={`stamp tone-${tone}`}>{children}</span>;
+}
+
+export interface LegendProps {
+  /** Counts for the whole screen, ignoring the filter. */
+  readonly counts: ReadonlyMap<MarkName, number>;
+  readonly only: string | null;
+  readonly onToggle: (mark: MarkName) => void;
+  readonly children?: ReactNode;
+}
+
+/** The marks used on this screen, with counts. Clicking one filters by it. */
+export function Legend({ counts, only, onToggle, children }: LegendProps) {
+  return (
+    <footer className="legend" data-region="legend">
+      <span className="cap">{text.legend}</span>
+      <div className="legend-marks">
+        {[...counts].map(([name, count]) => (
+          <button
+            type="button"
+            key={name}
+            aria-pressed={only === name}
+            className={count === 0 ? 'none' : ''}
+            onClick={() => onToggle(name)}
+          >
+            <Mark name={name} size={16} label="" />
+            {text.marks[name]} <b>{count}</b>
+          </button>
+        ))}
+      </div>
+      {children}
+    </footer>
   );
 }

@@ -9,7 +9,7 @@ import { revisionSchema, siteSchema } from '../model/site.ts';
 import { query } from './entry.ts';
 import { runHeaderSchema } from './runs.ts';
 
-/** A cluster as screens see it: no registry access, no variables, nothing that could hold a secret. */
+/** Omits registry credentials, variables and anything else that could contain a secret. */
 export const fleetClusterSchema = clusterSchema
   .pick({
     id: true,
@@ -24,12 +24,11 @@ export const fleetClusterSchema = clusterSchema
     installStage: true,
   })
   .extend({
-    /** Where images come from besides the bundle, as `host:port`; no path, no account. */
+    /** Registries that supply images besides the bundle, as `host:port` without path or user. */
     registries: z.array(z.string()),
   });
 export type FleetCluster = z.infer<typeof fleetClusterSchema>;
 
-/** What a host is and has, in the few words a row has room for. */
 export const factsSummarySchema = hostFactsSchema.pick({
   observedAt: true,
   architecture: true,
@@ -39,13 +38,13 @@ export const factsSummarySchema = hostFactsSchema.pick({
 });
 
 /**
- * How Muster and a host stand to each other: nobody has confirmed its key; it is pinned; or what went wrong when it was asked last, since this
- * Muster began: it showed another key, it did not answer, it let nobody in.
+ * `unverified`: the host key is not confirmed. `known`: it is pinned. The others are the last failure since Muster started: `changed` (a
+ * different key), `unreachable` and `refused` (login failed).
  */
-export const meetingSchema = z.enum(['unmet', 'known', 'changed', 'silent', 'refused']);
-export type Meeting = z.infer<typeof meetingSchema>;
+export const connectionStatusSchema = z.enum(['unverified', 'known', 'changed', 'unreachable', 'refused']);
+export type ConnectionStatus = z.infer<typeof connectionStatusSchema>;
 
-/** A host or node as screens see it: addresses and state, no credential, no variables. */
+/** Omits the credential and the variables. */
 export const fleetNodeSchema = nodeSchema
   .pick({
     id: true,
@@ -64,10 +63,10 @@ export const fleetNodeSchema = nodeSchema
     taints: true,
     installationError: true,
   })
-  .extend({ facts: factsSummarySchema.nullable(), meeting: meetingSchema });
+  .extend({ facts: factsSummarySchema.nullable(), connection: connectionStatusSchema });
 export type FleetNode = z.infer<typeof fleetNodeSchema>;
 
-const telling: ReadonlySet<StepStatus> = new Set([
+const notableStatuses: ReadonlySet<StepStatus> = new Set([
   'running',
   'waiting',
   'failed',
@@ -76,25 +75,24 @@ const telling: ReadonlySet<StepStatus> = new Set([
   'rollback-failed',
 ]);
 
-/** Whether a fleet has to speak of a step; the others are at rest, and 2 000 nodes would not fit with them. */
-export function isTelling({ status }: { readonly status: StepStatus }): boolean {
-  return telling.has(status);
+/** Whether a step is in progress or has a problem. The fleet snapshot omits other steps, or it would be too large for 2,000 nodes. */
+export function isNotableStep({ status }: { readonly status: StepStatus }): boolean {
+  return notableStatuses.has(status);
 }
 
-/** The run of a cluster that is under way, else its newest: all its phases, and of its steps those that a fleet has to speak of. */
+/** The cluster's run in progress, or else its newest run. */
 export const fleetRunSchema = z.object({
   run: runHeaderSchema,
   phases: z.array(runPhaseSchema.extend({ title: z.string() })),
-  /** Those of which `isTelling` holds. */
+  /** Only steps that match `isNotableStep`. */
   steps: z.array(runStepSchema.omit({ output: true })),
-  /** Servers that it saw voting in etcd, and when it looked last; null where it has not looked. */
+  /** The servers that the run last saw voting in etcd, and when; null if it has not checked. */
   votes: z.object({ nodeIds: z.array(nodeIdSchema), at: z.string() }).nullable(),
   /** Sequence number of the last event that is in here. */
   lastSequence: z.number().int().nonnegative(),
 });
 export type FleetRun = z.infer<typeof fleetRunSchema>;
 
-/** Everything recorded, at one moment. */
 export const fleetSnapshotSchema = z.object({
   takenAt: z.string(),
   sites: z.array(siteSchema.extend({ revision: revisionSchema })),
@@ -102,12 +100,11 @@ export const fleetSnapshotSchema = z.object({
   nodes: z.array(fleetNodeSchema),
   /** At most one for each cluster. */
   runs: z.array(fleetRunSchema),
-  /** Hosts that did not answer when their nodes were removed. */
+  /** Hosts that were unreachable when their nodes were removed. */
   cleanups: z.array(cleanupSchema),
 });
 export type FleetSnapshot = z.infer<typeof fleetSnapshotSchema>;
 
-/** Entries about what is recorded. */
 export const fleetEntries = {
   'fleet.snapshot': query(z.object({ clusterId: clusterIdSchema.optional() }), fleetSnapshotSchema),
 } as const;

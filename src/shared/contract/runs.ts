@@ -1,9 +1,9 @@
 import { z } from 'zod';
+import { dryRunLineSchema, dryRunSummarySchema } from '../model/dry-run.ts';
 import { wireErrorSchema } from '../model/error.ts';
 import { runEventSchema } from '../model/event.ts';
 import { findingSchema } from '../model/finding.ts';
 import { clusterIdSchema, runIdSchema, stepIdSchema } from '../model/ids.ts';
-import { dryRunLineSchema, dryRunSummarySchema } from '../model/look.ts';
 import { nodeSchema } from '../model/node.ts';
 import { operationIdSchema, planSchema } from '../model/plan.ts';
 import { reportFormatSchema } from '../model/report.ts';
@@ -19,11 +19,9 @@ import { revisionSchema } from '../model/site.ts';
 import { defaultOperation } from '../operations/index.ts';
 import { command, query, stream } from './entry.ts';
 
-/** A run without its plan and without the process that owns it. */
 export const runHeaderSchema = runSchema.omit({ plan: true, owner: true });
 export type RunHeader = z.infer<typeof runHeaderSchema>;
 
-/** A node as a row of the run needs it. */
 export const runNodeSchema = nodeSchema.pick({
   id: true,
   hostname: true,
@@ -34,7 +32,7 @@ export const runNodeSchema = nodeSchema.pick({
 });
 export type RunNode = z.infer<typeof runNodeSchema>;
 
-/** One run as it stands after the event numbered `lastSequence`. */
+/** The state of a run after event `lastSequence`. */
 export const runSnapshotSchema = z.object({
   takenAt: z.string(),
   siteName: z.string(),
@@ -42,26 +40,26 @@ export const runSnapshotSchema = z.object({
   run: runSchema.omit({ owner: true }),
   phases: z.array(runPhaseSchema),
   steps: z.array(runStepSchema),
-  /** Since when each waiting step waits for what it waits for now; a step that has not begun its wait is not in it. */
+  /** When each waiting step started its current wait. */
   waits: z.array(z.object({ stepId: stepIdSchema, since: z.string() })),
   findings: z.array(findingSchema),
-  /** Nodes of the cluster: servers first, the initial one leading, then by hostname. */
+  /** The initial server, other servers, then agents, each by hostname. */
   nodes: z.array(runNodeSchema),
   lastSequence: z.number().int().nonnegative(),
 });
 export type RunSnapshot = z.infer<typeof runSnapshotSchema>;
 
-/** What happened in a run after the event numbered `after`, up to and with `lastSequence`; log lines are left out. */
-export const runNewsSchema = z.object({
+/** A run's events after `after`, up to and including `lastSequence`, without log lines. */
+export const runUpdateSchema = z.object({
   after: z.number().int().nonnegative(),
   events: z.array(runEventSchema),
   lastSequence: z.number().int().nonnegative(),
 });
-export type RunNews = z.infer<typeof runNewsSchema>;
+export type RunUpdate = z.infer<typeof runUpdateSchema>;
 
-/** Where a run would go on, and what has changed since its plan was made. */
+/** Where a run would resume, and what has changed since its plan was made. */
 export const resumePreviewSchema = z.object({
-  /** Null where only the end was not written. */
+  /** Null if all steps are complete and only the result was not saved. */
   point: z
     .object({
       phase: z.string(),
@@ -77,52 +75,50 @@ export const resumePreviewSchema = z.object({
   changes: z.array(
     z.object({ name: resumeChangeNameSchema, what: z.string(), details: z.array(z.string()) }),
   ),
-  /** Hosts that will still be uninstalled; null for a run that deletes no cluster. Where there are any, the cluster's name is typed. */
+  /**
+   * Hosts that remain to be uninstalled; null if the run does not delete the cluster. Otherwise the user must type the cluster
+   * name.
+   */
   uninstalls: z.array(z.string()).nullable(),
   revision: revisionSchema,
 });
 export type ResumePreview = z.infer<typeof resumePreviewSchema>;
 
-/** Name of the cluster, typed to confirm what cannot be undone. */
+/** The cluster name, typed to confirm an irreversible action. */
 const typedNameSchema = z.string().max(300).default('');
 
-/** What part of a run is taken back; all of it where nothing is said. */
 const limitSchema = rollbackLimitSchema.default({ kind: 'all' });
 
-/** Names of hosts that do not answer: the run continues without them. */
+/** Names of unreachable hosts to skip. */
 const withoutSchema = z.array(z.string().max(300)).max(2000).default([]);
 
-/** Exactly what taking a run back comes to, before anything is done. */
 export const rollbackPreviewSchema = z.object({
   plan: rollbackPlanSchema,
-  /** Whether something on a host is taken away, so that a person types the cluster's name. */
+  /** Whether the rollback changes hosts. If so, the user must type the cluster name. */
   touchesHosts: z.boolean(),
-  /** Whether there is anything to do: steps, or an end that was not written. */
+  /** Whether there is anything to do: steps to roll back, or a result that was not saved. */
   isOpen: z.boolean(),
 });
 export type RollbackPreview = z.infer<typeof rollbackPreviewSchema>;
 
-/** What a person wants of a run besides its operation. */
-export const runWishesSchema = z.object({
-  /** Phases before which it stands still, by id. */
+export const runOptionsInputSchema = z.object({
+  /** Phase ids. */
   pauseBefore: z.array(z.string()).max(100).default([]),
-  /** Whether it stands still after each group of hosts that was changed. */
+  /** Whether to pause after each batch that changed hosts. */
   pauseBetween: z.boolean().default(false),
   /** The only hosts to change: host names, `servers` or `agents`. All hosts when absent. */
   limit: z.array(z.string().max(253)).optional(),
-  /** Phases to leave out, each with its reason. */
   skip: z
     .array(z.object({ phaseId: z.string(), reason: z.string().max(500) }))
     .max(100)
     .default([]),
 });
-export type RunWishesInput = z.infer<typeof runWishesSchema>;
+export type RunOptionsInput = z.infer<typeof runOptionsInputSchema>;
 
-/** Which run is planned. */
 export const planRequestSchema = z.object({
   clusterId: clusterIdSchema,
   operation: operationIdSchema.default(defaultOperation),
-  wishes: runWishesSchema.prefault({}),
+  options: runOptionsInputSchema.prefault({}),
 });
 export type PlanRequest = z.infer<typeof planRequestSchema>;
 
@@ -145,7 +141,7 @@ export const planOutlineSchema = shownPlanSchema
         batches: z.array(z.array(stepIdSchema)),
       }),
     ),
-    /** Rule, severity and subject of each warning or blocker. The wording is left out because it may contain times. */
+    /** Rule, severity and subject of each warning or blocker. The text is omitted because it may contain times. */
     findings: z.array(z.string()),
   });
 export type PlanOutline = z.infer<typeof planOutlineSchema>;
@@ -165,23 +161,22 @@ export function outlineOf(plan: ShownPlan): PlanOutline {
   return { revision, clusterId, operation, madeWith, pauseBetween, phases, findings };
 }
 
-/** From the shortest to the longest of earlier runs, milliseconds. */
-const rangeSchema = z.object({ leastMs: z.number().nonnegative(), mostMs: z.number().nonnegative() });
+const rangeSchema = z.object({ minMs: z.number().nonnegative(), maxMs: z.number().nonnegative() });
 
-/** How long earlier runs took that came to their end. */
-export const runSpansSchema = z.object({
-  /** How many runs that was; 0 where nothing is known. */
+/** Durations of earlier successful runs. */
+export const runDurationsSchema = z.object({
+  /** The number of runs measured. */
   runs: z.number().int().nonnegative(),
-  whole: rangeSchema.nullable(),
-  /** Phases that had something to do; one that found all its work done says nothing of the next time. */
+  total: rangeSchema.nullable(),
+  /** Only phases that changed something, because the others do not predict the next run. */
   phases: z.array(rangeSchema.extend({ phaseId: z.string() })),
 });
-export type RunSpans = z.infer<typeof runSpansSchema>;
+export type RunDurations = z.infer<typeof runDurationsSchema>;
 
-/** What a look ahead has said since the item before. */
-export const lookNewsSchema = z.object({
+/** The output of a dry run since the previous item. */
+export const dryRunUpdateSchema = z.object({
   lines: z.array(dryRunLineSchema),
-  /** How it ended; null while it goes on. */
+  /** The result; null while the dry run is in progress. */
   end: z
     .object({
       summary: dryRunSummarySchema,
@@ -190,11 +185,10 @@ export const lookNewsSchema = z.object({
     })
     .nullable(),
 });
-export type LookNews = z.infer<typeof lookNewsSchema>;
+export type DryRunUpdate = z.infer<typeof dryRunUpdateSchema>;
 
-/** Entries about plans and runs. */
 export const runsEntries = {
-  /** Newest first; `more` says whether there are older ones than the limit lets through. */
+  /** Newest first. `more` is true if there are older runs beyond the limit. */
   'runs.list': query(
     z.object({
       clusterId: clusterIdSchema.nullable(),
@@ -206,21 +200,21 @@ export const runsEntries = {
     }),
   ),
   'runs.snapshot': query(z.object({ runId: runIdSchema }), runSnapshotSchema),
-  /** The plan an install would follow if it were started now. */
+  /** The plan that a run would follow if it started now. */
   'runs.plan': query(planRequestSchema, shownPlanSchema),
-  /** Phases that may be left out, and what a person is asked then. */
+  /** The phases that can be skipped, each with the warning that the user must confirm. */
   'runs.skippable': query(
     z.object({ operation: operationIdSchema }),
     z.array(z.object({ phaseId: z.string(), question: z.string() })),
   ),
-  /** How long earlier runs of the same operation took, on clusters of the same distribution. */
-  'runs.spans': query(z.object({ clusterId: clusterIdSchema, operation: operationIdSchema }), runSpansSchema),
-  /** Looks at the hosts and says what a run would do; changes nothing. Closing it ends the look. */
-  'runs.dryRun': stream(planRequestSchema, lookNewsSchema),
-  /**
-   * Begins what a plan showed; where it would do something else by now, the call fails and nothing is begun. What cannot be undone asks
-   * for the cluster's name, typed.
-   */
+  /** Durations of earlier runs of the same operation, on clusters with the same distribution. */
+  'runs.durations': query(
+    z.object({ clusterId: clusterIdSchema, operation: operationIdSchema }),
+    runDurationsSchema,
+  ),
+  /** Checks the hosts and reports what a run would do. Changes nothing. Closing the stream cancels it. */
+  'runs.dryRun': stream(planRequestSchema, dryRunUpdateSchema),
+  /** Starts the plan that was shown, and fails if that plan is stale. An irreversible operation requires the typed cluster name. */
   'runs.start': command(
     planRequestSchema.extend({ shown: planOutlineSchema, typedName: typedNameSchema }),
     z.object({ runId: runIdSchema }),
@@ -229,30 +223,29 @@ export const runsEntries = {
     z.object({ runId: runIdSchema, mode: cancelModeSchema.default('soon') }),
     z.object({}),
   ),
-  /** Where a run would go on, and what has changed since; asks no host. Fails where it cannot go on whatever is accepted. */
+  /** Contacts no host. Fails if the run cannot be resumed even with all changes accepted. */
   'runs.resumePlan': query(z.object({ runId: runIdSchema }), resumePreviewSchema),
   /**
-   * Goes on with a run; what has changed since its plan is accepted by name, else the call fails and names it. Where it is another change
-   * by now than the one that was shown, the call fails too, and nothing is begun. An operation that deletes a cluster asks for its name again.
+   * Resumes a run. Fails if a change since the plan is not accepted by name, or if the preview is stale. An operation that deletes
+   * a cluster requires the typed cluster name again.
    */
   'runs.resume': command(
     z.object({
       runId: runIdSchema,
       accept: z.array(resumeChangeNameSchema).default([]),
       without: withoutSchema,
-      /** Name of the cluster, typed to create it although a host that cannot be asked may run it already. */
+      /** The cluster name, typed to confirm creating the cluster although a skipped host may already run it. */
       newCluster: z.string().max(300).optional(),
       shown: resumePreviewSchema,
       typedName: typedNameSchema,
     }),
     z.object({ runId: runIdSchema }),
   ),
-  /** The list that taking a run back would go through; asks no host. */
+  /** The steps that a rollback would undo. Contacts no host. */
   'runs.rollbackPlan': query(z.object({ runId: runIdSchema, limit: limitSchema }), rollbackPreviewSchema),
   /**
-   * Takes a run back. `steps` are those of the list that was shown and confirmed, in its order; where the list is another by now, the
-   * call fails and nothing is done. Where hosts are touched, the cluster's name is typed. Answers when the evidence is kept and the first
-   * step is about to be taken back.
+   * Rolls back a run. `steps` are the confirmed steps in order, and the call fails if they are stale. A rollback that changes hosts
+   * requires the typed cluster name. Returns when the evidence is saved, just before the first step is rolled back.
    */
   'runs.rollback': command(
     z.object({
@@ -264,19 +257,22 @@ export const runsEntries = {
     }),
     z.object({ runId: runIdSchema }),
   ),
-  /** The report of a run as a file; nothing in it fetches or runs anything. */
+  /** The report as a self-contained file, without scripts or external resources. */
   'runs.report': query(
     z.object({ runId: runIdSchema, format: reportFormatSchema }),
     z.object({ fileName: z.string(), mediaType: z.string(), content: z.base64() }),
   ),
-  /** One run from a snapshot on. A reader whose last number is less than `after` has missed something, and takes a new snapshot. */
+  /**
+   * Updates after a snapshot. If `after` is greater than the reader's last number, the reader missed events and takes a new
+   * snapshot.
+   */
   'runs.follow': stream(
     z.object({ runId: runIdSchema, afterSequence: z.number().int().nonnegative() }),
-    runNewsSchema,
+    runUpdateSchema,
   ),
   /**
-   * What happens, in groups. With a run: its events after `afterSequence`, from the journal, then as they happen. Without:
-   * events of all runs from now on, log lines left out; sequence numbers then have gaps where log lines are.
+   * Events in batches. With a run id: its events after `afterSequence`, then new ones. Without: new events of all runs except log
+   * lines, so sequence numbers have gaps.
    */
   'runs.events': stream(
     z.object({ runId: runIdSchema.nullable(), afterSequence: z.number().int().nonnegative() }),

@@ -4,24 +4,23 @@ import { siteIdSchema } from '../model/ids.ts';
 import { revisionSchema } from '../model/site.ts';
 import { command, query } from './entry.ts';
 
-/** Longest site file that is sent at all, bytes. Reading has a limit of its own, with a sentence about what to do. */
+/** The largest site file that can be sent. The parser has its own limit, with a helpful error. */
 export const SITE_FILE_LIMIT_BYTES = 1024 * 1024;
 
-/** A site file as a window has it: its text, and where its paths lie. */
 export const siteFileTextSchema = z.object({
-  /** A name alone: it is remembered beside the directory. */
+  /** Without a directory. */
   fileName: z
     .string()
     .min(1)
     .max(255)
     .regex(/^(?!\.{1,2}$)[^/\\\p{Cc}]+$/u),
   text: z.string().max(SITE_FILE_LIMIT_BYTES),
-  /** The directory that relative paths in it are beside, on the machine Muster runs on; null where nobody said. */
+  /** The base for relative paths, on the machine that runs Muster; null if unknown. */
   directory: z.string().min(1).max(1024).nullable(),
 });
 export type SiteFileText = z.infer<typeof siteFileTextSchema>;
 
-/** One thing wrong in a site file, or one that should be written otherwise. */
+/** An error or a warning in a site file. */
 export const siteProblemSchema = z.object({
   line: z.number().int(),
   column: z.number().int(),
@@ -30,18 +29,20 @@ export const siteProblemSchema = z.object({
 });
 export type SiteProblem = z.infer<typeof siteProblemSchema>;
 
-/** What reading a file in would do to one thing that is recorded. */
+/** The effect of an import on one saved item. */
 export const siteChangeSchema = z.object({
-  /** `stays`: the file names it no more, and it stays because something of it is installed. `trusts`: an address, host key, login or source of secrets is accepted. */
+  /**
+   * `stays`: no longer in the file, but kept because it is installed. `trusts`: an address, host key, login or secret source is
+   * accepted.
+   */
   kind: z.enum(['adds', 'changes', 'leaves', 'stays', 'trusts']),
   what: z.enum(['site', 'host', 'cluster', 'credential', 'host-key']),
   name: z.string(),
-  /** Half sentences: what of it is another. */
-  says: z.array(z.string()),
+  /** One phrase for each difference. */
+  details: z.array(z.string()),
 });
 export type SiteChange = z.infer<typeof siteChangeSchema>;
 
-/** What a site file comes to, before anything is recorded. */
 export const sitePreviewSchema = z.discriminatedUnion('read', [
   z.object({ read: z.literal(false), problems: z.array(siteProblemSchema) }),
   z.object({
@@ -52,11 +53,10 @@ export const sitePreviewSchema = z.discriminatedUnion('read', [
     clusters: z.array(z.string()),
     changes: z.array(siteChangeSchema),
     notes: z.array(siteProblemSchema),
-    /** Paths in it that are beside the file. */
-    besideIt: z.array(z.string()),
-    /** Where the file of this site lay when it was read last. */
+    relativePaths: z.array(z.string()),
+    /** The directory of the site's file at the last import. */
     directory: z.string().nullable(),
-    /** Why it cannot be recorded now. */
+    /** Why the file cannot be imported now. */
     refused: wireErrorSchema.nullable(),
     revision: revisionSchema,
   }),
@@ -70,7 +70,7 @@ export const confirmedImportSchema = siteFileTextSchema.extend({
 });
 export type ConfirmedImport = z.infer<typeof confirmedImportSchema>;
 
-/** Secrets that a person can give in a window. */
+/** The secrets that the user can enter in the app. */
 export const givenSecretKindSchema = z.enum([
   'credential-key',
   'credential-passphrase',
@@ -79,20 +79,20 @@ export const givenSecretKindSchema = z.enum([
   'registry-password',
 ]);
 
-/** A secret that a site needs from a person. The value is never in here. */
-export const wantedSecretSchema = z.object({
+/** A secret that the user must enter for a site. Never includes the value. */
+export const requiredSecretSchema = z.object({
   kind: givenSecretKindSchema,
-  /** As the vault names it. */
+  /** The id in the vault. */
   id: z.string().min(1).max(400),
-  /** Of which credential or registry, in people's words. */
+  /** The name of the login or registry. */
   of: z.string(),
-  /** Whether it is kept sealed in the database; else it is forgotten when Muster ends. */
-  isKept: z.boolean(),
+  /** Whether it is stored encrypted in the database. Otherwise it is forgotten when Muster exits. */
+  isStored: z.boolean(),
   isGiven: z.boolean(),
 });
-export type WantedSecret = z.infer<typeof wantedSecretSchema>;
+export type RequiredSecret = z.infer<typeof requiredSecretSchema>;
 
-/** One secret on its way to the vault; there is no way back. */
+/** Secrets only go into the vault. No entry returns one. */
 export const givenSecretSchema = z.object({
   siteId: siteIdSchema,
   kind: givenSecretKindSchema,
@@ -104,16 +104,14 @@ export const givenSecretSchema = z.object({
 });
 export type GivenSecret = z.infer<typeof givenSecretSchema>;
 
-/** Entries about sites as files describe them. */
 export const sitesEntries = {
-  /** The site file that the system asked Muster to open, as it is now; null where it asked for none. */
+  /** The current content of the site file that the operating system asked Muster to open; null if there is none. */
   'sites.offered': query(z.object({}), siteFileTextSchema.nullable()),
-  /** What a site file says, what is wrong in it, and what recording it would change; changes nothing. */
+  /** Validates a site file and reports what an import would change. Changes nothing. */
   'sites.preview': query(siteFileTextSchema, sitePreviewSchema),
-  /** Records exactly what a preview showed; where that is another by now, the call fails and nothing is recorded. */
-  'sites.record': command(confirmedImportSchema, z.object({ siteId: siteIdSchema })),
-  /** The secrets that a person has to give, given ones included. */
-  'sites.secrets': query(z.object({ siteId: siteIdSchema }), z.array(wantedSecretSchema)),
-  /** Gives a secret to the vault. */
-  'sites.giveSecret': command(givenSecretSchema, z.object({})),
+  /** Imports exactly what the preview showed. Fails and saves nothing if the preview is stale. */
+  'sites.import': command(confirmedImportSchema, z.object({ siteId: siteIdSchema })),
+  /** The secrets that the user must enter, including those already entered. */
+  'sites.secrets': query(z.object({ siteId: siteIdSchema }), z.array(requiredSecretSchema)),
+  'sites.setSecret': command(givenSecretSchema, z.object({})),
 } as const;

@@ -7,17 +7,16 @@ import { revisionSchema } from '../model/site.ts';
 import { templateSchema } from '../model/template.ts';
 import { command, query, stream } from './entry.ts';
 
-/** Where a host stands, seen from one cluster; without a role it has no place in it. */
-export const placeSchema = z.object({ role: nodeRoleSchema.nullable(), isInitial: z.boolean() });
+/** A host's role in one cluster. A null role means that it is not in the cluster. */
+export const roleAssignmentSchema = z.object({ role: nodeRoleSchema.nullable(), isInitial: z.boolean() });
 
-/** One host that is to stand elsewhere. */
-export const placeChangeSchema = z.object({
+export const roleChangeSchema = z.object({
   nodeId: nodeIdSchema,
-  wanted: placeSchema,
+  desired: roleAssignmentSchema,
 });
-export type PlaceChange = z.infer<typeof placeChangeSchema>;
+export type RoleChange = z.infer<typeof roleChangeSchema>;
 
-/** Settings of a host, those that are spoken of. */
+/** Only the settings that change. */
 export const hostEditSchema = nodeSchema
   .pick({
     internalIp: true,
@@ -30,57 +29,57 @@ export const hostEditSchema = nodeSchema
   })
   .partial();
 
-/** One host that is to be set otherwise. */
 export const hostChangeSchema = z.object({
   nodeId: nodeIdSchema,
-  wanted: hostEditSchema,
+  desired: hostEditSchema,
   /**
-   * The variables that `wanted.variables` replaces. The fleet snapshot has no variables, so a window cannot see that they were changed
-   * while its draft was open, even at the latest revision.
+   * The variables that `desired.variables` replaces. The fleet snapshot has no variables, so a window cannot see that they were
+   * changed while its draft was open, even at the latest revision.
    */
   previousVariables: hostEditSchema.shape.variables,
 });
 export type HostChange = z.infer<typeof hostChangeSchema>;
 
-/** A draft of a cluster's topology: what is to change, and nothing else. */
+/** Contains only the changes. */
 export const topologyDraftSchema = z
   .object({
     clusterId: clusterIdSchema,
     /** The revision of the snapshot in which the window found no conflict with this draft. */
     revision: revisionSchema,
-    changes: z.array(placeChangeSchema).max(5000),
+    changes: z.array(roleChangeSchema).max(5000),
     hosts: z.array(hostChangeSchema).max(5000).optional(),
   })
-  .refine(({ changes, hosts = [] }) => changes.length + hosts.length > 0, { error: 'nothing is to change' });
+  .refine(({ changes, hosts = [] }) => changes.length + hosts.length > 0, {
+    error: 'the draft has no changes',
+  });
 export type TopologyDraft = z.infer<typeof topologyDraftSchema>;
 
-/** What is known of one host beyond the fleet: asked for when somebody looks at it. */
+/** Details that the fleet snapshot omits. They are loaded when the user selects the host. */
 export const hostDetailsSchema = z.object({
   variables: nodeSchema.shape.variables,
-  /** Null for a host that nobody has looked at yet. */
+  /** Null if the host has not been checked yet. */
   facts: hostFactsSchema
     .pick({ os: true, kernel: true, clockSkewMs: true, swapBytes: true, mounts: true })
     .nullable(),
-  /** What the cluster's newest run found about it, without what is well. */
+  /** Warnings and blockers for this host from the cluster's newest run. */
   findings: z.array(findingSchema),
 });
 export type HostDetails = z.infer<typeof hostDetailsSchema>;
 
-/** Entries about what is wanted of a site. */
 export const topologyEntries = {
-  /** Records the draft as what is wanted; no host is touched. All of it or nothing. */
+  /** Saves the whole draft or nothing. No host is contacted. */
   'topology.save': command(topologyDraftSchema, z.object({ revision: revisionSchema })),
-  /** The site as the site file that would be read again. */
+  /** Exports the site as a site file. */
   'topology.siteFile': query(
     z.object({ siteId: siteIdSchema }),
     z.object({ fileName: z.string(), text: z.string() }),
   ),
   'topology.host': query(z.object({ nodeId: nodeIdSchema }), hostDetailsSchema),
-  /** The shapes that were kept here, by name. */
+  /** The saved templates, sorted by name. */
   'topology.templates': query(z.object({}), z.object({ templates: z.array(templateSchema) })),
-  /** Keeps a shape; one of the same name is replaced. */
-  'topology.keepTemplate': command(templateSchema, z.object({})),
-  'topology.dropTemplate': command(templateSchema.pick({ name: true }), z.object({})),
-  /** Says that what is wanted of a site was recorded anew; whoever shows it asks again. */
-  'topology.recorded': stream(z.object({}), z.object({ at: z.string() })),
+  /** Replaces a saved template of the same name. */
+  'topology.saveTemplate': command(templateSchema, z.object({})),
+  'topology.deleteTemplate': command(templateSchema.pick({ name: true }), z.object({})),
+  /** Notifies that a site was saved, so that screens reload it. */
+  'sites.saved': stream(z.object({}), z.object({ at: z.string() })),
 } as const;

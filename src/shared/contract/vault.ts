@@ -6,7 +6,7 @@ import { command, query } from './entry.ts';
 export const keyStorageKindSchema = z.enum(['keychain', 'passphrase', 'key-file']);
 export type KeyStorageKind = z.infer<typeof keyStorageKindSchema>;
 
-/** Shorter passphrases can be guessed by somebody who has a copy of the database. */
+/** Shorter passphrases can be guessed by anyone who has a copy of the database. */
 export const MIN_PASSPHRASE_LENGTH = 12;
 
 const vaultStatusSchema = z.object({
@@ -41,7 +41,6 @@ const newPassphraseSchema = z.object({
 });
 export type NewPassphrase = z.infer<typeof newPassphraseSchema>;
 
-/** Entries about the key of the stored secrets. */
 export const vaultEntries = {
   'vault.status': query(z.object({}), vaultStatusSchema),
   'vault.unlock': command(z.object({ passphrase: passphraseSchema }), vaultStatusSchema),

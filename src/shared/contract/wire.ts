@@ -1,15 +1,15 @@
 import { z } from 'zod';
 import { wireErrorSchema } from '../model/error.ts';
 
-/** Items a reader lets a stream run ahead by; it grants more as it takes them. */
+/** The number of items that a stream may send ahead. The reader grants more as it consumes them. */
 export const STREAM_CREDIT = 8;
 
-/** How a WebSocket says `misunderstood`; of the codes that either end may give (RFC 6455, 7.4.2). */
+/** The WebSocket close code for `misunderstood`, from the private range (RFC 6455, 7.4.2). */
 export const MISUNDERSTOOD_CODE = 4400;
 
 const idSchema = z.number().int().nonnegative();
 
-/** What a face says to the app. Inputs are parsed by the entry they are for. */
+/** Each input is parsed later, by the schema of its entry. */
 export const clientMessageSchema = z.discriminatedUnion('type', [
   z.object({ type: z.literal('call'), id: idSchema, name: z.string().max(100), input: z.unknown() }),
   z.object({
@@ -24,7 +24,6 @@ export const clientMessageSchema = z.discriminatedUnion('type', [
 ]);
 export type ClientMessage = z.infer<typeof clientMessageSchema>;
 
-/** What the app says to a face. */
 export const serverMessageSchema = z.discriminatedUnion('type', [
   z.object({ type: z.literal('result'), id: idSchema, output: z.unknown() }),
   z.object({ type: z.literal('item'), id: idSchema, item: z.unknown() }),
@@ -33,25 +32,25 @@ export const serverMessageSchema = z.discriminatedUnion('type', [
 ]);
 export type ServerMessage = z.infer<typeof serverMessageSchema>;
 
-/** Why a wire closed: the other end went away (another may be opened), or one end said what the other does not understand. */
+/** `gone`: the other side disconnected, and reconnecting may work. `misunderstood`: one side sent an invalid message. */
 export type WireEnd = 'gone' | 'misunderstood';
 
 /**
- * One connection, seen from one end. Messages are plain data, arrive whole and in order, or the wire closes. Adapters exist for
- * WebSocket, for Electron and in-process.
+ * One side of a connection. Messages are plain data, and arrive complete and in order, or the connection closes. There are adapters
+ * for WebSocket, Electron and in-process use.
  */
 export interface Wire {
   /** Does nothing once closed. */
   send(message: unknown): void;
   /** One listener at a time; a later one replaces it. */
   onMessage(listener: (message: unknown) => void): void;
-  /** Called once, also when the other end went away. */
+  /** Called once, whichever side closed the connection. */
   onClose(listener: (why: WireEnd) => void): void;
-  /** @param why `gone` when absent; both ends are told. */
+  /** @param why defaults to `gone`. Both sides are notified. */
   close(why?: WireEnd): void;
 }
 
-/** Two ends of one wire within a process. Messages are copied, so that neither end can reach into the other. */
+/** Both sides of an in-process connection. Messages are copied, so the sides share no objects. */
 export function wirePair(): readonly [Wire, Wire] {
   const left = emptyEnd();
   const right = emptyEnd();

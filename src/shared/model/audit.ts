@@ -4,7 +4,7 @@ import { z } from 'zod';
 export const auditResultSchema = z.enum(['started', 'done', 'paused', 'failed', 'cancelled']);
 export type AuditResult = z.infer<typeof auditResultSchema>;
 
-/** Who did what, when, and with which result. Never holds a secret. */
+/** One entry of the audit trail. Never contains a secret. */
 export const auditEntrySchema = z.object({
   id: z.int(),
   /** ISO 8601 */
@@ -12,7 +12,7 @@ export const auditEntrySchema = z.object({
   /** Login name on this laptop. */
   who: z.string(),
   what: z.string(),
-  /** The cluster, the hosts or the credential it was done to. */
+  /** The cluster, hosts or credential that the action affected. */
   subject: z.string(),
   result: auditResultSchema,
   /** Error message or run ID; empty when there is nothing to add. */

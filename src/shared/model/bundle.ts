@@ -2,7 +2,6 @@ import { z } from 'zod';
 import { distributionSchema } from './cluster.ts';
 import { bundleIdSchema } from './ids.ts';
 
-/** What an artifact is for. */
 export const bundleFileRoleSchema = z.enum([
   'binary',
   'archive',
@@ -15,17 +14,17 @@ export const bundleFileRoleSchema = z.enum([
 export type BundleFileRole = z.infer<typeof bundleFileRoleSchema>;
 
 export const bundleFileSchema = z.object({
-  /** Name within the bundle's directory; never a path. */
+  /** File name in the bundle directory, never a path. */
   name: z.string(),
   sizeBytes: z.number(),
   sha256: z.string().regex(/^[0-9a-f]{64}$/),
   role: bundleFileRoleSchema,
-  /** Null for a file that serves every architecture. */
+  /** Null if the file is the same for all architectures. */
   architecture: z.string().nullable(),
 });
 export type BundleFile = z.infer<typeof bundleFileSchema>;
 
-/** One verified set of air-gap artifacts of one distribution version; may hold several architectures. */
+/** A verified set of air-gap artifacts for one version. It can cover several architectures. */
 export const bundleSchema = z.object({
   id: bundleIdSchema,
   /** Directory on the laptop. */
@@ -34,7 +33,7 @@ export const bundleSchema = z.object({
   version: z.string(),
   architectures: z.array(z.string()),
   files: z.array(bundleFileSchema),
-  /** When every file was last hashed and found right (ISO 8601, UTC). */
+  /** When all checksums were last verified (ISO 8601, UTC). */
   verifiedAt: z.string(),
 });
 export type Bundle = z.infer<typeof bundleSchema>;

@@ -3,7 +3,7 @@ import { fixSchema } from './fix.ts';
 import { nodeIdSchema, runIdSchema } from './ids.ts';
 import { operationIdSchema } from './plan.ts';
 
-/** What is left to clean up on a host that a run continued without, as it is saved. */
+/** Pending cleanup on a host that a run continued without. */
 export const savedCleanupSchema = z.object({
   nodeId: nodeIdSchema,
   hostname: z.string(),
@@ -12,13 +12,13 @@ export const savedCleanupSchema = z.object({
   runId: runIdSchema,
   /** What is still on the host, as a noun phrase. */
   remains: z.string(),
-  /** What the run did without the host. */
+  /** The operation that skipped the host. */
   operation: z.union([operationIdSchema, z.literal('rollback')]),
   /** ISO 8601 */
   since: z.string(),
 });
 export type SavedCleanup = z.infer<typeof savedCleanupSchema>;
 
-/** The same with the command that cleans the host once it answers again: `command` is for scripts, `fix` for people. */
+/** A saved cleanup plus the command that cleans the host once it is reachable: `command` is for scripts, `fix` for users. */
 export const cleanupSchema = savedCleanupSchema.extend({ command: z.string(), fix: fixSchema });
 export type Cleanup = z.infer<typeof cleanupSchema>;

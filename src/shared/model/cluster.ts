@@ -5,11 +5,11 @@ import { variablesSchema } from './node.ts';
 export const distributionSchema = z.enum(['rke2', 'k3s']);
 export type Distribution = z.infer<typeof distributionSchema>;
 
-/** The pod network. `flannel` is K3s' own default, `canal` RKE2's; `none` leaves it to the site. */
+/** `flannel` is the K3s default and `canal` the RKE2 default. With `none`, the site provides the pod network. */
 export const cniSchema = z.enum(['canal', 'cilium', 'calico', 'flannel', 'none']);
 export type Cni = z.infer<typeof cniSchema>;
 
-/** How far an install has come. `completed` is also what adopting a running cluster sets. */
+/** Progress of the install. Adopting a running cluster also sets `completed`. */
 export const installStageSchema = z.enum([
   'none',
   'initial-server',
@@ -19,7 +19,7 @@ export const installStageSchema = z.enum([
 ]);
 export type InstallStage = z.infer<typeof installStageSchema>;
 
-/** Mirrors and access to private registries, in the shape of `registries.yaml`; passwords are sealed apart. */
+/** Mirrors and private registries, in the shape of `registries.yaml`. Passwords are encrypted and saved separately. */
 export const registrySettingsSchema = z.object({
   /** `system-default-registry`: an authority such as `registry.site:5000`, no scheme, no path. */
   systemDefault: z.string().nullable(),
@@ -38,15 +38,15 @@ export const registrySettingsSchema = z.object({
 });
 export type RegistrySettings = z.infer<typeof registrySettingsSchema>;
 
-/** One RKE2 or K3s cluster, as it is wanted. */
+/** The desired state of one RKE2 or K3s cluster. */
 export const clusterSchema = z.object({
   id: clusterIdSchema,
   siteId: siteIdSchema,
   name: z.string(),
   distribution: distributionSchema,
-  /** As the artifacts name it: `v1.36.4+rke2r1`. */
+  /** The release name, such as `v1.36.4+rke2r1`. */
   version: z.string(),
-  /** `created` by Muster or `registered`: built by others and taken over. */
+  /** `created`: installed by Muster. `registered`: installed with other tools, then adopted. */
   origin: z.enum(['created', 'registered']),
   /** VIP, DNS name or address that nodes join through; null means the initial server's internal address. */
   apiAddress: z.string().nullable(),
@@ -60,15 +60,15 @@ export const clusterSchema = z.object({
   registry: registrySettingsSchema,
   /** Image name → image name, for sites that rebuild images. */
   imageOverrides: z.record(z.string(), z.string()),
-  /** Further configuration keys of the distribution itself, for all nodes. */
+  /** Additional RKE2 or K3s configuration keys for all nodes. */
   variables: variablesSchema,
-  /** Credential for nodes that name none. */
+  /** Default credential for the nodes. */
   credentialId: credentialIdSchema.nullable(),
-  /** Directory on the laptop with the artifacts of this version. */
+  /** Bundle directory on the laptop. */
   bundlePath: z.string().nullable(),
-  /** File name → sha256 of files in that directory, from another source than the directory. */
+  /** File name → sha256 for files in the bundle. These come from a source other than the bundle itself. */
   bundleChecksums: z.record(z.string(), z.string()),
-  /** How many agents are worked on at once after the first one has proved the path. */
+  /** How many agents are installed at once after the canary. */
   agentBatchSize: z.number().int().min(1).max(50),
   installStage: installStageSchema,
 });

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { credentialIdSchema, siteIdSchema } from './ids.ts';
 
-/** Where a secret comes from. `stored` is sealed in the database; the others are read when needed and never kept. */
+/** `stored` secrets are encrypted in the database. The others are read when needed and never saved. */
 export const secretSourceSchema = z.discriminatedUnion('from', [
   z.object({ from: z.literal('stored') }),
   z.object({ from: z.literal('env'), name: z.string().min(1) }),
@@ -10,7 +10,6 @@ export const secretSourceSchema = z.discriminatedUnion('from', [
 ]);
 export type SecretSource = z.infer<typeof secretSourceSchema>;
 
-/** The ways Muster can prove who it is to sshd. */
 export const authMethodSchema = z.discriminatedUnion('method', [
   z.object({ method: z.literal('key'), key: secretSourceSchema, passphrase: secretSourceSchema.optional() }),
   z.object({ method: z.literal('password'), password: secretSourceSchema }),
@@ -19,14 +18,14 @@ export const authMethodSchema = z.discriminatedUnion('method', [
 ]);
 export type AuthMethod = z.infer<typeof authMethodSchema>;
 
-/** Who logs in and how it becomes root. The secrets themselves are never in here. */
+/** An SSH login and how it becomes root. Never contains the secrets themselves. */
 export const credentialSchema = z.object({
   id: credentialIdSchema,
   siteId: siteIdSchema,
   name: z.string().min(1),
   user: z.string().min(1),
   auth: authMethodSchema,
-  /** Absent means sudo asks for nothing. */
+  /** Absent if sudo needs no password. */
   sudoPassword: secretSourceSchema.optional(),
 });
 export type Credential = z.infer<typeof credentialSchema>;

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { type Fix, fixSchema } from './fix.ts';
 
-/** The stable names of errors. People see the message; scripts and tests see the code. */
+/** Stable error codes for scripts and tests. Users see the message. */
 export const errorCodeSchema = z.enum([
   'ansible-failed',
   'ansible-missing',
@@ -38,23 +38,22 @@ export const errorCodeSchema = z.enum([
 ]);
 export type ErrorCode = z.infer<typeof errorCodeSchema>;
 
-/** How an error crosses a process border or is stored as the outcome of a step. */
+/** The serialized form of an error, sent between processes and saved with a step. */
 export const wireErrorSchema = z.object({
   code: errorCodeSchema,
   /** One sentence: what is wrong and where. */
   message: z.string(),
-  /** What a person can do about it. */
   fix: fixSchema.optional(),
-  /** Evidence for the curious: stderr, journal lines, an exit code. Never a secret. */
+  /** Evidence such as stderr, journal lines or an exit code. Never a secret. */
   detail: z.string().optional(),
   /** The host that a connection or login failed for. A step on one host can fail because of another. */
   host: z.string().optional(),
-  /** Whether trying the same thing again may help without anybody changing anything. */
+  /** Whether a retry may succeed without any change. */
   retryable: z.boolean(),
 });
 export type WireError = z.infer<typeof wireErrorSchema>;
 
-/** What a {@link MusterError} is made from; `cause` stays in the process. */
+/** `cause` is not serialized. */
 export interface MusterErrorOptions {
   /** A string is short for a fix with one instruction. */
   readonly fix?: Fix | string | undefined;
@@ -64,7 +63,7 @@ export interface MusterErrorOptions {
   readonly cause?: unknown;
 }
 
-/** The one error class with a message meant for a person. Everything else that is thrown is a defect. */
+/** The only error class whose message is written for users. Any other thrown error is a bug. */
 export class MusterError extends Error {
   override readonly name = 'MusterError';
   readonly code: ErrorCode;
@@ -83,12 +82,23 @@ export class MusterError extends Error {
   }
 }
 
+/** A database row exists but does not parse. */
+export class UnreadableRowError extends MusterError {
+  /** The column and its problem, such as `plan: Unexpected end of JSON input`. */
+  readonly reason: string;
+
+  constructor(message: string, reason: string, options: MusterErrorOptions) {
+    super('database-corrupt', message, options);
+    this.reason = reason;
+  }
+}
+
 function toFix(fix: MusterErrorOptions['fix']): Fix | undefined {
   if (fix === undefined || fix.length === 0) return undefined;
   return typeof fix === 'string' ? [fix] : fix;
 }
 
-/** Turns anything thrown into the form that is stored and sent. A foreign error becomes `internal` with its message kept. */
+/** Serializes any thrown value. Other error classes get the code `internal` and keep their message. */
 export function toWireError(error: unknown): WireError {
   if (error instanceof MusterError) {
     const { code, message, fix, detail, host, retryable } = error;
@@ -106,7 +116,6 @@ export function toWireError(error: unknown): WireError {
   return { code: 'internal', message, retryable: false, ...(detail && { detail }) };
 }
 
-/** The opposite of {@link toWireError}. */
 export function fromWireError(wire: WireError): MusterError {
   const { code, message, ...rest } = wire;
   return new MusterError(code, message, rest);

@@ -9,7 +9,7 @@ import { phaseStatusSchema, runStatusSchema, stepStatusSchema } from './run.ts';
 export const logLevelSchema = z.enum(['debug', 'info', 'warn', 'error', 'success', 'progress']);
 export type LogLevel = z.infer<typeof logLevelSchema>;
 
-/** What happens in a run. Stored append-only with a sequence number; screens and `--json` are fed from the same rows. */
+/** Events are saved append-only with a sequence number. The screens and `--json` read the same rows. */
 export const runEventBodySchema = z.discriminatedUnion('type', [
   z.object({ type: z.literal('run'), status: runStatusSchema, error: wireErrorSchema.nullable() }),
   z.object({ type: z.literal('phase'), phaseId: z.string(), status: phaseStatusSchema }),

@@ -8,10 +8,10 @@ export const listenerSchema = z.object({
   process: z.string().nullable(),
 });
 
-/** What is left over from, or running of, a Kubernetes distribution on a host. */
+/** A Kubernetes distribution that is running on a host, or left files there. */
 export const installedDistributionSchema = z.object({
   distribution: z.enum(['rke2', 'k3s', 'kubeadm', 'other']),
-  /** As the binary reports it; null where there is no working binary. */
+  /** As reported by the binary; null if there is no working binary. */
   version: z.string().nullable(),
   /** Absolute paths that were found. */
   paths: z.array(z.string()),
@@ -21,8 +21,8 @@ export const installedDistributionSchema = z.object({
 export type InstalledDistribution = z.infer<typeof installedDistributionSchema>;
 
 /**
- * What a data directory says of the cluster that its host belongs to. Found through the configuration on the host, not through the site
- * file, which may have changed since.
+ * The cluster that a host belongs to, according to its data directory. The directory is found through the host's configuration,
+ * because the site file may have changed since the install.
  */
 const clusterDataSchema = z.object({
   distribution: z.enum(['rke2', 'k3s']),
@@ -30,12 +30,12 @@ const clusterDataSchema = z.object({
   directory: z.string(),
   /** SHA-256 of the cluster's CA certificate, hex: the same on every node of a cluster, different for every other cluster. */
   clusterId: z.string().nullable(),
-  /** Whether it holds a datastore (etcd or SQLite): its host is, or was, a server. */
+  /** Whether it contains a datastore (etcd or SQLite), which means that the host is or was a server. */
   hasDatastore: z.boolean(),
 });
 export type ClusterData = z.infer<typeof clusterDataSchema>;
 
-/** One mounted file system that matters for an install. */
+/** A mounted file system that is relevant to the install. */
 export const mountSchema = z.object({
   path: z.string(),
   source: z.string(),
@@ -45,27 +45,27 @@ export const mountSchema = z.object({
   freeBytes: z.number(),
 });
 
-/** The data directory that a cluster is to have, as it is on a host. */
+/** The actual state of the cluster's data directory on a host. */
 const dataDirectorySchema = z.object({
-  /** Where it really is: links are followed. */
+  /** With symbolic links resolved. */
   path: z.string(),
-  /** Whether Muster's own record on the host names it. */
+  /** Whether it is listed in Muster's install record on the host. */
   owned: z.boolean(),
-  /** A file in it that no install needs or left; null where there is none. */
+  /** An unrelated file in the directory, or null. */
   otherFile: z.string().nullable(),
-  /** A path in or above it that another user than root can change; null where there is none. */
+  /** A path in or above the directory that a user other than root can change, or null. */
   writablePath: z.string().nullable().default(null),
 });
 
-/** Everything one look at a host tells. Gathered in one round trip; stored with the node; input of the preflight rules. */
+/** The result of inspecting a host, gathered in one round trip. It is saved with the node and checked by the preflight rules. */
 export const hostFactsSchema = z.object({
-  /** When it was seen, as the laptop's clock says (ISO 8601, UTC). */
+  /** By the laptop's clock (ISO 8601, UTC). */
   observedAt: z.string(),
   hostname: z.string(),
   machineId: z.string(),
   os: z.object({ id: z.string(), version: z.string(), name: z.string(), family: z.array(z.string()) }),
   kernel: z.string(),
-  /** `amd64`, `arm64` …: the name the distributions' artifacts use. */
+  /** As in release file names: `amd64`, `arm64` and so on. */
   architecture: z.string(),
   cpus: z.number().int(),
   memoryBytes: z.number(),
@@ -76,24 +76,24 @@ export const hostFactsSchema = z.object({
   nameservers: z.array(z.string()),
   mounts: z.array(mountSchema),
   listeners: z.array(listenerSchema),
-  /** Path of the interpreter, and its version such as `3.11.2`; null where there is none. */
+  /** The interpreter's path and version (such as `3.11.2`); null if Python is not installed. */
   python: z.object({ path: z.string(), version: z.string() }).nullable(),
   sudo: z.enum(['passwordless', 'with-password', 'denied', 'is-root']),
   systemd: z.boolean(),
   cgroupControllers: z.array(z.string()),
   kernelModules: z.object({ overlay: z.boolean(), brNetfilter: z.boolean() }),
   selinux: z.string().nullable(),
-  /** Of firewalld, ufw, nftables, fapolicyd, NetworkManager, nm-cloud-setup, chrony …: the units that are active. */
+  /** The active units among firewalld, ufw, nftables, fapolicyd, NetworkManager, nm-cloud-setup, chrony and similar. */
   activeServices: z.array(z.string()),
   missingCommands: z.array(z.string()),
   installed: z.array(installedDistributionSchema),
-  /** Absent in facts that an earlier version stored. */
+  /** Absent in facts saved by earlier versions. */
   clusterData: z.array(clusterDataSchema).default([]),
-  /** Absent where the host was looked at without a cluster. */
+  /** Absent if the host was inspected without a cluster. */
   dataDirectory: dataDirectorySchema.optional(),
   bootId: z.string(),
   uptimeSeconds: z.number(),
-  /** Host's clock minus laptop's clock, milliseconds, halved round trip taken off. */
+  /** The host's clock minus the laptop's, corrected by half the round-trip time. */
   clockSkewMs: z.number(),
 });
 export type HostFacts = z.infer<typeof hostFactsSchema>;

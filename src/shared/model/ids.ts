@@ -1,6 +1,6 @@
 import { z } from 'zod';
 
-/** Identifiers are branded strings, so that a node id cannot be passed where a run id is meant. */
+/** IDs are branded strings, so that a node ID cannot be passed as a run ID. */
 export const siteIdSchema = z.string().min(1).brand<'SiteId'>();
 export const clusterIdSchema = z.string().min(1).brand<'ClusterId'>();
 export const nodeIdSchema = z.string().min(1).brand<'NodeId'>();
@@ -9,17 +9,17 @@ export const runIdSchema = z.string().min(1).brand<'RunId'>();
 export const stepIdSchema = z.string().min(1).brand<'StepId'>();
 export const bundleIdSchema = z.string().min(1).brand<'BundleId'>();
 export const terminalIdSchema = z.string().min(1).max(100).brand<'TerminalId'>();
-export const sendingIdSchema = z.string().min(1).max(100).brand<'SendingId'>();
+export const uploadIdSchema = z.string().min(1).max(100).brand<'SendingId'>();
 
 export type SiteId = z.infer<typeof siteIdSchema>;
 export type ClusterId = z.infer<typeof clusterIdSchema>;
 export type NodeId = z.infer<typeof nodeIdSchema>;
 export type CredentialId = z.infer<typeof credentialIdSchema>;
 export type RunId = z.infer<typeof runIdSchema>;
-/** Names one step within a run: `<phase id>` for the cluster, `<phase id>/<hostname>` for a node. Stable over resumes. */
+/** `<phase id>` for a cluster step, `<phase id>/<hostname>` for a node step. Stays the same when the run is resumed. */
 export type StepId = z.infer<typeof stepIdSchema>;
 export type BundleId = z.infer<typeof bundleIdSchema>;
-/** One shell on one host, for as long as somebody keeps it; it may live through several connections. */
+/** One terminal on one host. It stays the same across reconnects. */
 export type TerminalId = z.infer<typeof terminalIdSchema>;
-/** One file on its way to a host. */
-export type SendingId = z.infer<typeof sendingIdSchema>;
+/** One file upload to a host. */
+export type UploadId = z.infer<typeof uploadIdSchema>;

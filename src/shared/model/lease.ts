@@ -1,21 +1,20 @@
 import { z } from 'zod';
 
-/** One process, so that neither a reused id nor a restart nor another container is taken for it; empty where the system does not tell. */
+/** Identifies a process despite PID reuse, reboots and containers. Fields are empty if the system does not provide them. */
 export const processIdentitySchema = z.object({
   pid: z.number().int(),
-  /** When it was started, in clock ticks since boot (proc(5)). */
+  /** Start time in clock ticks since boot (proc(5)). */
   start: z.string(),
-  /** Which boot of the kernel. */
+  /** The kernel's boot ID. */
   boot: z.string(),
-  /** In which space process ids are counted. */
+  /** The PID namespace. */
   space: z.string(),
 });
 export type ProcessIdentity = z.infer<typeof processIdentitySchema>;
 
-/** Who works on a cluster. */
 export const leaseOwnerSchema = z.object({
   person: z.string(),
-  /** Name of the laptop, and an id that tells two of the same name apart; the id is empty where there is none. */
+  /** The ID distinguishes laptops with the same name. It is empty if unavailable. */
   laptop: z.object({ name: z.string(), id: z.string() }),
   process: processIdentitySchema,
   runId: z.string(),
@@ -23,7 +22,7 @@ export const leaseOwnerSchema = z.object({
 });
 export type LeaseOwner = z.infer<typeof leaseOwnerSchema>;
 
-/** What the clocks of a host say: its own time counts, never a laptop's. */
+/** A host's clocks. The age of a lease is always measured on the host, never on a laptop. */
 export const hostTimeSchema = z.object({
   boot: z.string(),
   uptimeSeconds: z.number(),
@@ -31,7 +30,7 @@ export const hostTimeSchema = z.object({
 });
 export type HostTime = z.infer<typeof hostTimeSchema>;
 
-/** The file on each server that says who has locked the cluster. */
+/** The file on each server that records who has locked the cluster. */
 export const leaseSchema = z.object({
   id: z.string(),
   owner: leaseOwnerSchema,
@@ -39,23 +38,21 @@ export const leaseSchema = z.object({
   since: z.string(),
   renewedAt: z.string(),
   renewed: hostTimeSchema,
-  /** Without a renewal for this long its owner counts as gone. */
+  /** The lease is stale if it is not renewed for this long. */
   validForSeconds: z.number().int().positive(),
 });
 export type Lease = z.infer<typeof leaseSchema>;
 
-/** A lease as it was found on a host. */
+/** A lease file read from a host. */
 export interface FoundLease extends LeaseAge {
-  /** Id on the file, also where the rest of it cannot be read; empty where there is none. */
+  /** Set even if the rest of the file is unreadable. Empty if the file has no ID. */
   readonly id: string;
 }
 
-/** Whose it is and how old. */
 export interface LeaseAge {
-  /** Null for a file that is no lease: whose it is cannot be told. */
+  /** Null if the file is not a valid lease, so its owner is unknown. */
   readonly lease: Lease | null;
-  /** Since it was last renewed. */
+  /** Time since the last renewal. */
   readonly ageSeconds: number;
-  /** Whether it was not renewed for longer than it is valid. */
   readonly stale: boolean;
 }

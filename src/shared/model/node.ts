@@ -6,7 +6,7 @@ import { clusterIdSchema, credentialIdSchema, nodeIdSchema, siteIdSchema } from 
 export const nodeRoleSchema = z.enum(['server', 'agent']);
 export type NodeRole = z.infer<typeof nodeRoleSchema>;
 
-/** Life of a node in a cluster. Only the engine moves it. */
+/** Only the engine changes the status of a node. */
 export const nodeStatusSchema = z.enum(['pending', 'installing', 'active', 'failed', 'draining', 'removed']);
 export type NodeStatus = z.infer<typeof nodeStatusSchema>;
 
@@ -17,28 +17,28 @@ export const taintSchema = z.object({
 });
 export type Taint = z.infer<typeof taintSchema>;
 
-/** Values a site may set freely; scalars, lists and maps as YAML knows them. */
+/** Free-form settings: YAML scalars, lists and maps. */
 export const variablesSchema = z.record(z.string(), z.json());
 export type Variables = z.infer<typeof variablesSchema>;
 
-/** A machine reachable over SSH; with a cluster and a role it is a node of it. */
+/** A host reachable over SSH. With a cluster and a role, it is a node of that cluster. */
 export const nodeSchema = z.object({
   id: nodeIdSchema,
   siteId: siteIdSchema,
   clusterId: clusterIdSchema.nullable(),
-  /** The Kubernetes node name too: lower case, RFC 1123. */
+  /** Also the Kubernetes node name: lowercase, RFC 1123. */
   hostname: z.string(),
   internalIp: z.string(),
   externalIp: z.string().nullable(),
-  /** Whether SSH goes to the external address. */
+  /** Whether SSH connects to the external address. */
   useExternalIp: z.boolean(),
   sshPort: z.number().int().min(1).max(65535),
-  /** Hosts to pass through, in order, each a node of the same site. */
+  /** Another host of the same site, which can have a jump host of its own. */
   jumpHostId: nodeIdSchema.nullable(),
   credentialId: credentialIdSchema.nullable(),
-  /** Null for a host without a place in a cluster (a jump host, a spare). */
+  /** Null for a host outside any cluster, such as a jump host or a spare. */
   role: nodeRoleSchema.nullable(),
-  /** The server that bootstraps the cluster: chosen, one per cluster. */
+  /** Whether this server bootstraps the cluster. There is one per cluster. */
   isInitial: z.boolean(),
   status: nodeStatusSchema,
   labels: z.record(z.string(), z.string()),

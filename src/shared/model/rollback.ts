@@ -3,8 +3,8 @@ import type { FixAction } from './fix.ts';
 import { clusterIdSchema, nodeIdSchema, runIdSchema, stepIdSchema } from './ids.ts';
 
 /**
- * One step of a rollback. `undo`: what this run changed is rolled back. `nothing`: it stays, because this run did not change it or it was
- * there before. `irreversible`: this run changed it, and that cannot be undone. `words` says what is restored, or why it stays.
+ * One step of a rollback. `undo`: this run's change is rolled back. `nothing`: this run changed nothing, or the state existed
+ * before. `irreversible`: this run's change cannot be rolled back. `description` says what is restored, or why it stays.
  */
 export const rollbackItemSchema = z.object({
   stepId: stepIdSchema,
@@ -17,7 +17,7 @@ export const rollbackItemSchema = z.object({
 });
 export type RollbackItem = z.infer<typeof rollbackItemSchema>;
 
-/** A phase on the way back: its groups, the last one done first. */
+/** The batches are in reverse order of execution. */
 export const rollbackPhaseSchema = z.object({
   id: z.string(),
   title: z.string(),
@@ -25,7 +25,7 @@ export const rollbackPhaseSchema = z.object({
 });
 export type RollbackPhase = z.infer<typeof rollbackPhaseSchema>;
 
-/** What part of a run is taken back: all of it, the nodes something went wrong on, or what came after a phase. */
+/** What to roll back: the whole run, only the failed nodes, or everything after a phase. */
 export const rollbackLimitSchema = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('all') }),
   z.object({ kind: z.literal('only-failed') }),
@@ -33,7 +33,7 @@ export const rollbackLimitSchema = z.discriminatedUnion('kind', [
 ]);
 export type RollbackLimit = z.infer<typeof rollbackLimitSchema>;
 
-/** Exactly what a rollback does, in its order. Steps that were never begun are not in it. */
+/** The steps of a rollback, in order. Steps that never started are omitted. */
 export const rollbackPlanSchema = z.object({
   runId: runIdSchema,
   clusterId: clusterIdSchema,
@@ -45,17 +45,15 @@ export const rollbackPlanSchema = z.object({
 });
 export type RollbackPlan = z.infer<typeof rollbackPlanSchema>;
 
-/** All steps of a way back, in the order it is gone. */
 export function rollbackItems({ phases }: RollbackPlan): readonly RollbackItem[] {
   return phases.flatMap(({ batches }) => batches.flat());
 }
 
-/** What is really taken back. */
 export function stepsToUndo(plan: RollbackPlan): readonly RollbackItem[] {
   return rollbackItems(plan).filter(({ action }) => action === 'undo');
 }
 
-/** It keeps the limit: without one, the whole run is rolled back. */
+/** The fix that continues a rollback. It keeps the limit, because without one the whole run is rolled back. */
 export function continueRollback({ runId, limit }: Pick<RollbackPlan, 'runId' | 'limit'>) {
   const flag = limit.kind === 'all' ? [] : [`--${limit.kind}`];
   const args = limit.kind === 'to' ? [...flag, limit.phaseId] : flag;

@@ -4,10 +4,12 @@ import { clusterIdSchema, nodeIdSchema, runIdSchema, stepIdSchema } from './ids.
 import { operationIdSchema, planSchema } from './plan.ts';
 
 /**
- * `interrupted`: its process died; can go on. `paused`: it stands where its plan asked for a person's word; can go on.
- * `stopped`: a step failed or a deadline passed; hosts are as the journal says. `unchanged`: everything held already, nothing was touched.
- * `rolling-back`: done steps are being taken back. `needs-attention`: taking back stopped half-way; a person looks, then it goes on.
- * `rolled-back`: all that could be taken back was, and proved.
+ * - `interrupted`: the process died; can be resumed.
+ * - `paused`: stopped as requested; can be resumed.
+ * - `stopped`: a step failed or a deadline passed; the journal has the state of the hosts.
+ * - `unchanged`: everything was already in the desired state.
+ * - `needs-attention`: a rollback failed partway; it can continue once the user has fixed the cause.
+ * - `rolled-back`: all reversible changes were rolled back and verified.
  */
 export const runStatusSchema = z.enum([
   'running',
@@ -23,30 +25,28 @@ export const runStatusSchema = z.enum([
 ]);
 export type RunStatus = z.infer<typeof runStatusSchema>;
 
-/** A run in one of these has its cluster for itself. */
+/** A run with one of these statuses has exclusive use of its cluster. */
 export const busyRunStatuses = ['running', 'rolling-back'] as const satisfies readonly RunStatus[];
 export type BusyRunStatus = (typeof busyRunStatuses)[number];
 
-/** Whether a run is under way, forwards or back. */
 export function isBusy({ status }: { readonly status: string }): boolean {
   return busyRunStatuses.some((busy) => busy === status);
 }
 
-/** A run in one of these stands still until a person has looked; nothing else makes it go on. */
-export const needyRunStatuses = [
+/** A run with one of these statuses continues only when the user acts. */
+export const attentionRunStatuses = [
   'stopped',
   'interrupted',
   'paused',
   'needs-attention',
 ] as const satisfies readonly RunStatus[];
-export type NeedyRunStatus = (typeof needyRunStatuses)[number];
+export type AttentionRunStatus = (typeof attentionRunStatuses)[number];
 
-/** Whether a run in this state does not go on without a person. */
-export function needsPerson(status: RunStatus): status is NeedyRunStatus {
-  return needyRunStatuses.some((needy) => needy === status);
+export function needsAttention(status: RunStatus): status is AttentionRunStatus {
+  return attentionRunStatuses.some((candidate) => candidate === status);
 }
 
-/** The status of a run with its error, in any form; null if there is none. */
+/** `error` can have any form; only its presence matters. */
 export interface RunOutcome {
   readonly status: RunStatus;
   readonly error: object | string | null;
@@ -57,13 +57,10 @@ export function isPartlyRolledBack({ status, error }: RunOutcome): boolean {
   return status === 'stopped' && error === null;
 }
 
-/** How a run can be left by its process. */
-export type RestingRunStatus = Exclude<RunStatus, BusyRunStatus>;
+/** The statuses of a run that no process is executing. */
+export type IdleRunStatus = Exclude<RunStatus, BusyRunStatus>;
 
-/**
- * `unchanged`: the post-condition was there before we did anything; recorded, not repeated. `skipped`: a person decided so, with a reason.
- * `rolling-back`, `rolled-back`, `rollback-failed`: taking it back is under way, proved, or stopped with an error.
- */
+/** `unchanged`: already in the desired state, so nothing was run. `skipped`: the user skipped it and gave a reason. */
 export const stepStatusSchema = z.enum([
   'pending',
   'running',
@@ -79,7 +76,7 @@ export const stepStatusSchema = z.enum([
 ]);
 export type StepStatus = z.infer<typeof stepStatusSchema>;
 
-/** Status of a phase follows from its steps. */
+/** Derived from the statuses of the phase's steps. */
 export const phaseStatusSchema = z.enum([
   'pending',
   'running',
@@ -91,11 +88,14 @@ export const phaseStatusSchema = z.enum([
 ]);
 export type PhaseStatus = z.infer<typeof phaseStatusSchema>;
 
-/** How a run is asked to stop: after the steps under way, or now, remote work included; `pause` lets it stand still after the steps under way. */
+/**
+ * `soon`: cancel after the running steps. `now`: cancel immediately, including remote commands. `pause`: pause after the running
+ * steps.
+ */
 export const cancelModeSchema = z.enum(['soon', 'now', 'pause']);
 export type CancelMode = z.infer<typeof cancelModeSchema>;
 
-/** What may have changed since a run was planned, in a way that a person can accept by name. */
+/** Changes since planning that the user can accept by name when resuming. */
 export const resumeChangeNameSchema = z.enum(['site-file', 'version', 'laptop']);
 export type ResumeChangeName = z.infer<typeof resumeChangeNameSchema>;
 
@@ -105,7 +105,7 @@ export const runSchema = z.object({
   operation: operationIdSchema,
   status: runStatusSchema,
   plan: planSchema,
-  /** Process id and start time of the owner, so that a dead owner is recognised. */
+  /** PID and start time of the owning process, used to detect that it has died. */
   owner: z.object({ pid: z.number().int(), startedAt: z.string(), host: z.string() }),
   startedAt: z.string(),
   finishedAt: z.string().nullable(),
@@ -133,10 +133,10 @@ export const runStepSchema = z.object({
   attempt: z.number().int(),
   startedAt: z.string().nullable(),
   finishedAt: z.string().nullable(),
-  /** When taking it back began and ended, last time; null while it never was. */
+  /** Start and end of the last rollback attempt; null if there was none. */
   undoStartedAt: z.string().nullable(),
   undoFinishedAt: z.string().nullable(),
-  /** What it waits for now, and the last reason seen. */
+  /** The current wait condition, and the last reason why it was not met. */
   waitingFor: z.string().nullable(),
   lastReason: z.string().nullable(),
   /** Evidence of success, or null. */
@@ -152,13 +152,13 @@ export const savedStepSchema = runStepSchema.extend({
 });
 export type SavedStep = z.infer<typeof savedStepSchema>;
 
-/** State that a step found on a host or the laptop before this run changed it; each phase has its own fields. Never a secret. */
+/** The state that a step found on a host or the laptop before changing it. Each phase has its own fields. Never a secret. */
 export type StepBefore = NonNullable<SavedStep['before']>;
 
-/** State of a host's own settings before a run prepared it. */
+/** A host's settings before a run prepared it. */
 export const hostBeforeSchema = z.object({
-  /** An earlier run has prepared the host; only its records there know what it was like before Muster. */
+  /** Whether an earlier run prepared the host. If so, only that run's records on the host have the original state. */
   prepared: z.boolean(),
-  /** Nodes that the hosts file named in Muster's own lines. */
+  /** The entries in Muster's section of the hosts file. */
   names: z.array(z.object({ name: z.string(), address: z.string() })),
 });

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { siteIdSchema } from './ids.ts';
 
-/** A place with hosts; a laptop visits many. */
+/** A location with hosts. One laptop serves many sites. */
 export const siteSchema = z.object({
   id: siteIdSchema,
   name: z.string().min(1),

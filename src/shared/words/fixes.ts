@@ -1,4 +1,5 @@
 import type { Fix, FixAction, FixCommand, FixStep } from '../model/fix.ts';
+import { runText } from './run.ts';
 
 /** Logs, reports and other files use the text for the CLI. */
 export type FrontEnd = 'cli' | 'app';
@@ -9,8 +10,8 @@ export type CommandAction = Exclude<FixAction, { action: 'unlock-vault' }>;
 const SECRETS_BUTTON = '"Secrets" at the bottom of the window';
 
 const runActions = {
-  resume: { purpose: 'To continue', button: 'Resume…' },
-  rollback: { purpose: 'To roll back the run', button: 'Roll back…' },
+  resume: { purpose: 'To continue', button: runText.resume },
+  rollback: { purpose: 'To roll back the run', button: runText.rollBack },
 } as const;
 
 const unlockVault: Readonly<Record<FrontEnd, string>> = {

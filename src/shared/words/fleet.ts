@@ -4,56 +4,57 @@ import { runStatusText } from './status.ts';
 export const fleetText = {
   title: 'Fleet',
   allSites: 'All sites',
-  noSite: 'No site yet',
+  noSite: 'No sites',
   summary: (n: { sites: number; clusters: number; nodes: number; spare: number }) =>
     [
       count(n.sites, 'site', 'sites'),
       count(n.clusters, 'cluster', 'clusters'),
       count(n.nodes, 'node', 'nodes'),
-      ...(n.spare === 0 ? [] : [`${count(n.spare, 'host', 'hosts')} without cluster`]),
+      ...(n.spare === 0 ? [] : [count(n.spare, 'spare host', 'spare hosts')]),
     ].join(' · '),
   columns: {
     cluster: 'Cluster',
-    what: 'What it is',
+    version: 'Version',
     servers: 'Servers',
     agents: 'Agents',
-    survives: 'Failures survived',
+    tolerance: 'Fault tolerance',
     run: 'Run',
     seen: 'Last seen',
   },
   initial: 'initial server',
   neverSeen: 'never',
+  justNow: 'just now',
   noRun: 'none',
-  spareTitle: 'Hosts without a cluster',
-  spareSay: (n: number) => count(n, 'host', 'hosts'),
-  needsTitle: 'Needs a person now',
-  needsNobody: 'Nothing needs a person.',
-  needsNobodySay: 'What stops, blocks or waits for you is written here, next to what it concerns.',
+  spareTitle: 'Spare hosts',
+  spareCount: (n: number) => `${count(n, 'host', 'hosts')} not in a cluster`,
+  problemsTitle: 'Needs attention',
+  noProblems: 'Nothing needs attention.',
+  noProblemsHint: 'Problems and questions appear here.',
   install: 'Install…',
-  carryOn: 'Carry on…',
+  continueInstall: 'Continue…',
   installPending: 'Install pending hosts…',
   checkAgain: 'Check again…',
   openRun: 'Open run',
   serversZone: 'Servers',
-  serversSay: 'control plane and etcd',
+  serversHint: 'control plane and etcd',
   agentsZone: 'Agents',
-  agentsSay: 'workloads',
+  agentsHint: 'workloads',
   noAgents: 'No agents: workloads run on the servers.',
   via: 'behind a jump host',
   more: (n: number) => `and ${n} more`,
-  bare: 'No host belongs to this cluster now.',
-  bareSay: 'Open its topology and give hosts of the site a role.',
+  noHosts: 'This cluster has no hosts.',
+  noHostsHint: 'Open its topology to assign hosts.',
   joinAddress: 'Join address',
-  cni: 'Network',
-  recorded: 'Recorded',
-  survives: (n: number) => `survives ${n === 0 ? 'no failure' : count(n, 'failure', 'failures')}`,
-  survivesToday: (active: number) => `${active} active now`,
+  cni: 'CNI',
+  lastSeen: 'Last seen',
+  tolerates: (n: number) => `tolerates ${n === 0 ? 'no failures' : count(n, 'failure', 'failures')}`,
+  activeNow: (active: number) => `${active} active now`,
   ofServers: (n: number) => (n === 1 ? 'server' : 'servers'),
-  survivesNow: (now: number, whole: number) => (now === whole ? `${now}` : `${now} now, ${whole} when whole`),
-  survivesByDesign: '0 by design',
-  survivesLater: (whole: number) => `${whole} when installed`,
+  toleranceNow: (now: number, full: number) => (now === full ? `${now}` : `${now} now, normally ${full}`),
+  noTolerance: '0 by design',
+  toleranceWhenInstalled: (full: number) => `${full} when installed`,
   runPhase: (n: number, of: number) => `phase ${n} of ${of}`,
-  ago: (span: string) => `${span} ago`,
+  ago: (duration: string) => `${duration} ago`,
 } as const;
 
 export const distributionText = { rke2: 'RKE2', k3s: 'K3s' } as const;
@@ -61,60 +62,62 @@ export const distributionText = { rke2: 'RKE2', k3s: 'K3s' } as const;
 export const originText = { created: 'created', registered: 'adopted' } as const;
 
 /** Titles of the notes in the list of what needs attention. */
-export const needsText = {
-  stopped: (cluster: string) => `The run on ${cluster} stopped`,
-  interrupted: (cluster: string) => `The run on ${cluster} was cut off`,
-  interruptedSay:
-    'The process that walked it is gone. What is proved stays proved; carrying on begins at the first step that is not.',
-  'needs-attention': (cluster: string) => `The rollback on ${cluster} stopped`,
-  paused: (cluster: string) => `The run on ${cluster} stands still`,
-  pausedSay: 'Its plan asked for a pause here. What is proved stays proved; it goes on when you say so.',
+export const problemsText = {
+  stopped: (cluster: string) => `The run on ${cluster} failed`,
+  interrupted: (cluster: string) => `The run on ${cluster} was interrupted`,
+  interruptedHint:
+    'Its process ended unexpectedly. Resume the run to continue. Completed steps are not repeated.',
+  'needs-attention': (cluster: string) => `The rollback on ${cluster} failed`,
+  paused: (cluster: string) => `The run on ${cluster} is paused`,
+  pausedHint: 'It paused as requested. Resume the run to continue. Completed steps are not repeated.',
   nodeFailed: (host: string) => `${host} failed`,
-  cleanup: (host: string) => `${host} has to be cleaned up`,
+  cleanup: (host: string) => `${host} needs cleanup`,
 } as const;
 
 /** The first screen, before anything is saved. */
 export const emptyText = {
-  title: 'An empty sheet',
-  say: 'Nothing has been recorded on this laptop. Muster changes no host before you have read a plan and started it.',
-  way: 'Ways to begin',
+  title: 'No hosts yet',
+  intro:
+    'Nothing is saved on this laptop yet. Muster does not change any host until you review a plan and start it.',
+  getStarted: 'Get started',
   hostsTitle: 'Add hosts',
-  hostsSay: 'Type or paste addresses. Each is recorded as a host without a cluster; no host is asked yet.',
-  fileTitle: 'Read a site file',
-  fileSay: 'It describes hosts, logins and clusters. Drop it anywhere on this sheet, or choose it.',
+  hostsHint: 'Type or paste addresses. They are saved as spare hosts. Muster does not connect to them yet.',
+  fileTitle: 'Import a site file',
+  fileHint:
+    'A site file describes hosts, logins and clusters. Drop one anywhere in this window, or choose one.',
   fileButton: 'Choose a file…',
-  route: 'The usual route',
-  stations: [
-    ['Hosts', 'seen and pinned'],
-    ['Topology', 'who has which role'],
-    ['Plan', 'read before anything'],
-    ['Run', 'stage by stage'],
-    ['Report', 'left at the site'],
+  workflow: 'Typical workflow',
+  steps: [
+    ['Hosts', 'verify host keys'],
+    ['Topology', 'assign roles'],
+    ['Plan', 'review changes'],
+    ['Run', 'install the cluster'],
+    ['Report', 'hand over to the site'],
   ],
   laptop: 'This laptop',
   database: 'Database',
-  person: 'User',
+  user: 'User',
   version: 'Version',
   network: 'Network',
-  noNetwork: 'only the hosts you name',
+  noNetwork: 'connects only to your hosts',
 } as const;
 
-/** A cluster's state in a word. */
-export const glanceText = {
-  needs: runStatusText['needs-attention'],
-  half: 'half installed',
+/** The health of a cluster, in one term. */
+export const healthText = {
+  attention: runStatusText['needs-attention'],
+  partial: 'partly installed',
   degraded: 'degraded',
   running: 'running',
   planned: 'not installed',
   healthy: 'healthy',
 } as const;
 
-/** How a host and Muster stand to each other, where a row has to speak of it. */
-export const meetingText = {
-  unmet: 'never met',
-  known: 'not looked at yet',
-  changed: 'shows another key',
-  silent: 'no answer',
+/** The result of the last connection to a host. */
+export const hostStatusText = {
+  unverified: 'key not verified',
+  known: 'not checked yet',
+  changed: 'key changed',
+  unreachable: 'unreachable',
   refused: 'login failed',
 } as const;
 
@@ -122,23 +125,24 @@ export const fleetToolsText = {
   title: 'Search the fleet',
   search: 'Search',
   example: 'name, address, rack=2',
-  state: 'State',
+  state: 'Status',
   role: 'Role',
   site: 'Site',
   rack: 'Rack',
   any: 'any',
-  roles: { server: 'servers', agent: 'agents', none: 'without a cluster' },
+  roles: { server: 'servers', agent: 'agents', none: 'spare hosts' },
   found: (found: number, all: number) => `${found} of ${count(all, 'host', 'hosts')}`,
-  whole: 'Show all',
-  nothing: 'Nothing in the fleet is like that.',
-  nothingSay: 'Take a word out of the search, or show all.',
+  showAll: 'Show all',
+  noResults: 'No results.',
+  noResultsHint: 'Try fewer search terms, or select "Show all".',
   terminalOn: (host: string) => `Open a terminal on ${host}`,
-  keyChanged: (host: string) => `${host} shows another host key`,
-  keysChanged: (n: number, site: string) => `${count(n, 'host', 'hosts')} of ${site} show another host key`,
-  keyChangedSay: 'No new connection is made there. Nobody logs in until a person has compared both keys.',
-  half: (cluster: string) => `${cluster} is half installed`,
-  halfSay:
-    'Its last run ended before the cluster was whole, and nothing goes on by itself. Install it once more, or uninstall it.',
+  keyChanged: (host: string) => `The host key of ${host} changed`,
+  keysChanged: (n: number, site: string) =>
+    `The host keys of ${count(n, 'host', 'hosts')} at ${site} changed`,
+  keyChangedHint: 'New connections and logins are blocked until you compare the old and the new key.',
+  partlyInstalled: (cluster: string) => `${cluster} is partly installed`,
+  partlyInstalledHint:
+    'Its last run ended before the install was complete and will not continue automatically. Install the cluster again, or uninstall it.',
   compare: 'Compare keys',
-  moreNeeds: (n: number) => `Show ${n} more`,
+  showMore: (n: number) => `Show ${n} more`,
 } as const;

@@ -3,29 +3,29 @@ import { count } from './count.ts';
 export const planText = {
   title: 'Plan',
   heading: (operation: string, cluster: string) => `${operation} ${cluster}`,
-  operationList: 'What is planned',
-  frozen: (at: string) => `frozen ${at}`,
-  making: 'Reading what is wanted and checking every file of the bundle.',
+  operationList: 'Operation',
+  planned: (at: string) => `planned ${at}`,
+  creating: 'Creating the plan and verifying the bundle…',
   summary: (phases: number, steps: number) =>
     `${count(phases, 'phase', 'phases')} · ${count(steps, 'step', 'steps')}`,
-  phases: 'What will happen',
+  phases: 'Phases',
   where: (n: number) => (n === 0 ? 'cluster' : count(n, 'node', 'nodes')),
-  oneByOne: 'one by one',
+  oneByOne: 'one at a time',
   batches: (n: number) => `${n} batches`,
-  back: {
-    reversible: 'can be undone',
+  reversal: {
+    reversible: 'reversible',
     nothing: 'changes nothing',
-    irreversible: 'no undo',
+    irreversible: 'irreversible',
   },
-  undo: 'Rollback',
+  rollback: 'Rollback',
   noReturn: (title: string) =>
-    `From here on there is no way back: what "${title}" and later phases remove is gone.`,
-  leftOut: 'left out',
-  pauses: 'stands still before it',
-  pauseBefore: 'Stand still before this phase',
-  leaveOut: 'Leave this phase out',
-  reason: 'Why; it is kept in the journal and the report',
-  pauseBetween: 'Stand still after each group of hosts that was changed',
+    `No rollback from here on: "${title}" and later phases delete data permanently.`,
+  skipped: 'skipped',
+  pauses: 'pauses before this phase',
+  pauseBefore: 'Pause before this phase',
+  skip: 'Skip this phase',
+  reason: 'Reason (saved in the journal and the report)',
+  pauseBetween: 'Pause after each batch',
   limit: {
     enable: 'Change only selected hosts',
     hosts: 'Hosts to change',
@@ -34,70 +34,71 @@ export const planText = {
     others: 'Preflight still runs on all hosts.',
   },
 
-  legend: '↩ can be undone · double red line: no way back',
+  legend: '↩ can be rolled back · double red line: no rollback from there on',
   findings: 'Findings',
-  findingCount: (blocks: number, warns: number) => `${blocks} block · ${warns} warn`,
+  findingCount: (blocks: number, warns: number) =>
+    `${blocks} blocking · ${count(warns, 'warning', 'warnings')}`,
   noFindings:
-    'Nothing speaks against it so far. No host was looked at for this: the dry run does, and so does the preflight of the run.',
-  noFindingsLooked: 'Nothing was found that speaks against it.',
+    'No problems found so far. Hosts have not been checked yet: start a dry run, or let preflight check them.',
+  noFindingsAfterDryRun: 'No problems found.',
   votes: {
-    title: 'Votes on the way',
+    title: 'Quorum during the run',
     columns: { when: 'when', votes: 'votes', quorum: 'quorum', mayFail: 'may fail' },
     now: 'now',
     joins: (host: string) => `${host} joins`,
     danger: 'needs every vote',
-    dangerSay: (host: string) =>
-      `Once ${host} has joined, both servers must live until the next one votes: losing either stops the cluster.`,
+    dangerBody: (host: string) =>
+      `After ${host} joins, both servers must stay up until the next one is a voter. If either fails, the cluster stops.`,
   },
   time: {
-    title: 'How long it takes',
-    unknown: 'Not known: no such run came to its end on this laptop yet.',
+    title: 'Estimated time',
+    unknown: 'Unknown: no similar run has finished on this laptop yet.',
     range: (range: string, runs: number) =>
-      `${range}, as ${count(runs, 'earlier run', 'earlier runs')} took.`,
-    between: (least: string, most: string) => `${least} to ${most}`,
+      `${range}, based on ${count(runs, 'earlier run', 'earlier runs')}.`,
+    between: (min: string, max: string) => `${min} to ${max}`,
   },
 
-  look: {
+  dryRun: {
     title: 'Dry run',
     start: 'Dry run',
-    again: 'Dry run again',
-    stop: 'Stop looking',
-    none: 'A dry run logs in to the hosts, looks, and says for every step whether it would change something. It changes nothing.',
-    stamp: (at: string) => `looked ${at}, nothing changed`,
-    notDone: (at: string) => `not looked to the end ${at}`,
-    stopped: (at: string) => `looking stopped ${at}`,
-    wouldStop: (steps: number, findings: number) =>
+    again: 'Repeat dry run',
+    stop: 'Stop dry run',
+    none: 'A dry run logs in to the hosts and shows what each step would change. It changes nothing.',
+    stamp: (at: string) => `checked ${at}, nothing changed`,
+    incomplete: (at: string) => `incomplete ${at}`,
+    stopped: (at: string) => `stopped ${at}`,
+    wouldFail: (steps: number, findings: number) =>
       steps === 0
-        ? `${count(findings, 'finding blocks', 'findings block')}`
-        : `${count(steps, 'step would stop it', 'steps would stop it')}`,
-    looking: (span: string) => `looking, ${span}`,
+        ? count(findings, 'blocking finding', 'blocking findings')
+        : `${count(steps, 'step', 'steps')} would fail`,
+    running: (duration: string) => `checking, ${duration}`,
     summary: (n: { unchanged: number; wouldChange: number; unknown: number }) =>
-      `${n.wouldChange} would change · ${n.unchanged} already so · ${n.unknown} cannot be told yet`,
-    foreseen: {
+      `${n.wouldChange} would change · ${n.unchanged} no change · ${n.unknown} unknown`,
+    statuses: {
       passed: 'passed',
-      unchanged: 'already so',
+      unchanged: 'no change',
       'would-change': 'would change',
-      unknown: 'cannot be told yet',
-      skipped: 'left out',
-      failed: 'would stop here',
+      unknown: 'unknown',
+      skipped: 'skipped',
+      failed: 'failed',
     },
     cluster: 'cluster',
   },
 
   start: 'Start',
-  starting: 'Making the plan once more and beginning the run.',
-  lookedBad:
+  starting: 'Checking the plan again and starting the run…',
+  dryRunFailed:
     'The dry run found a problem that would stop this run. Changes made until then can be rolled back.',
-  safe: 'Starting is safe: a phase that holds already is recorded and not repeated.',
-  noPlan: 'There is no plan to start: what is said above keeps it from being made.',
-  busy: 'A run has this cluster now. When it has ended, the plan can be started.',
-  blocked: 'The plan cannot be started: something blocks it.',
-  makingAnew: 'The plan is being made anew; then it can be started.',
-  reasonMissing: 'Say why the phase is left out; then it can be started.',
-  typeName: (cluster: string) => `This deletes the data of ${cluster}. Type its name to allow it:`,
-  notNow: 'Not now',
+  safe: 'Safe to start: phases that need no change are not repeated.',
+  noPlan: 'No plan could be created. Fix the error above.',
+  busy: 'Another run is in progress on this cluster. Wait for it to finish.',
+  blocked: 'Fix the blocking findings before you start.',
+  updating: 'Updating the plan…',
+  reasonMissing: 'Enter a reason for skipping the phase before you start.',
+  typeName: (cluster: string) => `This deletes the data of ${cluster}. To confirm, type its name:`,
+  cancel: 'Cancel',
   save: 'Save as text',
-  noCluster: 'There is no such cluster on this laptop.',
-  refusedTitle: (cluster: string) => `The run on ${cluster} did not begin`,
+  noCluster: 'This cluster was not found on this laptop.',
+  refusedTitle: (cluster: string) => `The run on ${cluster} did not start`,
   backToPlan: 'Back to the plan',
 } as const;

@@ -58,9 +58,9 @@ export const markText = {
   queued: 'queued',
   unseen: 'not seen yet',
   warns: runStatusText['needs-attention'],
-  blocks: 'blocks',
+  blocks: 'blocking',
   adds: 'draft: add',
-  leaves: 'draft: out',
+  leaves: 'draft: remove',
 } as const;
 
 /** A status at the start of a sentence or a title. */

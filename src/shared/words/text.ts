@@ -3,13 +3,13 @@ import {
   emptyText,
   fleetText,
   fleetToolsText,
-  glanceText,
-  meetingText,
-  needsText,
+  healthText,
+  hostStatusText,
   originText,
+  problemsText,
 } from './fleet.ts';
 import { auditText, historyText } from './history.ts';
-import { addHostsText, contactText, newClusterText, scanText } from './hosts.ts';
+import { addHostsText, hostKeysText, newClusterText, scanText } from './hosts.ts';
 import { logText } from './log.ts';
 import { planText } from './plan.ts';
 import {
@@ -18,7 +18,6 @@ import {
   fixText,
   resumeText,
   rollbackText,
-  runMoreText,
   runText,
   withoutText,
 } from './run.ts';
@@ -38,16 +37,16 @@ export const text = {
   fleet: fleetText,
   distribution: distributionText,
   origin: originText,
-  needs: needsText,
+  problems: problemsText,
   empty: emptyText,
-  glance: glanceText,
-  meeting: meetingText,
+  health: healthText,
+  hostStatus: hostStatusText,
   fleetTools: fleetToolsText,
 
   addHosts: addHostsText,
   newCluster: newClusterText,
   scan: scanText,
-  contact: contactText,
+  hostKeys: hostKeysText,
 
   siteFile: siteFileText,
   secrets: secretsText,
@@ -62,7 +61,6 @@ export const text = {
   quickFix: fixText,
   without: withoutText,
   createCluster: createClusterText,
-  runMore: runMoreText,
 
   log: logText,
   history: historyText,

@@ -5,9 +5,8 @@ import type { CallContext } from '../../../src/main/platform/call-context.ts';
 const script = new URL('build-control-plane.sh', import.meta.url).pathname;
 
 /**
- * Folder with the real control plane (kube-apiserver, kubemark, etcd, kubectl and so on); the first call builds it, in about
- * three minutes on two processors, with lines of progress.
- * @throws Error with the script's last words when it cannot be built.
+ * The folder with the real control plane. The first call builds it, which takes about three minutes on two cores.
+ * @throws Error with the end of the script's output.
  */
 export async function ensureControlPlane(ctx: CallContext): Promise<string> {
   const child = spawn(script, { stdio: ['ignore', 'pipe', 'pipe'], signal: ctx.signal });

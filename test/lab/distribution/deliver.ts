@@ -8,7 +8,7 @@ import { run } from '../run-command.ts';
 const pipe =
   'set -o pipefail; folder=$1; shift; tar --create --directory "$folder" . | ssh -F /dev/null -o BatchMode=yes "$@"';
 
-/** Copies a folder of artifacts onto a host, past the product, for tests that begin after staging. Replaces what is at `to`. */
+/** Copies a bundle to a host without Muster, replacing `to`. */
 export async function deliver(
   ctx: CallContext,
   lab: Lab,

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { CallContext } from '../../../src/main/platform/call-context.ts';
 import { run } from '../run-command.ts';
 
-/** One image of an archive. Only the runtime image has a layer of substance. */
+/** One image of an archive. Only the runtime image has real content. */
 export interface PackedImage {
   readonly reference: string;
   /** A tar file, or nothing for an image that only has a name. */

@@ -1,4 +1,3 @@
-/** What one packing works with. */
 export interface PackJob {
   readonly version: string;
   readonly architecture: string;

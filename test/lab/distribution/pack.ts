@@ -14,7 +14,7 @@ import { packRke2 } from './pack-rke2.ts';
 /** Which product to pack, and as what. */
 export interface PackRequest {
   readonly distribution: 'rke2' | 'k3s';
-  /** Such as v1.20.2+rke2r1: any version may be played, the programs inside are the same. */
+  /** For example v1.20.2+rke2r1. Every version contains the same programs. */
   readonly version: string;
   /** The lab's hosts are amd64; of other architectures only dummies are packed. Default amd64. */
   readonly architecture?: 'amd64' | 'arm64';
@@ -26,9 +26,9 @@ const here = new URL('.', import.meta.url).pathname;
 export const defaultVersions = { rke2: 'v1.20.2+rke2r1', k3s: 'v1.20.2+k3s1' } as const;
 
 /**
- * Packs the artifacts of one release of the stand-in into a folder of the cache and returns that folder. What was packed from the same
- * sources before is used again. The first call on a machine builds the control plane (minutes); a later packing takes seconds.
- * @throws Error when the control plane cannot be built or a packing tool is missing.
+ * Packs one release of the stand-in into the cache and returns its folder. The first call on a machine builds the control plane,
+ * which takes minutes.
+ * @throws Error if the control plane cannot be built or a tool is missing.
  */
 export async function packDistribution(ctx: CallContext, request: PackRequest): Promise<string> {
   const architecture = request.architecture ?? 'amd64';
@@ -68,7 +68,7 @@ export async function packDistribution(ctx: CallContext, request: PackRequest): 
   return output;
 }
 
-/** What the same release was packed to from older sources, unless a running test may still read it. */
+/** Removes outdated packs of the same release, unless a running test may still read them. */
 async function removeOutdated(output: string): Promise<void> {
   const release = basename(output).replace(/[^-]*$/, '');
   const dayAgo = Date.now() - 24 * 3600_000;

@@ -1,10 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { stringify } from 'yaml';
-import { buildClusterConfig } from '../../../src/main/ansible/variables/cluster-variables.ts';
-import { compareSettings } from '../../../src/main/ansible/variables/compare-settings.ts';
-import type { Settings } from '../../../src/main/ansible/variables/json-value.ts';
-import { buildNodeConfig } from '../../../src/main/ansible/variables/node-config.ts';
-import { buildRegistries } from '../../../src/main/ansible/variables/registries.ts';
+import { compareSettings } from '../../../src/main/ansible/compare-settings.ts';
+import type { Settings } from '../../../src/main/ansible/variables.ts';
+import { buildClusterConfig, buildNodeConfig, buildRegistries } from '../../../src/main/ansible/variables.ts';
 import { desiredSettings } from '../../../src/main/orchestrator/engine/desired-settings.ts';
 import type { InstalledNode } from '../../../src/main/ports/installed-settings.ts';
 import type { Cluster } from '../../../src/shared/model/cluster.ts';
@@ -49,7 +47,7 @@ function installed(node: Node, { cluster, nodes }: Site): Host {
   };
 }
 
-/** Lines as grep prints them. Text is a file that somebody else wrote. */
+/** Lines as grep prints them. A string is a file that Muster did not write. */
 function printed(files: Readonly<Record<string, object | string>>): string {
   return Object.entries(files)
     .flatMap(([name, content]) => {
@@ -60,7 +58,7 @@ function printed(files: Readonly<Record<string, object | string>>): string {
 }
 
 interface Case {
-  /** The node looked at; `s1` when absent. */
+  /** The node to compare; `s1` by default. */
   readonly node?: Node;
   readonly before?: Partial<Cluster>;
   readonly after?: Partial<Cluster>;
@@ -105,7 +103,7 @@ const registry = {
 };
 const configWith = (changes: object) => (host: Host) => ({ ...host, config: { ...host.config, ...changes } });
 
-describe('an installed node differs where the site file was edited', () => {
+describe('an installed node differs if the site file was edited', () => {
   test.each<[string, Case, readonly string[]]>([
     [
       'a TLS name added',
@@ -230,7 +228,7 @@ describe('an installed node differs where the site file was edited', () => {
   });
 });
 
-describe('an installed node differs where somebody changed the host', () => {
+describe('an installed node differs if the host was changed by hand', () => {
   test.each<[string, Case, readonly string[]]>([
     [
       'a setting in the configuration',
@@ -341,7 +339,7 @@ describe('an installed node does not differ', () => {
   });
 });
 
-test('labels and taints are not compared where the API does not tell', () => {
+test('labels and taints are not compared if the API is unreachable', () => {
   const { config } = installed(s1, { cluster: aCluster(), nodes: [s1] });
   const node = { ...s1, labels: { zone: 'b' } };
   const configuration = printed({ 'config.yaml': config });

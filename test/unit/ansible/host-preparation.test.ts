@@ -7,7 +7,7 @@ import { z } from 'zod';
 const role = join(import.meta.dirname, '../../../playbooks/roles/host_preparation/tasks/main.yml');
 const tasks = z.array(z.looseObject({ private_file: z.object({ path: z.string() }).optional() }));
 
-test('the file that the phase takes for the sign of a prepared host is written last', async () => {
+test('the file that marks a host as prepared is written last', async () => {
   const last = tasks.parse(parse(await readFile(role, 'utf8'))).at(-1);
   const phase = await readFile(
     join(import.meta.dirname, '../../../src/main/orchestrator/operations/install/prepare-hosts.ts'),

@@ -58,15 +58,15 @@ describe('an inventory', () => {
     );
   });
 
-  test('holds nodes that have left where their hosts are still worked on', () => {
+  test('includes removed nodes for a rollback', () => {
     expect(groups(render({ withRemoved: true }))).toEqual([['s1'], ['s2'], ['a1', 'gone']]);
   });
 
-  test('carries variables of all and of each host', () => {
+  test('has variables for all hosts and for each host', () => {
     expect(render()).toMatchObject({ vars: { v: 1 }, hosts: { a1: { id: 'node-a1' } } });
   });
 
-  test('lets an initial server join when the cluster runs already, and lists what is new', () => {
+  test('lets the initial server join a running cluster, and groups the new nodes', () => {
     const all = render({ joinsRunningCluster: true });
     expect(groups(all)).toEqual([[], ['s1', 's2'], ['a1']]);
     const { new_servers, new_agents } = all.children.new_nodes.children;
@@ -92,11 +92,11 @@ describe('an inventory', () => {
     expect(() => render({ nodes: [aNode('a1', { hostname })] })).toThrow();
   });
 
-  test('refuses two nodes of one name', () => {
-    expect(() => render({ nodes: [aNode('a1'), aNode('a1')] })).toThrow('Two nodes are called a1');
+  test('refuses two nodes with the same name', () => {
+    expect(() => render({ nodes: [aNode('a1'), aNode('a1')] })).toThrow('Two nodes are named a1');
   });
 
-  test('exported says how to reach hosts, and no secret', () => {
+  test('is exported with connection details and without secrets', () => {
     const credential = aCredential();
     const jump = { nodeId: aNode('j').id, name: 'j', address: 'fd00::1', port: 2222, credential, jump: null };
     const text = exportInventory({

@@ -5,7 +5,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { ansiblePins } from '../../../scripts/ansible-pins.ts';
 import { packagesDirectory } from '../../../scripts/pack-ansible.ts';
 import { readPackages } from '../../../src/main/ansible/launcher.ts';
-import { supportedPython } from '../../../src/shared/rules/host-playbooks.ts';
+import { supportedPython } from '../../../src/shared/rules/hosts/playbooks.ts';
 import { testDirectory } from '../../support/database.ts';
 
 test('each Ansible package is under 3 MB, has no compiled files, and carries its licenses', async () => {

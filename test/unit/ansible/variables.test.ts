@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import {
+  buildBaseVariables,
   buildClusterVariables,
-  buildRemovalVariables,
-} from '../../../src/main/ansible/variables/cluster-variables.ts';
-import { buildNodeConfig } from '../../../src/main/ansible/variables/node-config.ts';
-import { buildRegistries } from '../../../src/main/ansible/variables/registries.ts';
+  buildNodeConfig,
+  buildRegistries,
+} from '../../../src/main/ansible/variables.ts';
 import type { Cluster } from '../../../src/shared/model/cluster.ts';
 import type { Node } from '../../../src/shared/model/node.ts';
 import { aCluster, aNode } from '../../support/ansible-fixtures.ts';
@@ -47,20 +47,20 @@ describe('variables of a cluster', () => {
   test('join through the API address, else through the initial server', () => {
     expect(build().cluster_registration_address).toBe('10.0.0.1');
     expect(build({ apiAddress: 'api.site' }).cluster_registration_address).toBe('api.site');
-    expect(() => build({}, [second])).toThrow(/no address that nodes could join through/);
+    expect(() => build({}, [second])).toThrow(/no join address/);
   });
 
-  test('put registration address, all servers and extra names into the certificate, once each, and no agent', () => {
+  test('put the join address, all servers and extra names in the certificate once each, without agents', () => {
     const config = build({ apiAddress: 'api.site', tlsSans: ['vip.site', 's1'] }).cluster_server_config;
     expect(config).toMatchObject({
       'tls-san': ['api.site', 'vip.site', 's1', '10.0.0.1', '192.0.2.1', '10.0.0.2', 's2'],
     });
   });
 
-  test('for taking away need no server to join through', () => {
+  test('for a rollback need no join address', () => {
     const cluster = aCluster({ apiAddress: null });
     expect(
-      buildRemovalVariables({ cluster, siteName: 'Mill', bundleDirectory: '/var/lib/muster/bundle' }),
+      buildBaseVariables({ cluster, siteName: 'Mill', bundleDirectory: '/var/lib/muster/bundle' }),
     ).toEqual({
       cluster_name: 'alpha',
       cluster_site: 'Mill',
@@ -88,7 +88,7 @@ describe('variables of a cluster', () => {
     expect(variables.cluster_server_config).toMatchObject({ 'etcd-snapshot-retention': 9, cni: 'canal' });
   });
 
-  test('say the default registry to servers and nothing where none is set', () => {
+  test('set the default registry on servers only if one is configured', () => {
     expect(build().cluster_server_config).not.toHaveProperty('system-default-registry');
     const registry = { systemDefault: 'registry.site:5000', mirrors: {}, configs: {} };
     expect(build({ registry }).cluster_server_config).toMatchObject({
@@ -96,7 +96,7 @@ describe('variables of a cluster', () => {
     });
   });
 
-  test('turn flannel off where K3s gets another network', () => {
+  test('disable flannel if K3s uses another CNI', () => {
     expect(build({ distribution: 'k3s', cni: 'flannel' }).cluster_server_config).not.toHaveProperty('cni');
     expect(build({ distribution: 'k3s', cni: 'cilium' }).cluster_server_config).toMatchObject({
       'flannel-backend': 'none',
@@ -104,7 +104,7 @@ describe('variables of a cluster', () => {
     });
   });
 
-  test('take image overrides by any spelling, and refuse images the distribution cannot replace', () => {
+  test('accept image overrides in any spelling, and refuse unsupported images', () => {
     const imageOverrides = { pause_image: 'r/pause:1', 'kube-apiserver': 'r/api:1' };
     const variables = build({ imageOverrides });
     expect(variables.cluster_config).toEqual({ 'pause-image': 'r/pause:1' });
@@ -115,18 +115,18 @@ describe('variables of a cluster', () => {
   });
 
   test.each(['token', 'server', 'tls-san', 'tls-san+', 'data-dir', 'cluster-init', 'agent-token'])(
-    'refuse the free variable %s',
+    'refuse the custom variable %s',
     (key) => {
-      expect(() => build({ variables: { [key]: 'x' } })).toThrow(`may not set "${key}"`);
+      expect(() => build({ variables: { [key]: 'x' } })).toThrow(`Cannot set the variable "${key}"`);
       expect(() => buildNodeConfig(aNode('n', { variables: { [key]: 'x' } }))).toThrow(
-        `may not set "${key}"`,
+        `Cannot set the variable "${key}"`,
       );
     },
   );
 
   test.each(['{{ 1 }}', 'a b', 'a\nb', 'UPPER', '', '__proto__x', '+'])('refuse %j as a key', (key) => {
     expect(() => build({ variables: { [key]: 'x' } })).toThrow(
-      /may not set .*: a key of the configuration starts/,
+      /Cannot set the variable .*: a configuration key must start/,
     );
   });
 });
@@ -153,13 +153,13 @@ describe('configuration of a node', () => {
     });
   });
 
-  test('says nothing of what is not set', () => {
+  test('leaves out unset values', () => {
     expect(buildNodeConfig(aNode('n1'))).toEqual({ 'node-name': 'n1', 'node-ip': '10.0.0.9' });
   });
 });
 
 describe('registries', () => {
-  test('are empty where nothing is set', () => {
+  test('are empty if nothing is set', () => {
     expect(buildRegistries({ systemDefault: 'r:5000', mirrors: {}, configs: {} })).toEqual({});
   });
 

@@ -2,8 +2,8 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { Client } from '../../../src/renderer/api/client.ts';
 import { contract } from '../../../src/shared/contract/contract.ts';
 import { outlineOf } from '../../../src/shared/contract/runs.ts';
-import { type AppOnHome, openAppOnHome } from '../../support/face/app-on-home.ts';
-import { connectClient } from '../../support/face/scripted-client.ts';
+import { type AppOnHome, openAppOnHome } from '../../support/app/app-on-home.ts';
+import { connectClient } from '../../support/app/scripted-client.ts';
 
 let at: AppOnHome;
 let client: Client;
@@ -20,7 +20,7 @@ const initialServer = { role: 'server', isInitial: true } as const;
 async function addSite() {
   const { siteId } = await client.call('hosts.add', {
     site: { newSite: 'Mill' },
-    login: { newCredential: 'field', user: 'muster', login: { method: 'agent' }, sudoAsks: false },
+    login: { newCredential: 'field', user: 'muster', login: { method: 'agent' }, sudoNeedsPassword: false },
     hosts: [1, 2].map((n) => ({ hostname: `h${n}`, address: `10.0.0.${n}`, port: 22, jump: null })),
   });
   const { clusterId } = await client.call('clusters.add', {
@@ -37,10 +37,10 @@ async function addSite() {
   return { siteId, clusterId, revision: sites[0]?.revision ?? 0, first: first.id, second: second.id };
 }
 
-/** Resolves when the windows are next told to reload the fleet. */
+/** Resolves on the next notification to reload the fleet. */
 function nextNotification(): Promise<void> {
   return new Promise((resolve) => {
-    client.stream('topology.recorded', {}, { onItem: () => resolve(), onEnd: () => undefined });
+    client.stream('sites.saved', {}, { onItem: () => resolve(), onEnd: () => undefined });
   });
 }
 
@@ -52,7 +52,7 @@ describe('the handlers of the real app', () => {
   it('save edits of a site and export them as a site file', async () => {
     const { siteId, clusterId, revision, first, second } = await addSite();
     const notified = nextNotification();
-    const changes = [{ nodeId: first, wanted: initialServer }];
+    const changes = [{ nodeId: first, desired: initialServer }];
     const saved = await client.call('topology.save', { clusterId, revision, changes });
     await notified;
     await client.call('clusters.edit', {
@@ -71,7 +71,7 @@ describe('the handlers of the real app', () => {
 
   it('notify the windows of a refused draft too, because the sender may have stale data', async () => {
     const notified = nextNotification();
-    const changes = [{ nodeId: 'node-1', wanted: initialServer }];
+    const changes = [{ nodeId: 'node-1', desired: initialServer }];
     await expect(
       client.call('topology.save', { clusterId: 'cluster-gone', revision: 1, changes }),
     ).rejects.toMatchObject({

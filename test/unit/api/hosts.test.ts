@@ -1,66 +1,66 @@
 import { describe, expect, it } from 'vitest';
-import { type AddHosts, MOST_HOSTS } from '../../../src/shared/contract/hosts.ts';
+import { type AddHosts, MAX_HOSTS } from '../../../src/shared/contract/hosts.ts';
 import { clusterIdSchema, nodeIdSchema, siteIdSchema } from '../../../src/shared/model/ids.ts';
-import { scriptedClient } from '../../support/face/scripted-client.ts';
+import { scriptedClient } from '../../support/app/scripted-client.ts';
 
 const siteId = siteIdSchema.parse('site-1');
 const host = { hostname: 'n', address: '10.0.0.1', port: 22, jump: null };
 const request: AddHosts = { site: { siteId }, login: { credential: 'field' }, hosts: [host] };
 
-describe('hosts over the wire', () => {
+describe('hosts through the API', () => {
   it('are added as they were typed', async () => {
     const asked: AddHosts[] = [];
-    const face = scriptedClient({
+    const api = scriptedClient({
       'hosts.add': ({ input }) => {
         asked.push(input);
         return { siteId };
       },
     });
-    expect(await face.call('hosts.add', request)).toEqual({ siteId });
+    expect(await api.call('hosts.add', request)).toEqual({ siteId });
     expect(asked).toEqual([request]);
   });
 
   it.each([
     ['none', { ...request, hosts: [] }],
-    ['more than there can be', { ...request, hosts: Array.from({ length: MOST_HOSTS + 1 }, () => host) }],
+    ['more than there can be', { ...request, hosts: Array.from({ length: MAX_HOSTS + 1 }, () => host) }],
     ['a port that is none', { ...request, hosts: [{ ...host, port: 0 }] }],
     ['a password beside the login', { ...request, login: { credential: 'field', password: 'hunter2' } }],
     ['two sites', { ...request, site: { siteId, newSite: 'Mill' } }],
   ])('are refused with %s', async (_what, wrong) => {
-    const face = scriptedClient({ 'hosts.add': () => Promise.reject(new Error('reached')) });
-    await expect(face.call('hosts.add', wrong)).rejects.toMatchObject({ code: 'bad-input' });
+    const api = scriptedClient({ 'hosts.add': () => Promise.reject(new Error('reached')) });
+    await expect(api.call('hosts.add', wrong)).rejects.toMatchObject({ code: 'bad-input' });
   });
 
-  it('are removed, and clusters changed and removed, as was asked', async () => {
+  it('are removed, and clusters are edited and removed, as requested', async () => {
     const asked: unknown[] = [];
     const take = ({ input }: { input: unknown }) => {
       asked.push(input);
       return {};
     };
-    const face = scriptedClient({ 'hosts.remove': take, 'clusters.edit': take, 'clusters.remove': take });
+    const api = scriptedClient({ 'hosts.remove': take, 'clusters.edit': take, 'clusters.remove': take });
     const clusterId = clusterIdSchema.parse('cluster-1');
-    const wanted = { version: 'v1.36.4+k3s1', bundle: '/media/stick' };
-    const edit = { clusterId, ...wanted, revision: 1 };
-    expect(await face.call('hosts.remove', { nodeIds: [nodeIdSchema.parse('node-1')] })).toEqual({});
-    expect(await face.call('clusters.edit', edit)).toEqual({});
-    expect(await face.call('clusters.remove', { clusterId })).toEqual({});
+    const request = { version: 'v1.36.4+k3s1', bundle: '/media/stick' };
+    const edit = { clusterId, ...request, revision: 1 };
+    expect(await api.call('hosts.remove', { nodeIds: [nodeIdSchema.parse('node-1')] })).toEqual({});
+    expect(await api.call('clusters.edit', edit)).toEqual({});
+    expect(await api.call('clusters.remove', { clusterId })).toEqual({});
     expect(asked).toEqual([{ nodeIds: ['node-1'] }, edit, { clusterId }]);
-    await expect(face.call('hosts.remove', { nodeIds: [] })).rejects.toMatchObject({ code: 'bad-input' });
+    await expect(api.call('hosts.remove', { nodeIds: [] })).rejects.toMatchObject({ code: 'bad-input' });
   });
 
   it('show the logins of a site without secrets', async () => {
-    const face = scriptedClient({
+    const api = scriptedClient({
       'hosts.logins': async () => [{ name: 'field', user: 'muster', method: 'agent', ...{ password: 'x' } }],
     });
-    expect(await face.call('hosts.logins', { siteId })).toEqual([
+    expect(await api.call('hosts.logins', { siteId })).toEqual([
       { name: 'field', user: 'muster', method: 'agent' },
     ]);
   });
 
-  it('get a cluster to be in', async () => {
+  it('can be given a new cluster', async () => {
     const clusterId = clusterIdSchema.parse('cluster-1');
-    const face = scriptedClient({ 'clusters.add': async () => ({ siteId, clusterId }) });
-    const wanted = {
+    const api = scriptedClient({ 'clusters.add': async () => ({ siteId, clusterId }) });
+    const request = {
       site: { newSite: 'Mill' },
       name: 'mill',
       distribution: 'rke2',
@@ -68,9 +68,9 @@ describe('hosts over the wire', () => {
       bundle: null,
       credential: null,
     } as const;
-    expect(await face.call('clusters.add', wanted)).toEqual({ siteId, clusterId });
+    expect(await api.call('clusters.add', request)).toEqual({ siteId, clusterId });
     await expect(
-      face.call('clusters.add', { ...wanted, distribution: 'k8s' as never }),
+      api.call('clusters.add', { ...request, distribution: 'k8s' as never }),
     ).rejects.toMatchObject({ code: 'bad-input' });
   });
 });

@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import { readHandlers } from '../../../src/main/api/handlers.ts';
+import { scriptedApp } from '../../support/app/scripted-app.ts';
+import { connectClient, scriptedClient } from '../../support/app/scripted-client.ts';
 import { testDatabase } from '../../support/database.ts';
-import { scriptedApp } from '../../support/face/scripted-app.ts';
-import { connectClient, scriptedClient } from '../../support/face/scripted-client.ts';
 
-describe('the app about itself', () => {
-  it('gives the licences as a text', async () => {
+describe('app and vault entries', () => {
+  it('returns the licenses as text', async () => {
     const client = scriptedClient();
-    expect((await client.call('app.licences', {})).text).toContain('react');
+    expect((await client.call('app.licenses', {})).text).toContain('react');
   });
 
   it('unlocks the stored secrets, and sets and removes their passphrase', async () => {
@@ -22,11 +22,11 @@ describe('the app about itself', () => {
     expect(await client.call('vault.removePassphrase', {})).toMatchObject({ keyStorage: ['keychain'] });
   });
 
-  it('gives the newest entries of the audit trail that fit a search, and says whether there are more', async () => {
+  it('returns the newest audit entries that match a search, and whether there are more', async () => {
     const database = testDatabase();
     const at = '2026-12-20T10:00:00.000Z';
     for (const subject of ['s1', 's2', 's3'])
-      database.stores.audit.record({ at, what: 'open terminal', subject });
+      database.stores.audit.append({ at, what: 'open terminal', subject });
     const { sources } = scriptedApp({ pace: 1 });
     const stores = { ...sources.stores, audit: database.stores.audit };
     const client = scriptedClient(readHandlers({ ...sources, stores }));

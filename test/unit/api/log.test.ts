@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import type { InputOf, ItemOf } from '../../../src/shared/contract/contract.ts';
-import type { RunNews } from '../../../src/shared/contract/runs.ts';
+import type { RunUpdate } from '../../../src/shared/contract/runs.ts';
 import type { RunEventBody } from '../../../src/shared/model/event.ts';
 import { nodeIdSchema } from '../../../src/shared/model/ids.ts';
-import { scriptedApp } from '../../support/face/scripted-app.ts';
-import { connectClient } from '../../support/face/scripted-client.ts';
+import { scriptedApp } from '../../support/app/scripted-app.ts';
+import { connectClient } from '../../support/app/scripted-client.ts';
 
-/** A run that rests at its beginning, and a client that looks at it. */
+/** A run that has not progressed yet, and a connected client. */
 async function rested() {
   const app = scriptedApp({ pace: 1_000_000 });
   const runId = app.start();
@@ -21,7 +21,7 @@ async function rested() {
 type Filter = InputOf<'log.matches'>['filter'];
 const everyLine: Filter = { depth: 'everything', nodeId: null, phaseId: null, text: '' };
 
-/** What is told until something holds. */
+/** Collects items until a condition is true. */
 function told<T>(
   open: (onItem: (item: T) => void) => { close(): void },
   until: (items: readonly T[]) => boolean,
@@ -39,8 +39,8 @@ function told<T>(
 
 const onEnd = () => undefined;
 
-describe('the log over the wire', () => {
-  it('tells which lines fit, those there are and those to come, and gives just these', async () => {
+describe('the log through the API', () => {
+  it('reports the existing and new lines that match, and returns only those', async () => {
     const { client, runId, say, first } = await rested();
     say('token a', 'other', 'Token b', 'token c');
     const filter = { ...everyLine, text: 'token' };
@@ -71,7 +71,7 @@ describe('the log over the wire', () => {
     ]);
   });
 
-  it('says where nothing fits that all was looked through', async () => {
+  it('reports a complete search when nothing matches', async () => {
     const { client, runId, app } = await rested();
     const filter = { ...everyLine, text: 'not in it' };
     const [item] = await told<ItemOf<'log.matches'>>(
@@ -91,7 +91,7 @@ describe('the log over the wire', () => {
     await expect(asked).rejects.toMatchObject({ code: 'bad-input' });
   });
 
-  it('says of a run that there is not that there is none', async () => {
+  it('reports an unknown run as not found', async () => {
     const { client } = await rested();
     const ended = new Promise((resolve) => {
       const reader = { onItem: () => undefined, onEnd: resolve };
@@ -100,14 +100,14 @@ describe('the log over the wire', () => {
     expect(await ended).toMatchObject({ code: 'not-found' });
   });
 
-  it('asks a host for its journal', async () => {
+  it('reads the journal of a host', async () => {
     const { client, runId } = await rested();
     const journal = await client.call('log.nodeJournal', { runId, nodeId: 'node-km7-a1', lines: 5 });
     expect(journal).toMatchObject({ host: 'km7-a1', unit: 'rke2-agent' });
     expect(journal.lines).toHaveLength(5);
   });
 
-  it('tells the news of a run without its log lines, and counts them', async () => {
+  it('streams the updates of a run without log lines, but counts them', async () => {
     const { client, runId, app, say, first } = await rested();
     const nodeId = nodeIdSchema.parse('node-km7-s1');
     say('x', 'y');
@@ -115,7 +115,7 @@ describe('the log over the wire', () => {
     say('z');
     app.journal.append(runId, [{ type: 'node', nodeId, status: 'active' }]);
     const input = { runId, afterSequence: first - 1 };
-    const news = await told<RunNews>(
+    const news = await told<RunUpdate>(
       (onItem) => client.stream('runs.follow', input, { onItem, onEnd }),
       (items) => (items.at(-1)?.lastSequence ?? 0) >= first + 4,
     );

@@ -4,28 +4,28 @@ import { readHandlers } from '../../../src/main/api/handlers.ts';
 import { type Handlers, serveWire } from '../../../src/main/api/router.ts';
 import { createLogger, type LogRecord } from '../../../src/main/platform/log.ts';
 import { createClient } from '../../../src/renderer/api/client.ts';
-import { type LookNews, outlineOf } from '../../../src/shared/contract/runs.ts';
+import { type DryRunUpdate, outlineOf } from '../../../src/shared/contract/runs.ts';
 import { wirePair } from '../../../src/shared/contract/wire.ts';
 import { MusterError } from '../../../src/shared/model/error.ts';
 import type { RunEvent } from '../../../src/shared/model/event.ts';
 import { stepsToUndo } from '../../../src/shared/model/rollback.ts';
-import { scriptedApp } from '../../support/face/scripted-app.ts';
+import { scriptedApp } from '../../support/app/scripted-app.ts';
 
 function open(overrides: Partial<Handlers> = {}) {
   const app = scriptedApp({ pace: 1 });
   const records: LogRecord[] = [];
   const log = createLogger({ sink: (record) => records.push(record), redact: (text) => text });
-  const [face, main] = wirePair();
+  const [api, main] = wirePair();
   serveWire(main, { handlers: { ...app.handlers, ...overrides }, log });
-  return { app, face, records };
+  return { app, face: api, records };
 }
 
-/** Everything the app says to a face that is driven by hand. */
-function listen(face: ReturnType<typeof open>['face']) {
+/** All messages that the app sends to a scripted client. */
+function listen(api: ReturnType<typeof open>['face']) {
   const said: { type: string; id: number; error?: { code: string; message: string; detail?: string } }[] = [];
   let closed: string | null = null;
-  face.onMessage((message) => said.push(message as (typeof said)[number]));
-  face.onClose((why) => {
+  api.onMessage((message) => said.push(message as (typeof said)[number]));
+  api.onClose((why) => {
     closed = why;
   });
   return { said, closed: () => closed };
@@ -34,17 +34,17 @@ function listen(face: ReturnType<typeof open>['face']) {
 const settled = () => new Promise((resolve) => setTimeout(resolve, 5));
 
 describe('router', () => {
-  it('answers a call with what the handler gives', async () => {
-    const { face } = open();
-    const client = createClient(face);
+  it('answers a call with the result of its handler', async () => {
+    const { face: api } = open();
+    const client = createClient(api);
     expect((await client.call('app.about', {})).version).toBe('0.1.0');
     const fleet = await client.call('fleet.snapshot', {});
     expect(fleet.clusters.map(({ name }) => name)).toEqual(['km7', 'km7-cam']);
   });
 
   it('starts, lists, cancels and reports a run', async () => {
-    const { app, face } = open();
-    const client = createClient(face);
+    const { app, face: api } = open();
+    const client = createClient(api);
     const plan = await client.call('runs.plan', { clusterId: 'cluster-km7' });
     const shown = outlineOf(plan);
     expect(plan.phases.map(({ id }) => id)).toContain('join-servers');
@@ -64,31 +64,31 @@ describe('router', () => {
     });
   });
 
-  it('starts nothing but what was shown', async () => {
-    const { app, face } = open();
-    const client = createClient(face);
+  it('starts only the plan that was shown', async () => {
+    const { app, face: api } = open();
+    const client = createClient(api);
     const wishes = { pauseBetween: true };
-    const shown = outlineOf(await client.call('runs.plan', { clusterId: 'cluster-km7', wishes }));
+    const shown = outlineOf(await client.call('runs.plan', { clusterId: 'cluster-km7', options: wishes }));
     await expect(client.call('runs.start', { clusterId: 'cluster-km7', shown })).rejects.toMatchObject({
       code: 'run-mismatch',
     });
     expect(app.journal.runsOf(null)).toEqual([]);
   });
 
-  it('plans with wishes, looks ahead, and tells what is known of earlier runs', async () => {
-    const { face } = open();
-    const client = createClient(face);
+  it('plans with options, does a dry run, and returns the durations of earlier runs', async () => {
+    const { face: api } = open();
+    const client = createClient(api);
     const wishes = { pauseBefore: ['join-servers'], skip: [{ phaseId: 'report', reason: 'later' }] };
-    const { phases } = await client.call('runs.plan', { clusterId: 'cluster-km7', wishes });
+    const { phases } = await client.call('runs.plan', { clusterId: 'cluster-km7', options: wishes });
     expect(phases.find(({ id }) => id === 'join-servers')?.pauseBefore).toBe(true);
     expect(phases.find(({ id }) => id === 'report')?.skip).toBe('later');
     const skippable = await client.call('runs.skippable', { operation: 'install' });
     expect(skippable.map(({ phaseId }) => phaseId)).toContain('verify-cluster');
-    const spans = await client.call('runs.spans', { clusterId: 'cluster-km7', operation: 'install' });
+    const spans = await client.call('runs.durations', { clusterId: 'cluster-km7', operation: 'install' });
     expect(spans.runs).toBe(3);
     const lines: string[] = [];
     await new Promise<void>((resolve) => {
-      const onItem = (news: LookNews) => {
+      const onItem = (news: DryRunUpdate) => {
         lines.push(...news.lines.map((line) => line.title));
         if (news.end !== null) expect(news.end.summary.wouldChange).toBe(1);
       };
@@ -102,9 +102,9 @@ describe('router', () => {
     });
   });
 
-  it('stops a run soon unless asked to stop it now, and hands on what is accepted of a run that goes on', async () => {
+  it('cancels a run "soon" by default, and passes on the accepted changes of a resume', async () => {
     const asked: string[] = [];
-    const { face } = open({
+    const { face: api } = open({
       'runs.cancel': ({ input: { runId, mode } }) => {
         asked.push(`${runId} ${mode}`);
         return {};
@@ -114,7 +114,7 @@ describe('router', () => {
         return { runId };
       },
     });
-    const client = createClient(face);
+    const client = createClient(api);
     const shown = await client.call('runs.resumePlan', { runId: 'run-1' });
     expect(shown.point?.number).toBe(9);
     await client.call('runs.cancel', { runId: 'run-1' });
@@ -125,9 +125,9 @@ describe('router', () => {
     expect(asked).toEqual(['run-1 soon', 'run-1 now', 'run-1 version 1']);
   });
 
-  it('shows what taking a run back comes to, and takes back exactly that', async () => {
-    const { app, face } = open();
-    const client = createClient(face);
+  it('previews a rollback, and rolls back exactly those steps', async () => {
+    const { app, face: api } = open();
+    const client = createClient(api);
     const runId = app.start();
     const ended = (status: string) =>
       new Promise<void>((resolve) => {
@@ -145,7 +145,7 @@ describe('router', () => {
     await back;
   });
 
-  it('gives a MusterError as it was thrown', async () => {
+  it('passes on a MusterError unchanged', async () => {
     const client = createClient(open().face);
     const failing = client.call('runs.snapshot', { runId: 'run-none' });
     await expect(failing).rejects.toMatchObject({
@@ -154,22 +154,22 @@ describe('router', () => {
     });
   });
 
-  it('tells of a defect without its stack, and logs the stack', async () => {
+  it('reports a bug without its stack, and logs the stack', async () => {
     const boom = () => Promise.reject(new TypeError('x is not a function'));
-    const { face, records } = open({ 'runs.plan': boom });
-    const { said } = listen(face);
-    face.send({ type: 'call', id: 1, name: 'runs.plan', input: { clusterId: 'cluster-km7' } });
+    const { face: api, records } = open({ 'runs.plan': boom });
+    const { said } = listen(api);
+    api.send({ type: 'call', id: 1, name: 'runs.plan', input: { clusterId: 'cluster-km7' } });
     await settled();
     expect(said[0]?.error).toEqual({ code: 'internal', message: 'x is not a function', retryable: false });
     expect(records[0]?.text).toContain('router.test');
   });
 
   it('drops what the contract does not name, so that a new column cannot leak', async () => {
-    const leaky = { version: '0.1.0', databasePath: '/muster.db', person: 'mika', vaultKey: 'secret' };
-    const { face } = open({ 'app.about': () => leaky });
-    const { said } = listen(face);
-    face.send({ type: 'call', id: 1, name: 'app.about', input: {} });
-    face.send({ type: 'call', id: 2, name: 'fleet.snapshot', input: {} });
+    const leaky = { version: '0.1.0', databasePath: '/muster.db', user: 'mika', vaultKey: 'secret' };
+    const { face: api } = open({ 'app.about': () => leaky });
+    const { said } = listen(api);
+    api.send({ type: 'call', id: 1, name: 'app.about', input: {} });
+    api.send({ type: 'call', id: 2, name: 'fleet.snapshot', input: {} });
     await settled();
     expect(JSON.stringify(said)).not.toMatch(/secret|credentialId|variables|registry/);
   });
@@ -181,27 +181,27 @@ describe('router', () => {
     ['a call that is opened', { type: 'open', id: 1, name: 'app.about', input: {}, credit: 1 }],
     ['a wrong input', { type: 'call', id: 1, name: 'runs.start', input: { clusterId: 7 } }],
   ])('refuses %s and stays open', async (_what, message) => {
-    const { face } = open();
-    const { said, closed } = listen(face);
-    face.send(message);
+    const { face: api } = open();
+    const { said, closed } = listen(api);
+    api.send(message);
     await settled();
     expect(said).toMatchObject([{ type: 'error', id: 1, error: { code: 'bad-input' } }]);
     expect(closed()).toBeNull();
   });
 
-  it('closes the wire of a face that says what is no message', async () => {
-    const { face } = open();
-    const { closed } = listen(face);
-    face.send({ type: 'eval', code: '1' });
+  it('closes the connection after a malformed message', async () => {
+    const { face: api } = open();
+    const { closed } = listen(api);
+    api.send({ type: 'eval', code: '1' });
     await settled();
     expect(closed()).toBe('misunderstood');
   });
 
-  it('closes the wire of a face that opens without end', async () => {
-    const { face } = open();
-    const { closed } = listen(face);
+  it('closes a connection that opens too many streams', async () => {
+    const { face: api } = open();
+    const { closed } = listen(api);
     for (let id = 0; id < 200; id += 1) {
-      face.send({
+      api.send({
         type: 'open',
         id,
         name: 'runs.events',
@@ -213,20 +213,19 @@ describe('router', () => {
     expect(closed()).toBe('misunderstood');
   });
 
-  it('lets a face that has all open that it may go on reading and closing', async () => {
-    const { face } = open();
-    const { closed } = listen(face);
+  it('lets a connection at its limit keep reading and closing', async () => {
+    const { face: api } = open();
+    const { closed } = listen(api);
     const input = { runId: null, afterSequence: 0 };
-    for (let id = 0; id < 128; id += 1)
-      face.send({ type: 'open', id, name: 'runs.events', input, credit: 1 });
-    face.send({ type: 'credit', id: 0, count: 1 });
-    face.send({ type: 'close', id: 1 });
+    for (let id = 0; id < 128; id += 1) api.send({ type: 'open', id, name: 'runs.events', input, credit: 1 });
+    api.send({ type: 'credit', id: 0, count: 1 });
+    api.send({ type: 'close', id: 1 });
     await settled();
     expect(closed()).toBeNull();
-    face.close();
+    api.close();
   });
 
-  it('answers or closes whatever a face says, and never throws', async () => {
+  it('answers or closes for any input, and never throws', async () => {
     const message = fc.oneof(
       fc.jsonValue(),
       fc.record({
@@ -243,11 +242,11 @@ describe('router', () => {
     );
     await fc.assert(
       fc.asyncProperty(fc.array(message, { maxLength: 20 }), async (messages) => {
-        const { face } = open();
-        const { said } = listen(face);
-        for (const one of messages) face.send(one ?? null);
+        const { face: api } = open();
+        const { said } = listen(api);
+        for (const one of messages) api.send(one ?? null);
         await Promise.resolve();
-        face.close();
+        api.close();
         expect(said.every(({ error }) => error === undefined || error.detail === undefined)).toBe(true);
       }),
       { numRuns: 300 },
@@ -256,27 +255,27 @@ describe('router', () => {
 });
 
 describe('streams', () => {
-  it('gives no more items than the reader has credit for', async () => {
-    const { app, face } = open();
+  it('sends no more items than the reader has credit for', async () => {
+    const { app, face: api } = open();
     const runId = app.start();
     for (let line = 0; line < 1000; line += 1) {
       app.journal.append(runId, [
         { type: 'log', level: 'info', phaseId: null, nodeId: null, text: `line ${line}` },
       ]);
     }
-    const { said } = listen(face);
-    face.send({ type: 'open', id: 1, name: 'runs.events', input: { runId, afterSequence: 0 }, credit: 2 });
+    const { said } = listen(api);
+    api.send({ type: 'open', id: 1, name: 'runs.events', input: { runId, afterSequence: 0 }, credit: 2 });
     await settled();
     expect(said).toHaveLength(2);
-    face.send({ type: 'credit', id: 1, count: 1 });
+    api.send({ type: 'credit', id: 1, count: 1 });
     await settled();
     expect(said).toHaveLength(3);
-    face.close();
+    api.close();
   });
 
-  it('gives every event once and in order to a reader that joins in the middle', async () => {
-    const { app, face } = open();
-    const client = createClient(face);
+  it('sends every event once and in order to a reader that joins in the middle', async () => {
+    const { app, face: api } = open();
+    const client = createClient(api);
     const runId = app.start();
     await settled();
     const { lastSequence } = await client.call('runs.snapshot', { runId });
@@ -296,11 +295,11 @@ describe('streams', () => {
     });
     await done;
     expect(seen.map(({ sequence }) => sequence)).toEqual(seen.map((_, index) => lastSequence + 1 + index));
-    face.close();
+    api.close();
   });
 
-  it('stops listening to the journal when the reader goes away', async () => {
-    const { app, face } = open();
+  it('stops listening to the journal when the reader disconnects', async () => {
+    const { app, face: api } = open();
     const runId = app.start();
     const before = app.journal.onDidAppend;
     let listeners = 0;
@@ -328,22 +327,22 @@ describe('streams', () => {
     second.face.close();
     await settled();
     expect(listeners).toBe(0);
-    face.close();
+    api.close();
   });
 
-  it('says of a run that there is not that there is none, and waits for nothing', async () => {
-    const { face } = open();
+  it('reports an unknown run as not found instead of waiting', async () => {
+    const { face: api } = open();
     const ended = new Promise((resolve) => {
       const reader = { onItem: () => undefined, onEnd: resolve };
-      createClient(face).stream('runs.events', { runId: 'run-x', afterSequence: 0 }, reader);
+      createClient(api).stream('runs.events', { runId: 'run-x', afterSequence: 0 }, reader);
     });
     expect(await ended).toMatchObject({ code: 'not-found' });
-    face.close();
+    api.close();
   });
 
-  it('leaves log lines out of the stream of all runs', async () => {
-    const { app, face } = open();
-    const client = createClient(face);
+  it('omits log lines from the stream of all runs', async () => {
+    const { app, face: api } = open();
+    const client = createClient(api);
     const seen: RunEvent[] = [];
     const ended = new Promise<void>((resolve) => {
       client.stream(
@@ -363,15 +362,15 @@ describe('streams', () => {
     await ended;
     const all = app.journal.events(runId, 0, 10_000).filter(({ body }) => body.type !== 'log');
     expect(seen).toEqual(all);
-    face.close();
+    api.close();
   });
 });
 
 describe('client', () => {
-  it('rejects what is under way when the wire closes, and what is asked after', async () => {
+  it('rejects pending and later calls when the connection closes', async () => {
     const never = () => new Promise<never>(() => undefined);
-    const { face } = open({ 'runs.plan': never });
-    const client = createClient(face);
+    const { face: api } = open({ 'runs.plan': never });
+    const client = createClient(api);
     const ends: (MusterError | null)[] = [];
     client.stream(
       'runs.events',
@@ -379,16 +378,16 @@ describe('client', () => {
       { onItem: () => undefined, onEnd: (error) => ends.push(error) },
     );
     const pending = client.call('runs.plan', { clusterId: 'cluster-km7' });
-    face.close();
+    api.close();
     await expect(pending).rejects.toMatchObject({ retryable: true });
     await expect(client.call('app.about', {})).rejects.toBeInstanceOf(MusterError);
     expect(ends).toHaveLength(1);
   });
 
-  it('does not hand on an answer of another version', async () => {
-    const [face, main] = wirePair();
+  it('rejects a response from another version', async () => {
+    const [api, main] = wirePair();
     main.onMessage(() => main.send({ type: 'result', id: 1, output: { version: 7 } }));
-    await expect(createClient(face).call('app.about', {})).rejects.toMatchObject({
+    await expect(createClient(api).call('app.about', {})).rejects.toMatchObject({
       message: expect.stringContaining('app.about'),
     });
   });

@@ -4,11 +4,11 @@ import { listRuns, runSnapshot } from '../../../src/main/api/run-snapshot.ts';
 import { runViewOf } from '../../../src/renderer/stores/projections/run-projection.ts';
 import { clusterIdSchema } from '../../../src/shared/model/ids.ts';
 import type { StepStatus } from '../../../src/shared/model/run.ts';
-import { scriptedApp } from '../../support/face/scripted-app.ts';
+import { scriptedApp } from '../../support/app/scripted-app.ts';
 import { applyRunEvents, stepBody } from '../renderer/samples.ts';
 
 describe('fleet snapshot', () => {
-  it('holds the newest run of each cluster, with only the steps that have something to say', async () => {
+  it('has the newest run of each cluster, with only the steps that are in progress or have a problem', async () => {
     const { sources, journal, start } = scriptedApp({ pace: 1, script: 'fails' });
     start();
     const newest = start();
@@ -24,7 +24,7 @@ describe('fleet snapshot', () => {
     expect(runs[0]?.lastSequence).toBe(journal.lastSequence(newest));
   });
 
-  it('can be of one cluster, with its own nodes only', () => {
+  it('can be limited to one cluster and its nodes', () => {
     const { sources } = scriptedApp({ pace: 1 });
     const one = fleetSnapshot(sources, clusterIdSchema.parse('cluster-km7-cam'));
     expect(one.clusters.map(({ name }) => name)).toEqual(['km7-cam']);
@@ -33,7 +33,7 @@ describe('fleet snapshot', () => {
 });
 
 describe('run snapshot', () => {
-  it('orders nodes as people read them: initial server, servers, agents by number', () => {
+  it('orders nodes: initial server, servers, then agents by number', () => {
     const { sources, start } = scriptedApp({ pace: 1000 });
     const { nodes, siteName } = runSnapshot(sources, start());
     expect(nodes.map(({ hostname }) => hostname)).toEqual([
@@ -49,7 +49,7 @@ describe('run snapshot', () => {
     expect(siteName).toBe('Kittilä mast 7');
   });
 
-  it('says since when a step waits for what it waits for now, as a window that was there has seen it', () => {
+  it('reports when the current wait of a step started, as a live screen would show it', () => {
     let second = 0;
     const at = (seconds: number) => new Date(Date.UTC(2026, 10, 20, 12, 0, seconds)).toISOString();
     const stillAt = () => Date.UTC(2026, 10, 20, 12, 0, second);
@@ -84,7 +84,7 @@ describe('run snapshot', () => {
     expect(runSnapshot(sources, runId).waits).toEqual([]);
   });
 
-  it('lists runs newest first and no more than asked for', () => {
+  it('lists runs newest first, up to the limit', () => {
     const { sources, start } = scriptedApp({ pace: 1000 });
     start();
     const second = start();

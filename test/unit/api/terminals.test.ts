@@ -3,16 +3,16 @@ import { terminalHandlers } from '../../../src/main/api/handlers.ts';
 import type { TerminalServices } from '../../../src/main/ports/terminals.ts';
 import type { TerminalItem } from '../../../src/shared/contract/terminals.ts';
 import { STREAM_CREDIT } from '../../../src/shared/contract/wire.ts';
-import { sendingIdSchema, terminalIdSchema } from '../../../src/shared/model/ids.ts';
-import { noTerminals } from '../../support/face/no-terminals.ts';
-import { scriptedClient } from '../../support/face/scripted-client.ts';
+import { terminalIdSchema, uploadIdSchema } from '../../../src/shared/model/ids.ts';
+import { noTerminals } from '../../support/app/no-terminals.ts';
+import { scriptedClient } from '../../support/app/scripted-client.ts';
 
 function client(terminals: Partial<TerminalServices>) {
   return scriptedClient(terminalHandlers({ ...noTerminals, ...terminals }));
 }
 
 const id = terminalIdSchema.parse('terminal-1');
-const sendingId = sendingIdSchema.parse('sending-1');
+const sendingId = uploadIdSchema.parse('sending-1');
 const size = { columns: 80, rows: 24 };
 const terminal = {
   id,
@@ -23,31 +23,31 @@ const terminal = {
   recording: null,
 } as const;
 
-describe('terminals over the wire', () => {
-  it('are opened, listed and told apart from their hosts', async () => {
-    const face = client({ open: () => ({ ...terminal, password: 'x' }) as never, list: () => [terminal] });
-    expect(await face.call('terminals.open', { nodeId: 'node-1', size })).toEqual(terminal);
-    expect(await face.call('terminals.list', {})).toEqual([terminal]);
+describe('terminals through the API', () => {
+  it('are opened and listed with their own ids', async () => {
+    const api = client({ open: () => ({ ...terminal, password: 'x' }) as never, list: () => [terminal] });
+    expect(await api.call('terminals.open', { nodeId: 'node-1', size })).toEqual(terminal);
+    expect(await api.call('terminals.list', {})).toEqual([terminal]);
   });
 
   it('take keys as bytes, in the order of the messages', async () => {
     const typed: string[] = [];
-    const face = client({
+    const api = client({
       write: async (_ids, data) => {
         typed.push(data.toString('latin1'));
         return [];
       },
     });
     const answers = ['a', '\u001b[A', '\u00ff'].map((text) =>
-      face.call('terminals.write', { ids: [id], data: btoa(text) }),
+      api.call('terminals.write', { ids: [id], data: btoa(text) }),
     );
     expect(await Promise.all(answers)).toEqual([{ refused: [] }, { refused: [] }, { refused: [] }]);
     expect(typed).toEqual(['a', '\u001b[A', '\u00ff']);
   });
 
-  it('are steered', async () => {
+  it('are resized, reconnected, recorded and closed', async () => {
     const done: unknown[] = [];
-    const face = client({
+    const api = client({
       resize: (...of) => void done.push(['resize', ...of]),
       reconnect: (...of) => void done.push(['reconnect', ...of]),
       close: async (...of) => void done.push(['close', ...of]),
@@ -56,10 +56,10 @@ describe('terminals over the wire', () => {
         return terminal;
       },
     });
-    await face.call('terminals.resize', { id, size });
-    await face.call('terminals.reconnect', { id });
-    await face.call('terminals.record', { id, on: true });
-    await face.call('terminals.close', { id });
+    await api.call('terminals.resize', { id, size });
+    await api.call('terminals.reconnect', { id });
+    await api.call('terminals.record', { id, on: true });
+    await api.call('terminals.close', { id });
     expect(done).toEqual([
       ['resize', id, size],
       ['reconnect', id],
@@ -68,22 +68,22 @@ describe('terminals over the wire', () => {
     ]);
   });
 
-  it('take files piece by piece', async () => {
+  it('upload files in chunks', async () => {
     const done: unknown[] = [];
-    const face = client({
+    const api = client({
       send: async (_ctx, _id, request) => {
         done.push(request);
         return { sendingId, path: '/root/a' };
       },
-      sendPiece: async (...of) => void done.push(of),
+      sendChunk: async (...of) => void done.push(of),
       sendEnd: async (...of) => void done.push(of),
       sendCancel: async (...of) => void done.push(of),
     });
     const file = { directory: '', name: 'a', sizeBytes: 3, replace: false };
-    expect(await face.call('terminals.send', { id, ...file })).toEqual({ sendingId, path: '/root/a' });
-    await face.call('terminals.sendPiece', { id: sendingId, at: 0, data: btoa('\u00ffbc') });
-    await face.call('terminals.sendEnd', { id: sendingId });
-    await face.call('terminals.sendCancel', { id: sendingId });
+    expect(await api.call('terminals.send', { id, ...file })).toEqual({ sendingId, path: '/root/a' });
+    await api.call('terminals.sendChunk', { id: sendingId, at: 0, data: btoa('\u00ffbc') });
+    await api.call('terminals.sendEnd', { id: sendingId });
+    await api.call('terminals.sendCancel', { id: sendingId });
     expect(done).toEqual([file, [sendingId, 0, Buffer.from('\u00ffbc', 'latin1')], [sendingId], [sendingId]]);
   });
 
@@ -91,17 +91,17 @@ describe('terminals over the wire', () => {
     ['too many keys at once', 'terminals.write', { ids: [id], data: 'A'.repeat(50_000) }],
     ['keys for nobody', 'terminals.write', { ids: [], data: 'QQ==' }],
     ['a screen without end', 'terminals.resize', { id, size: { columns: 100_000, rows: 1 } }],
-    ['a piece beyond its size', 'terminals.sendPiece', { id: sendingId, at: 0, data: 'A'.repeat(200_000) }],
-    ['a piece before the beginning', 'terminals.sendPiece', { id: sendingId, at: -1, data: '' }],
+    ['a piece beyond its size', 'terminals.sendChunk', { id: sendingId, at: 0, data: 'A'.repeat(200_000) }],
+    ['a piece before the beginning', 'terminals.sendChunk', { id: sendingId, at: -1, data: '' }],
     ['a nameless file', 'terminals.send', { id, directory: '', name: '', sizeBytes: 1, replace: false }],
   ] as const)('refuse %s', async (_what, name, input) => {
-    // What a face of another version may send.
+    // A front end of another version could send this.
     await expect(client({}).call(name, input as never)).rejects.toMatchObject({ code: 'bad-input' });
   });
 
-  it('give no more than a window has drawn', async () => {
+  it('send no more output than the window has drawn', async () => {
     let given = 0;
-    const face = client({
+    const api = client({
       async *output(): AsyncGenerator<TerminalItem> {
         for (;;) {
           given += 1;
@@ -110,7 +110,7 @@ describe('terminals over the wire', () => {
       },
     });
     const drawn: (() => void)[] = [];
-    const reading = face.stream(
+    const reading = api.stream(
       'terminals.output',
       { id },
       { onItem: () => new Promise<void>((resolve) => drawn.push(resolve)), onEnd: () => undefined },

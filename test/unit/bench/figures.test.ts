@@ -11,22 +11,22 @@ describe('median', () => {
     expect(median(values)).toBe(expected);
   });
 
-  test('of nothing is no number', () => {
+  test('of no values is NaN', () => {
     expect(median([])).toBeNaN();
   });
 });
 
 describe('ratios', () => {
-  test('pair what was measured one beside the other', () => {
+  test('pair values that were measured in turn', () => {
     expect(ratios([2, 9], [1, 3])).toEqual([2, 3]);
   });
 
-  test('leave out what has no partner', () => {
+  test('omit values without a partner', () => {
     expect(ratios([2, 9], [1])).toEqual([2]);
   });
 });
 
-describe('an aim', () => {
+describe('a target', () => {
   const figure = (values: readonly number[], aim?: Figure['aim']): Figure => ({
     name: 'x',
     unit: 's',
@@ -48,12 +48,12 @@ describe('an aim', () => {
     expect(isMet(figure([], { atLeast: 5 }))).toBe(false);
   });
 
-  test('that is not there is neither met nor missed', () => {
+  test('that is absent is neither met nor missed', () => {
     expect(isMet(figure([1]))).toBeNull();
   });
 });
 
-test('the table is Markdown, and says aims and misses', () => {
+test('the table is Markdown, and shows targets and misses', () => {
   const table = figureTable([
     { name: 'Second up', unit: 's', values: [4.04, 3.96, 6], aim: { atMost: 5 } },
     { name: 'Faster', unit: '×', values: [4.5], aim: { atLeast: 5 } },

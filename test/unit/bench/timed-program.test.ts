@@ -20,7 +20,7 @@ describe('timed', () => {
     expect(lines.sort()).toEqual(['err', 'out']);
   });
 
-  test('sees memory that is used for a moment and given back', async () => {
+  test('measures a short peak of memory', async () => {
     const [modest, greedy] = await Promise.all([
       timed(rootContext(), node('setTimeout(() => 0, 3000)')),
       timed(
@@ -34,7 +34,7 @@ describe('timed', () => {
     expect(greedy.peakMegabytes - modest.peakMegabytes).toBeLessThan(230);
   });
 
-  test('fails with what a program said that fails', async () => {
+  test('fails with the output of a failed program', async () => {
     await expect(
       timed(rootContext(), node('console.error("no such site"); process.exit(3)')),
     ).rejects.toThrow(/ended with 3:\nno such site/);
@@ -53,7 +53,7 @@ describe('timed', () => {
   });
 });
 
-test('two things are measured in turn, and who is first changes', async () => {
+test('measures two things in alternating order', async () => {
   const order: string[] = [];
   const note = (name: string, value: number) => async () => {
     order.push(name);
@@ -64,7 +64,7 @@ test('two things are measured in turn, and who is first changes', async () => {
   expect(values).toEqual({ first: [1, 1, 1], second: [2, 2, 2] });
 });
 
-/** Whether a process still does anything; one that has ended may wait for its parent to notice. */
+/** Whether a process is alive and not a zombie. */
 function runs(pid: number): boolean {
   const status = `/proc/${pid}/status`;
   return existsSync(status) && !/^State:\tZ/m.test(readFileSync(status, 'utf8'));

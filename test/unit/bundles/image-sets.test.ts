@@ -38,19 +38,19 @@ describe('archives for RKE2', () => {
 });
 
 describe('archives for K3s', () => {
-  const wish = { distribution: 'k3s', cni: 'flannel', architecture: 'arm64' } as const;
+  const query = { distribution: 'k3s', cni: 'flannel', architecture: 'arm64' } as const;
   const all = ['.tar', '.tar.gz', '.tar.zst'].map((form) => `k3s-airgap-images-arm64${form}`);
 
-  it.each(all)('%s is enough', (name) => {
-    expect(chooseImageArchives(['k3s-images.txt', name], wish)).toEqual({ archives: [name], missing: [] });
+  it.each(all)('accepts %s', (name) => {
+    expect(chooseImageArchives(['k3s-images.txt', name], query)).toEqual({ archives: [name], missing: [] });
   });
 
-  it('one form is used when all are there', () => {
-    expect(chooseImageArchives(all, wish).archives).toEqual(['k3s-airgap-images-arm64.tar.zst']);
+  it('uses one format when all are present', () => {
+    expect(chooseImageArchives(all, query).archives).toEqual(['k3s-airgap-images-arm64.tar.zst']);
   });
 
-  it('the image list alone is not enough', () => {
-    expect(chooseImageArchives(['k3s-images.txt'], wish).missing).toEqual([
+  it('does not accept the image list instead of an archive', () => {
+    expect(chooseImageArchives(['k3s-images.txt'], query).missing).toEqual([
       'k3s-airgap-images-arm64.tar.zst (or .tar.gz, .tar)',
     ]);
   });

@@ -2,8 +2,12 @@ import { execFile } from 'node:child_process';
 import { copyFileSync, existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { createBundleLibrary, filesForNode } from '../../../src/main/bundles/bundle-library.ts';
-import { findGaps, sendGaps } from '../../../src/main/bundles/staging.ts';
+import {
+  createBundleLibrary,
+  filesForNode,
+  findGaps,
+  uploadGaps,
+} from '../../../src/main/bundles/bundle-library.ts';
 import type { Progress } from '../../../src/main/platform/call-context.ts';
 import { rootContext } from '../../../src/main/platform/call-context.ts';
 import type { Command } from '../../../src/main/ports/commands.ts';
@@ -41,7 +45,7 @@ function run(command: Command): Promise<ExecResult> {
   });
 }
 
-/** This machine as a node: commands are run for real, an upload is a copy. */
+/** Uses this machine as a node: commands really run, and an upload is a file copy. */
 function localNode(
   answers: Record<string, string> = {},
 ): WriteRunner & { readonly commands: string[]; readonly sent: string[] } {
@@ -85,8 +89,8 @@ async function readBundle(files = rke2Files()): Promise<Bundle> {
 const names = (bundle: Bundle, over: Partial<Cluster> = {}, architecture = 'amd64') =>
   filesForNode(bundle, { ...cluster, ...over }, architecture).map(({ name }) => name);
 
-describe('what a node needs', () => {
-  it('is program, checksums, install script and images, and no list', async () => {
+describe('the files for a node', () => {
+  it('are the archive, checksums, install script and images, without the image list', async () => {
     const bundle = await readBundle({ ...rke2Files('amd64'), ...rke2Files('arm64') });
     expect(names(bundle)).toEqual([
       'rke2.linux-amd64.tar.gz',
@@ -97,17 +101,17 @@ describe('what a node needs', () => {
     expect(names(bundle, {}, 'arm64')).toContain('rke2-images.linux-arm64.tar.zst');
   });
 
-  it('is refused with the names of the missing pieces', async () => {
+  it('are refused with the names of the missing files', async () => {
     const bundle = await readBundle();
     expect(() => names(bundle, { cni: 'cilium' })).toThrow(
-      /lacks for amd64: rke2-images-cilium\.linux-amd64\.tar\.zst/,
+      /is missing files for amd64: rke2-images-cilium\.linux-amd64\.tar\.zst/,
     );
     expect(() => names(bundle, {}, 'arm64')).toThrow(
-      /lacks for arm64: rke2\.linux-arm64\.tar\.gz; sha256sum-arm64\.txt; rke2-images/,
+      /is missing files for arm64: rke2\.linux-arm64\.tar\.gz; sha256sum-arm64\.txt; rke2-images/,
     );
   });
 
-  it('does not insist on images that a registry has', async () => {
+  it('do not need images that a registry provides', async () => {
     const bundle = await readBundle();
     const registry = { ...cluster.registry, systemDefault: 'registry.site:5000' };
     expect(names(bundle, { cni: 'cilium', registry })).toContain('rke2-images.linux-amd64.tar.zst');
@@ -115,7 +119,7 @@ describe('what a node needs', () => {
 });
 
 describe('staging', () => {
-  it('finds what is missing or wrong in one command, and sends that alone', async () => {
+  it('finds missing and damaged files, and uploads only those', async () => {
     const bundle = await readBundle();
     const files = filesForNode(bundle, cluster, 'amd64');
     const directory = join(directoryWith({}), 'muster', 'bundle');
@@ -133,8 +137,8 @@ describe('staging', () => {
       'rke2-images.linux-amd64.tar.zst missing',
     ]);
 
-    const seen: Progress[] = [];
-    await sendGaps(rootContext({ progress: (progress) => seen.push(progress) }), node, {
+    const updates: Progress[] = [];
+    await uploadGaps(rootContext({ progress: (progress) => updates.push(progress) }), node, {
       bundle,
       gaps: found,
       directory,
@@ -146,20 +150,24 @@ describe('staging', () => {
     ]);
     expect(await gaps()).toEqual([]);
     expect(statSync(directory).mode & 0o777).toBe(0o755);
-    const done = seen.map((progress) => progress.done ?? -1);
+    const done = updates.map((progress) => progress.done ?? -1);
     expect(done).toEqual(done.toSorted((a, b) => a - b));
-    expect(done.at(-1)).toBe(seen.at(-1)?.total);
+    expect(done.at(-1)).toBe(updates.at(-1)?.total);
     expect(readFileSync(join(directory, 'install.sh'), 'utf8')).toContain('INSTALL_RKE2');
   });
 
-  it('does nothing at all where nothing is missing', async () => {
+  it('runs no commands when nothing is missing', async () => {
     const node = localNode();
-    await sendGaps(rootContext(), node, { bundle: await readBundle(), gaps: [], directory: '/nonexistent' });
+    await uploadGaps(rootContext(), node, {
+      bundle: await readBundle(),
+      gaps: [],
+      directory: '/nonexistent',
+    });
     expect(await findGaps(rootContext(), node, { directory: '/nonexistent', files: [] })).toEqual([]);
     expect(node.commands).toEqual([]);
   });
 
-  it('says that there is no room before it sends a byte', async () => {
+  it('reports a full disk before uploading', async () => {
     const bundle = await readBundle();
     const directory = join(directoryWith({}), 'bundle');
     const node = localNode({ df: ' Avail Mounted on\n    40 /var\n' });
@@ -168,9 +176,9 @@ describe('staging', () => {
       files: filesForNode(bundle, cluster, 'amd64'),
     });
     const request = { bundle, gaps, directory };
-    await expect(sendGaps(rootContext(), node, request)).rejects.toMatchObject({
+    await expect(uploadGaps(rootContext(), node, request)).rejects.toMatchObject({
       code: 'disk-full',
-      message: `km7-a1 has 0 MiB free on /var, the artifacts need 1 MiB in ${directory}.`,
+      message: `km7-a1 has 0 MiB free on /var, but the bundle needs 1 MiB in ${directory}.`,
     });
     expect(node.sent).toEqual([]);
     expect(existsSync(join(directory, 'install.sh'))).toBe(false);

@@ -19,7 +19,7 @@ import {
   sumsOf,
 } from '../../support/make-bundle.ts';
 
-/** A clock an hour ahead: files written now are old enough to be remembered. */
+/** One hour ahead, so that new files are old enough for their checksums to be cached. */
 const later = { now: () => Date.now() + 3_600_000, sleep: () => Promise.resolve() };
 
 async function verify(files: Files, name?: string): Promise<BundleReading> {
@@ -29,11 +29,11 @@ async function verify(files: Files, name?: string): Promise<BundleReading> {
   return reading;
 }
 
-/** F314 comes with every bundle that no other source vouches for; trusted-checksums.test.ts is about it. */
+/** Every bundle without trusted checksums gets F314; trusted-checksums.test.ts covers it. */
 const findings = (reading: BundleReading) => reading.findings.filter(({ rule }) => rule !== 'F314');
 const rules = (reading: BundleReading) =>
   findings(reading).map(({ rule, severity }) => `${rule} ${severity}`);
-const seen = (reading: BundleReading) =>
+const facts = (reading: BundleReading) =>
   findings(reading)
     .map((finding) => finding.fact)
     .join('\n');
@@ -42,11 +42,11 @@ function without(files: Files, ...names: string[]): Files {
   return Object.fromEntries(Object.entries(files).filter(([name]) => !names.includes(name)));
 }
 
-describe('a good bundle', () => {
-  it('of RKE2 is read, its version taken from the image list', async () => {
+describe('a valid bundle', () => {
+  it('gets its RKE2 version from the image list', async () => {
     const reading = await verify(rke2Files());
     expect(rules(reading)).toEqual(['F301 ok']);
-    expect(seen(reading)).toContain('RKE2 v1.36.4+rke2r1 for amd64: 3 files are right; install.sh');
+    expect(facts(reading)).toContain('RKE2 v1.36.4+rke2r1 for amd64: 3 files verified; install.sh');
     expect(bundleSchema.parse(reading.bundle)).toMatchObject({
       distribution: 'rke2',
       version: 'v1.36.4+rke2r1',
@@ -61,7 +61,7 @@ describe('a good bundle', () => {
     ]);
   });
 
-  it('of K3s is read, its version taken from the bytes of the program', async () => {
+  it('gets its K3s version from the binary', async () => {
     const reading = await verify(k3sFiles());
     expect(rules(reading)).toEqual(['F301 ok']);
     expect(reading.bundle).toMatchObject({
@@ -71,7 +71,7 @@ describe('a good bundle', () => {
     });
   });
 
-  it('may hold several architectures, 32-bit ARM under both of its names', async () => {
+  it('can contain several architectures, with both names for 32-bit ARM', async () => {
     const arm: Files = { 'k3s-armhf': 'v1.36.4+k3s1', 'k3s-airgap-images-arm.tar.gz': 'arm images' };
     const files = { ...k3sFiles('arm64'), ...k3sFiles('amd64'), ...arm, 'sha256sum-arm.txt': sumsOf(arm) };
     const reading = await verify(files);
@@ -79,7 +79,7 @@ describe('a good bundle', () => {
     expect(reading.bundle?.architectures).toEqual(['amd64', 'arm64', 'armhf']);
   });
 
-  it('is left alone where other files lie beside it, and where subdirectories do', async () => {
+  it('can have unrelated files and subdirectories', async () => {
     const directory = directoryWith({ ...rke2Files(), 'notes.txt': 'mine' });
     mkdirSync(join(directory, 'old'));
     const reading = await createBundleLibrary({
@@ -90,13 +90,13 @@ describe('a good bundle', () => {
     expect(reading.bundle?.files.map(({ name }) => name)).not.toContain('notes.txt');
   });
 
-  it('checks install.sh too where the release gives its sum', async () => {
+  it('has install.sh verified when the release includes its checksum', async () => {
     const files = k3sFiles();
     const good = { ...files, 'install.sh.sha256sum': sumsOf({ 'install.sh': files['install.sh'] ?? '' }) };
-    expect(seen(await verify(good))).toContain('4 files are right');
+    expect(facts(await verify(good))).toContain('4 files verified');
     const bad = await verify({ ...good, 'install.sh': `${String(files['install.sh'])}# changed\n` });
     expect(rules(bad)).toEqual(['F306 block']);
-    expect(seen(bad)).toContain('install.sh.sha256sum says');
+    expect(facts(bad)).toContain('install.sh.sha256sum lists');
   });
 });
 
@@ -108,7 +108,7 @@ describe('the version', () => {
     'sha256sum-amd64.txt': sumsOf(program(text)),
   });
 
-  it('is found in the packed program of RKE2 when there is no image list', async () => {
+  it('is found in the RKE2 archive when there is no image list', async () => {
     const files = rke2Files();
     const archive = gzipSync(`${'y'.repeat(700_000)}v1.36.4+rke2r2\0`);
     const listed: Files = { 'rke2.linux-amd64.tar.gz': archive, 'rke2-images.linux-amd64.tar.zst': 'i' };
@@ -120,40 +120,40 @@ describe('the version', () => {
     expect((await verify(all)).bundle?.version).toBe('v1.36.4+rke2r2');
   });
 
-  it('is found where it straddles two chunks of reading', async () => {
+  it('is found when it spans two chunks', async () => {
     const text = `${'z'.repeat(4 * 1024 * 1024 - 5)}v1.36.4+k3s7\0`;
     expect((await verify(k3s(text))).bundle?.version).toBe('v1.36.4+k3s7');
   });
 
-  it('comes from the file version, or from the name of the directory, when the program is silent', async () => {
+  it('comes from the version file or the directory name when the binary has none', async () => {
     expect((await verify({ ...k3s('silent'), version: 'v1.36.4+k3s2\n' })).bundle?.version).toBe(
       'v1.36.4+k3s2',
     );
     expect((await verify(k3s('silent'), 'k3s-v1.36.4-k3s3-usb')).bundle?.version).toBe('v1.36.4+k3s3');
   });
 
-  it('is a finding when nobody knows it, and when files contradict each other', async () => {
+  it('blocks when it is unknown or the files disagree', async () => {
     const silent = await verify(k3s('silent'));
     expect(rules(silent)).toEqual(['F303 block']);
     expect(silent.bundle).toBeNull();
-    expect(seen(silent)).toContain('nothing in this directory tells which version of K3s it is');
+    expect(facts(silent)).toContain('the K3s version cannot be determined');
     const two = await verify({ ...rke2Files('amd64'), ...rke2Files('arm64', 'v1.36.5-rke2r1') });
     expect(rules(two)).toEqual(['F303 block']);
-    expect(seen(two)).toContain('v1.36.4+rke2r1, v1.36.5+rke2r1');
+    expect(facts(two)).toContain('v1.36.4+rke2r1, v1.36.5+rke2r1');
   });
 });
 
-describe('a bad bundle', () => {
-  it('names a damaged file with both sums and leaves it out', async () => {
+describe('verifying an invalid bundle', () => {
+  it('reports a damaged file with both checksums and excludes it', async () => {
     const files = rke2Files();
     const reading = await verify({ ...files, 'rke2-images.linux-amd64.tar.zst': 'core and canal for amd6' });
     expect(rules(reading)).toEqual(['F306 block']);
-    expect(seen(reading)).toContain(sha256('core and canal for amd64'));
-    expect(seen(reading)).toContain(sha256('core and canal for amd6'));
+    expect(facts(reading)).toContain(sha256('core and canal for amd64'));
+    expect(facts(reading)).toContain(sha256('core and canal for amd6'));
     expect(reading.bundle?.files.map(({ name }) => name)).not.toContain('rke2-images.linux-amd64.tar.zst');
   });
 
-  it('says no more of a damaged K3s program than that it is damaged', async () => {
+  it('reports only the checksum of a damaged K3s binary', async () => {
     expect(rules(await verify({ ...k3sFiles(), k3s: 'cut short' }))).toEqual(['F306 block']);
   });
 
@@ -167,13 +167,13 @@ describe('a bad bundle', () => {
       ['F310 block'],
       'rke2-images.linux-amd64.tar.zst (or .tar.gz)',
     ],
-  ])('names %s when it is missing', async (_what, name, expected, text) => {
+  ])('reports %s as missing', async (_what, name, expected, text) => {
     const reading = await verify(without(rke2Files(), name));
     expect(rules(reading)).toEqual(expected);
-    expect(seen(reading)).toContain(text);
+    expect(facts(reading)).toContain(text);
   });
 
-  it('warns only of missing images where a registry has them', async () => {
+  it('only warns about missing images when a registry provides them', async () => {
     const directory = directoryWith(without(rke2Files(), 'rke2-images.linux-amd64.tar.zst'));
     const library = createBundleLibrary({ bundles: memoryBundles(), settings: memorySettings() });
     const reading = await library.verify(rootContext(), directory, { registryServesImages: true });
@@ -187,10 +187,10 @@ describe('a bad bundle', () => {
       .filter((line) => !line.includes('images.linux-amd64.tar.zst'));
     const reading = await verify({ ...files, 'sha256sum-amd64.txt': sums.join('\n') });
     expect(rules(reading)).toEqual(['F307 block']);
-    expect(seen(reading)).toBe('sha256sum-amd64.txt has no line for rke2-images.linux-amd64.tar.zst');
+    expect(facts(reading)).toBe('sha256sum-amd64.txt has no line for rke2-images.linux-amd64.tar.zst');
   });
 
-  it('warns of core images without a pod network, and takes one set as enough', async () => {
+  it('warns about core images without a CNI, and accepts any one CNI', async () => {
     const core: Files = {
       'rke2.linux-amd64.tar.gz': gzipSync('p'),
       'rke2-images-core.linux-amd64.tar.gz': 'c',
@@ -203,20 +203,20 @@ describe('a bad bundle', () => {
     expect(rules(whole)).toEqual(['F301 ok']);
   });
 
-  it('finds contradicting checksum files and a leftover architecture', async () => {
+  it('finds conflicting checksum files and a leftover architecture', async () => {
     const arm = { 'sha256sum-arm64.txt': sumsOf({ 'k3s-images.txt': 'another release' }) };
     const reading = await verify({ ...k3sFiles(), ...arm });
     expect(rules(reading)).toEqual(['F312 block', 'F309 warn']);
-    expect(seen(reading)).toContain(
-      'sha256sum-amd64.txt and sha256sum-arm64.txt give different sums for k3s-images.txt',
+    expect(facts(reading)).toContain(
+      'sha256sum-amd64.txt and sha256sum-arm64.txt list different checksums for k3s-images.txt',
     );
   });
 
   it.each([
-    ['\r\n', "has Windows' line ends"],
+    ['\r\n', 'has Windows line endings'],
     ['\nnot a sum\n', 'is not a checksum line: "not a sum"'],
-    [`\n${'a'.repeat(64)}  ../../etc/passwd\n`, 'names a path instead of a file'],
-    [`\n${'a'.repeat(64)}  k3s\n`, 'gives k3s a second, different sum'],
+    [`\n${'a'.repeat(64)}  ../../etc/passwd\n`, 'has a path instead of a file name'],
+    [`\n${'a'.repeat(64)}  k3s\n`, 'lists k3s again with a different checksum'],
   ])('reads the checksum file strictly: %j', async (ending, text) => {
     const files = k3sFiles();
     const reading = await verify({
@@ -224,31 +224,31 @@ describe('a bad bundle', () => {
       'sha256sum-amd64.txt': `${String(files['sha256sum-amd64.txt']).trimEnd()}${ending}`,
     });
     expect(rules(reading)).toEqual(['F305 block']);
-    expect(seen(reading)).toContain(text);
+    expect(facts(reading)).toContain(text);
   });
 
   it.each([
     ['<html>not found</html>', 'install.sh is not a script'],
-    ['#!/bin/sh\r\nINSTALL_K3S_EXEC=\r\n', "install.sh has Windows' line ends"],
-    ['#!/bin/sh\nINSTALL_RKE2_TYPE=\n', 'install.sh is not the one of K3S'],
-  ])('does not trust any install.sh: %j', async (text, expected) => {
+    ['#!/bin/sh\r\nINSTALL_K3S_EXEC=\r\n', 'install.sh has Windows line endings'],
+    ['#!/bin/sh\nINSTALL_RKE2_TYPE=\n', 'install.sh is not the K3s install script'],
+  ])('refuses an invalid install.sh: %j', async (text, expected) => {
     const reading = await verify({ ...k3sFiles(), 'install.sh': text });
     expect(rules(reading)).toEqual(['F308 block']);
-    expect(seen(reading)).toBe(expected);
+    expect(facts(reading)).toBe(expected);
   });
 
-  it('is not taken for a bundle when it holds nothing known, or both distributions', async () => {
-    expect(seen(await verify({ 'photo.jpg': 'x' }))).toContain(
-      'no file in this directory is an RKE2 or K3s artifact',
+  it('refuses a directory with no release files, or with both RKE2 and K3s', async () => {
+    expect(facts(await verify({ 'photo.jpg': 'x' }))).toContain(
+      'this directory has no RKE2 or K3s release files',
     );
-    expect(seen(await verify({ ...rke2Files(), ...k3sFiles() }))).toContain('RKE2 and of K3s');
+    expect(facts(await verify({ ...rke2Files(), ...k3sFiles() }))).toContain('both RKE2 and K3s');
   });
 });
 
 describe('a directory that cannot be read', () => {
   const library = createBundleLibrary({ bundles: memoryBundles(), settings: memorySettings() });
 
-  it('is named, with what to do', async () => {
+  it('is reported with its path and the reason', async () => {
     await expect(library.verify(rootContext(), '/nonexistent/usb')).rejects.toMatchObject({
       code: 'bundle-unreadable',
       message: '/nonexistent/usb does not exist.',
@@ -259,7 +259,7 @@ describe('a directory that cannot be read', () => {
     });
   });
 
-  it('stops when asked to', async () => {
+  it('stops when the call is cancelled', async () => {
     const stop = new AbortController();
     const reason = new Error('enough');
     const progress = ({ done = 0 }: Progress) => {
@@ -275,7 +275,7 @@ describe('a directory that cannot be read', () => {
   });
 });
 
-describe('what was proved once', () => {
+describe('a verified bundle', () => {
   async function hashed(directory: string, bundles = memoryBundles()): Promise<string[]> {
     const names = new Set<string>();
     const progress = ({ text }: Progress) => void names.add(text.replace('Checking ', ''));
@@ -286,7 +286,7 @@ describe('what was proved once', () => {
     return [...names];
   }
 
-  it('is not hashed again, until content, name or time changes', async () => {
+  it('is not hashed again until its files change', async () => {
     const directory = directoryWith(k3sFiles());
     const bundles = memoryBundles();
     expect(await hashed(directory, bundles)).toHaveLength(5);
@@ -300,7 +300,7 @@ describe('what was proved once', () => {
     expect(bundles.saved.get(directory)?.id).toBe(id);
   });
 
-  it('is hashed again when a file of the same size and modification time takes its place', async () => {
+  it('is hashed again when a file is replaced by one with the same size and mtime', async () => {
     const directory = directoryWith(k3sFiles());
     const bundles = memoryBundles();
     const library = createBundleLibrary({ bundles, settings: memorySettings() });
@@ -314,13 +314,13 @@ describe('what was proved once', () => {
     expect(rules(reading)).toEqual(['F306 block']);
   });
 
-  it('is not remembered of a bundle with a fault', async () => {
+  it('is not saved when it has a blocking finding', async () => {
     const bundles = memoryBundles();
     await hashed(directoryWith(without(k3sFiles(), 'install.sh')), bundles);
     expect(bundles.saved.size).toBe(0);
   });
 
-  it('still notices a file that has gone', async () => {
+  it('is reported as incomplete when a file is deleted', async () => {
     const directory = directoryWith(k3sFiles());
     const bundles = memoryBundles();
     await hashed(directory, bundles);

@@ -24,7 +24,7 @@ function stoppedRun() {
   const error = {
     code: 'node-failed' as const,
     message: 'server-2 broke \u001b[2J',
-    fix: ['Mend it.'],
+    fix: ['Fix it.'],
     retryable: false,
   };
   journal.begin(sampleRun('run-1', { owner: currentHolder() }));
@@ -58,7 +58,7 @@ function sampleNodeId(hostname: string) {
 }
 
 describe('muster audit', () => {
-  it('lists who did what, newest first, as a table and as JSON', async () => {
+  it('lists entries newest first, as a table and as JSON', async () => {
     stoppedRun();
     const { code, out } = await muster('audit');
     expect(code).toBe(0);
@@ -67,8 +67,8 @@ describe('muster audit', () => {
     expect(newest).toMatch(/ operator +install cluster +lab +failed +server-2 broke/);
     expect(newest).not.toContain('\u001b');
     expect(oldest).toMatch(/ operator +install cluster +lab +started +run-1$/);
-    const told = await muster('--json', 'audit', 'server-2', '--result', 'failed', '--limit', '1');
-    expect(JSON.parse(told.out)).toMatchObject({
+    const result = await muster('--json', 'audit', 'server-2', '--result', 'failed', '--limit', '1');
+    expect(JSON.parse(result.out)).toMatchObject({
       type: 'audit',
       who: 'operator',
       action: 'install cluster',
@@ -90,11 +90,11 @@ describe('muster audit', () => {
   });
 
   it.each(['yesterday', '2026-13-01', '5w', '7', 'x-1'])(
-    'refuses the time "%s" and says how to write one',
+    'refuses the time "%s" and shows the expected format',
     async (time) => {
       const { code, err } = await muster('audit', '--since', time);
       expect(code).not.toBe(0);
-      expect(err).toContain('Write it as 2026-12-24');
+      expect(err).toContain('Expected 2026-12-24');
     },
   );
 });
@@ -104,16 +104,16 @@ describe('muster report', () => {
     ['html', 'html', '<!doctype html>'],
     ['markdown', 'md', '# Install of lab'],
     ['pdf', 'pdf', '%PDF-1.7'],
-  ])('writes the newest run as %s, for this user alone', async (format, ending, begin) => {
+  ])('writes the latest run as %s, readable only by the user', async (format, ending, begin) => {
     stoppedRun();
     const out = join(database.directory, `told.${ending}`);
-    const told = await muster('--json', 'report', '--format', format, '--out', out);
-    expect(told).toMatchObject({ code: 0, out: `${JSON.stringify({ type: 'report', path: out })}\n` });
+    const result = await muster('--json', 'report', '--format', format, '--out', out);
+    expect(result).toMatchObject({ code: 0, out: `${JSON.stringify({ type: 'report', path: out })}\n` });
     expect((await readFile(out, 'latin1')).startsWith(begin)).toBe(true);
     expect((await stat(out)).mode & 0o777).toBe(0o600);
   });
 
-  it('says where it cannot be written, and which forms there are', async () => {
+  it('names a path that cannot be written, and lists the formats for an unknown one', async () => {
     stoppedRun();
     expect((await muster('report', '--out', '/dev/null/there')).err).toContain('/dev/null/there');
     expect((await muster('report', '--format', 'docx')).err).toContain('html, markdown, pdf');
@@ -121,14 +121,14 @@ describe('muster report', () => {
 });
 
 describe('muster runs', () => {
-  it('lists what was done, newest first, with where it stopped', async () => {
+  it('lists runs newest first, with the phase where each stopped', async () => {
     stoppedRun();
     database.clock.advance(60_000);
     const again = { startedAt: new Date(database.clock.now()).toISOString() };
     database.journal.begin(sampleRun('run-2', { ...again, owner: currentHolder() }));
     database.journal.setPhase(sampleRunId('run-2'), 'prepare', 'running');
     expect((await muster('runs')).out.split('\n')).toEqual([
-      'run    cluster  operation  status   started                   took  where it stopped',
+      'run    cluster  operation  status   started                   took  stopped at',
       'run-2  lab      install    running  2026-03-01T08:01:13.400Z  -     Do prepare',
       'run-1  lab      install    failed   2026-03-01T08:00:00.000Z  13 s  Do prepare: server-2 broke [U+001B][2J',
       '',
@@ -147,28 +147,31 @@ describe('muster runs', () => {
     ]);
   });
 
-  it('says so where nothing was done yet, and names an unknown cluster', async () => {
-    expect(await muster('runs')).toMatchObject({ code: 0, out: 'There is no run yet.\n' });
+  it('explains that there are no runs, and refuses an unknown cluster', async () => {
+    expect(await muster('runs')).toMatchObject({
+      code: 0,
+      out: 'No runs yet. To start one, run `muster up site.yaml`.\n',
+    });
     expect(await muster('runs', 'nowhere')).toMatchObject({
       code: 2,
       err: expect.stringContaining('Name one of: lab'),
     });
     expect(await muster('show')).toMatchObject({
       code: 2,
-      err: expect.stringContaining('no run in the database yet'),
+      err: expect.stringContaining('no runs in the database yet'),
     });
   });
 });
 
 describe('muster show', () => {
-  it('is a timeline of phases and nodes, with attempts and errors', async () => {
+  it('shows phases and nodes, with attempts and errors', async () => {
     stoppedRun();
     const owner = currentHolder();
     expect((await muster('show', 'run-1')).out.split('\n')).toEqual([
       'Run run-1: install of cluster lab, failed',
       `  started 2026-03-01T08:00:00.000Z, by process ${owner.pid} on ${owner.host}; took 13 s`,
       '  server-2 broke [U+001B][2J',
-      '  -> Mend it.',
+      '  -> Fix it.',
       '',
       '  phase         node      status   took   attempts',
       ' 1. Do prepare            failed   13 s',
@@ -188,7 +191,7 @@ describe('muster show', () => {
     });
   });
 
-  it('shows what was taken back, and what could not be', async () => {
+  it('shows successful and failed rollback steps', async () => {
     stoppedRun();
     const { journal, clock } = database;
     journal.claim(runId, 'rolling-back', currentHolder());
@@ -201,21 +204,21 @@ describe('muster show', () => {
     journal.setStep(runId, two, { status: 'rollback-failed', error });
     journal.finishRun(runId, 'needs-attention', error);
     const { out } = await muster('show');
-    expect(out).toMatch(/server-1 +rolled back +0\.4 s \+ 2\.0 s back/);
-    expect(out).toMatch(/server-2 +rollback failed +12 s \+ 2\.0 s back +2 +sudo refused/);
+    expect(out).toMatch(/server-1 +rolled back +0\.4 s \+ 2\.0 s rollback/);
+    expect(out).toMatch(/server-2 +rollback failed +12 s \+ 2\.0 s rollback +2 +sudo refused/);
   });
 
-  it('names a run that is not there', async () => {
+  it('refuses an unknown run', async () => {
     stoppedRun();
     expect(await muster('show', 'run-9')).toMatchObject({
       code: 2,
-      err: 'muster: There is no run and no cluster "run-9".\n  -> To list all runs, run `muster runs`.\n',
+      err: 'muster: There is no run or cluster named "run-9".\n  -> To list all runs, run `muster runs`.\n',
     });
   });
 });
 
 describe('muster logs', () => {
-  it('tells what happened, but for what is for developers', async () => {
+  it('prints all events except debug lines', async () => {
     stoppedRun();
     const { out } = await muster('logs');
     expect(out.split('\n').map((line) => line.replace(/^2026-03-01T/, ''))).toEqual([
@@ -224,13 +227,13 @@ describe('muster logs', () => {
       '08:00:00.000Z  info      prepare  server-1  step running',
       '08:00:00.000Z  info      prepare  server-2  step running',
       '08:00:00.400Z  success   prepare  server-1  step done',
-      '08:00:01.400Z  progress  prepare  server-2  waits for the unit: starting',
+      '08:00:01.400Z  progress  prepare  server-2  waiting for the unit: starting',
       '08:00:01.400Z  info      prepare  server-2  step running, attempt 2',
       '08:00:13.400Z  error     prepare  server-2  step failed: server-2 broke [U+001B][2J',
-      '    Mend it.',
+      '    Fix it.',
       '08:00:13.400Z  error     prepare  -  phase failed',
       '08:00:13.400Z  error     -  -  run failed: server-2 broke [U+001B][2J',
-      '    Mend it.',
+      '    Fix it.',
       '',
     ]);
   });
@@ -253,7 +256,7 @@ describe('muster logs', () => {
     expect((await muster('--json', 'logs', '--level', 'error')).out.trimEnd().split('\n')).toHaveLength(3);
   });
 
-  it('follows a run beside the process that has it, and ends with it', async () => {
+  it('follows a run of another process until it ends', async () => {
     const { journal } = database;
     journal.begin(sampleRun('run-1', { owner: currentHolder() }));
     let seen = '';
@@ -271,24 +274,24 @@ describe('muster logs', () => {
     expect(out.split('run running')).toHaveLength(2);
   });
 
-  it('stops following a run whose process is gone', async () => {
+  it('stops following a run whose process has exited', async () => {
     database.journal.begin(sampleRun('run-1', { owner: { ...currentHolder(), pid: 2 ** 22 + 1 } }));
-    expect((await muster('logs', '--follow')).out).toContain('The process of this run is gone');
+    expect((await muster('logs', '--follow')).out).toContain('The process for this run has exited');
   });
 });
 
-describe('a run whose process is gone', () => {
+describe('the process of a run', () => {
   it.each([
-    ['its number is nobody’s', { pid: 2 ** 22 + 1 }, 'interrupted, its process is gone'],
-    ['its number is another program’s by now', { pid: 1 }, 'interrupted, its process is gone'],
-    ['it was on another machine', { host: 'elsewhere' }, 'running on another machine, as far as is recorded'],
-    ['it is there', {}, 'running'],
-  ])('is told as such: %s', async (_what, owner, words) => {
+    ['its pid does not exist', { pid: 2 ** 22 + 1 }, 'interrupted, its process has exited'],
+    ['its pid was reused', { pid: 1 }, 'interrupted, its process has exited'],
+    ['it is on another computer', { host: 'elsewhere' }, 'running on another computer (last saved status)'],
+    ['it is running', {}, 'running'],
+  ])('is reported correctly when %s', async (_what, owner, words) => {
     database.journal.begin(sampleRun('run-1', { owner: { ...currentHolder(), ...owner } }));
     expect((await muster('status')).out).toContain(`last run: install ${words}, 2026`);
     expect((await muster('show')).out).toContain(`install of cluster lab, ${words}\n`);
     expect((await muster('runs')).out).toContain(`  ${words}  2026`);
-    const told = JSON.parse((await muster('--json', 'status')).out);
-    expect(told.clusters[0].run.status).toBe(words.split(/[ ,]/)[0]);
+    const result = JSON.parse((await muster('--json', 'status')).out);
+    expect(result.clusters[0].run.status).toBe(words.split(/[ ,]/)[0]);
   });
 });

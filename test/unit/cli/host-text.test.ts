@@ -18,7 +18,7 @@ beforeAll(async () => {
     logSink: () => undefined,
   });
   app.deps.stores.descriptions.apply(sampleDescription());
-  // As older versions sealed it: the file of the host, byte by byte.
+  // Older versions saved the host's file unchanged.
   const text = kubeconfigOf(authority.certificate, authority.client('/CN=admin'));
   const exec = '    exec: {apiVersion: client.authentication.k8s.io/v1, command: /bin/sh}\n';
   app.deps.vault.seal({ kind: 'cluster-kubeconfig', id: 'cluster-lab' }, text + exec);
@@ -29,8 +29,8 @@ afterAll(() => {
   authority.dispose();
 });
 
-describe('text that came from a host', () => {
-  it('refuses to export a sealed kubeconfig that would run a program', async () => {
+describe('text from a host', () => {
+  it('is not exported if it is a kubeconfig that runs a program', async () => {
     const { code, out, err } = await musterHere(home.path, ['kubeconfig']);
     expect(err).toContain('users.0.user.exec');
     expect(out).toBe('');
@@ -39,14 +39,14 @@ describe('text that came from a host', () => {
 
   it('cannot control the terminal', async () => {
     const out: string[] = [];
-    const nobody = () => Promise.reject(new Error('nobody is there'));
+    const noTerminal = () => Promise.reject(new Error('no terminal'));
     const terminal = {
       ...{ out: (text: string) => void out.push(text), err: () => undefined, status: () => undefined },
-      ...{ interactive: false, redraws: false, columns: 100, ask: nobody, askSecret: nobody },
+      ...{ interactive: false, redraws: false, columns: 100, ask: noTerminal, askSecret: noTerminal },
     };
     const options = { home: home.path, json: false, verbose: false };
     await runCommand({ terminal, openApp: createApp, options }, async (command) => {
-      command.say('s1 \u001b]0;owned\u0007 \u009b2J');
+      command.print('s1 \u001b]0;owned\u0007 \u009b2J');
       return 0;
     });
     expect(out).toEqual(['s1 [U+001B]]0;owned[U+0007] [U+009B]2J\n']);

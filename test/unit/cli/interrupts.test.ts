@@ -4,23 +4,23 @@ import { createInterrupts, type Interrupts } from '../../../src/main/cli/interru
 import { ShutdownError } from '../../../src/main/platform/call-context.ts';
 
 let source: EventEmitter & { exit(code: number): void; stdout: EventEmitter };
-let said: string[];
+let printed: string[];
 let exits: number[];
 let interrupts: Interrupts;
 beforeEach(() => {
-  said = [];
+  printed = [];
   exits = [];
   const exit = (code: number) => void exits.push(code);
   source = Object.assign(new EventEmitter(), { exit, stdout: new EventEmitter() });
-  interrupts = createInterrupts(source, (text) => void said.push(text.trim()));
+  interrupts = createInterrupts(source, (text) => void printed.push(text.trim()));
 });
 afterEach(() => interrupts.dispose());
 
 const state = () => ({ soon: interrupts.stopSoon.aborted, now: interrupts.signal.aborted, exits });
 
 describe('Ctrl-C', () => {
-  it('asks, then stops, then leaves, while there is something to finish', async () => {
-    await interrupts.gently(async () => {
+  it('stops gracefully, then immediately, then exits during a run', async () => {
+    await interrupts.withGracefulStop(async () => {
       source.emit('SIGINT');
       expect(state()).toEqual({ soon: true, now: false, exits: [] });
       source.emit('SIGINT');
@@ -28,48 +28,45 @@ describe('Ctrl-C', () => {
       source.emit('SIGINT');
       expect(exits).toEqual([130]);
     });
-    expect(said).toEqual([
-      'Stopping after the steps under way; press Ctrl-C again to stop them now.',
-      'Stopping now; press Ctrl-C once more to leave at once.',
+    expect(printed).toEqual([
+      'Stopping after the current steps. Press Ctrl-C again to stop them now.',
+      'Stopping now. Press Ctrl-C again to exit immediately.',
     ]);
     expect(interrupts.signal.reason).toMatchObject({ code: 'cancelled' });
   });
 
-  it('stops at once where nothing is half done', async () => {
-    await interrupts.gently(async () => undefined);
+  it('stops immediately outside a run', async () => {
+    await interrupts.withGracefulStop(async () => undefined);
     source.emit('SIGINT');
     expect(state()).toEqual({ soon: true, now: true, exits: [] });
   });
 });
 
-describe('an output that nobody reads any more', () => {
+describe('a closed output', () => {
   const gone = Object.assign(new Error('write EPIPE'), { code: 'EPIPE' });
 
-  it('ends what only tells something', () => {
+  it('ends a command that only prints', () => {
     source.stdout.emit('error', gone);
     expect(exits).toEqual([0]);
   });
 
-  it('ends no run', async () => {
-    await interrupts.gently(async () => void source.stdout.emit('error', gone));
+  it('does not end a run', async () => {
+    await interrupts.withGracefulStop(async () => void source.stdout.emit('error', gone));
     expect(state()).toEqual({ soon: false, now: false, exits: [] });
   });
 });
 
-describe('the end of a session', () => {
-  it.each(['SIGTERM', 'SIGHUP'])(
-    'by %s stops what is under way, and never leaves before that',
-    async (signal) => {
-      await interrupts.gently(async () => {
-        source.emit(signal);
-        source.emit(signal);
-        expect(interrupts.signal.reason).toBeInstanceOf(ShutdownError);
-        expect(state()).toEqual({ soon: true, now: true, exits: [] });
-      });
-    },
-  );
+describe('a shutdown', () => {
+  it.each(['SIGTERM', 'SIGHUP'])('by %s stops the current steps and never exits early', async (signal) => {
+    await interrupts.withGracefulStop(async () => {
+      source.emit(signal);
+      source.emit(signal);
+      expect(interrupts.signal.reason).toBeInstanceOf(ShutdownError);
+      expect(state()).toEqual({ soon: true, now: true, exits: [] });
+    });
+  });
 
-  it('is not heard any more once the command has ended', () => {
+  it('is ignored after the command has ended', () => {
     interrupts.dispose();
     source.emit('SIGINT');
     expect(state()).toEqual({ soon: false, now: false, exits: [] });

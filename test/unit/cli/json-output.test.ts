@@ -20,7 +20,7 @@ afterEach(() => home.dispose());
 /** Runs a command in this process, on a real database. @returns what it wrote to standard output. */
 async function muster(...words: string[]): Promise<string> {
   const out: string[] = [];
-  const nobody = () => Promise.reject(new Error('nobody is there'));
+  const noTerminal = () => Promise.reject(new Error('no terminal'));
   await runProgram(['--home', home.path, ...words], {
     terminal: {
       out: (text) => void out.push(text),
@@ -29,8 +29,8 @@ async function muster(...words: string[]): Promise<string> {
       interactive: false,
       redraws: false,
       columns: 100,
-      ask: nobody,
-      askSecret: nobody,
+      ask: noTerminal,
+      askSecret: noTerminal,
     },
     openApp: createApp,
     version: '1.2.3',
@@ -39,8 +39,8 @@ async function muster(...words: string[]): Promise<string> {
 }
 
 describe('--json', () => {
-  it('makes one JSON line also of what is a document without it', async () => {
-    // The artifacts are not there, which is told after the file was read.
+  it('wraps a document in one JSON line', async () => {
+    // The bundle is missing, which is reported after the import.
     expect(linesOf(await muster('--json', 'plan', example, ...accept))).toMatchObject([
       { type: 'error', error: { code: 'bundle-unreadable' } },
     ]);

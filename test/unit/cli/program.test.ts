@@ -6,7 +6,7 @@ import { MusterError } from '../../../src/shared/model/error.ts';
 function terminal(): Terminal & { readonly outText: () => string; readonly errText: () => string } {
   const out: string[] = [];
   const err: string[] = [];
-  const nobody = () => Promise.reject(new Error('nobody is there'));
+  const noTerminal = () => Promise.reject(new Error('no terminal'));
   return {
     out: (text) => void out.push(text),
     err: (text) => void err.push(text),
@@ -14,8 +14,8 @@ function terminal(): Terminal & { readonly outText: () => string; readonly errTe
     interactive: false,
     redraws: false,
     columns: 100,
-    ask: nobody,
-    askSecret: nobody,
+    ask: noTerminal,
+    askSecret: noTerminal,
     outText: () => out.join(''),
     errText: () => err.join(''),
   };
@@ -58,7 +58,7 @@ const commands = [
 ];
 
 describe('muster', () => {
-  it.each(commands)('%s %s explains itself', async (...words) => {
+  it.each(commands)('%s %s has a help text', async (...words) => {
     const { code, out } = await run([...words.filter(Boolean), '--help']);
     expect(code).toBe(0);
     expect(out).toMatch(new RegExp(`Usage: muster ${words.filter(Boolean).join(' ')}`));
@@ -69,14 +69,14 @@ describe('muster', () => {
     expect(code).toBe(0);
     for (const meaning of [
       '3  preflight found a blocker',
-      '5  a host cannot be reached',
-      '130  stopped by Ctrl-C',
+      '5  cannot reach or log in to a host',
+      '130  cancelled',
     ]) {
       expect(out).toContain(meaning);
     }
   });
 
-  it('says which command was meant', async () => {
+  it('suggests a command for a typo', async () => {
     const { code, err } = await run(['statsu']);
     expect(code).toBe(2);
     expect(err).toContain('Did you mean status?');
@@ -95,21 +95,21 @@ describe('muster', () => {
     expect(err).toMatch(/^error: /);
   });
 
-  it('turns what a person can mend into a sentence, a fix and an exit code', async () => {
+  it('prints the message and the fix of an error, and sets the exit code', async () => {
     const busy = new MusterError('database-busy', 'Process 12 has the database.', { fix: 'Wait for it.' });
     const { code, err } = await run(['db', 'verify'], busy);
     expect(code).toBe(6);
     expect(err).toBe('muster: Process 12 has the database.\n  -> Wait for it.\n');
   });
 
-  it('gives the same as JSON for a machine', async () => {
+  it('prints an error as JSON with --json', async () => {
     const busy = new MusterError('database-busy', 'Process 12 has the database.', { fix: 'Wait for it.' });
     const { out, err } = await run(['--json', 'db', 'verify'], busy);
     expect(JSON.parse(out)).toMatchObject({ type: 'error', error: { code: 'database-busy' } });
     expect(err).toBe('');
   });
 
-  it('shows no stack for a defect unless asked', async () => {
+  it('shows the stack trace of an internal error only with --verbose', async () => {
     const { code, err } = await run(['db', 'verify']);
     expect(code).toBe(1);
     expect(err).not.toContain('    at ');

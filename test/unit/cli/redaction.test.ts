@@ -3,8 +3,8 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { createApp } from '../../../src/main/app.ts';
-import { BoundedOutput } from '../../../src/main/remote/exec/bounded-output.ts';
-import { writeRunReport } from '../../../src/main/use-cases/reports.ts';
+import { BoundedOutput } from '../../../src/main/remote/exec/run-job.ts';
+import { writeRunReport } from '../../../src/main/use-cases/runs/reports.ts';
 import { nodeIdSchema } from '../../../src/shared/model/ids.ts';
 import { testDirectory } from '../../support/database.ts';
 import { musterHere } from '../../support/muster-here.ts';
@@ -18,7 +18,7 @@ const { privateKey } = generateKeyPairSync('ed25519', {
 });
 const keyBody = privateKey.split('\n')[1] ?? '';
 
-/** What must be nowhere: each secret, the part of a token that logs show alone, and the forms in which programs write them. */
+/** Must not appear anywhere: each secret, the part of a token that logs show on its own, and their common encodings. */
 const traces = [
   token,
   '7f3a9c51d0e24b86a1f0',
@@ -45,14 +45,14 @@ const lines = [
   `one line of it: ${keyBody}`,
 ];
 
-/** Times, and the widths of columns that follow from them, are the machine's. */
-const still = (text: string) =>
+/** Times and column widths differ between test runs. */
+const normalize = (text: string) =>
   text
     .replace(/\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(?:\.\d+Z| UTC)?/g, '<time>')
     .replace(/\b\d+(?:\.\d)? (?:s|min|h)(?: \d\d (?:s|min))?(?!\w)/g, '<span>')
     .replace(/(?<=\S) {2,}/g, '  ');
 
-it('no secret is in any file or any word about a run', async () => {
+it('no file or output about a run contains a secret', async () => {
   const home = testDirectory();
   try {
     const app = await createApp({
@@ -93,11 +93,11 @@ it('no secret is in any file or any word about a run', async () => {
     };
     stores.findings.replace(runId, [finding]);
     journal.append(runId, [{ type: 'finding', finding }]);
-    // The output of a command arrives in pieces, and a secret may lie across two of them.
+    // Output arrives in chunks, and a secret can span two of them.
     const output = new BoundedOutput();
-    const said = Buffer.from(`stderr: ${token} and ${password}`);
-    output.add(said.subarray(0, 40));
-    output.add(said.subarray(40));
+    const bytes = Buffer.from(`stderr: ${token} and ${password}`);
+    output.add(bytes.subarray(0, 40));
+    output.add(bytes.subarray(40));
     const error = {
       code: 'node-failed' as const,
       message: `server-1: exit 1: ${token}`,
@@ -112,7 +112,7 @@ it('no secret is in any file or any word about a run', async () => {
     await app.close();
 
     const file = (name: string) => readFile(join(home.path, 'runs', runId, name), 'utf8');
-    const told = {
+    const outputs = {
       'log.txt': await file('log.txt'),
       'events.jsonl': await file('events.jsonl'),
       'report.md': await file('report.md'),
@@ -122,22 +122,22 @@ it('no secret is in any file or any word about a run', async () => {
       'show.jsonl': (await musterHere(home.path, ['--json', 'show'])).out,
       'runs.txt': (await musterHere(home.path, ['runs'])).out,
     };
-    for (const [name, text] of Object.entries({ ...told, 'report.html': await file('report.html') })) {
+    for (const [name, text] of Object.entries({ ...outputs, 'report.html': await file('report.html') })) {
       expect(text, name).toContain('[redacted]');
       for (const trace of traces) expect(text, name).not.toContain(trace);
     }
-    for (const line of told['events.jsonl'].trimEnd().split('\n')) JSON.parse(line);
+    for (const line of outputs['events.jsonl'].trimEnd().split('\n')) JSON.parse(line);
     for (const name of ['log.txt', 'events.jsonl', 'report.md', 'show.txt', 'runs.txt'] as const) {
-      await expect(still(told[name])).toMatchFileSnapshot(`golden/${name}`);
+      await expect(normalize(outputs[name])).toMatchFileSnapshot(`golden/${name}`);
     }
-    // What is read from the database is what the file says.
-    expect(told['logs.txt']).toBe(told['log.txt']);
+    // The log from the database equals the log file.
+    expect(outputs['logs.txt']).toBe(outputs['log.txt']);
   } finally {
     home.dispose();
   }
 });
 
-it('what is looked for would be found', () => {
+it('the sample lines contain the secrets that the test searches for', () => {
   const all = lines.join('\n');
   for (const trace of [token, encodeURIComponent(token), keyBody]) expect(all).toContain(trace);
 });

@@ -6,16 +6,15 @@ import type { PlannedPhase } from '../../../src/shared/model/plan.ts';
 import type { PhaseStatus } from '../../../src/shared/model/run.ts';
 import { phaseOn, planOf } from '../../support/plans.ts';
 
-/** What is written for these events. */
-function told(
+function render(
   phases: readonly PlannedPhase[],
-  settled: readonly string[],
+  completed: readonly string[],
   bodies: readonly RunEventBody[],
 ): string {
   let written = '';
   const progress = createRunProgress({
     plan: planOf(phases),
-    isSettled: (id: StepId) => settled.includes(id),
+    isComplete: (id: StepId) => completed.includes(id),
     nodeName: (id) => id,
     write: (text) => {
       written += text;
@@ -45,11 +44,11 @@ const step = (id: string, status: 'done' | 'skipped' | 'rolled-back' | 'rollback
 
 const phaseIs = (phaseId: string, status: PhaseStatus): RunEventBody => ({ type: 'phase', phaseId, status });
 
-describe('the progress of a run that goes on', () => {
+describe('the progress of a resumed run', () => {
   const phases = [phaseOn('one', ['a', 'b']), phaseOn('two', ['a', 'b']), phaseOn('three', ['a', 'b'])];
 
-  it('keeps the numbers of the plan, and counts what is left', () => {
-    const text = told(
+  it('keeps the phase numbers of the plan, and counts the remaining steps', () => {
+    const text = render(
       phases,
       ['one/a', 'one/b', 'two/a'],
       [phaseIs('two', 'running'), step('two/b', 'done'), phaseIs('two', 'done'), phaseIs('three', 'running')],
@@ -63,19 +62,19 @@ describe('the progress of a run that goes on', () => {
     ]);
   });
 
-  it('counts all of what is looked at again', () => {
-    const text = told(phases, ['one/a', 'one/b'], [phaseIs('one', 'running')]);
+  it('counts all steps of a phase that is checked again', () => {
+    const text = render(phases, ['one/a', 'one/b'], [phaseIs('one', 'running')]);
     expect(text).toBe('[1/3] ONE (2)\n');
   });
 
-  it('says nothing of a phase that is only written down as done', () => {
-    expect(told(phases, [], [phaseIs('one', 'done')])).toBe('');
+  it('prints nothing for a phase that is only marked as done', () => {
+    expect(render(phases, [], [phaseIs('one', 'done')])).toBe('');
   });
 });
 
-it('says once, with the reason, that a phase is left out', () => {
+it('prints one line with the reason for a skipped phase', () => {
   const phases = [phaseOn('one', ['a', 'b'], { skip: 'by hand' })];
-  const text = told(
+  const text = render(
     phases,
     [],
     [step('one/a', 'skipped'), step('one/b', 'skipped'), phaseIs('one', 'skipped')],
@@ -83,9 +82,9 @@ it('says once, with the reason, that a phase is left out', () => {
   expect(text).toBe('[1/1] ONE  skipped: by hand\n');
 });
 
-it('tells of phases that are taken back, in the order they are', () => {
+it('prints phases in the order they are rolled back', () => {
   const phases = [phaseOn('one', ['a']), phaseOn('two', ['a'])];
-  const text = told(
+  const text = render(
     phases,
     [],
     [
@@ -104,14 +103,14 @@ it('tells of phases that are taken back, in the order they are', () => {
   ]);
 });
 
-it('tells of what is taken back in a phase that this run had left out', () => {
+it('prints the rolled-back steps of a phase that this run skipped', () => {
   const phases = [phaseOn('one', ['a', 'b'], { skip: 'by hand' })];
   const bodies = [
     phaseIs('one', 'rolling-back'),
     step('one/a', 'rolled-back'),
     step('one/b', 'rollback-failed'),
   ];
-  expect(told(phases, [], bodies).split('\n')).toEqual([
+  expect(render(phases, [], bodies).split('\n')).toEqual([
     '[1/1] Rolling back: ONE',
     '      a  rolled back',
     '      b  ROLLBACK FAILED',

@@ -6,7 +6,7 @@ import { runProgram } from '../../../src/main/cli/program.ts';
 import { testDirectory } from '../../support/database.ts';
 
 const example = join(import.meta.dirname, '..', '..', '..', 'resources', 'examples', 'single-k3s.yaml');
-/** The artifacts of the example are missing, which is found after its site file was accepted. */
+/** The example's bundle is missing, which is reported only after its site file was accepted. */
 const wasAccepted = 'k3s';
 
 let home: ReturnType<typeof testDirectory>;
@@ -20,21 +20,21 @@ afterEach(() => home.dispose());
 
 /** Runs a command on a real database. Without an answer there is no terminal. */
 async function muster(words: readonly string[], answer: string | null = null) {
-  const said = { out: '', err: '', asked: '' };
+  const output = { out: '', err: '', asked: '' };
   const code = await runProgram(['--home', join(home.path, 'data'), ...words], {
     terminal: {
       out: (text) => {
-        said.out += text;
+        output.out += text;
       },
       err: (text) => {
-        said.err += text;
+        output.err += text;
       },
       status: () => undefined,
       interactive: answer !== null,
       redraws: false,
       columns: 100,
       ask: (question, options) => {
-        said.asked += `${options?.preface ?? ''}${question}`;
+        output.asked += `${options?.preface ?? ''}${question}`;
         return Promise.resolve(answer ?? '');
       },
       askSecret: () => Promise.reject(new Error('no secret is needed')),
@@ -42,7 +42,7 @@ async function muster(words: readonly string[], answer: string | null = null) {
     openApp: createApp,
     version: '1.2.3',
   });
-  return { ...said, code };
+  return { ...output, code };
 }
 
 describe.each([['check'], ['plan'], ['up'], ['up', '--dry-run']])('muster %s %s', (command, ...more) => {
@@ -61,7 +61,7 @@ describe.each([['check'], ['plan'], ['up'], ['up', '--dry-run']])('muster %s %s'
 });
 
 describe('at a terminal', () => {
-  it('shows what a new site file wants trusted, and asks once', async () => {
+  it('lists the hosts of a new site file, and asks only once', async () => {
     const first = await muster(['plan', file], 'yes');
     expect(first.asked).toContain('host');
     expect(first.asked).toContain('Type "yes"');
@@ -73,11 +73,11 @@ describe('at a terminal', () => {
       const refused = await muster(['check', file], answer);
       expect(refused).toMatchObject({ code: 2, err: expect.stringContaining('was not accepted') });
     }
-    expect((await muster(['status'])).out).toContain('Nothing is recorded yet');
+    expect((await muster(['status'])).out).toContain('No clusters yet');
   });
 });
 
-it('refuses an --accept that names nothing', async () => {
+it('refuses --accept without a digest', async () => {
   const refused = await muster(['plan', file, '--accept', 'hosts']);
   expect(refused).toMatchObject({ code: 2, err: expect.stringContaining('Expected KIND=DIGEST') });
 });

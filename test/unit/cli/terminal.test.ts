@@ -1,9 +1,9 @@
 import { PassThrough } from 'node:stream';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { askHostKey } from '../../../src/main/cli/host-key-question.ts';
+import { createProgressLine } from '../../../src/main/cli/command-context.ts';
+import { askHostKey } from '../../../src/main/cli/host-key-prompt.ts';
 import { errorLines } from '../../../src/main/cli/output/error.ts';
 import { findingLines } from '../../../src/main/cli/output/findings.ts';
-import { progressLine } from '../../../src/main/cli/output/progress-line.ts';
 import { createRunProgress } from '../../../src/main/cli/output/run-progress.ts';
 import { createTerminal, type Terminal } from '../../../src/main/cli/terminal.ts';
 import { cancelledError, rootContext } from '../../../src/main/platform/call-context.ts';
@@ -45,8 +45,7 @@ beforeEach(() => {
 });
 afterEach(() => void input.destroy());
 
-/** Lets what was written arrive. */
-const settled = () => new Promise((resolve) => setTimeout(resolve, 30));
+const flush = () => new Promise((resolve) => setTimeout(resolve, 30));
 
 function target(name: string): HostTarget {
   return {
@@ -75,7 +74,7 @@ const key = (fingerprint: string) => ({
 });
 
 describe('questions', () => {
-  it('come one after the other when many hosts ask at once', async () => {
+  it('are asked one at a time when several hosts ask at once', async () => {
     const one = askHostKey(rootContext(), terminal, {
       target: target('s1'),
       key: key(`SHA256:${'ABCD'.repeat(4)}${'x'.repeat(27)}`),
@@ -84,54 +83,54 @@ describe('questions', () => {
       target: target('s2'),
       key: key(`SHA256:${'EFGH'.repeat(4)}${'y'.repeat(27)}`),
     });
-    await settled();
-    expect(asked.join('')).toContain('First contact with s1');
-    expect(asked.join('')).not.toContain('First contact with s2');
+    await flush();
+    expect(asked.join('')).toContain('Verify the host key of s1');
+    expect(asked.join('')).not.toContain('Verify the host key of s2');
     expect(asked.join('')).not.toContain('ABCD');
     input.write('abcd abcd abcd abcd\n');
     expect(await one).toBe(true);
-    await settled();
-    expect(asked.join('')).toContain('First contact with s2');
+    await flush();
+    expect(asked.join('')).toContain('Verify the host key of s2');
     input.write('\n');
     expect(await two).toBe(false);
   });
 
-  it('about a host key take six characters for too few, and end after three wrong answers', async () => {
+  it('about a host key reject short answers, and end after three wrong ones', async () => {
     const print = `SHA256:${'ABCD'.repeat(10)}xyz`;
     const answer = askHostKey(rootContext(), terminal, { target: target('s1'), key: key(print) });
     for (const typed of ['BCDxyz', 'abcd', 'wxyz '.repeat(4)]) {
-      await settled();
+      await flush();
       input.write(`${typed}\n`);
     }
     expect(await answer).toBe(false);
     expect(asked.join('')).toContain('Too short: type at least 16 characters.');
   });
 
-  it('are not drawn over: what is told meanwhile comes after the answer', async () => {
+  it('delay other output until they are answered', async () => {
     const answer = terminal.ask('Name? ');
-    await settled();
+    await flush();
     terminal.out('\r\u001b[2Kprogress');
-    await settled();
+    await flush();
     expect(shown).toEqual([]);
     input.write('harbour\n');
     expect(await answer).toBe('harbour');
-    await settled();
+    await flush();
     expect(shown.join('')).toBe('\r\u001b[2Kprogress');
   });
 
-  it('do not show what is typed where it is secret', async () => {
+  it('do not echo secrets', async () => {
     const answer = terminal.askSecret('The sudo password: ');
-    await settled();
+    await flush();
     input.write('open sesame\n');
     expect(await answer).toBe('open sesame');
-    await settled();
+    await flush();
     expect(asked.join('')).toBe('The sudo password: \n');
   });
 
-  it('end with Ctrl-C as cancelled, tell the process, and no further one is asked', async () => {
+  it('are all cancelled by Ctrl-C, which also interrupts the process', async () => {
     const first = terminal.ask('First? ');
     const second = terminal.ask('Second? ');
-    await settled();
+    await flush();
     input.write('\u0003');
     await expect(first).rejects.toMatchObject({ code: 'cancelled' });
     await expect(second).rejects.toMatchObject({ code: 'cancelled' });
@@ -139,63 +138,65 @@ describe('questions', () => {
     expect(asked.join('')).not.toContain('Second?');
   });
 
-  it('end as cancelled when the input ends', async () => {
+  it('are cancelled when the input ends', async () => {
     const answer = terminal.ask('Name? ');
-    await settled();
+    await flush();
     input.end();
     await expect(answer).rejects.toMatchObject({ code: 'cancelled' });
   });
 
-  it('are taken back when the work is stopped', async () => {
+  it('are cancelled when their signal aborts', async () => {
     const stop = new AbortController();
     const answer = terminal.ask('Name? ', { signal: stop.signal });
     const waiting = terminal.ask('Other? ', { signal: stop.signal });
-    await settled();
+    await flush();
     stop.abort(cancelledError());
     await expect(answer).rejects.toBe(stop.signal.reason);
     await expect(waiting).rejects.toBe(stop.signal.reason);
   });
 });
 
-describe('the passing line', () => {
-  it('gives way to the next text, and to a question', async () => {
-    const progress = progressLine(terminal, () => Date.now());
+describe('the status line', () => {
+  it('is replaced by the next output, and hidden during a question', async () => {
+    const progress = createProgressLine(terminal, () => Date.now());
     progress({ text: 'Sending k3s to s1', done: 45, total: 100 });
     terminal.out('s1  done\n');
-    await settled();
+    await flush();
     expect(shown.join('')).toBe('\r\u001b[2K      Sending k3s to s1  45 %\r\u001b[2Ks1  done\n');
     shown.length = 0;
     const answer = terminal.ask('Name? ');
-    await settled();
+    await flush();
     terminal.status('Sending');
     input.write('x\n');
     await answer;
-    await settled();
+    await flush();
     expect(shown).toEqual([]);
   });
 });
 
-describe('texts of hosts', () => {
-  const steering = '\u001b]0;owned\u0007';
+describe('text from hosts', () => {
+  const escapeSequence = '\u001b]0;owned\u0007';
   const harmless = '[U+001B]]0;owned[U+0007]';
 
-  it('cannot steer the terminal from an error or a finding', () => {
-    const error = new MusterError('node-failed', `s1: ${steering}`, { detail: `one\n${steering}` });
+  it('cannot control the terminal through an error or a finding', () => {
+    const error = new MusterError('node-failed', `s1: ${escapeSequence}`, {
+      detail: `one\n${escapeSequence}`,
+    });
     expect(errorLines(error)).toEqual([`muster: s1: ${harmless}`, '  one', `  ${harmless}`]);
     const [line] = findingLines([
       {
         rule: 'F101',
         severity: 'warn',
         subject: { kind: 'node', name: 's1' },
-        fact: `system ${steering}`,
+        fact: `system ${escapeSequence}`,
         why: 'Because.',
         fix: [],
       },
     ]);
-    expect(line).toBe(`  warns  F101 s1: system ${harmless}. Because.`);
+    expect(line).toBe(`  warning F101 s1: system ${harmless}. Because.`);
   });
 
-  it('cannot steer it from the progress of a run', () => {
+  it('cannot control the terminal through the progress of a run', () => {
     let written = '';
     const progress = createRunProgress({
       plan: planOf([]),
@@ -212,7 +213,7 @@ describe('texts of hosts', () => {
       runId: runIdSchema.parse('r'),
       sequence: 1,
       at: '',
-      body: { type: 'log', level: 'warn', phaseId: null, nodeId: null, text: `a\nb ${steering}` },
+      body: { type: 'log', level: 'warn', phaseId: null, nodeId: null, text: `a\nb ${escapeSequence}` },
     });
     expect(written).toBe(`      cluster  a b ${harmless}\n`);
   });

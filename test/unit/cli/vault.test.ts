@@ -60,21 +60,21 @@ it('offers a passphrase with the first secret, and asks for it only when a secre
   });
 });
 
-it('keeps the key file for scripts when told to', async () => {
+it('keeps the key file with --keep-key-file', async () => {
   await muster(stored, ['sudo password']);
   await muster(['vault', 'passphrase', 'set', '--keep-key-file'], [PASSPHRASE, PASSPHRASE]);
   expect(existsSync(join(home, 'vault.key'))).toBe(true);
   expect((await muster(['vault', 'status'])).out).toMatch(/Key file .*\n.*Passphrase: /);
 });
 
-it('changes nothing when the passphrase was repeated differently', async () => {
+it('changes nothing when the passphrases do not match', async () => {
   await muster(stored, ['sudo password']);
   const set = await muster(['vault', 'passphrase', 'set'], [PASSPHRASE, 'four random words her']);
   expect(set).toMatchObject({ code: 2, err: expect.stringContaining('Nothing was changed') });
   expect((await muster(['vault', 'status'])).out).not.toContain('Passphrase:');
 });
 
-it('shows the status beside a running Muster, and says who has the database when it cannot change anything', async () => {
+it('shows the status while Muster is running, but refuses changes and names the process', async () => {
   await muster(stored, ['sudo password']);
   const app = await openApp();
   try {
@@ -91,7 +91,7 @@ it('opens a backup on another computer with the passphrase alone', async () => {
   await muster(['vault', 'passphrase', 'set'], [PASSPHRASE, PASSPHRASE]);
   const backup = join(home, '..', 'backup.db');
   const made = await muster(['db', 'backup', backup]);
-  expect(made.out).toContain('Your passphrase opens its stored secrets there.');
+  expect(made.out).toContain('Your passphrase decrypts its stored secrets.');
   rmSync(home, { recursive: true });
   mkdirSync(home, { mode: 0o700 });
   renameSync(backup, join(home, 'muster.db'));

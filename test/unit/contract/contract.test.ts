@@ -5,7 +5,7 @@ import { runSnapshotSchema } from '../../../src/shared/contract/runs.ts';
 import { clientMessageSchema, serverMessageSchema, wirePair } from '../../../src/shared/contract/wire.ts';
 
 describe('contract', () => {
-  it.each(Object.keys(contract))('%s has a schema each way', (name) => {
+  it.each(Object.keys(contract))('%s has an input and an output schema', (name) => {
     expect(isEntryName(name)).toBe(true);
     const entry = contract[name as EntryName];
     expect(entry.input.safeParse(undefined).success).toBe(false);
@@ -36,7 +36,7 @@ describe('contract', () => {
     { type: 'open', id: 1, name: 'runs.events', input: {}, credit: 0 },
     { type: 'credit', id: 1, count: 1e9 },
     { type: 'result', id: 1, output: {} },
-  ])('refuses %j from a face', (message) => {
+  ])('refuses %j from a front end', (message) => {
     expect(clientMessageSchema.safeParse(message).success).toBe(false);
   });
 
@@ -46,8 +46,8 @@ describe('contract', () => {
   });
 });
 
-describe('wire within a process', () => {
-  it('gives copies, in order, and tells both ends of its end', async () => {
+describe('an in-process wire', () => {
+  it('delivers copies in order, and notifies both sides when it closes', async () => {
     const [left, right] = wirePair();
     const heard: unknown[] = [];
     const ends: string[] = [];

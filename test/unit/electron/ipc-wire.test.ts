@@ -5,17 +5,17 @@ import { ipcWires } from '../../../src/main/electron/ipc-wire.ts';
 import { PAGE_URL } from '../../../src/main/electron/window-options.ts';
 import type { Wire } from '../../../src/shared/contract/wire.ts';
 
-/** Electron's two objects as far as the wire uses them; the real ones exist only within its binary. */
+/** Fakes of ipcMain and webContents. The real ones exist only inside the Electron binary. */
 function windowOf() {
   const ipc = new EventEmitter();
   const mainFrame = { url: PAGE_URL };
   const sent: unknown[] = [];
-  let toldClosed = 0;
+  let closedCount = 0;
   const contents = Object.assign(new EventEmitter(), {
     mainFrame,
     isDestroyed: () => false,
     send: (channel: string, message: unknown) => {
-      if (channel === WIRE_CLOSED_CHANNEL) toldClosed += 1;
+      if (channel === WIRE_CLOSED_CHANNEL) closedCount += 1;
       else sent.push(message);
     },
   });
@@ -28,29 +28,29 @@ function windowOf() {
       life.closed += 1;
     });
   };
-  // The emitters carry exactly the events used; Electron's types ask for hundreds more.
+  // The emitters have only the events that the wire uses. Electron's types require hundreds more.
   ipcWires(ipc as never, contents as never, serve);
   const load = () => contents.emit('did-start-navigation', { isMainFrame: true, isSameDocument: false });
-  const say = (message: unknown, senderFrame: unknown = mainFrame) =>
+  const sendFromPage = (message: unknown, senderFrame: unknown = mainFrame) =>
     ipc.emit(WIRE_CHANNEL, { senderFrame }, message);
-  return { ipc, contents, wires, sent, load, say, toldClosed: () => toldClosed };
+  return { ipc, contents, wires, sent, load, sendFromPage, closedCount: () => closedCount };
 }
 
-describe('wire over ipc', () => {
+describe('the wire over IPC', () => {
   it('carries messages of our page both ways', () => {
-    const { wires, sent, load, say } = windowOf();
+    const { wires, sent, load, sendFromPage } = windowOf();
     load();
-    say({ type: 'call' });
+    sendFromPage({ type: 'call' });
     wires[0]?.wire.send({ type: 'result' });
     expect(wires[0]?.heard).toEqual([{ type: 'call' }]);
     expect(sent).toEqual([{ type: 'result' }]);
   });
 
-  it('ends with a reload, and a new one begins', () => {
-    const { wires, sent, load, say } = windowOf();
+  it('closes on reload and opens a new wire', () => {
+    const { wires, sent, load, sendFromPage } = windowOf();
     load();
     load();
-    say('again');
+    sendFromPage('again');
     wires[0]?.wire.send('late');
     expect(wires.map(({ closed, heard }) => [closed, heard])).toEqual([
       [1, []],
@@ -59,33 +59,33 @@ describe('wire over ipc', () => {
     expect(sent).toEqual([]);
   });
 
-  it('tells the page once that it was closed, and hears no more until a reload', () => {
-    const { wires, sent, load, say, toldClosed } = windowOf();
+  it('notifies the page once when it is closed, and ignores messages until a reload', () => {
+    const { wires, sent, load, sendFromPage, closedCount } = windowOf();
     load();
     wires[0]?.wire.close('misunderstood');
     wires[0]?.wire.close('misunderstood');
     wires[0]?.wire.send('late');
-    say('unheard');
-    expect(toldClosed()).toBe(1);
+    sendFromPage('unheard');
+    expect(closedCount()).toBe(1);
     expect(wires[0]).toMatchObject({ closed: 1, heard: [] });
     expect(sent).toEqual([]);
     load();
-    say('heard');
+    sendFromPage('heard');
     expect(wires[1]?.heard).toEqual(['heard']);
-    expect(toldClosed()).toBe(1);
+    expect(closedCount()).toBe(1);
   });
 
-  it('does not hear another frame or another page', () => {
-    const { contents, wires, load, say } = windowOf();
+  it('ignores other frames and other pages', () => {
+    const { contents, wires, load, sendFromPage } = windowOf();
     load();
-    say('frame', { url: PAGE_URL });
-    say('gone', null);
+    sendFromPage('frame', { url: PAGE_URL });
+    sendFromPage('gone', null);
     contents.mainFrame.url = 'https://evil.example/';
-    say('page');
+    sendFromPage('page');
     expect(wires[0]?.heard).toEqual([]);
   });
 
-  it('ends when the page crashes or the window goes, and lets go of the channel', () => {
+  it('closes when the page crashes or the window is destroyed, and removes its listener', () => {
     const { ipc, contents, wires, load } = windowOf();
     load();
     contents.emit('render-process-gone');

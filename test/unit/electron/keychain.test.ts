@@ -20,13 +20,13 @@ describe('the system keychain', () => {
   });
 
   it.each(['basic_text', 'unknown'])(
-    'is not %s, which encrypts with a password that everybody knows',
+    'is not %s, which encrypts with a publicly known password',
     (backend) => {
       expect(systemKeychain(safeStorage(backend), 'linux')).toBeNull();
     },
   );
 
-  it('is not there while it is locked', () => {
+  it('is unavailable while it is locked', () => {
     expect(systemKeychain(safeStorage('gnome_libsecret', { isAvailable: false }), 'linux')).toBeNull();
     expect(systemKeychain(safeStorage('unknown', { isAvailable: false }), 'darwin')).toBeNull();
   });

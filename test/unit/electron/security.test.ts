@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { WIRE_CHANNEL, WIRE_CLOSED_CHANNEL } from '../../../src/main/electron/channel.ts';
-import { answerPage, pageFile } from '../../../src/main/electron/page-files.ts';
+import { pageFile, servePage } from '../../../src/main/electron/page-files.ts';
 import {
   isOurPage,
   PAGE_URL,
@@ -17,7 +17,7 @@ const root = join(import.meta.dirname, '../../..');
 const text = (path: string) => readFileSync(join(root, path), 'utf8');
 
 describe('window', () => {
-  it('has every security switch set, not left to a default', () => {
+  it('sets every security option explicitly', () => {
     expect(windowOptions('/preload.cjs').webPreferences).toMatchObject({
       contextIsolation: true,
       sandbox: true,
@@ -45,13 +45,13 @@ describe('window', () => {
     'file:///etc/passwd',
     'about:blank',
     undefined,
-  ])('does not take %s for its own page', (url) => expect(isOurPage(url)).toBe(false));
+  ])('does not accept %s as its own page', (url) => expect(isOurPage(url)).toBe(false));
 
-  it('knows its own page', () => expect(isOurPage(PAGE_URL)).toBe(true));
+  it('recognizes its own page', () => expect(isOurPage(PAGE_URL)).toBe(true));
 });
 
-describe('files of the page', () => {
-  it('are those below the directory, by kind', () => {
+describe('page files', () => {
+  it('are served from the directory with their MIME type', () => {
     expect(pageFile('app://muster/index.html', '/out/renderer')).toEqual({
       path: '/out/renderer/index.html',
       type: 'text/html; charset=utf-8',
@@ -73,13 +73,13 @@ describe('files of the page', () => {
   });
 });
 
-describe('answers to the page', () => {
+describe('responses to the page', () => {
   const directory = mkdtempSync(join(tmpdir(), 'muster-page-'));
   writeFileSync(join(directory, 'index.html'), '<!doctype html>');
   afterAll(() => rmSync(directory, { recursive: true }));
 
-  it('are files, with the policy', async () => {
-    const answer = await answerPage(PAGE_URL, directory);
+  it('contain the file and the content security policy', async () => {
+    const answer = await servePage(PAGE_URL, directory);
     expect(answer.status).toBe(200);
     expect(answer.headers.get('content-security-policy')).toBe(pageSecurityPolicy);
     expect(await answer.text()).toBe('<!doctype html>');
@@ -94,7 +94,7 @@ describe('answers to the page', () => {
     'app://muster/notes.txt',
     'app://elsewhere/index.html',
   ])('are 404 for %s', async (url) => {
-    expect((await answerPage(url, directory)).status).toBe(404);
+    expect((await servePage(url, directory)).status).toBe(404);
   });
 });
 
@@ -106,7 +106,7 @@ describe('preload', () => {
     expect(imports.filter(([, type]) => type === undefined).map(([, , from]) => from)).toEqual(['electron']);
   });
 
-  it('speaks on the channels the app has, and hands out nothing of Electron', () => {
+  it('uses the same channels as the main process, and exposes no Electron objects', () => {
     expect(source).toContain(`const channel = '${WIRE_CHANNEL}';`);
     expect(source).toContain(`const closedChannel = '${WIRE_CLOSED_CHANNEL}';`);
     expect(source.match(/exposeInMainWorld/g)).toHaveLength(1);
@@ -134,7 +134,7 @@ describe('package', () => {
     });
   });
 
-  it('ships playbooks and resources beside the app, and neither maps nor other modules', () => {
+  it('ships playbooks and resources next to the app, without source maps or other modules', () => {
     expect(config).toMatchObject({
       extraResources: expect.arrayContaining([
         expect.objectContaining({ from: 'playbooks', to: 'playbooks' }),

@@ -12,13 +12,13 @@ export interface Identity {
 /** A certificate authority that lives as long as the test file. */
 export interface Authority {
   readonly certificate: string;
-  /** @param names subject alternative names in openssl's form, such as `IP:127.0.0.1`. */
+  /** @param names subject alternative names in openssl's format, such as `IP:127.0.0.1`. */
   server(names: string, days?: number): Identity;
   client(subject: string): Identity;
   dispose(): void;
 }
 
-/** Makes a real authority with openssl(1). */
+/** Creates a real CA with openssl(1). */
 export function createAuthority(name = 'cluster-ca'): Authority {
   const directory = mkdtempSync(join(tmpdir(), 'muster-ca-'));
   const openssl = (...args: string[]) => execFileSync('openssl', args, { cwd: directory, stdio: 'pipe' });

@@ -38,7 +38,7 @@ async function listen(listener: Server): Promise<number> {
 interface Api {
   readonly port: number;
   readonly requests: string[];
-  /** Who the client proved to be, per request. */
+  /** The client certificate's common name for each request. */
   readonly clients: string[];
   cut(): void;
 }
@@ -92,14 +92,14 @@ function accessTo(port: number, config: string | null = kubeconfig) {
   const host = kubeHost(config, port);
   const access = createClusterAccess({ hosts: host.hosts });
   onTestFinished(() => access.close());
-  return { host, access, through: (ctx = rootContext()) => access.through(ctx, server, cluster) };
+  return { host, access, connect: (ctx = rootContext()) => access.connect(ctx, server, cluster) };
 }
 
-describe('a cluster that answers', () => {
-  it('is asked as admin through one tunnel, page after page', async () => {
+describe('a healthy API server', () => {
+  it('is queried as admin through one tunnel, page by page', async () => {
     const api = await startApi(answers);
-    const { host, through } = accessTo(api.port);
-    const nodes = await (await through()).nodes(rootContext());
+    const { host, connect } = accessTo(api.port);
+    const nodes = await (await connect()).nodes(rootContext());
     expect(nodes.map(({ name, unschedulable }) => `${name} ${unschedulable}`)).toEqual([
       'km7-s1 false',
       'km7-a1 true',
@@ -121,38 +121,38 @@ describe('a cluster that answers', () => {
     expect(host.reads).toEqual(['/etc/rancher/rke2/rke2.yaml']);
   });
 
-  it('is not read again for the next one who asks', async () => {
+  it('keeps one session for all callers', async () => {
     const api = await startApi(answers);
-    const { host, through } = accessTo(api.port);
-    const [first, second] = await Promise.all([through(), through()]);
+    const { host, connect } = accessTo(api.port);
+    const [first, second] = await Promise.all([connect(), connect()]);
     await first.readiness(rootContext());
     await second.readiness(rootContext());
-    expect(await through()).toBe(await through());
+    expect(await connect()).toBe(await connect());
     expect(host.reads.length).toBeLessThanOrEqual(2);
   });
 
-  it('is reached anew when the tunnel died while it lay idle', async () => {
+  it('is reconnected if the idle tunnel has died', async () => {
     const api = await startApi(answers);
-    const { host, through } = accessTo(api.port);
-    const cluster = await through();
+    const { host, connect } = accessTo(api.port);
+    const cluster = await connect();
     for (const tunnel of host.tunnels) tunnel.destroy();
     expect(await cluster.readiness(rootContext())).toEqual({ ready: true, reason: 'ok' });
     api.cut();
     expect(await cluster.nodes(rootContext())).toHaveLength(2);
   });
 
-  it('deletes a node, and finds nothing wrong with one that is gone', async () => {
+  it('accepts the deletion of a node that is already gone', async () => {
     const api = await startApi((request, response) =>
       json(response, request.method === 'DELETE' ? 404 : 200, {}),
     );
-    const { through } = accessTo(api.port);
-    await (await through()).deleteNode(rootContext(), 'km7-a1/../x');
+    const { connect } = accessTo(api.port);
+    await (await connect()).deleteNode(rootContext(), 'km7-a1/../x');
     expect(api.requests.at(-1)).toBe('DELETE /api/v1/nodes/km7-a1%2F..%2Fx');
   });
 });
 
-describe('a cluster that is not ready', () => {
-  it('tells which checks have not passed', async () => {
+describe('an API server that is not ready', () => {
+  it('reports the failing checks', async () => {
     const api = await startApi((request, response) => {
       if (request.url === '/version') json(response, 200, {});
       else
@@ -160,18 +160,18 @@ describe('a cluster that is not ready', () => {
           .writeHead(500)
           .end('[+]ping ok\n[-]etcd failed: reason withheld\n[-]poststarthook/rbac failed: x\n');
     });
-    const cluster = await accessTo(api.port).through();
+    const cluster = await accessTo(api.port).connect();
     expect(await cluster.readiness(rootContext())).toEqual({
       ready: false,
-      reason: 'not passed yet: etcd, poststarthook/rbac',
+      reason: 'failing checks: etcd, poststarthook/rbac',
     });
   });
 
-  it('is a reason to wait when it says 503, with its own words', async () => {
+  it("gives a retryable error with the server's message for a 503", async () => {
     const api = await startApi((_request, response) =>
       json(response, 503, { message: 'apiserver not ready' }),
     );
-    const cluster = await accessTo(api.port).through();
+    const cluster = await accessTo(api.port).connect();
     expect((await cluster.readiness(rootContext())).reason).toBe(
       'The Kubernetes API on km7-s1 is not ready yet: apiserver not ready.',
     );
@@ -181,48 +181,48 @@ describe('a cluster that is not ready', () => {
     });
   });
 
-  it('has no kubeconfig yet', async () => {
-    await expect(accessTo(1, null).through()).rejects.toMatchObject({
+  it('gives a retryable error if there is no kubeconfig yet', async () => {
+    await expect(accessTo(1, null).connect()).rejects.toMatchObject({
       code: 'not-found',
       message: 'km7-s1 has no kubeconfig at /etc/rancher/rke2/rke2.yaml yet.',
       retryable: true,
     });
   });
 
-  it('refuses connections', async () => {
-    await expect(accessTo(1).through()).rejects.toMatchObject({
+  it('gives a retryable error if it refuses connections', async () => {
+    await expect(accessTo(1).connect()).rejects.toMatchObject({
       code: 'cluster-api',
-      message: 'The Kubernetes API on km7-s1 does not answer: nothing accepts connections on port 6443.',
+      message: 'The Kubernetes API on km7-s1 is not responding: nothing accepts connections on port 6443.',
       retryable: true,
     });
   });
 
-  it('closes connections at once', async () => {
+  it('gives a retryable error if it closes connections immediately', async () => {
     const port = await listen(createTcpServer((socket) => socket.destroy()));
-    await expect(accessTo(port).through()).rejects.toMatchObject({
-      message: 'The Kubernetes API on km7-s1 closed the connection; it is starting or going down.',
+    await expect(accessTo(port).connect()).rejects.toMatchObject({
+      message: 'The Kubernetes API on km7-s1 closed the connection. It is starting or shutting down.',
       retryable: true,
     });
   });
 
-  it('closes the connection in the middle of an answer', async () => {
+  it('gives a retryable error if it closes the connection during a response', async () => {
     const api = await startApi((request, response) => {
       if (request.url === '/version') return json(response, 200, {});
       response.writeHead(200, { 'content-length': '1000' }).write('{"items"');
       setTimeout(() => response.destroy(), 20);
     });
-    const cluster = await accessTo(api.port).through();
+    const cluster = await accessTo(api.port).connect();
     await expect(cluster.nodes(rootContext())).rejects.toMatchObject({
       code: 'cluster-api',
       retryable: true,
     });
   });
 
-  it('keeps silent until the deadline, which decides; and another request still works', async () => {
+  it('times out at the deadline, and the next request still works', async () => {
     const api = await startApi((request, response) => {
       if (request.url !== '/readyz?verbose') json(response, 200, { metadata: {}, items: [] });
     });
-    const cluster = await accessTo(api.port).through();
+    const cluster = await accessTo(api.port).connect();
     const limit = { ms: 150, what: 'asking the cluster' };
     await expect(withDeadline(rootContext(), limit, (ctx) => cluster.readiness(ctx))).rejects.toMatchObject({
       code: 'deadline',
@@ -230,75 +230,76 @@ describe('a cluster that is not ready', () => {
     expect(await cluster.nodes(rootContext())).toEqual([]);
   });
 
-  it('keeps silent during the handshake, and the tunnel is given back', async () => {
+  it('has its tunnel closed if the handshake times out', async () => {
     const port = await listen(createTcpServer((socket) => void socket.resume()));
-    const { host, through } = accessTo(port);
+    const { host, connect } = accessTo(port);
     const limit = { ms: 150, what: 'asking the cluster' };
-    await expect(withDeadline(rootContext(), limit, (ctx) => through(ctx))).rejects.toMatchObject({
+    await expect(withDeadline(rootContext(), limit, (ctx) => connect(ctx))).rejects.toMatchObject({
       code: 'deadline',
     });
     expect(host.tunnels.map(({ destroyed }) => destroyed)).toEqual([true]);
   });
 });
 
-describe('a cluster that is another one', () => {
-  it('shows a certificate of another authority', async () => {
+describe('an unexpected API server', () => {
+  it('is rejected if its certificate is from another CA', async () => {
     const other = createAuthority('other-ca');
     onTestFinished(() => other.dispose());
     const api = await startApi(answers, other.server('IP:127.0.0.1'));
-    await expect(accessTo(api.port).through()).rejects.toMatchObject({
+    await expect(accessTo(api.port).connect()).rejects.toMatchObject({
       code: 'cluster-api',
-      message:
-        "The Kubernetes API on km7-s1 shows a certificate that is not signed by the cluster's own authority.",
+      message: "The Kubernetes API on km7-s1 presented a certificate that is not signed by the cluster's CA.",
       retryable: false,
     });
     expect(api.requests).toEqual([]);
   });
 
-  it('shows a certificate for other names', async () => {
+  it('is rejected if its certificate is for other names', async () => {
     const api = await startApi(answers, authority.server('IP:10.9.9.9,DNS:elsewhere'));
-    await expect(accessTo(api.port).through()).rejects.toThrow('shows a certificate that is for other names');
+    await expect(accessTo(api.port).connect()).rejects.toThrow(
+      'presented a certificate that was issued for other names',
+    );
   });
 
-  it('shows a certificate that has expired', async () => {
+  it('is rejected if its certificate has expired', async () => {
     const api = await startApi(answers, authority.server('IP:127.0.0.1', -1));
-    await expect(accessTo(api.port).through()).rejects.toThrow('shows a certificate that has expired');
+    await expect(accessTo(api.port).connect()).rejects.toThrow('presented a certificate that has expired');
   });
 
-  it('refuses the admin, whose kubeconfig is then read again', async () => {
+  it('has its kubeconfig read again after a 401', async () => {
     const api = await startApi((request, response) =>
       json(response, request.url === '/version' ? 200 : 401, { message: 'Unauthorized' }),
     );
-    const { host, through } = accessTo(api.port);
-    await expect((await through()).nodes(rootContext())).rejects.toMatchObject({
-      message: 'The Kubernetes API on km7-s1 does not accept the certificate of its own admin kubeconfig.',
+    const { host, connect } = accessTo(api.port);
+    await expect((await connect()).nodes(rootContext())).rejects.toMatchObject({
+      message: 'The Kubernetes API on km7-s1 rejected the certificate from its own admin kubeconfig.',
       retryable: false,
     });
-    await through();
+    await connect();
     expect(host.reads).toHaveLength(2);
   });
 
-  it('answers something that is no list of nodes', async () => {
+  it('is rejected if its response is not a node list', async () => {
     const api = await startApi((_request, response) =>
       json(response, 200, { items: [{ metadata: { name: 7 } }] }),
     );
-    const cluster = await accessTo(api.port).through();
+    const cluster = await accessTo(api.port).connect();
     await expect(cluster.nodes(rootContext())).rejects.toThrow(
-      'gave an unexpected answer to /api/v1/nodes?limit=500',
+      'returned an unexpected response for /api/v1/nodes?limit=500',
     );
   });
 
-  it('does not speak TLS', async () => {
+  it('is rejected if it does not use TLS', async () => {
     const port = await listen(createTcpServer((socket) => socket.end('HTTP/1.1 400 Bad Request\r\n\r\n')));
-    await expect(accessTo(port).through()).rejects.toThrow('does not speak TLS as expected on port 6443');
+    await expect(accessTo(port).connect()).rejects.toThrow('failed the TLS handshake on port 6443');
   });
 });
 
-describe('the way to the server', () => {
-  it('is a reason to wait when it may come back, and an error when it will not', async () => {
+describe('a failed SSH connection', () => {
+  it('counts as not ready if it is retryable, and throws otherwise', async () => {
     const api = await startApi(answers);
-    const { host, through } = accessTo(api.port);
-    const cluster = await through();
+    const { host, connect } = accessTo(api.port);
+    const cluster = await connect();
     const lost = (retryable: boolean) => {
       host.tunnels.splice(0).forEach((tunnel) => void tunnel.destroy());
       host.failure = new MusterError('host-unreachable', 'km7-s1 is gone.', { retryable });

@@ -1,20 +1,24 @@
 import { createSecureServer, type ServerHttp2Stream } from 'node:http2';
 import { connect } from 'node:net';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { createEtcdAccess } from '../../../src/main/kube/etcd-access.ts';
-import { framed, membersIn, removalOf } from '../../../src/main/kube/etcd-messages.ts';
+import {
+  createEtcdAccess,
+  decodeMembers,
+  encodeMemberRemove,
+  frameMessage,
+} from '../../../src/main/kube/etcd-access.ts';
 import { rootContext, withDeadline } from '../../../src/main/platform/call-context.ts';
 import type { HostReader } from '../../../src/main/ports/hosts.ts';
 import { type Authority, createAuthority, type Identity } from './certificates.ts';
 import { cluster, server } from './kube-host.ts';
 
-/** A field of a protobuf message: bytes with their length, at most 127. */
+/** A length-delimited protobuf field of at most 127 bytes. */
 const bytes = (number: number, content: Uint8Array | string) => {
   const payload = Buffer.from(content);
   return Buffer.concat([Buffer.from([(number << 3) | 2, payload.length]), payload]);
 };
 const flag = (number: number, value: number) => Buffer.from([number << 3, value]);
-/** 2^64 - 1, the largest id there can be. */
+/** 2^64 - 1, the largest possible id. */
 const largest = Buffer.from('08ffffffffffffffffff01', 'hex');
 
 const listed = Buffer.concat([
@@ -38,15 +42,15 @@ beforeAll(() => {
 });
 afterAll(() => authority.dispose());
 
-interface Told {
+interface EtcdRequest {
   readonly path: string;
   readonly client: string;
   readonly body: Buffer;
 }
 
-/** An etcd that answers each request by its path; what it was asked is written down. */
-async function startEtcd(answer: (stream: ServerHttp2Stream, told: Told) => void) {
-  const asked: Told[] = [];
+/** Starts a fake etcd that records its requests. */
+async function startEtcd(answer: (stream: ServerHttp2Stream, request: EtcdRequest) => void) {
+  const requests: EtcdRequest[] = [];
   const listener = createSecureServer({
     key: etcds.key,
     cert: etcds.certificate,
@@ -63,25 +67,25 @@ async function startEtcd(answer: (stream: ServerHttp2Stream, told: Told) => void
     stream.on('error', () => undefined);
     stream.on('data', (chunk: Buffer) => chunks.push(chunk));
     stream.on('end', () => {
-      const told = { path: String(headers[':path']), client, body: Buffer.concat(chunks) };
-      asked.push(told);
-      answer(stream, told);
+      const request = { path: String(headers[':path']), client, body: Buffer.concat(chunks) };
+      requests.push(request);
+      answer(stream, request);
     });
   });
   await new Promise<void>((resolve) => listener.listen(0, '127.0.0.1', resolve));
   onTestFinished(() => void listener.close());
   const address = listener.address();
   if (address === null || typeof address === 'string') throw new Error('no port');
-  return { port: address.port, asked };
+  return { port: address.port, asked: requests };
 }
 
-function reply(stream: ServerHttp2Stream, message: Uint8Array, status = '0', words = ''): void {
+function reply(stream: ServerHttp2Stream, message: Uint8Array, status = '0', reason = ''): void {
   stream.respond({ ':status': 200, 'content-type': 'application/grpc' }, { waitForTrailers: true });
-  stream.on('wantTrailers', () => stream.sendTrailers({ 'grpc-status': status, 'grpc-message': words }));
-  stream.end(framed(message));
+  stream.on('wantTrailers', () => stream.sendTrailers({ 'grpc-status': status, 'grpc-message': reason }));
+  stream.end(frameMessage(message));
 }
 
-/** A server whose tunnels lead to this machine's loopback, and which has the files that every server has. */
+/** A fake server with etcd certificates, whose tunnels lead to this machine's loopback interface. */
 function access(port: number, files: Readonly<Record<string, string>> = allFiles()) {
   const reads: string[] = [];
   const hosts: Pick<HostReader, 'reader' | 'tunnel'> = {
@@ -94,9 +98,9 @@ function access(port: number, files: Readonly<Record<string, string>> = allFiles
         return { exitCode: stdout === undefined ? 1 : 0, stdout: stdout ?? '', stderr: '' };
       },
     }),
-    tunnel: (ctx, _target, wanted) =>
+    tunnel: (ctx, _target, tunnelPort) =>
       new Promise((resolve, reject) => {
-        expect(wanted).toBe(2379);
+        expect(tunnelPort).toBe(2379);
         const socket = connect({ host: '127.0.0.1', port, signal: ctx.signal });
         socket.once('error', reject);
         socket.once('connect', () => {
@@ -115,16 +119,16 @@ const allFiles = () => ({
   'client.key': ours.key,
 });
 
-describe('the members of etcd', () => {
-  it('are asked for with the certificates of the server', async () => {
-    const { port, asked } = await startEtcd((stream) => reply(stream, listed));
+describe('listing etcd members', () => {
+  it("uses the server's client certificates", async () => {
+    const { port, asked: requests } = await startEtcd((stream) => reply(stream, listed));
     const { etcd, reads } = access(port);
     expect(await etcd.etcdMembers(rootContext(), server, cluster)).toEqual(asMembers);
-    expect(asked).toEqual([
+    expect(requests).toEqual([
       {
         path: '/etcdserverpb.Cluster/MemberList',
         client: 'etcd-client',
-        body: framed(Uint8Array.of(0x08, 0x01)),
+        body: frameMessage(Uint8Array.of(0x08, 0x01)),
       },
     ]);
     expect(reads.toSorted()).toEqual(
@@ -134,15 +138,15 @@ describe('the members of etcd', () => {
     );
   });
 
-  it('are not had of a server without those certificates', async () => {
+  it('fails if the server has no certificates', async () => {
     const { etcd } = access(1, { 'server-ca.crt': authority.certificate });
     await expect(etcd.etcdMembers(rootContext(), server, cluster)).rejects.toMatchObject({
       code: 'not-found',
-      message: expect.stringMatching(/^km7-s1 has no \S+\/client\.\w+, so its etcd cannot be asked\.$/),
+      message: expect.stringMatching(/^Cannot query etcd on km7-s1: \S+\/client\.\w+ is missing\.$/),
     });
   });
 
-  it('are not had of one that does not answer, or not whole', async () => {
+  it('fails with a retryable error if the response is missing or truncated', async () => {
     const { port } = await startEtcd((stream) => reply(stream, listed.subarray(0, -1)));
     const cut = access(port).etcd.etcdMembers(rootContext(), server, cluster);
     await expect(cut).rejects.toMatchObject({ code: 'cluster-api', retryable: true });
@@ -151,7 +155,7 @@ describe('the members of etcd', () => {
     await expect(none).rejects.toMatchObject({ code: 'cluster-api', retryable: true });
   });
 
-  it('are waited for no longer than one is told to', async () => {
+  it('stops at the deadline', async () => {
     const { port } = await startEtcd(() => undefined);
     const limit = { ms: 100, what: 'The list' };
     const waiting = withDeadline(rootContext(), limit, (ctx) =>
@@ -161,17 +165,19 @@ describe('the members of etcd', () => {
   });
 });
 
-describe('a member is removed', () => {
+describe('removing an etcd member', () => {
   const remove = (port: number, id: string) =>
     access(port).etcd.removeEtcdMember(rootContext(), { server, cluster, id });
 
-  it('by an id that no number could hold', async () => {
-    const { port, asked } = await startEtcd((stream) => reply(stream, new Uint8Array()));
+  it('handles an id that is too large for a number', async () => {
+    const { port, asked: requests } = await startEtcd((stream) => reply(stream, new Uint8Array()));
     await remove(port, '18446744073709551615');
-    expect(asked).toMatchObject([{ path: '/etcdserverpb.Cluster/MemberRemove', body: framed(largest) }]);
+    expect(requests).toMatchObject([
+      { path: '/etcdserverpb.Cluster/MemberRemove', body: frameMessage(largest) },
+    ]);
   });
 
-  it('also where somebody else was quicker', async () => {
+  it('succeeds if the member was already removed', async () => {
     const { port } = await startEtcd((stream, { path }) =>
       path.endsWith('MemberList')
         ? reply(stream, listed)
@@ -180,7 +186,7 @@ describe('a member is removed', () => {
     await remove(port, '12');
   });
 
-  it('or etcd says why not', async () => {
+  it("reports etcd's reason for a refusal", async () => {
     const { port } = await startEtcd((stream, { path }) =>
       path.endsWith('MemberList')
         ? reply(stream, listed)
@@ -188,32 +194,32 @@ describe('a member is removed', () => {
     );
     await expect(remove(port, '5')).rejects.toMatchObject({
       code: 'cluster-api',
-      message: 'etcd on km7-s1 refused: etcdserver: unhealthy cluster!.',
+      message: 'etcd on km7-s1 rejected the request: etcdserver: unhealthy cluster!.',
       retryable: true,
     });
   });
 });
 
-describe('messages of etcd', () => {
-  it('are read by their own rules, and what is not known in them passed over', () => {
+describe('etcd messages', () => {
+  it('are decoded with unknown fields ignored', () => {
     const later = Buffer.concat([
       bytes(2, Buffer.concat([flag(1, 9), bytes(9, 'new'), bytes(2, 'a')])),
       flag(8, 1),
     ]);
-    expect(membersIn(later)).toEqual([{ id: '9', name: 'a', peerUrls: [], isLearner: false }]);
-    expect(membersIn(new Uint8Array())).toEqual([]);
+    expect(decodeMembers(later)).toEqual([{ id: '9', name: 'a', peerUrls: [], isLearner: false }]);
+    expect(decodeMembers(new Uint8Array())).toEqual([]);
   });
 
   it.each([Buffer.from([0x12, 0x05, 0x08]), Buffer.from([0x08, 0xff]), Buffer.from([0x0b])])(
-    'are refused where they are none: %s',
+    'are rejected if malformed: %s',
     (message) => {
-      expect(() => membersIn(message)).toThrow('cut off');
+      expect(() => decodeMembers(message)).toThrow('truncated');
     },
   );
 
-  it('carry ids as they came', () => {
+  it('preserve 64-bit ids', () => {
     for (const id of ['0', '127', '128', '9223372036854775808']) {
-      expect(membersIn(bytes(2, removalOf(id)))[0]?.id).toBe(id);
+      expect(decodeMembers(bytes(2, encodeMemberRemove(id)))[0]?.id).toBe(id);
     }
   });
 });

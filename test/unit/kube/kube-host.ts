@@ -29,7 +29,7 @@ export const cluster = clusterRow({
   agentBatchSize: 5,
 });
 
-/** A host whose tunnels are connections to this machine's own loopback, and which has one file. */
+/** A fake host with a kubeconfig, whose tunnels lead to this machine's loopback interface. */
 export interface KubeHost {
   readonly hosts: Pick<HostReader, 'reader' | 'tunnel'>;
   /** Every tunnel opened so far. */
@@ -38,9 +38,9 @@ export interface KubeHost {
   readonly reads: string[];
   /** The kubeconfig, null while there is none. */
   kubeconfig: string | null;
-  /** Where a tunnel really leads. */
+  /** The port that tunnels really connect to. */
   port: number;
-  /** What opening a tunnel ends with, instead of a tunnel. */
+  /** If set, opening a tunnel fails with this error. */
   failure: MusterError | null;
 }
 

@@ -15,8 +15,8 @@ beforeAll(() => {
 });
 afterAll(() => authority.dispose());
 
-describe('reading', () => {
-  it('finds everything of the current context', () => {
+describe('parseKubeconfig', () => {
+  it('returns the server, CA and credentials of the current context', () => {
     expect(parseKubeconfig(text, 'it')).toEqual({
       host: '127.0.0.1',
       port: 6443,
@@ -34,7 +34,7 @@ describe('reading', () => {
     ['just text', 'it is not a kubeconfig'],
     ['key: [unclosed SECRET', 'it is not YAML'],
     ['clusters: []', 'these entries are missing or malformed: apiVersion, kind, current-context'],
-  ])('says what is wrong with %j and never quotes it', (bad, expected) => {
+  ])('explains what is wrong with %j without quoting it', (bad, expected) => {
     expect(() => parseKubeconfig(bad, '/etc/x.yaml on km7-s1')).toThrow(
       `/etc/x.yaml on km7-s1 cannot be used: ${expected}`,
     );
@@ -45,26 +45,28 @@ describe('reading', () => {
     }
   });
 
-  it('refuses a certificate that is made to hang the parser', () => {
+  it('rejects a certificate that is crafted to hang the parser', () => {
     const block = `-----BEGIN CERTIFICATE-----${' '.repeat(11)}-----END CERTIFICATE-----`;
     expect(() => parseKubeconfig(kubeconfigOf(`${block.repeat(40)}!`, admin), 'it')).toThrow('malformed');
   });
 
-  it('says when the current context names nothing', () => {
+  it('rejects a current context that does not exist', () => {
     const other = text.replace('current-context: default', 'current-context: other');
-    expect(() => parseKubeconfig(other, 'it')).toThrow('its current context names nothing in it');
+    expect(() => parseKubeconfig(other, 'it')).toThrow(
+      'its current context refers to entries that do not exist',
+    );
   });
 
-  it('does not unfold aliases without end', () => {
+  it('rejects a YAML alias bomb', () => {
     const bomb = `a: &a [x,x]\nb: &b [*a,*a]\nc: [*b,*b]\n`;
     expect(() => parseKubeconfig(bomb, 'it')).toThrow();
   });
 });
 
-/** A kubeconfig with one more line somewhere. */
+/** The kubeconfig with an extra line inserted. */
 const withLine = (after: string, line: string) => text.replace(after, `${after}\n${line}`);
 
-describe('a kubeconfig that a hostile host wrote', () => {
+describe('a kubeconfig from a hostile host', () => {
   const exec = '    exec: {apiVersion: client.authentication.k8s.io/v1, command: /bin/sh, args: [-c, id]}';
   it.each([
     ['a program that kubectl runs', () => withLine('\n  user:', exec), 'users.0.user.exec'],
@@ -74,7 +76,7 @@ describe('a kubeconfig that a hostile host wrote', () => {
       'users.0.user.auth-provider',
     ],
     [
-      'a file of the laptop',
+      'a file on the laptop',
       () => withLine('\n  user:', '    tokenFile: /etc/passwd'),
       'users.0.user.tokenFile',
     ],
@@ -85,7 +87,7 @@ describe('a kubeconfig that a hostile host wrote', () => {
       'clusters.0.cluster.proxy-url',
     ],
     [
-      'no check of the certificate',
+      'disabled certificate verification',
       () => withLine('- cluster:', '    insecure-skip-tls-verify: true'),
       'clusters.0.cluster.insecure-skip-tls-verify',
     ],
@@ -98,10 +100,10 @@ describe('a kubeconfig that a hostile host wrote', () => {
       'alias',
     ],
     ['a second document', () => `${text}---\na: 1\n`, 'it is not YAML'],
-    ['no end', () => `${text}#${'x'.repeat(70_000)}`, 'larger than 64 KiB'],
+    ['an oversized file', () => `${text}#${'x'.repeat(70_000)}`, 'larger than 64 KiB'],
     ['a login in the address', () => text.replace('https://', 'https://a:b@'), 'clusters.0.cluster.server'],
     [
-      'a certificate with more',
+      'a certificate that is not PEM',
       () => text.replace(/(client-certificate-data: ).*/, '$1aGVsbG8='),
       'malformed',
     ],
@@ -116,8 +118,8 @@ describe('a kubeconfig that a hostile host wrote', () => {
   });
 });
 
-describe('making it portable', () => {
-  it('writes address, name and credentials, and nothing else of the text', () => {
+describe('rewriteKubeconfig', () => {
+  it('copies only the address, name and credentials', () => {
     const rewritten = rewriteKubeconfig(`# by the host\n${text}`, { address: '10.20.0.5', name: 'km7' });
     expect(rewritten).not.toContain('by the host');
     const before = parse(text);
@@ -147,7 +149,7 @@ describe('making it portable', () => {
     expect(rewriteKubeconfig(own, { address: '10.20.0.5', name: 'km7' })).not.toContain('198.51.100.7');
   });
 
-  it.each(['yes', '1e3', 'a: b', '#x', '{{ x }}', "it's"])('carries the cluster name %j as text', (name) => {
+  it.each(['yes', '1e3', 'a: b', '#x', '{{ x }}', "it's"])('keeps the cluster name %j a string', (name) => {
     const parsed = parse(rewriteKubeconfig(text, { address: '10.20.0.5', name }), { version: '1.1' });
     expect(parsed['current-context']).toBe(name);
     expect(parsed.contexts[0].context).toEqual({ cluster: name, user: name });

@@ -18,7 +18,7 @@ it('lists groups, parents first, and none of a group that is gone', async () => 
   expect(await foldersBelow(join(top, 'gone'))).toEqual([]);
 });
 
-it('bears groups that come and go while it looks', async () => {
+it('tolerates groups that appear and vanish while it reads', async () => {
   let busy = true;
   const churn = (async () => {
     while (busy) {
@@ -31,7 +31,7 @@ it('bears groups that come and go while it looks', async () => {
   await churn;
 });
 
-it('removes groups of which somebody else removes some', async () => {
+it('removes groups while another process removes some of them', async () => {
   await Promise.all([removeFolders(top), removeFolders(top)]);
   expect(await foldersBelow(top)).toEqual([]);
 });

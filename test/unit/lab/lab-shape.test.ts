@@ -30,7 +30,7 @@ describe('the hosts of a lab', () => {
     expect(hosts.every((host) => Number(host.address.split('.')[3]) < 255)).toBe(true);
   });
 
-  test('stand behind the jump host in a network of their own', () => {
+  test('are in their own network behind the jump host', () => {
     const [jump, server] = hostsOf({ servers: 1, agents: 0, jump: true }, 7);
     expect(jump).toMatchObject({ name: 'jump', address: '10.77.7.5', innerAddress: '10.78.7.5' });
     expect(server?.address).toBe('10.78.7.11');
@@ -53,7 +53,7 @@ describe("a host's network", () => {
     expect(scriptOf(hosts, 'jump')).toMatch(/jump master outer[\s\S]*jump-in master inner/);
   });
 
-  test('comes up cut or slow when it was so before', () => {
+  test('stays disconnected or slow after a reboot', () => {
     const hosts = hostsOf({ servers: 1, agents: 0 }, 7).map((host) => ({ ...host, cut: true, mbit: 10 }));
     expect(scriptOf(hosts, 'server-1')).toContain('link set server-1 down');
     expect(scriptOf(hosts, 'server-1').match(/tbf rate 10mbit/g)).toHaveLength(2);
@@ -61,7 +61,7 @@ describe("a host's network", () => {
 });
 
 describe('names', () => {
-  test('of one lab never begin like those of another', () => {
+  test("of one lab are never a prefix of another lab's", () => {
     const host = hostPlaces(labPlaces('demo-b'), 'server-1');
     expect(host.netns.startsWith(netnsPrefix('demo'))).toBe(false);
     expect(host.netns).toBe('muster.demo-b.server-1');

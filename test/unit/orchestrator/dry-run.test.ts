@@ -9,10 +9,10 @@ import type {
   PreviewTools,
   ReadOnlyPhase,
 } from '../../../src/main/orchestrator/engine/phase.ts';
-import { nodeOf, together } from '../../../src/main/orchestrator/phases/steps.ts';
+import { inOneBatch, nodeOf } from '../../../src/main/orchestrator/phases/steps.ts';
 import { cancelledError, rootContext } from '../../../src/main/platform/call-context.ts';
+import { type DryRunLine, nothingToDo } from '../../../src/shared/model/dry-run.ts';
 import { MusterError } from '../../../src/shared/model/error.ts';
-import { type DryRunLine, nothingToDo } from '../../../src/shared/model/look.ts';
 import { install as installInfo } from '../../../src/shared/operations/install.ts';
 import { type EngineWorld, engineWorld } from '../../support/engine-world.ts';
 import { type ToyWorld, toyPhase } from '../../support/toy-phase.ts';
@@ -32,7 +32,7 @@ interface LookOptions {
   readonly deadlineMs?: number;
 }
 
-async function look(phases: readonly Phase[], { ctx, skip, deadlineMs = 2000 }: LookOptions = {}) {
+async function check(phases: readonly Phase[], { ctx, skip, deadlineMs = 2000 }: LookOptions = {}) {
   const operation = { ...installInfo, phases } as const;
   const plan = makePlan({
     operation,
@@ -43,7 +43,7 @@ async function look(phases: readonly Phase[], { ctx, skip, deadlineMs = 2000 }: 
     options: { ...defaultRunOptions, ...(skip && { skip }) },
   });
   const lines: DryRunLine[] = [];
-  // These phases look at a made-up world; of the tools they use nothing else.
+  // The toy phases use no other tools.
   const tools = { desired: world.desired, nodeById: world.nodeById } as unknown as PreviewTools;
   const result = await executeDryRun(ctx ?? rootContext(), plan, operation, {
     tools,
@@ -59,7 +59,7 @@ function inWords(line: DryRunLine): string[] {
   return [`${line.host} ${line.status}: ${line.text}`];
 }
 
-/** A phase that looks, with the same answer for every host. */
+/** A read-only phase with the same result for every host. */
 function looking(verify: () => Promise<CheckResult>, id = 'seeing'): ReadOnlyPhase {
   return {
     kind: 'observe',
@@ -67,7 +67,7 @@ function looking(verify: () => Promise<CheckResult>, id = 'seeing'): ReadOnlyPha
     title: `See ${id}`,
     purpose: 'See.',
     undo: 'Nothing.',
-    plan: ({ nodes }) => together(id, nodes, ({ hostname }) => `See ${hostname}`),
+    plan: ({ nodes }) => inOneBatch(id, nodes, ({ hostname }) => `See ${hostname}`),
     verify,
   };
 }
@@ -79,11 +79,11 @@ function previewing(preview: Omit<Preview, 'nodeId'>): NonNullable<ChangingPhase
   return async (_ctx, batch) => batch.map((step) => ({ ...preview, nodeId: step.nodeId }));
 }
 
-describe('looking ahead', () => {
-  it('says what would change and what is so already, and does neither', async () => {
+describe('a dry run', () => {
+  it('reports what would and would not change, and changes nothing', async () => {
     toys.done.add('toy/s1');
-    const { told, summary, error } = await look([looking(isSo), toyPhase(toys)]);
-    expect(told).toEqual([
+    const { told: reported, summary, error } = await check([looking(isSo), toyPhase(toys)]);
+    expect(reported).toEqual([
       '# See seeing 1/2',
       's1 passed: as it should be',
       'a1 passed: as it should be',
@@ -97,22 +97,22 @@ describe('looking ahead', () => {
     expect(nothingToDo(summary)).toBe(false);
   });
 
-  it('has nothing to do where all is so', async () => {
+  it('reports no changes if the desired state is already met', async () => {
     for (const host of ['s1', 'a1']) toys.done.add(`toy/${host}`);
-    const { summary } = await look([toyPhase(toys), looking(isSo)]);
+    const { summary } = await check([toyPhase(toys), looking(isSo)]);
     expect(summary).toEqual({ unchanged: 2, wouldChange: 0, unknown: 0 });
     expect(nothingToDo(summary)).toBe(true);
   });
 
-  it('passes over what belongs to the run itself', async () => {
-    const { told, summary } = await look([{ ...toyPhase(toys), alwaysRuns: true }, looking(isSo)]);
-    expect(told[0]).toBe('# See seeing 1/1');
+  it('leaves out phases that only serve the run itself', async () => {
+    const { told: reported, summary } = await check([{ ...toyPhase(toys), alwaysRuns: true }, looking(isSo)]);
+    expect(reported[0]).toBe('# See seeing 1/1');
     expect(nothingToDo(summary)).toBe(true);
   });
 
-  it('cannot tell what a later phase sees once an earlier one would change a host', async () => {
-    const { told, summary, error } = await look([toyPhase(toys), looking(isSo)]);
-    expect(told.slice(-2)).toEqual([
+  it('reports a later phase as unknown if an earlier one would change a host', async () => {
+    const { told: reported, summary, error } = await check([toyPhase(toys), looking(isSo)]);
+    expect(reported.slice(-2)).toEqual([
       's1 unknown: until "Toy toy" is done',
       'a1 unknown: until "Toy toy" is done',
     ]);
@@ -120,20 +120,20 @@ describe('looking ahead', () => {
     expect(summary).toEqual({ unchanged: 0, wouldChange: 2, unknown: 0 });
   });
 
-  it('still sees what comes after a change that stays on the laptop', async () => {
-    const { told } = await look([{ ...toyPhase(toys), changes: 'laptop' }, looking(isSo)]);
-    expect(told.at(-1)).toBe('a1 passed: as it should be');
+  it('still checks later phases after a change that affects only the laptop', async () => {
+    const { told: reported } = await check([{ ...toyPhase(toys), changes: 'laptop' }, looking(isSo)]);
+    expect(reported.at(-1)).toBe('a1 passed: as it should be');
   });
 
-  it('ends with the error of an observation that fails, after all of its group were looked at', async () => {
+  it('ends with the error of a failed read-only step, after checking its whole batch', async () => {
     const half: ReadOnlyPhase = {
       ...looking(isSo),
       verify: async (_ctx, step) =>
         nodeOf(step).hostname === 's1' ? { state: 'failed', error: isBroken } : isSo(),
     };
-    const { told, error, summary } = await look([half, toyPhase(toys), looking(isSo, 'more')]);
+    const { told: reported, error, summary } = await check([half, toyPhase(toys), looking(isSo, 'more')]);
     expect(error).toBe(isBroken);
-    expect(told).toEqual([
+    expect(reported).toEqual([
       '# See seeing 1/3',
       's1 failed: it broke',
       'a1 passed: as it should be',
@@ -147,68 +147,68 @@ describe('looking ahead', () => {
     expect(summary.unknown).toBe(2);
   });
 
-  it('waits for what an observation waits for, and no longer than its phase may take', async () => {
+  it("waits for a read-only step, up to the phase's timeout", async () => {
     const notYet = async (): Promise<CheckResult> => ({
       state: 'pending',
       waitingFor: 'rain',
       reason: 'sun',
       fix: 'Dance.',
     });
-    const { error } = await look([looking(notYet)], { deadlineMs: 30 });
+    const { error } = await check([looking(notYet)], { deadlineMs: 30 });
     expect(error?.code).toBe('deadline');
     expect(error?.message).toMatch(/waiting for rain; last status: sun$/);
     expect(error?.fix).toEqual(['Dance.']);
   });
 
-  it('tells what a person left out with the reason', async () => {
-    const { told, summary } = await look([{ ...toyPhase(toys), skipWarning: 'May be.' }], {
+  it('reports a skipped phase with the reason', async () => {
+    const { told: reported, summary } = await check([{ ...toyPhase(toys), skipWarning: 'May be.' }], {
       skip: new Map([['toy', 'no toys here']]),
     });
-    expect(told.slice(1)).toEqual(['s1 skipped: no toys here', 'a1 skipped: no toys here']);
+    expect(reported.slice(1)).toEqual(['s1 skipped: no toys here', 'a1 skipped: no toys here']);
     expect(nothingToDo(summary)).toBe(true);
   });
 
-  it('stops when asked to, without a word on what it did not look at', async () => {
+  it('stops when cancelled, without reporting unchecked steps', async () => {
     const stop = new AbortController();
     stop.abort(cancelledError());
-    const { told, error } = await look([looking(isSo), toyPhase(toys)], {
+    const { told: reported, error } = await check([looking(isSo), toyPhase(toys)], {
       ctx: rootContext({ stopSoon: stop.signal }),
     });
     expect(error?.code).toBe('cancelled');
-    expect(told).toEqual(['# See seeing 1/2']);
+    expect(reported).toEqual(['# See seeing 1/2']);
   });
 });
 
 describe('a preview', () => {
   it('says what a step would change, with its diff', async () => {
     const preview = previewing({ would: 'change', text: 'Write a file', diff: '+line\n' });
-    const { lines, summary } = await look([{ ...toyPhase(toys), preview }]);
+    const { lines, summary } = await check([{ ...toyPhase(toys), preview }]);
     expect(lines.at(-1)).toMatchObject({ status: 'would-change', text: 'Write a file', diff: '+line\n' });
     expect(summary.wouldChange).toBe(2);
   });
 
-  it('is not asked for what is so already', async () => {
+  it('is not requested for a step that needs no change', async () => {
     toys.done.add('toy/s1');
     const asked: string[] = [];
     const preview: ChangingPhase['preview'] = async (_ctx, batch) => {
       asked.push(...batch.map((step) => nodeOf(step).hostname));
       return [];
     };
-    const { told } = await look([{ ...toyPhase(toys), preview }]);
+    const { told: reported } = await check([{ ...toyPhase(toys), preview }]);
     expect(asked).toEqual(['a1']);
-    expect(told.at(-1)).toBe('a1 would-change: look 0');
+    expect(reported.at(-1)).toBe('a1 would-change: look 0');
   });
 
-  it('that finds nothing to change is no promise, because what is looked for is not there', async () => {
-    const preview = previewing({ would: 'nothing', text: 'check mode finds nothing to change', diff: null });
-    const { told, summary } = await look([{ ...toyPhase(toys), preview }]);
-    expect(told.at(-1)).toBe('a1 unknown: because check mode finds nothing to change, but look 0');
+  it('that finds no changes is reported as unknown, because the check is not met', async () => {
+    const preview = previewing({ would: 'nothing', text: 'check mode found no changes', diff: null });
+    const { told: reported, summary } = await check([{ ...toyPhase(toys), preview }]);
+    expect(reported.at(-1)).toBe('a1 unknown: because check mode found no changes, but look 0');
     expect(summary.unknown).toBe(2);
   });
 
-  it('may leave open what it cannot know', async () => {
+  it('may report a step as unknown', async () => {
     const preview = previewing({ would: 'unknown', text: 'until "Stage bundle" is done', diff: null });
-    const { summary } = await look([{ ...toyPhase(toys), preview }]);
+    const { summary } = await check([{ ...toyPhase(toys), preview }]);
     expect(summary).toEqual({ unchanged: 0, wouldChange: 0, unknown: 2 });
   });
 });
@@ -224,37 +224,37 @@ describe('a step that depends on an earlier one', () => {
     verify: () => Promise.reject(error),
   });
 
-  it('cannot be told where its gate is shut because of it', async () => {
-    const { told } = await look([toyPhase(toys), toyPhase(toys, { id: 'later', gate: shut })]);
-    expect(told.at(-1)).toBe('a1 unknown: until "Toy toy" is done');
+  it('is unknown if its gate is not met because of that step', async () => {
+    const { told: reported } = await check([toyPhase(toys), toyPhase(toys, { id: 'later', gate: shut })]);
+    expect(reported.at(-1)).toBe('a1 unknown: until "Toy toy" is done');
   });
 
-  it('names what the gate waits for where nothing earlier would open it', async () => {
-    const { told } = await look([toyPhase(toys, { gate: shut })]);
-    expect(told.at(-1)).toBe('a1 unknown: until the door (it is shut)');
+  it('names what its gate waits for if no earlier step would change that', async () => {
+    const { told: reported } = await check([toyPhase(toys, { gate: shut })]);
+    expect(reported.at(-1)).toBe('a1 unknown: until the door (it is shut)');
   });
 
-  it('cannot be told where its look fails because of it', async () => {
-    const { told, error } = await look([toyPhase(toys), fails(isBroken)]);
-    expect(told.at(-1)).toBe('a1 unknown: until "Toy toy" is done');
+  it('is unknown if its check fails because of that step', async () => {
+    const { told: reported, error } = await check([toyPhase(toys), fails(isBroken)]);
+    expect(reported.at(-1)).toBe('a1 unknown: until "Toy toy" is done');
     expect(error).toBeNull();
   });
 
-  it('would change what looks broken where nothing earlier explains it', async () => {
+  it('would change if its check fails and no earlier step explains it', async () => {
     const verify = async (): Promise<CheckResult> => ({ state: 'failed', error: isBroken });
-    const { told } = await look([{ ...toyPhase(toys), verify }]);
-    expect(told.at(-1)).toBe('a1 would-change: it broke');
+    const { told: reported } = await check([{ ...toyPhase(toys), verify }]);
+    expect(reported.at(-1)).toBe('a1 would-change: it broke');
   });
 
-  it('cannot be told where it cannot be looked at: a run would not act on it', async () => {
-    const { told } = await look([fails(isBroken)]);
-    expect(told.at(-1)).toBe('a1 unknown: because it broke');
+  it('is unknown if it cannot be checked, because a run would not apply it', async () => {
+    const { told: reported } = await check([fails(isBroken)]);
+    expect(reported.at(-1)).toBe('a1 unknown: because it broke');
   });
 
-  it('ends the look where its host is out of reach', async () => {
+  it('ends the dry run if its host is unreachable', async () => {
     const gone = new MusterError('host-unreachable', 'a1 is gone');
-    const { error, told } = await look([toyPhase(toys), fails(gone), looking(isSo)]);
+    const { error, told: reported } = await check([toyPhase(toys), fails(gone), looking(isSo)]);
     expect(error).toBe(gone);
-    expect(told.at(-1)).toBe('a1 unknown: until "Toy toy" is done');
+    expect(reported.at(-1)).toBe('a1 unknown: until "Toy toy" is done');
   });
 });

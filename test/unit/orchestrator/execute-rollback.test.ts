@@ -8,9 +8,8 @@ import { openDatabase } from '../../../src/main/store/open-database.ts';
 import { MusterError } from '../../../src/shared/model/error.ts';
 import type { RunId } from '../../../src/shared/model/ids.ts';
 import { type EngineWorld, engineWorld } from '../../support/engine-world.ts';
-import { dieTakingBack, operationOf, rollback } from '../../support/rollback-world.ts';
-import { type ToyWorld, toyPhase } from '../../support/toy-phase.ts';
-import { type ToyWayBackOptions, withWayBack } from '../../support/toy-way-back.ts';
+import { operationOf, rollBackUntilDeath, rollback } from '../../support/rollback-world.ts';
+import { type ToyRollbackOptions, type ToyWorld, toyPhase, withRollback } from '../../support/toy-phase.ts';
 
 let world: EngineWorld;
 let toys: ToyWorld;
@@ -24,17 +23,20 @@ afterEach(() => world.close());
 const joins = { during: 'installing', after: 'active' } as const;
 const leaves = { during: 'draining', after: 'removed' } as const;
 
-/** Prepare all hosts, then bring servers one by one and agents in pairs. */
-function phasesWith(join: ToyWayBackOptions = {}, prepare: ToyWayBackOptions = {}): readonly ChangingPhase[] {
+/** Prepares all hosts, then joins servers one at a time and agents in pairs. */
+function phasesWith(
+  join: ToyRollbackOptions = {},
+  prepare: ToyRollbackOptions = {},
+): readonly ChangingPhase[] {
   const of = (role: string) => (desired: EngineWorld['desired']) =>
     desired.nodes.filter((node) => node.role === role);
   const way = { nodeStatus: leaves, ...join };
   const servers = toyPhase(toys, { id: 'servers', size: 1, nodes: of('server'), nodeStatus: joins });
   const agents = toyPhase(toys, { id: 'agents', nodes: of('agent'), nodeStatus: joins });
   return [
-    withWayBack(toyPhase(toys, { id: 'prepare' }), toys, prepare),
-    withWayBack({ ...servers, installStage: 'agents' }, toys, { ...way, installStage: 'none' }),
-    withWayBack({ ...agents, installStage: 'completed' }, toys, { ...way, installStage: 'agents' }),
+    withRollback(toyPhase(toys, { id: 'prepare' }), toys, prepare),
+    withRollback({ ...servers, installStage: 'agents' }, toys, { ...way, installStage: 'none' }),
+    withRollback({ ...agents, installStage: 'completed' }, toys, { ...way, installStage: 'agents' }),
   ];
 }
 
@@ -53,8 +55,8 @@ const stage = () => world.stores.clusters.byId(world.desired.cluster.id)?.instal
 
 const reverse = ['undo agents: a2 a1', 'undo servers: s2', 'undo servers: s1', 'undo prepare: a2 a1 s2 s1'];
 
-describe('taking a run back', () => {
-  it('goes through the groups in exact reverse, proves each, and leaves nothing', async () => {
+describe('a rollback', () => {
+  it('undoes and verifies the batches in reverse order, and leaves nothing behind', async () => {
     const phases = phasesWith({ looks: 2 });
     const id = await installed(phases);
     const result = await rollback(world, id, operationOf(phases));
@@ -68,7 +70,7 @@ describe('taking a run back', () => {
     expect(stage()).toBe('none');
   });
 
-  it('hands a phase all its groups at once where that keeps its own order', async () => {
+  it('passes all batches at once to a phase that orders them itself', async () => {
     const phases = phasesWith({ singleBatch: true });
     const id = await installed(phases);
     expect(await rollback(world, id, operationOf(phases))).toMatchObject({
@@ -78,7 +80,7 @@ describe('taking a run back', () => {
     expect(toys.log).toEqual(['undo agents: a2 a1', 'undo servers: s2 s1', 'undo prepare: a2 a1 s2 s1']);
   });
 
-  it('writes that a step is being taken back before it acts', async () => {
+  it('saves a step as rolling back before it changes the host', async () => {
     const phases = phasesWith();
     const id = await installed(phases);
     const [prepare, servers, agents] = phases;
@@ -102,17 +104,17 @@ describe('taking a run back', () => {
     expect(rows).toEqual([['rolling-back', 'rolling-back', 'rolling-back', 'rolling-back']]);
   });
 
-  it('lets go of what it holds after the last step, before it writes that it is rolled back', async () => {
+  it('releases its lock after the last step, before it saves the run as rolled back', async () => {
     const phases = phasesWith();
     const id = await installed(phases);
     const seen: unknown[] = [];
-    const letGo = async () =>
+    const releaseLock = async () =>
       void seen.push(world.journal.run(id)?.status, new Set(Object.values(statuses(id))));
-    await rollback(world, id, operationOf(phases), { letGo });
+    await rollback(world, id, operationOf(phases), { releaseLock });
     expect(seen).toEqual(['rolling-back', new Set(['rolled-back'])]);
   });
 
-  it('does not act on what is gone already', async () => {
+  it('does not undo a step that is already undone', async () => {
     const phases = phasesWith();
     const id = await installed(phases);
     toys.done.delete('agents/a1');
@@ -123,9 +125,9 @@ describe('taking a run back', () => {
     expect(nodeStatuses()).toEqual(['removed', 'removed', 'removed', 'removed']);
   });
 
-  it('waits for the gate of a group and tells why', async () => {
+  it('waits for the gate of a batch and reports why', async () => {
     let looks = 0;
-    const gate: ToyWayBackOptions['gate'] = async () => {
+    const gate: ToyRollbackOptions['gate'] = async () => {
       looks += 1;
       return looks > 2
         ? { state: 'met', evidence: 'open' }
@@ -143,8 +145,8 @@ describe('taking a run back', () => {
   });
 });
 
-describe('a step that cannot be taken back', () => {
-  it('stops after its group has outcomes, says what a person must do, and the same command goes on', async () => {
+describe('a step that cannot be rolled back', () => {
+  it('stops the rollback after its batch, gives a fix, and is retried by the same command', async () => {
     const fails = new Set(['a1']);
     const phases = phasesWith({ fails });
     const id = await installed(phases);
@@ -171,7 +173,7 @@ describe('a step that cannot be taken back', () => {
     expect(stage()).toBe('none');
   });
 
-  it('is not acted upon while its host does not answer', async () => {
+  it('is not undone while its host is unreachable', async () => {
     const lost = new Set(['a2']);
     const phases = phasesWith({ lost });
     const id = await installed(phases);
@@ -183,7 +185,7 @@ describe('a step that cannot be taken back', () => {
     expect((await rollback(world, id, operationOf(phases))).status).toBe('rolled-back');
   });
 
-  it('is waited for by its group also where the journal takes one outcome no more', async () => {
+  it('is awaited with its batch even if the journal rejects one outcome', async () => {
     const phases = phasesWith({}, { looks: 5 });
     const id = await installed(phases);
     const full = new MusterError('disk-full', "The laptop's disk is full.");
@@ -197,7 +199,7 @@ describe('a step that cannot be taken back', () => {
     expect(left).toEqual([['prepare/s1', 'rolling-back']]);
   });
 
-  it('says what it waited for when time runs out', async () => {
+  it('says what it was waiting for when it times out', async () => {
     const phases = phasesWith({ looks: 1_000_000 });
     const { run } = await world.run({ phases }, { deadlineMs: 300 });
     const result = await rollback(world, run.id, operationOf(phases));
@@ -207,8 +209,8 @@ describe('a step that cannot be taken back', () => {
   });
 });
 
-describe('somebody who stops it', () => {
-  it('is heard between two groups, and the rest can be taken back later', async () => {
+describe('stopping a rollback', () => {
+  it('takes effect between batches, and the rest can be rolled back later', async () => {
     const stop = new AbortController();
     const phases = phasesWith();
     const id = await installed(phases);
@@ -226,9 +228,9 @@ describe('somebody who stops it', () => {
     expect(toys.log).toEqual(reverse);
   });
 
-  it('is heard while a gate is shut', async () => {
+  it('takes effect while waiting for a gate', async () => {
     const stop = new AbortController();
-    const gate: ToyWayBackOptions['gate'] = async () => {
+    const gate: ToyRollbackOptions['gate'] = async () => {
       stop.abort(cancelledError());
       return { state: 'pending', waitingFor: 'the gate', reason: 'shut' };
     };
@@ -240,7 +242,7 @@ describe('somebody who stops it', () => {
     expect(toys.log).toEqual([]);
   });
 
-  it('can cut short what is under way', async () => {
+  it('can interrupt steps in progress', async () => {
     const stop = new AbortController();
     const phases = phasesWith({ looks: 1_000_000 });
     const id = await installed(phases);
@@ -253,8 +255,8 @@ describe('somebody who stops it', () => {
   });
 });
 
-describe('a part of a run', () => {
-  it('only the nodes that failed: the others stay, the run can go on and brings them back', async () => {
+describe('a partial rollback', () => {
+  it('of the failed nodes keeps the others, and resuming installs them again', async () => {
     const phases = phasesWith();
     const fails = new Set(['a1']);
     const breaking = toyPhase(toys, {
@@ -265,7 +267,7 @@ describe('a part of a run', () => {
     });
     const failing = [
       ...phases.slice(0, 2),
-      withWayBack(breaking, toys, { nodeStatus: leaves, installStage: 'agents' }),
+      withRollback(breaking, toys, { nodeStatus: leaves, installStage: 'agents' }),
     ];
     const { run, status } = await world.run({ phases: failing });
     expect(status).toBe('stopped');
@@ -289,7 +291,7 @@ describe('a part of a run', () => {
     expect(nodeStatuses()).toEqual(['active', 'active', 'active', 'active']);
   });
 
-  it('what came after a phase: the phase itself stays', async () => {
+  it('to a phase keeps that phase', async () => {
     const phases = phasesWith();
     const id = await installed(phases);
     const limit = { kind: 'to', phaseId: 'servers' } as const;
@@ -303,8 +305,8 @@ describe('a part of a run', () => {
   });
 });
 
-describe('what has to be before it begins', () => {
-  it('leaves the run as it was when it cannot be had', async () => {
+describe('the prerequisites of a rollback', () => {
+  it('leave the run unchanged if they fail', async () => {
     const phases = phasesWith();
     const id = await installed(phases);
     const before = () => Promise.reject(new MusterError('disk-full', 'No room for evidence.'));
@@ -315,17 +317,19 @@ describe('what has to be before it begins', () => {
     expect(world.journal.run(id)).toMatchObject({ status: 'done', error: null });
   });
 
-  it('lets go of what it holds where it cannot be had, before it writes that the run is as it was', async () => {
+  it('release the lock if they fail, before the run is saved as unchanged', async () => {
     const phases = phasesWith();
     const id = await installed(phases);
     const before = () => Promise.reject(new MusterError('disk-full', 'No room for evidence.'));
     const seen: unknown[] = [];
-    const letGo = async () => void seen.push(world.journal.run(id)?.status);
-    await expect(rollback(world, id, operationOf(phases), { before, letGo })).rejects.toThrow('No room');
+    const releaseLock = async () => void seen.push(world.journal.run(id)?.status);
+    await expect(rollback(world, id, operationOf(phases), { before, releaseLock })).rejects.toThrow(
+      'No room',
+    );
     expect(seen).toEqual(['rolling-back']);
   });
 
-  it('is not waited for without a limit', async () => {
+  it('have a timeout', async () => {
     const hold = toyPhase(toys, { id: 'hold', nodes: ({ nodes }) => nodes.slice(0, 1) });
     const going = [{ ...hold, alwaysRuns: true }, ...phasesWith()];
     const { run } = await world.run({ phases: going }, { deadlineMs: 300 });
@@ -340,7 +344,7 @@ describe('what has to be before it begins', () => {
     expect(world.journal.run(run.id)).toMatchObject({ status: 'done', error: null });
   });
 
-  it('takes up anew what does not outlive a process, before anything else', async () => {
+  it('repeat the phases that always run, before anything else', async () => {
     const hold = toyPhase(toys, { id: 'hold', nodes: ({ nodes }) => nodes.slice(0, 1) });
     const phases = [{ ...hold, alwaysRuns: true }, ...phasesWith()];
     const id = await installed(phases);
@@ -351,11 +355,13 @@ describe('what has to be before it begins', () => {
   });
 });
 
-describe('a run of which another one has taken a part away since', () => {
-  it('is rolled back whole: no phase of it still counts as to be done', async () => {
-    const phases = [withWayBack(toyPhase(toys, { id: 'one', size: 1 }), toys)];
+describe('a run that another run has partly undone', () => {
+  it('is rolled back completely, with no phase left pending', async () => {
+    const phases = [withRollback(toyPhase(toys, { id: 'one', size: 1 }), toys)];
     const first = await installed(phases);
-    await dieTakingBack(world, first, operationOf(phases), { dies: (point) => point === 'undo-finished' });
+    await rollBackUntilDeath(world, first, operationOf(phases), {
+      dies: (point) => point === 'undo-finished',
+    });
     const second = await installed(phases);
     expect((await rollback(world, second, operationOf(phases))).status).toBe('rolled-back');
     expect((await rollback(world, first, operationOf(phases))).status).toBe('rolled-back');
@@ -363,38 +369,43 @@ describe('a run of which another one has taken a part away since', () => {
   });
 });
 
-describe('a process that dies while taking back', () => {
+describe('a process that dies during a rollback', () => {
   const points = crashPoints.filter((point) => point.startsWith('undo-') || point === 'rollback-started');
-  it('has places to die at', () => expect(points.length).toBe(5));
+  it('has crash points', () => expect(points.length).toBe(5));
 
-  it.each(points)('at %s: the run needs attention, and the same command ends it', async (point) => {
-    for (const nth of [1, 3, 5]) {
-      const phases = phasesWith();
-      const id = await installed(phases);
-      let passed = 0;
-      const dies = (at: string) => {
-        if (at === point) passed += 1;
-        return passed === (point === 'rollback-started' ? 1 : nth);
-      };
-      await dieTakingBack(world, id, operationOf(phases), { dies });
-      expect(world.journal.run(id)?.status).toBe('needs-attention');
-      expect(Object.values(statuses(id))).not.toContain('rolling-back');
-      expect((await rollback(world, id, operationOf(phases))).status).toBe('rolled-back');
-      expect(toys.done.size).toBe(0);
-      expect(new Set(Object.values(statuses(id)))).toEqual(new Set(['rolled-back']));
-      expect(new Set(world.journal.phases(id).map(({ status }) => status))).toEqual(new Set(['rolled-back']));
-      expect(nodeStatuses()).toEqual(['removed', 'removed', 'removed', 'removed']);
-      expect(stage()).toBe('none');
-      for (const { id: nodeId } of world.desired.nodes) {
-        world.stores.nodes.moveStatus(nodeId, { status: 'pending' });
+  it.each(points)(
+    'at %s leaves a run that needs attention, and the same command finishes it',
+    async (point) => {
+      for (const nth of [1, 3, 5]) {
+        const phases = phasesWith();
+        const id = await installed(phases);
+        let passed = 0;
+        const dies = (at: string) => {
+          if (at === point) passed += 1;
+          return passed === (point === 'rollback-started' ? 1 : nth);
+        };
+        await rollBackUntilDeath(world, id, operationOf(phases), { dies });
+        expect(world.journal.run(id)?.status).toBe('needs-attention');
+        expect(Object.values(statuses(id))).not.toContain('rolling-back');
+        expect((await rollback(world, id, operationOf(phases))).status).toBe('rolled-back');
+        expect(toys.done.size).toBe(0);
+        expect(new Set(Object.values(statuses(id)))).toEqual(new Set(['rolled-back']));
+        expect(new Set(world.journal.phases(id).map(({ status }) => status))).toEqual(
+          new Set(['rolled-back']),
+        );
+        expect(nodeStatuses()).toEqual(['removed', 'removed', 'removed', 'removed']);
+        expect(stage()).toBe('none');
+        for (const { id: nodeId } of world.desired.nodes) {
+          world.stores.nodes.setStatus(nodeId, { status: 'pending' });
+        }
       }
-    }
-  });
+    },
+  );
 
-  it('leaves rows that another database handle reads the same', async () => {
+  it('leaves rows that another database connection reads identically', async () => {
     const phases = phasesWith();
     const id = await installed(phases);
-    await dieTakingBack(world, id, operationOf(phases), { dies: (point) => point === 'undo-applied' });
+    await rollBackUntilDeath(world, id, operationOf(phases), { dies: (point) => point === 'undo-applied' });
     const reader = openDatabase({ directory: world.directory, readOnly: true });
     try {
       const journal = createJournal(reader, systemClock);

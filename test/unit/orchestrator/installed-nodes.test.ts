@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { LiveCluster } from '../../../src/main/orchestrator/engine/phase.ts';
 import {
   type CompareTools,
-  judgeInstalledNodes,
+  checkInstalledNodes,
 } from '../../../src/main/orchestrator/phases/installed-nodes.ts';
 import { rootContext } from '../../../src/main/platform/call-context.ts';
 import { type ErrorCode, MusterError } from '../../../src/shared/model/error.ts';
@@ -25,7 +25,7 @@ interface World {
   readonly node: Node;
   readonly installStage?: 'none' | 'completed';
   readonly version?: string;
-  /** Null where the API does not answer. */
+  /** Null if the API is unreachable. */
   readonly running?: string | null;
   readonly ready?: boolean;
   readonly reading?: ErrorCode;
@@ -80,7 +80,7 @@ async function judge(world: World): Promise<readonly string[]> {
       installed.live === null ? [difference] : [difference, labelDifference],
     // The comparison uses nothing else.
   } as unknown as CompareTools;
-  const findings = await judgeInstalledNodes(rootContext(), [node], tools);
+  const findings = await checkInstalledNodes(rootContext(), [node], tools);
   return findings.map(({ rule, severity, subject, fact }) => `${rule} ${severity} ${subject.name}: ${fact}`);
 }
 
@@ -92,7 +92,7 @@ describe('comparing installed nodes', () => {
     expect(await judge({ node: serverWith({}) })).toEqual([file, label]);
   });
 
-  it('compares the files where the API does not answer, and says what is unknown', async () => {
+  it('compares the files if the API is unreachable, and says what is unknown', async () => {
     expect(await judge({ node: serverWith({}), running: null })).toEqual([
       file,
       'F145 warn edge: labels, taints and running versions are unknown: connection refused',
@@ -106,16 +106,16 @@ describe('comparing installed nodes', () => {
     ['half installed, as far as anybody knows', { running: null, installStage: 'none' }, 'installing', false],
     ['Ready, though its run was stopped', { installStage: 'none' }, 'failed', true],
     ['the initial server of a finished cluster, found down by a later run', { ready: false }, 'failed', true],
-  ])('looks at a node that is %s: %s', async (_what, world, status, compared) => {
+  ])('checks a node that is %s: %s', async (_what, world, status, compared) => {
     const findings = await judge({ node: serverWith({ status }), ...world });
     expect(findings.includes(file)).toBe(compared);
   });
 
-  it('passes over a host with a new disk', async () => {
+  it('ignores a host with a new disk', async () => {
     expect(await judge({ node: serverWith({}, null) })).toEqual([]);
   });
 
-  it('blocks where the files cannot be read, without their content', async () => {
+  it('blocks if the files cannot be read, without showing their content', async () => {
     const findings = await judge({ node: serverWith({}), reading: 'remote-command' });
     expect(findings).toEqual(['F145 block s1: its settings cannot be read: It failed.']);
   });
@@ -156,12 +156,12 @@ describe('the version of installed nodes', () => {
     expect(await versions(world, installed)).toEqual([`F146 block s1: ${seen}`]);
   });
 
-  it('blocks another version on a node that was started and never finished', async () => {
+  it('blocks if a node with an unfinished install has another version', async () => {
     const world = { version: newer, ready: false, installStage: 'none' } as const;
     expect(await versions(world, version, 'failed')).toHaveLength(1);
   });
 
-  it('has nothing against the right one', async () => {
+  it('passes if it matches', async () => {
     expect(await versions({})).toEqual([]);
   });
 });

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { Desired, LiveCluster, Step, WriteTools } from '../../../src/main/orchestrator/engine/phase.ts';
 import { installInitialServer } from '../../../src/main/orchestrator/operations/install/install-nodes.ts';
 import {
-  initialServerUse,
+  initialServerPlaybook,
   joinAccess,
   removeReplacedNodes,
 } from '../../../src/main/orchestrator/phases/join-cluster.ts';
@@ -51,7 +51,7 @@ function shown({ hostname, internalIp }: Node, ready: boolean): ClusterNode {
   };
 }
 
-/** Hosts with these facts now; an error where a host does not answer. */
+/** The current facts of each host, or an error for an unreachable one. */
 function toolsFor(
   now: ReadonlyMap<Node, HostFacts | MusterError>,
   live: LiveCluster,
@@ -79,11 +79,11 @@ function toolsFor(
       reader: (_ctx: unknown, { name }: { name: string }) =>
         Promise.resolve({ read: () => Promise.resolve({ stdout: name === 's1' ? '' : `${token}\n` }) }),
     },
-    // A tool that is not here would fail the test.
+    // Using any other tool fails the test.
   } as unknown as WriteTools;
 }
 
-const silent: LiveCluster = { isReachable: false, reason: 'connection refused' };
+const unreachable: LiveCluster = { isReachable: false, reason: 'connection refused' };
 const running: LiveCluster = {
   isReachable: true,
   via: s2,
@@ -96,30 +96,35 @@ const stepOf = (node: Node): Step => ({
   node,
   appliedAt: null,
 });
-const useOf = (tools: WriteTools) => initialServerUse(ctx, [stepOf(s1)], tools);
+const useOf = (tools: WriteTools) => initialServerPlaybook(ctx, [stepOf(s1)], tools);
 
 describe('installing the initial server', () => {
-  it('creates the cluster where no host belongs to one', async () => {
-    expect(await useOf(toolsFor(new Map(), silent))).toEqual({ playbook: 'install_initial_server' });
+  it('creates the cluster if no host belongs to one', async () => {
+    expect(await useOf(toolsFor(new Map(), unreachable))).toEqual({ playbook: 'install_initial_server' });
   });
 
   const installed = clusterRow({ installStage: 'completed' });
   it.each<[string, LiveCluster, Partial<Desired>, boolean]>([
-    ['a first install', silent, {}, false],
+    ['a first install', unreachable, {}, false],
     ['a cluster that answers', running, {}, true],
-    ['an installed cluster that does not answer', silent, { cluster: installed }, true],
-    ['a cluster that is confirmed as new', silent, { cluster: installed, mayCreateCluster: true }, false],
+    ['an installed cluster that does not answer', unreachable, { cluster: installed }, true],
+    [
+      'a cluster that is confirmed as new',
+      unreachable,
+      { cluster: installed, mayCreateCluster: true },
+      false,
+    ],
   ])('saves for the rollback whether the cluster existed: %s', async (_, live, changes, clusterExisted) => {
     const before = await installInitialServer.before?.(ctx, stepOf(s1), toolsFor(new Map(), live, changes));
     expect(before).toMatchObject({ clusterExisted });
   });
 
-  it('goes on with its own cluster where it has the data already', async () => {
-    const tools = toolsFor(new Map([[s1, member]]), silent);
+  it('continues with its own cluster if it already has the data', async () => {
+    const tools = toolsFor(new Map([[s1, member]]), unreachable);
     expect(await useOf(tools)).toEqual({ playbook: 'install_initial_server' });
   });
 
-  it('joins through a running server where the cluster exists', async () => {
+  it('joins through a running server if the cluster exists', async () => {
     const tools = toolsFor(new Map([[s2, member]]), running);
     expect(await useOf(tools)).toEqual({
       playbook: 'install_joining_servers',
@@ -128,17 +133,17 @@ describe('installing the initial server', () => {
     });
   });
 
-  it('creates nothing while the cluster exists and does not answer', async () => {
-    const tools = toolsFor(new Map([[s3, member]]), silent);
+  it('creates nothing while the cluster exists but is unreachable', async () => {
+    const tools = toolsFor(new Map([[s3, member]]), unreachable);
     await expect(useOf(tools)).rejects.toMatchObject({
       code: 'preflight-blocked',
-      message: expect.stringContaining('exists on s3, but it does not answer'),
+      message: expect.stringContaining('exists on s3 but is unreachable'),
     });
   });
 
-  it('creates nothing while a host cannot be asked: it may belong to the cluster', async () => {
+  it('creates nothing while a host that may belong to the cluster cannot be checked', async () => {
     const gone = new MusterError('host-unreachable', 's3 did not answer.', { retryable: true });
-    await expect(useOf(toolsFor(new Map([[s3, gone]]), silent))).rejects.toMatchObject({
+    await expect(useOf(toolsFor(new Map([[s3, gone]]), unreachable))).rejects.toMatchObject({
       message: expect.stringContaining('s3'),
     });
   });
@@ -147,10 +152,10 @@ describe('installing the initial server', () => {
     const skippedHosts = new Set([s3.id]);
     const gone = new MusterError('internal', 'A skipped host was asked.');
     const tools = (changes: Partial<Desired>) =>
-      toolsFor(new Map([[s3, gone]]), silent, { skippedHosts, ...changes });
+      toolsFor(new Map([[s3, gone]]), unreachable, { skippedHosts, ...changes });
     await expect(useOf(tools({}))).rejects.toMatchObject({
       code: 'preflight-blocked',
-      message: `${cluster.name} would be created, but s3 cannot be asked and may run it already.`,
+      message: `${cluster.name} would be created, but s3 cannot be checked and may already run it.`,
       fix: [
         expect.any(String),
         { action: 'resume', target: cluster.name, args: ['--new-cluster', cluster.name] },
@@ -159,7 +164,7 @@ describe('installing the initial server', () => {
     expect(await useOf(tools({ mayCreateCluster: true }))).toEqual({ playbook: 'install_initial_server' });
   });
 
-  it('joins the cluster that exists although the name of a new one was typed', async () => {
+  it('joins the existing cluster even if the user confirmed creating a new one', async () => {
     const changes = { skippedHosts: new Set([s3.id]), mayCreateCluster: true };
     const tools = toolsFor(new Map([[s2, member]]), running, changes);
     expect(await useOf(tools)).toMatchObject({ playbook: 'install_joining_servers' });
@@ -178,5 +183,5 @@ it('keeps the node of a host that has joined since the facts were gathered', asy
   // These tools cannot reach the cluster's API, so deleting the node would throw.
   const tools = (now: HostFacts) => ({ ...toolsFor(new Map([[s2, now]]), live), nodeById: () => agent });
   await expect(removeReplacedNodes(ctx, [stepOf(agent)], tools(member))).resolves.toBeUndefined();
-  await expect(removeReplacedNodes(ctx, [stepOf(agent)], tools(sampleFacts()))).rejects.toThrow('through');
+  await expect(removeReplacedNodes(ctx, [stepOf(agent)], tools(sampleFacts()))).rejects.toThrow('connect');
 });

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { limitedBatches, resolveLimit } from '../../../src/main/orchestrator/engine/limit.ts';
 import type { Desired, ReadTools, Step } from '../../../src/main/orchestrator/engine/phase.ts';
 import { install } from '../../../src/main/orchestrator/operations/install/index.ts';
-import { verifyCluster } from '../../../src/main/orchestrator/operations/install/verify-cluster.ts';
+import { verifyCluster } from '../../../src/main/orchestrator/operations/install/install-nodes.ts';
 import { uninstall } from '../../../src/main/orchestrator/operations/uninstall/index.ts';
 import {
   otherEmptyServers,
@@ -10,7 +10,7 @@ import {
 } from '../../../src/main/orchestrator/phases/distribution-node.ts';
 import { rootContext } from '../../../src/main/platform/call-context.ts';
 import type { HostFacts } from '../../../src/shared/model/facts.ts';
-import { judgeLimit } from '../../../src/shared/rules/preflight/limit.ts';
+import { checkLimit } from '../../../src/shared/rules/preflight/limit.ts';
 import { clusterRow, nodeRow } from '../../support/descriptions.ts';
 import { sampleFacts } from '../../support/site-samples.ts';
 
@@ -27,7 +27,7 @@ describe('a limit', () => {
     expect(resolveLimit(install, desiredWith(), ['agents', 'a1', 's3'])).toEqual(['s3', 'a1', 'a2']);
   });
 
-  it('is refused for an uninstall, which would forget the secrets of the remaining nodes', () => {
+  it('is refused for an uninstall, which would delete the secrets of the remaining nodes', () => {
     expect(() => resolveLimit(uninstall, desiredWith(), ['a1'])).toThrow('cannot be limited');
   });
 
@@ -52,12 +52,12 @@ describe('a limit', () => {
   });
 
   it('warns if it leaves an even number of servers', () => {
-    expect(judgeLimit(seenWith(null), ['s2'])).toMatchObject([{ rule: 'F211', severity: 'warn' }]);
-    expect(judgeLimit(seenWith(null), ['s2', 's3'])).toEqual([]);
+    expect(checkLimit(seenWith(null), ['s2'])).toMatchObject([{ rule: 'F211', severity: 'warn' }]);
+    expect(checkLimit(seenWith(null), ['s2', 's3'])).toEqual([]);
   });
 
   it('blocks if an installed server has lost its data and is not selected', () => {
-    expect(judgeLimit(seenWith(sampleFacts()), ['a1'])).toMatchObject([
+    expect(checkLimit(seenWith(sampleFacts()), ['a1'])).toMatchObject([
       { severity: 'block', fact: expect.stringContaining('s1') },
     ]);
   });

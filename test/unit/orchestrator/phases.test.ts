@@ -5,10 +5,9 @@ import type {
   Step,
   WriteTools,
 } from '../../../src/main/orchestrator/engine/phase.ts';
-import { forgetCluster } from '../../../src/main/orchestrator/operations/uninstall/phases.ts';
-import { connect } from '../../../src/main/orchestrator/phases/connect.ts';
+import { deleteSecrets } from '../../../src/main/orchestrator/operations/uninstall/index.ts';
+import { connect, gatherFacts } from '../../../src/main/orchestrator/phases/connect.ts';
 import { serversAreVoting } from '../../../src/main/orchestrator/phases/distribution-node.ts';
-import { gatherFacts } from '../../../src/main/orchestrator/phases/gather-facts.ts';
 import { stageBundle } from '../../../src/main/orchestrator/phases/stage-bundle.ts';
 import { rootContext } from '../../../src/main/platform/call-context.ts';
 import type { HostTarget } from '../../../src/main/ports/host-target.ts';
@@ -29,7 +28,7 @@ function targetOf(node: Node): HostTarget {
   return { nodeId, name, address, port: 22, credential: sampleCredential(), jump: null };
 }
 
-/** Tools of which a phase finds only these parts. */
+/** Tools with only the given parts. */
 function toolsWith(parts: object): WriteTools {
   const targets = new Map(nodes.map((node) => [node.id, targetOf(node)]));
   const desired = { cluster: clusterRow(), nodes, targets };
@@ -39,28 +38,28 @@ function toolsWith(parts: object): WriteTools {
 
 describe('connecting', () => {
   const [node = nodeRow('a1', 'agent')] = nodes;
-  const look = (error: MusterError, msAfterStart: number) => {
+  const check = (error: MusterError, msAfterStart: number) => {
     const tools: ReadTools = toolsWith({ hosts: { reader: () => Promise.reject(error) } });
     const clock = { now: () => msAfterStart, sleep: () => Promise.resolve() };
     return connect.verify(rootContext({ clock }), stepOn(node), tools);
   };
-  const silent = new MusterError('host-unreachable', 'a1 did not answer.', { retryable: true });
+  const unreachable = new MusterError('host-unreachable', 'a1 did not answer.', { retryable: true });
 
-  it('tries a host that does not answer again, and says for whom it waits', async () => {
-    expect(await look(silent, 1000)).toEqual({
+  it('retries an unreachable host, and says which one it is waiting for', async () => {
+    expect(await check(unreachable, 1000)).toEqual({
       state: 'pending',
-      waitingFor: 'a1 to answer',
+      waitingFor: 'a1 to respond',
       reason: 'a1 did not answer.',
     });
   });
 
-  it('gives up soon, with the reason itself rather than a deadline', async () => {
-    expect(await look(silent, 6000)).toEqual({ state: 'failed', error: silent });
+  it('gives up soon, with the connection error instead of a timeout', async () => {
+    expect(await check(unreachable, 6000)).toEqual({ state: 'failed', error: unreachable });
   });
 
-  it('does not try a refused login again', async () => {
+  it('does not retry a rejected login', async () => {
     const refused = new MusterError('host-login', 'a1 does not accept the key.');
-    await expect(look(refused, 0)).rejects.toBe(refused);
+    await expect(check(refused, 0)).rejects.toBe(refused);
   });
 });
 
@@ -75,10 +74,10 @@ describe('gathering facts', () => {
       },
       saveFacts: (id: string) => void kept.push(id),
     });
-  const look = (node: Node) => gatherFacts.verify(rootContext(), stepOn(node), tools());
+  const check = (node: Node) => gatherFacts.verify(rootContext(), stepOn(node), tools());
 
-  it('hands on what it saw, and tells at once of a host that it lost', async () => {
-    const [lost, there] = await Promise.all(nodes.map(look));
+  it('saves the facts, and fails immediately for an unreachable host', async () => {
+    const [lost, there] = await Promise.all(nodes.map(check));
     expect(lost).toEqual({ state: 'failed', error: fault });
     expect(there).toMatchObject({ state: 'met', evidence: expect.stringMatching(/ CPU, .* GiB$/) });
     expect(kept).toEqual(['node-a2']);
@@ -92,7 +91,7 @@ describe('staging a bundle', () => {
     kubeletVersion: clusterRow().version,
     conditions: [{ type: 'Ready', status: 'True' }],
   };
-  const look = async ({ installed, appliedAt = null }: { installed: string; appliedAt?: number | null }) => {
+  const check = async ({ installed, appliedAt = null }: { installed: string; appliedAt?: number | null }) => {
     const asked: string[] = [];
     const read = (_ctx: unknown, { argv }: { readonly argv: readonly string[] }) => {
       asked.push(argv.join(' '));
@@ -108,7 +107,7 @@ describe('staging a bundle', () => {
       liveCluster: () => Promise.resolve({ isReachable: true, via: node, nodes: [kubelet] }),
       bundles: {
         filesFor: () => [],
-        gaps: () => {
+        findGaps: () => {
           summed += 1;
           return Promise.resolve([]);
         },
@@ -116,30 +115,30 @@ describe('staging a bundle', () => {
     });
     const bundle = { path: '/media/usb', files: [] };
     const tools = { ...rest, desired: { ...desired, cluster: clusterRow(), bundle } } as unknown as ReadTools;
-    const verdict = await stageBundle.verify(rootContext(), { ...stepOn(node), appliedAt: appliedAt }, tools);
-    return { verdict, summed, asked };
+    const result = await stageBundle.verify(rootContext(), { ...stepOn(node), appliedAt: appliedAt }, tools);
+    return { verdict: result, summed, asked };
   };
 
-  it('sums nothing on a node that is in already', async () => {
-    const { verdict, summed } = await look({ installed: clusterRow().version });
-    expect(verdict).toMatchObject({ state: 'met', evidence: expect.stringContaining('none needed') });
+  it('computes no checksums on a node that has already joined', async () => {
+    const { verdict: result, summed } = await check({ installed: clusterRow().version });
+    expect(result).toMatchObject({ state: 'met', evidence: expect.stringContaining('not needed') });
     expect(summed).toBe(0);
   });
 
-  it('sums on a node that has another version', async () => {
-    const { verdict, summed } = await look({ installed: 'v1.1.1+rke2r1' });
-    expect(verdict).toMatchObject({ state: 'met', evidence: expect.stringContaining('sums right') });
+  it('verifies checksums on a node with another version', async () => {
+    const { verdict: result, summed } = await check({ installed: 'v1.1.1+rke2r1' });
+    expect(result).toMatchObject({ state: 'met', evidence: expect.stringContaining('checksums match') });
     expect(summed).toBe(1);
   });
 
-  it('sums what it has sent, whatever the node says of itself', async () => {
-    const { summed, asked } = await look({ installed: clusterRow().version, appliedAt: 1 });
+  it('always verifies checksums after an upload', async () => {
+    const { summed, asked } = await check({ installed: clusterRow().version, appliedAt: 1 });
     expect(summed).toBe(1);
     expect(asked).toEqual([]);
   });
 });
 
-describe('looking ahead at staging', () => {
+describe('a dry run of staging', () => {
   const files = ['k3s', 'images.tar.zst', 'install.sh'].map((name) => ({ name, sizeBytes: 3 * 2 ** 20 }));
   const [node = nodeRow('a1', 'agent')] = nodes;
 
@@ -150,7 +149,7 @@ describe('looking ahead at staging', () => {
       bundles: {
         stagingDirectory: '/staged',
         filesFor: () => files,
-        gaps: () => Promise.resolve(gaps.map(([index, reason]) => ({ file: files[index], reason }))),
+        findGaps: () => Promise.resolve(gaps.map(([index, reason]) => ({ file: files[index], reason }))),
       },
     });
     const bundle = { path: '/media/usb', files: [] };
@@ -161,7 +160,7 @@ describe('looking ahead at staging', () => {
     return stageBundle.preview?.(rootContext(), [stepOn(node)], tools);
   };
 
-  it('says what would be sent, and what it takes the place of', async () => {
+  it('lists the files to upload and those they would replace', async () => {
     expect(
       await previewOf([
         [0, 'missing'],
@@ -171,34 +170,38 @@ describe('looking ahead at staging', () => {
       {
         nodeId: node.id,
         would: 'change',
-        text: 'Send 2 of 3 artifacts, 6 MiB',
-        diff: '# Send artifacts\n+/staged/k3s (3 MiB)\n-/staged/images.tar.zst (another sum)\n+/staged/images.tar.zst (3 MiB)\n',
+        text: 'Upload 2 of 3 bundle files, 6 MiB',
+        diff: '# Upload bundle\n+/staged/k3s (3 MiB)\n-/staged/images.tar.zst (wrong checksum)\n+/staged/images.tar.zst (3 MiB)\n',
       },
     ]);
   });
 
-  it('says so where nothing is missing', async () => {
+  it('reports no changes if nothing is missing', async () => {
     expect(await previewOf([])).toMatchObject([{ would: 'nothing', diff: null }]);
   });
 });
 
 describe('a gate that keeps nodes from joining', () => {
-  it('says which server it is, and what to do where it is gone for good', async () => {
+  it('names the server, and says what to do if it is permanently lost', async () => {
     const initial = nodeRow('s1', 'server', { isInitial: true });
     const desired = { cluster: clusterRow(), nodes: [initial], targets: new Map() };
     const live = { isReachable: true, via: initial, nodes: [] };
     const tools = toolsWith({ desired, liveCluster: () => Promise.resolve(live), nodeById: () => initial });
-    const verdict = await serversAreVoting(rootContext(), [stepOn(nodeRow('a1', 'agent'))], tools);
-    expect(verdict).toMatchObject({
+    const result = await serversAreVoting(rootContext(), [stepOn(nodeRow('a1', 'agent'))], tools);
+    expect(result).toMatchObject({
       state: 'pending',
       waitingFor: 'node s1 to be Ready',
-      fix: expect.stringMatching(/^Start s1 again.*kubectl delete node s1/),
+      fix: [
+        'No node can join while s1 is down. Start it again.',
+        expect.stringContaining('kubectl delete node s1'),
+        { action: 'resume', target: 'edge', args: ['--without', 's1'] },
+      ],
     });
   });
 });
 
-describe('forgetting the secrets of a cluster', () => {
-  it('needs no key: it is done on a laptop that cannot open them', async () => {
+describe('deleting the secrets of a cluster', () => {
+  it('works on a laptop that has no key to decrypt them', async () => {
     const kept = new Set(['cluster-token', 'cluster-kubeconfig']);
     const vault = {
       has: ({ kind }: { kind: string }) => kept.has(kind),
@@ -209,8 +212,8 @@ describe('forgetting the secrets of a cluster', () => {
     };
     const tools = toolsWith({ vault, desired: { cluster: clusterRow() } });
     const step = { id: stepIdSchema.parse('x'), nodeId: null, title: 'x', node: null, appliedAt: null };
-    expect((await forgetCluster.verify(rootContext(), step, tools)).state).toBe('pending');
-    await forgetCluster.run(rootContext(), [step], tools);
-    expect((await forgetCluster.verify(rootContext(), step, tools)).state).toBe('met');
+    expect((await deleteSecrets.verify(rootContext(), step, tools)).state).toBe('pending');
+    await deleteSecrets.run(rootContext(), [step], tools);
+    expect((await deleteSecrets.verify(rootContext(), step, tools)).state).toBe('met');
   });
 });

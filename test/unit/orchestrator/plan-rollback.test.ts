@@ -5,10 +5,9 @@ import { MusterError } from '../../../src/shared/model/error.ts';
 import type { RunId } from '../../../src/shared/model/ids.ts';
 import { type RollbackPlan, rollbackItems, stepsToUndo } from '../../../src/shared/model/rollback.ts';
 import { type EngineWorld, engineWorld } from '../../support/engine-world.ts';
-import { operationOf, planBack, rollback } from '../../support/rollback-world.ts';
+import { operationOf, rollback, rollbackPlanOf } from '../../support/rollback-world.ts';
 import { thrownBy } from '../../support/thrown.ts';
-import { type ToyWorld, toyPhase } from '../../support/toy-phase.ts';
-import { withWayBack } from '../../support/toy-way-back.ts';
+import { type ToyWorld, toyPhase, withRollback } from '../../support/toy-phase.ts';
 
 let world: EngineWorld;
 let toys: ToyWorld;
@@ -24,7 +23,7 @@ const all = { kind: 'all' } as const;
 
 function prepareAnd(size: number, fails?: ReadonlySet<string>): readonly ChangingPhase[] {
   const join = toyPhase(toys, { id: 'join', size, nodeStatus: joins, ...(fails && { fails }) });
-  return [withWayBack(toyPhase(toys, { id: 'prepare' }), toys), withWayBack(join, toys)];
+  return [withRollback(toyPhase(toys, { id: 'prepare' }), toys), withRollback(join, toys)];
 }
 
 const looking: ReadOnlyPhase = {
@@ -40,13 +39,14 @@ const looking: ReadOnlyPhase = {
 async function ran(phases: readonly (ChangingPhase | ReadOnlyPhase)[]): Promise<RunId> {
   return (await world.run({ phases })).run.id;
 }
-const told = (plan: RollbackPlan) => rollbackItems(plan).map(({ stepId, action }) => `${stepId} ${action}`);
+const reported = (plan: RollbackPlan) =>
+  rollbackItems(plan).map(({ stepId, action }) => `${stepId} ${action}`);
 const undone = (plan: RollbackPlan) => stepsToUndo(plan).map(({ stepId }) => stepId);
 
-describe('the list of what is taken back', () => {
-  it('is the exact reverse of what was done, by phase, by group, by step', async () => {
+describe('a rollback plan', () => {
+  it('reverses the order of phases, batches and steps', async () => {
     const phases = prepareAnd(2);
-    const plan = planBack(world, await ran(phases), operationOf(phases));
+    const plan = rollbackPlanOf(world, await ran(phases), operationOf(phases));
     expect(
       plan.phases.map(({ id, batches }) => [id, batches.map((batch) => batch.map((item) => item.stepId))]),
     ).toEqual([
@@ -59,28 +59,28 @@ describe('the list of what is taken back', () => {
     });
   });
 
-  it('leaves out what could not be looked at: nothing was done to it', async () => {
+  it('leaves out steps that could not be checked, because they changed nothing', async () => {
     const [prepare, join] = prepareAnd(2);
     if (prepare === undefined || join === undefined) throw new Error('toys');
     const torn = new MusterError('remote-command', 'a1 does not say.');
     const verify: ChangingPhase['verify'] = (ctx, step, tools) =>
       step.id === 'prepare/a1' ? Promise.reject(torn) : prepare.verify(ctx, step, tools);
     const phases = [{ ...prepare, verify }, join];
-    const plan = planBack(world, await ran(phases), operationOf(phases));
-    expect(told(plan)).toEqual(['prepare/a2 undo', 'prepare/s1 undo']);
+    const plan = rollbackPlanOf(world, await ran(phases), operationOf(phases));
+    expect(reported(plan)).toEqual(['prepare/a2 undo', 'prepare/s1 undo']);
   });
 
-  it('names what failed, and leaves out what never began and what only looks', async () => {
+  it('includes failed steps, and leaves out read-only steps and those that never started', async () => {
     const phases = [looking, ...prepareAnd(1, new Set(['a1']))];
-    const plan = planBack(world, await ran(phases), operationOf(phases));
+    const plan = rollbackPlanOf(world, await ran(phases), operationOf(phases));
     expect(undone(plan)).toEqual(['join/a1', 'join/s1', 'prepare/a2', 'prepare/a1', 'prepare/s1']);
-    expect(told(plan).join()).not.toMatch(/look|join\/a2/);
+    expect(reported(plan).join()).not.toMatch(/look|join\/a2/);
   });
 
-  it('says of what has no way back why it stays', async () => {
-    const { rollback: _none, ...oneWay } = withWayBack(toyPhase(toys, { id: 'one-way' }), toys);
+  it('says why an irreversible step stays', async () => {
+    const { rollback: _none, ...oneWay } = withRollback(toyPhase(toys, { id: 'one-way' }), toys);
     const phases = [...prepareAnd(2), { ...oneWay, undo: 'The letter is sent.' }];
-    const plan = planBack(world, await ran(phases), operationOf(phases));
+    const plan = rollbackPlanOf(world, await ran(phases), operationOf(phases));
     expect(rollbackItems(plan)[0]).toMatchObject({
       action: 'irreversible',
       description: 'The letter is sent.',
@@ -89,27 +89,27 @@ describe('the list of what is taken back', () => {
   });
 });
 
-describe('what was there before this run', () => {
+describe('the state before a run', () => {
   it('stays: only steps that this run changed are rolled back', async () => {
     const phases = prepareAnd(2);
     await ran(phases);
     for (const step of ['prepare/a2', 'join/a2']) toys.done.delete(step);
-    const plan = planBack(world, await ran(phases), operationOf(phases));
+    const plan = rollbackPlanOf(world, await ran(phases), operationOf(phases));
     expect(undone(plan)).toEqual(['join/a2', 'prepare/a2']);
-    expect(told(plan)).toContain('join/s1 nothing');
+    expect(reported(plan)).toContain('join/s1 nothing');
     expect(rollbackItems(plan).at(-1)?.description).toBe('This run did not change it.');
     expect(plan.removesCluster).toBe(false);
   });
 
-  it('leaves nothing to roll back where a run changed nothing', async () => {
+  it('leaves nothing to roll back if the run changed nothing', async () => {
     const phases = prepareAnd(2);
     await ran(phases);
-    const plan = planBack(world, await ran(phases), operationOf(phases));
+    const plan = rollbackPlanOf(world, await ran(phases), operationOf(phases));
     expect(undone(plan)).toEqual([]);
     expect(hasChanges(plan)).toBe(false);
   });
 
-  it('is saved before the first change, and kept over a crash and another attempt', async () => {
+  it('is saved before the first change, and kept across a crash and a retry', async () => {
     const [prepare, join] = prepareAnd(2);
     if (prepare === undefined || join === undefined) throw new Error('toys');
     const state = { names: ['old'] };
@@ -123,10 +123,10 @@ describe('what was there before this run', () => {
     expect(rows.map(({ stepId, status, before: found }) => [stepId, status, found])).toEqual(
       ['s1', 'a1', 'a2'].map((host) => [`prepare/${host}`, 'done', { names: ['old'] }]),
     );
-    expect(undone(planBack(world, id, operationOf(phases)))).toContain('prepare/a1');
+    expect(undone(rollbackPlanOf(world, id, operationOf(phases)))).toContain('prepare/a1');
   });
 
-  it('is read again for a step that was rolled back and is done anew', async () => {
+  it('is read again for a step that was rolled back and runs again', async () => {
     const [prepare] = prepareAnd(2);
     if (prepare === undefined) throw new Error('toys');
     const state = { round: 1 };
@@ -153,7 +153,7 @@ describe('what was there before this run', () => {
           : { action: 'restore', ...(was === 'a1' && { description: 'Restores the names.' }) },
     };
     const phases = [{ ...prepare, before, rollback: takeBackHere }, join];
-    const plan = planBack(world, await ran(phases), operationOf(phases));
+    const plan = rollbackPlanOf(world, await ran(phases), operationOf(phases));
     const words = rollbackItems(plan).flatMap((item) =>
       item.phaseId === 'prepare' ? [item.description] : [],
     );
@@ -161,27 +161,27 @@ describe('what was there before this run', () => {
     expect(undone(plan)).not.toContain('prepare/s1');
   });
 
-  it('cannot be acted on where it could not be read', async () => {
+  it('must be readable before a step is applied', async () => {
     const [prepare] = prepareAnd(2);
     if (prepare === undefined) throw new Error('toys');
     const torn = new MusterError('remote-command', 'a1 does not say.');
     const before: ChangingPhase['before'] = (_ctx, { id }) =>
       id === 'prepare/a1' ? Promise.reject(torn) : Promise.resolve({});
     const phases = [{ ...prepare, before }];
-    const plan = planBack(world, await ran(phases), operationOf(phases));
-    expect(told(plan)).toEqual(['prepare/a2 undo', 'prepare/s1 undo']);
+    const plan = rollbackPlanOf(world, await ran(phases), operationOf(phases));
+    expect(reported(plan)).toEqual(['prepare/a2 undo', 'prepare/s1 undo']);
     expect(toys.done.has('prepare/a1')).toBe(false);
   });
 });
 
-describe('a part of the list', () => {
-  it('--only-failed: every step of the nodes that failed, and nothing of the cluster', async () => {
+describe('a limited rollback plan', () => {
+  it('with --only-failed has all steps of the failed nodes, and no cluster steps', async () => {
     const phases = prepareAnd(5, new Set(['a2']));
-    const plan = planBack(world, await ran(phases), operationOf(phases), { kind: 'only-failed' });
+    const plan = rollbackPlanOf(world, await ran(phases), operationOf(phases), { kind: 'only-failed' });
     expect(undone(plan)).toEqual(['join/a2', 'prepare/a2']);
   });
 
-  it('--only-failed: a node half taken back still counts, however far it came', async () => {
+  it('with --only-failed includes a partly rolled back node', async () => {
     const phases = prepareAnd(5, new Set(['a2']));
     const id = await ran(phases);
     const { journal } = world;
@@ -192,32 +192,34 @@ describe('a part of the list', () => {
     if (joined === undefined) throw new Error('no step');
     journal.setStep(id, joined.stepId, { status: 'rolled-back', output: null });
     journal.reap(() => false);
-    const plan = planBack(world, id, operationOf(phases), { kind: 'only-failed' });
+    const plan = rollbackPlanOf(world, id, operationOf(phases), { kind: 'only-failed' });
     expect(undone(plan)).toEqual(['prepare/a2']);
   });
 
-  it('--only-failed: not the initial server from under those that joined it', async () => {
+  it('with --only-failed refuses to remove the initial server while others have joined it', async () => {
     const phases = prepareAnd(5, new Set(['s1']));
     const id = await ran(phases);
-    const error = thrownBy(() => planBack(world, id, operationOf(phases), { kind: 'only-failed' }));
+    const error = thrownBy(() => rollbackPlanOf(world, id, operationOf(phases), { kind: 'only-failed' }));
     expect(error).toMatchObject({ code: 'bad-input' });
     expect(String(error)).toContain('2 other nodes of edge joined it');
   });
 
-  it('--to: what came after the phase', async () => {
+  it('with --to has only the later phases', async () => {
     const phases = prepareAnd(2);
     const id = await ran(phases);
-    const plan = planBack(world, id, operationOf(phases), { kind: 'to', phaseId: 'prepare' });
+    const plan = rollbackPlanOf(world, id, operationOf(phases), { kind: 'to', phaseId: 'prepare' });
     expect(plan.phases.map(({ id: phaseId }) => phaseId)).toEqual(['join']);
-    const error = thrownBy(() => planBack(world, id, operationOf(phases), { kind: 'to', phaseId: 'moon' }));
+    const error = thrownBy(() =>
+      rollbackPlanOf(world, id, operationOf(phases), { kind: 'to', phaseId: 'moon' }),
+    );
     expect(error).toMatchObject({
       code: 'bad-input',
-      fix: ['Name the phase that is to stay, one of: prepare, join.'],
+      fix: ['Name the last phase to keep, one of: prepare, join.'],
     });
   });
 });
 
-describe('a run that cannot be read as it was meant', () => {
+describe('a rollback is refused', () => {
   async function past(phases: readonly ChangingPhase[]) {
     const id = await ran(phases);
     const run = world.journal.run(id);
@@ -225,7 +227,7 @@ describe('a run that cannot be read as it was meant', () => {
     return { run, steps: world.journal.steps(id) };
   }
 
-  it.each([1, 99])('a plan of version %i is refused with a way out', async (version) => {
+  it.each([1, 99])('with a fix for a plan of version %i', async (version) => {
     const phases = prepareAnd(5);
     const { run, steps } = await past(phases);
     const strange = { run: { ...run, plan: { ...run.plan, version } }, steps };
@@ -235,17 +237,20 @@ describe('a run that cannot be read as it was meant', () => {
       initialServer: null,
     };
     const error = thrownBy(() => planRollback({ past: strange, ...request }));
-    expect(error).toMatchObject({ code: 'run-mismatch', fix: [expect.stringContaining('muster down edge')] });
+    expect(error).toMatchObject({
+      code: 'run-mismatch',
+      fix: [expect.stringContaining('Roll it back with Muster'), { command: 'down', args: ['edge'] }],
+    });
   });
 
-  it('a phase that the code does not have is refused', async () => {
+  it('for an unknown phase', async () => {
     const phases = prepareAnd(5);
     const id = await ran(phases);
-    const error = thrownBy(() => planBack(world, id, operationOf(phases.slice(0, 1))));
+    const error = thrownBy(() => rollbackPlanOf(world, id, operationOf(phases.slice(0, 1))));
     expect(error).toMatchObject({ code: 'run-mismatch', message: expect.stringContaining('"join"') });
   });
 
-  it('a row that cannot be read stops it', async () => {
+  it('for an unreadable row', async () => {
     const phases = prepareAnd(5);
     const { run, steps } = await past(phases);
     const request = {

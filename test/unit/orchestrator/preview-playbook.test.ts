@@ -16,7 +16,7 @@ import { clusterRow, nodeRow } from '../../support/descriptions.ts';
 const node = nodeRow('s1', 'server');
 const step: Step = { id: stepIdSchema.parse('x/s1'), nodeId: node.id, title: 'x', node, appliedAt: null };
 
-/** Tools whose playbooks say these tasks and end so; of the rest a preview uses nothing. */
+/** Tools whose playbooks report the given tasks and result. */
 function toolsOf(
   tasks: readonly Omit<TaskEvent, 'nodeId'>[],
   result: PlaybookHostResult,
@@ -48,20 +48,20 @@ const failed = (code: ErrorCode): PlaybookHostResult => ({
   changed: 0,
   error: { code, message: 's1: no such program', retryable: false },
 });
-const look = (tools: PreviewTools, needs?: string) =>
+const check = (tools: PreviewTools, needs?: string) =>
   previewPlaybook(rootContext(), [step], tools, { playbook: 'prepare_hosts', ...(needs && { needs }) });
 
 describe('a preview of a playbook', () => {
-  it('names the tasks that would change something, with their diffs', async () => {
+  it('lists the tasks that would change something, with their diffs', async () => {
     const tools = toolsOf(
       [
-        { task: 'distribution_state : Look at what is installed', outcome: 'ok' },
+        { task: 'distribution_state : Detect the installed distribution', outcome: 'ok' },
         { task: 'host_preparation : Keep kernel modules', outcome: 'changed', diff: '+overlay\n\n' },
         { task: 'node_service : Start', outcome: 'changed' },
       ],
       fine,
     );
-    expect(await look(tools)).toEqual([
+    expect(await check(tools)).toEqual([
       {
         nodeId: node.id,
         would: 'change',
@@ -71,30 +71,30 @@ describe('a preview of a playbook', () => {
     ]);
   });
 
-  it('says so where check mode finds nothing', async () => {
-    expect(await look(toolsOf([{ task: 'a : b', outcome: 'ok' }], fine))).toMatchObject([
+  it('reports no changes if check mode finds none', async () => {
+    expect(await check(toolsOf([{ task: 'a : b', outcome: 'ok' }], fine))).toMatchObject([
       { would: 'nothing', diff: null },
     ]);
   });
 
-  it('cannot tell what needs something that is not there yet', async () => {
-    const [preview] = await look(toolsOf([], failed('node-failed')), 'Stage bundle');
+  it('is unknown if the playbook depends on an earlier phase', async () => {
+    const [preview] = await check(toolsOf([], failed('node-failed')), 'Stage bundle');
     expect(preview?.would).toBe('unknown');
-    expect(preview?.text).toMatch(/^until "Stage bundle" is done \(check mode stops: .*no such program\)$/);
+    expect(preview?.text).toMatch(/^until "Stage bundle" is done \(check mode failed: .*no such program\)$/);
   });
 
-  it('says why where nothing is to be waited for', async () => {
-    const [preview] = await look(toolsOf([], failed('node-failed')));
-    expect(preview?.text).toMatch(/^because check mode stops: /);
+  it('gives the error if check mode fails and no earlier phase explains it', async () => {
+    const [preview] = await check(toolsOf([], failed('node-failed')));
+    expect(preview?.text).toMatch(/^because check mode failed: /);
   });
 
-  it('ends the look where the host is out of reach', async () => {
-    await expect(look(toolsOf([], failed('host-unreachable')))).rejects.toMatchObject({
+  it('ends the dry run if the host is unreachable', async () => {
+    await expect(check(toolsOf([], failed('host-unreachable')))).rejects.toMatchObject({
       code: 'host-unreachable',
     });
   });
 
-  it('is what a phase with a playbook asks for', async () => {
+  it('is requested by a phase that runs a playbook', async () => {
     const requests: object[] = [];
     await prepareHosts.preview?.(rootContext(), [step], toolsOf([], fine, requests));
     expect(requests).toMatchObject([{ playbook: 'prepare_hosts', hosts: [{ node: { hostname: 's1' } }] }]);

@@ -6,6 +6,7 @@ import {
   resumePoint,
 } from '../../../src/main/orchestrator/engine/resume-check.ts';
 import { readRunState } from '../../../src/main/orchestrator/engine/run-state.ts';
+import { commandStep } from '../../../src/shared/model/fix.ts';
 import type { Run } from '../../../src/shared/model/run.ts';
 import { install as installInfo } from '../../../src/shared/operations/install.ts';
 import { type EngineWorld, engineWorld } from '../../support/engine-world.ts';
@@ -24,8 +25,8 @@ const operation = () => ({
   phases: [toyPhase(toys, { id: 'one' }), toyPhase(toys, { id: 'two', size: 1 })],
 });
 
-/** A run that stopped at a1, and the same world asked whether it may go on. */
-async function question(changes: Partial<ResumeContext> = {}): Promise<ResumeContext> {
+/** A run that stopped at a1, with the context for resuming it. */
+async function resumeContext(changes: Partial<ResumeContext> = {}): Promise<ResumeContext> {
   const [one] = operation().phases;
   if (one === undefined) throw new Error('no phase');
   const broken = toyPhase(toys, { id: 'two', size: 1, fails: new Set(['a1']) });
@@ -44,9 +45,15 @@ async function question(changes: Partial<ResumeContext> = {}): Promise<ResumeCon
 
 const withPlan = (run: Run, plan: Partial<Run['plan']>): Run => ({ ...run, plan: { ...run.plan, ...plan } });
 
-describe('the point where a run goes on', () => {
-  it('is the first step that is not settled', async () => {
-    const { run, state } = await question();
+const importStep = commandStep('To import it', 'plan', 'site.yaml');
+const restartSteps = [
+  commandStep('To start a new run instead', 'up', 'site.yaml'),
+  'Completed steps are not repeated.',
+];
+
+describe('the resume point', () => {
+  it('is the first incomplete step', async () => {
+    const { run, state } = await resumeContext();
     expect(resumePoint(run, state)).toMatchObject({
       phase: { id: 'two' },
       number: 2,
@@ -56,7 +63,7 @@ describe('the point where a run goes on', () => {
     });
   });
 
-  it('is nowhere where only the end was not written', async () => {
+  it('is null if only the end of the run was not saved', async () => {
     const id = await world.runUntilDeath(
       operation(),
       (point, at) => point === 'phase-finished' && at.phaseId === 'two',
@@ -67,13 +74,13 @@ describe('the point where a run goes on', () => {
   });
 });
 
-describe('going on', () => {
-  it('asks nothing where all is as it was', async () => {
-    expect(resumeChanges(await question())).toEqual([]);
+describe('the resume check', () => {
+  it('finds nothing if nothing has changed', async () => {
+    expect(resumeChanges(await resumeContext())).toEqual([]);
   });
 
-  it('names each setting that is another one, and nodes that came', async () => {
-    const asked = await question();
+  it('lists changed settings and added nodes', async () => {
+    const context = await resumeContext();
     const { nodes, cluster } = world.desired;
     const [s1] = nodes;
     if (s1 === undefined) throw new Error('no node');
@@ -82,121 +89,127 @@ describe('going on', () => {
       cluster: { ...cluster, version: 'v9', cni: 'calico' as const },
       nodes: [...nodes, { ...s1, hostname: 'a9' }],
     };
-    expect(resumeChanges({ ...asked, desired })).toEqual([
+    expect(resumeChanges({ ...context, desired })).toEqual([
       {
         name: 'site-file',
-        what: 'The site file says something else.',
+        what: 'The site file has changed.',
         details: [
-          'cluster.cni: was canal, is calico',
-          `cluster.version: was ${cluster.version}, is v9`,
-          'node a9 is new: this plan does nothing for it',
+          'cluster.cni: was canal, now calico',
+          `cluster.version: was ${cluster.version}, now v9`,
+          'node a9 was added; this plan has no steps for it',
         ],
       },
     ]);
   });
 
-  it('takes progress and facts for no change', async () => {
-    const asked = await question();
+  it('ignores progress and facts', async () => {
+    const context = await resumeContext();
     const nodes = world.desired.nodes.map((node) => ({ ...node, status: 'failed' as const }));
-    expect(resumeChanges({ ...asked, desired: { ...world.desired, nodes } })).toEqual([]);
+    expect(resumeChanges({ ...context, desired: { ...world.desired, nodes } })).toEqual([]);
   });
 
-  it('names an edited file, another version and another laptop', async () => {
+  it('reports an edited site file, another version and another laptop', async () => {
     const here = { version: '9.9.9', host: 'other', editedSiteFile: '/sites/edge.yaml' };
-    const changes = resumeChanges({ ...(await question()), here });
+    const changes = resumeChanges({ ...(await resumeContext()), here });
     expect(changes.map(({ name }) => name)).toEqual(['site-file', 'version', 'laptop']);
     expect(changes[0]?.details).toEqual([
-      '/sites/edge.yaml was edited and not read in since; going on uses what was read then',
+      '/sites/edge.yaml was edited after the last import; resuming uses the imported version',
     ]);
-    expect(changes[1]?.what).toMatch(/^Muster is another one: .+ made the plan, this is 9\.9\.9\.$/);
-    expect(changes[2]?.what).toContain('worked on from test, this is other');
+    expect(changes[1]?.what).toMatch(/^The run was planned with Muster .+, but this is 9\.9\.9\.$/);
+    expect(changes[2]?.what).toContain('last ran on test, but this is other');
   });
 
-  it('does not take a node that left in this run for a change of mind', async () => {
-    const asked = await question();
+  it('ignores a node that this run removed', async () => {
+    const context = await resumeContext();
     const gone = world.desired.nodes.filter(({ hostname }) => hostname === 's2');
     const desired = { ...world.desired, nodes: world.desired.nodes.filter((node) => !gone.includes(node)) };
-    expect(resumeChanges({ ...asked, desired, removedNodes: gone })).toEqual([]);
-    expect(resumeChanges({ ...asked, desired })[0]?.details).toEqual([
-      'node s2 is gone; nothing is left to do for it',
+    expect(resumeChanges({ ...context, desired, removedNodes: gone })).toEqual([]);
+    expect(resumeChanges({ ...context, desired })[0]?.details).toEqual([
+      'node s2 was removed; it has no remaining steps',
     ]);
   });
 });
 
-describe('what nobody can accept', () => {
-  const refusal = (asked: ResumeContext) => {
+describe('resuming is always refused', () => {
+  const refusal = (context: ResumeContext) => {
     try {
-      resumeChanges(asked);
+      resumeChanges(context);
     } catch (error) {
       return error;
     }
-    throw new Error('it was let through');
+    throw new Error('resuming was not refused');
   };
 
-  it('is a plan of another form', async () => {
-    const asked = await question();
-    expect(refusal({ ...asked, run: withPlan(asked.run, { version: 99, madeWith: '7.0.0' }) })).toMatchObject(
-      {
-        code: 'run-mismatch',
-        message: expect.stringContaining('a plan of form 99'),
-        fix: [
-          'Go on with the Muster that made it (7.0.0); or make a new plan: muster up site.yaml (what is done is recognised and not repeated).',
-        ],
-      },
-    );
+  it('for another plan format', async () => {
+    const context = await resumeContext();
+    expect(
+      refusal({ ...context, run: withPlan(context.run, { version: 99, madeWith: '7.0.0' }) }),
+    ).toMatchObject({
+      code: 'run-mismatch',
+      message: expect.stringContaining('plan format 99'),
+      fix: ['Resume the run with Muster 7.0.0.', ...restartSteps],
+    });
   });
 
-  it('is a phase the code does not have', async () => {
-    const asked = await question();
+  it('for an unknown phase', async () => {
+    const context = await resumeContext();
     const phases = operation().phases.slice(0, 1);
-    expect(refusal({ ...asked, operation: { ...operation(), phases } })).toMatchObject({
+    expect(refusal({ ...context, operation: { ...operation(), phases } })).toMatchObject({
       code: 'run-mismatch',
       message: expect.stringContaining('a phase "two"'),
     });
   });
 
-  it('is a step left to do that the code would not do', async () => {
-    const asked = await question();
+  it('for a remaining step that no longer applies', async () => {
+    const context = await resumeContext();
     const [one] = operation().phases;
     if (one === undefined) throw new Error('no phase');
     const phases = [one, toyPhase(toys, { id: 'two', nodes: ({ nodes }) => nodes.slice(0, 3) })];
-    expect(refusal({ ...asked, operation: { ...operation(), phases } })).toMatchObject({
+    expect(refusal({ ...context, operation: { ...operation(), phases } })).toMatchObject({
       code: 'run-mismatch',
       message: expect.stringContaining('"Play on a2" (two/a2)'),
     });
   });
 
-  it('is a node with work left that the site no longer names', async () => {
-    const asked = await question();
+  it('for a node with remaining steps that is no longer in the site file', async () => {
+    const context = await resumeContext();
     const nodes = world.desired.nodes.filter(({ hostname }) => hostname !== 'a2');
-    expect(refusal({ ...asked, desired: { ...world.desired, nodes } })).toMatchObject({
+    expect(refusal({ ...context, desired: { ...world.desired, nodes } })).toMatchObject({
       code: 'run-mismatch',
-      message: 'The plan has work for a2, which the site file no longer names.',
-      fix: [expect.stringMatching(/^Put them back .*; or make a new plan: muster up site\.yaml/)],
+      message: 'The plan has unfinished steps for hosts that are no longer in the site file: a2.',
+      fix: ['Add the hosts to the site file again.', importStep, ...restartSteps],
     });
   });
 });
 
-describe('accepting', () => {
+describe('the acceptance check', () => {
   const plan = { clusterName: 'edge', operation: 'install' as const };
   const changes = [
-    { name: 'site-file' as const, what: 'The site file says something else.', details: ['cluster.cni: a'] },
+    { name: 'site-file' as const, what: 'The site file has changed.', details: ['cluster.cni: a'] },
     { name: 'laptop' as const, what: 'Another laptop.', details: [] },
   ];
 
-  it('is by name, and of everything', () => {
+  it('passes if every change is accepted by name', () => {
     expect(() => checkAccepted(plan, changes, ['site-file', 'laptop', 'version'])).not.toThrow();
     expect(() => checkAccepted(plan, [], [])).not.toThrow();
   });
 
-  it('else names what was not accepted, and the choices', () => {
+  it('otherwise lists the changes that were not accepted, and the options', () => {
     expect(() => checkAccepted(plan, changes, ['laptop'])).toThrow(
       expect.objectContaining({
         code: 'run-mismatch',
-        message: 'Since this run was planned: The site file says something else.',
+        message: 'This run cannot be resumed as planned. The site file has changed.',
         detail: 'cluster.cni: a',
         fix: [
-          'Put the site file back as it was and read it in (muster plan site.yaml); or make a new plan, muster up site.yaml (what is done is recognised and not repeated); or go on with the old plan all the same: muster resume edge --accept site-file --accept laptop',
+          'Revert your changes to the site file.',
+          importStep,
+          ...restartSteps,
+          {
+            action: 'resume',
+            target: 'edge',
+            args: ['--accept', 'site-file', '--accept', 'laptop'],
+            purpose: 'To resume with the old plan anyway',
+          },
         ],
       }),
     );

@@ -2,14 +2,13 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { CrashPoint } from '../../../src/main/orchestrator/engine/crash-points.ts';
 import { PauseRequest } from '../../../src/main/orchestrator/engine/pause.ts';
 import type { ChangingPhase, ReadOnlyPhase } from '../../../src/main/orchestrator/engine/phase.ts';
-import { together } from '../../../src/main/orchestrator/phases/steps.ts';
+import { inOneBatch } from '../../../src/main/orchestrator/phases/steps.ts';
 import { cancelledError, rootContext } from '../../../src/main/platform/call-context.ts';
 import { MusterError } from '../../../src/shared/model/error.ts';
 import type { RunId } from '../../../src/shared/model/ids.ts';
 import { type EngineWorld, engineWorld } from '../../support/engine-world.ts';
-import { operationOf, planBack, rollback } from '../../support/rollback-world.ts';
-import { type ToyWorld, toyPhase } from '../../support/toy-phase.ts';
-import { withWayBack } from '../../support/toy-way-back.ts';
+import { operationOf, rollback, rollbackPlanOf } from '../../support/rollback-world.ts';
+import { type ToyWorld, toyPhase, withRollback } from '../../support/toy-phase.ts';
 
 let world: EngineWorld;
 let toys: ToyWorld;
@@ -22,14 +21,14 @@ afterEach(() => world.close());
 
 const installing = { during: 'installing', after: 'active' } as const;
 
-/** Steps with status and attempts, as the journal has them. */
+/** The saved steps with their status and attempts. */
 function rows(runId: RunId): readonly string[] {
   return world.journal.steps(runId).map(({ stepId, status, attempt }) => `${stepId} ${status} ${attempt}`);
 }
 const phaseRows = (runId: RunId) => world.journal.phases(runId).map(({ status }) => status);
 const statuses = () => world.stores.nodes.ofCluster(world.desired.cluster.id).map(({ status }) => status);
 
-/** Only looks, and tells the log that it did. */
+/** A read-only phase that logs each check. */
 function looking(): ReadOnlyPhase {
   return {
     kind: 'observe',
@@ -37,7 +36,7 @@ function looking(): ReadOnlyPhase {
     title: 'Look',
     purpose: 'See.',
     undo: 'Nothing was changed.',
-    plan: ({ nodes }) => together('look', nodes.slice(0, 1), ({ hostname }) => `Look at ${hostname}`),
+    plan: ({ nodes }) => inOneBatch('look', nodes.slice(0, 1), ({ hostname }) => `Look at ${hostname}`),
     verify: async () => {
       toys.log.push('look');
       return { state: 'met', evidence: 'seen' };
@@ -45,13 +44,13 @@ function looking(): ReadOnlyPhase {
   };
 }
 
-describe('a run that goes on', () => {
-  it('looks again, and does not touch again what is settled', async () => {
+describe('a resumed run', () => {
+  it('repeats read-only phases, but not completed changes', async () => {
     const broken = toyPhase(toys, { size: 1, fails: new Set(['s3']) });
     const first = await world.run({ phases: [looking(), broken] });
     expect(first.status).toBe('stopped');
     toys.log.length = 0;
-    // What is settled is not even looked at: the world has forgotten s1, and the journal has not.
+    // Completed steps are not checked again: s1 is gone from the world, but still done in the journal.
     toys.done.delete('toy/s1');
     const second = await world.resume(first.run.id, { phases: [looking(), toyPhase(toys, { size: 1 })] });
     expect(second.status).toBe('done');
@@ -67,17 +66,20 @@ describe('a run that goes on', () => {
     expect(phaseRows(first.run.id)).toEqual(['done', 'done']);
   });
 
-  it('lets go of what it holds before its end is written, well or badly', async () => {
+  it('releases its lock before its end is saved, on success or failure', async () => {
     const ends: string[] = [];
     const newest = () => world.journal.runsOf(world.desired.cluster.id)[0]?.status;
-    const letGo = async () => void ends.push(`${newest()}`);
-    const stopped = await world.run({ phases: [toyPhase(toys, { fails: new Set(['s3']) })] }, { letGo });
-    const done = await world.resume(stopped.run.id, { phases: [toyPhase(toys)] }, { letGo });
+    const releaseLock = async () => void ends.push(`${newest()}`);
+    const stopped = await world.run(
+      { phases: [toyPhase(toys, { fails: new Set(['s3']) })] },
+      { releaseLock },
+    );
+    const done = await world.resume(stopped.run.id, { phases: [toyPhase(toys)] }, { releaseLock });
     expect([stopped.status, done.status]).toEqual(['stopped', 'done']);
     expect(ends).toEqual(['running', 'running']);
   });
 
-  it('leaves a phase alone whose every step is settled', async () => {
+  it('skips a phase whose steps are all complete', async () => {
     const phases = (fails: readonly string[]) => [
       toyPhase(toys, { id: 'one' }),
       toyPhase(toys, { id: 'two', fails: new Set(fails) }),
@@ -90,7 +92,7 @@ describe('a run that goes on', () => {
     expect(world.journal.phases(first.run.id)[0]).toEqual(before);
   });
 
-  it('does again what does not outlive a process', async () => {
+  it('repeats the phases that always run', async () => {
     const phases = (fails: readonly string[]) => [
       { ...toyPhase(toys, { id: 'hold', nodes: ({ nodes }) => nodes.slice(0, 1) }), alwaysRuns: true },
       toyPhase(toys, { id: 'two', fails: new Set(fails) }),
@@ -102,7 +104,7 @@ describe('a run that goes on', () => {
     expect(toys.log).toEqual(['hold: s1', 'two: a2']);
   });
 
-  it('does again what was taken back', async () => {
+  it('repeats steps that were rolled back', async () => {
     const phases = [toyPhase(toys, { id: 'one' }), toyPhase(toys, { id: 'two' })];
     const first = await world.run({ phases });
     const { journal } = world;
@@ -130,7 +132,7 @@ describe('a run that goes on', () => {
     expect((await world.resume(id, { phases })).status).toBe('done');
   });
 
-  it('says "already so" only of what was there before it: what it began itself and finds is its own doing', async () => {
+  it('marks a step as unchanged only if this run never started it', async () => {
     const phases = [toyPhase(toys, { size: 1 })];
     const id = await world.runUntilDeath(
       { phases },
@@ -143,7 +145,7 @@ describe('a run that goes on', () => {
     expect(rows(id).slice(1, 3)).toEqual(['toy/s2 done 1', 'toy/s3 unchanged 0']);
   });
 
-  it('acts again on what it began itself, also where that cannot be looked at any more', async () => {
+  it('applies a step that it had started again, even if it can no longer be checked', async () => {
     const toy = toyPhase(toys, { nodes: ({ nodes }) => nodes.slice(0, 1) });
     const id = await world.runUntilDeath({ phases: [toy] }, (point) => point === 'step-applied');
     toys.done.clear();
@@ -154,8 +156,8 @@ describe('a run that goes on', () => {
     expect(rows(id)).toEqual(['toy/s1 done 2']);
   });
 
-  it('keeps what is known of a step that was taken back and cannot be looked at', async () => {
-    const toy = withWayBack(toyPhase(toys, { nodes: ({ nodes }) => nodes.slice(0, 1) }), toys);
+  it('keeps the saved state of a rolled back step that cannot be checked', async () => {
+    const toy = withRollback(toyPhase(toys, { nodes: ({ nodes }) => nodes.slice(0, 1) }), toys);
     const first = toyPhase(toys, { id: 'first', nodes: ({ nodes }) => nodes.slice(0, 1) });
     const { run } = await world.run({ phases: [first, toy] });
     await rollback(world, run.id, operationOf([first, toy]), { limit: { kind: 'to', phaseId: 'first' } });
@@ -166,7 +168,7 @@ describe('a run that goes on', () => {
       error: { message: 's1 does not say.' },
     });
     expect(rows(run.id)).toEqual(['first/s1 done 1', 'toy/s1 rolled-back 1']);
-    expect(planBack(world, run.id, operationOf([first, toy])).phases).toMatchObject([
+    expect(rollbackPlanOf(world, run.id, operationOf([first, toy])).phases).toMatchObject([
       { id: 'toy', batches: [[{ action: 'nothing' }]] },
       { id: 'first' },
     ]);
@@ -182,7 +184,7 @@ describe('a run that goes on', () => {
     'stage-reached',
     'phase-finished',
   ];
-  it.each(points)('ends as an undisturbed one after dying at %s, however often', async (point) => {
+  it.each(points)('ends like an uninterrupted run after dying repeatedly at %s', async (point) => {
     const phases = [
       {
         ...toyPhase(toys, { id: 'one', size: 2, nodeStatus: installing }),
@@ -201,7 +203,7 @@ describe('a run that goes on', () => {
     expect(phaseRows(id)).not.toContain('running');
     times.seen = 1;
     if (point !== 'stage-reached' && point !== 'phase-finished') {
-      await world.runUntilDeath({ phases }, (at) => second(at), { goOn: id });
+      await world.runUntilDeath({ phases }, (at) => second(at), { resume: id });
     }
     expect((await world.resume(id, { phases })).status).toBe('done');
     expect(new Set(world.journal.steps(id).map(({ status }) => status))).toEqual(new Set(['done']));
@@ -212,9 +214,9 @@ describe('a run that goes on', () => {
 });
 
 describe('a pause', () => {
-  it('stands before the phase, and going on passes it', async () => {
+  it('stops before the phase, and resuming passes it', async () => {
     const phases = [toyPhase(toys, { id: 'one' }), toyPhase(toys, { id: 'two' })];
-    const first = await world.run({ phases }, { wishes: { pauseBefore: ['two'] } });
+    const first = await world.run({ phases }, { runOptions: { pauseBefore: ['two'] } });
     expect(first).toMatchObject({ status: 'paused', error: null, pause: 'before "Toy two"' });
     expect(world.journal.run(first.run.id)).toMatchObject({ status: 'paused', error: null });
     expect(phaseRows(first.run.id)).toEqual(['done', 'pending']);
@@ -222,40 +224,40 @@ describe('a pause', () => {
     expect(toys.log).toEqual(['one: s1 s2 s3 a1 a2', 'two: s1 s2 s3 a1 a2']);
   });
 
-  it('is passed alone: the next one holds', async () => {
+  it('is passed without passing the next one', async () => {
     const phases = [toyPhase(toys, { id: 'one' }), toyPhase(toys, { id: 'two' })];
-    const first = await world.run({ phases }, { wishes: { pauseBefore: ['one', 'two'] } });
+    const first = await world.run({ phases }, { runOptions: { pauseBefore: ['one', 'two'] } });
     expect(first).toMatchObject({ status: 'paused', pause: 'before "Toy one"' });
     expect(await world.resume(first.run.id, { phases })).toMatchObject({ pause: 'before "Toy two"' });
     expect((await world.resume(first.run.id, { phases })).status).toBe('done');
   });
 
-  it('holds again when the run stopped in another way before it got there', async () => {
+  it('still applies if the run stopped for another reason before reaching it', async () => {
     const phases = (fails: readonly string[]) => [
       toyPhase(toys, { id: 'one', fails: new Set(fails) }),
       toyPhase(toys, { id: 'two' }),
     ];
-    const first = await world.run({ phases: phases(['s1']) }, { wishes: { pauseBefore: ['two'] } });
+    const first = await world.run({ phases: phases(['s1']) }, { runOptions: { pauseBefore: ['two'] } });
     expect(first.status).toBe('stopped');
     expect(await world.resume(first.run.id, { phases: phases([]) })).toMatchObject({ status: 'paused' });
   });
 
-  it('is not asked for twice by a phase that has begun', async () => {
+  it('does not apply again to a phase that has started', async () => {
     const phases = (fails: readonly string[]) => [toyPhase(toys, { size: 1, fails: new Set(fails) })];
-    const wishes = { pauseBefore: ['toy'] };
-    const first = await world.run({ phases: phases(['s2']) }, { wishes });
+    const runOptions = { pauseBefore: ['toy'] };
+    const first = await world.run({ phases: phases(['s2']) }, { runOptions });
     expect((await world.resume(first.run.id, { phases: phases(['s2']) })).status).toBe('stopped');
     expect((await world.resume(first.run.id, { phases: phases([]) })).status).toBe('done');
   });
 
-  it('comes after each group that changed a host, as long as hosts are ahead', async () => {
+  it('follows each batch that changed a host, while more hosts remain', async () => {
     toys.done.add('one/s2');
     const phases = [
       toyPhase(toys, { id: 'one', size: 1, nodes: ({ nodes }) => nodes.slice(0, 3) }),
       toyPhase(toys, { id: 'two', nodes: ({ nodes }) => nodes.slice(3) }),
       { ...toyPhase(toys, { id: 'home' }), changes: 'laptop' as const },
     ];
-    const first = await world.run({ phases }, { wishes: { pauseBetween: true } });
+    const first = await world.run({ phases }, { runOptions: { pauseBetween: true } });
     expect(first).toMatchObject({ status: 'paused', pause: 'after s1 in "Toy one"' });
     expect(phaseRows(first.run.id)).toEqual(['pending', 'pending', 'pending']);
     expect(await world.resume(first.run.id, { phases })).toMatchObject({ pause: 'after s3 in "Toy one"' });
@@ -266,8 +268,8 @@ describe('a pause', () => {
   });
 });
 
-describe('a pause between groups', () => {
-  it('is not asked for after what is done anew each time: the run would never get past it', async () => {
+describe('a pause between batches', () => {
+  it('does not follow a phase that always runs, because the run would never get past it', async () => {
     const hold = {
       ...toyPhase(toys, { id: 'hold', nodes: ({ nodes }) => nodes.slice(0, 1) }),
       alwaysRuns: true,
@@ -275,20 +277,20 @@ describe('a pause between groups', () => {
     const forgetful: ChangingPhase = {
       ...hold,
       verify: async (...args) => {
-        const verdict = await hold.verify(...args);
-        if (verdict.state === 'met') toys.done.delete('hold/s1');
-        return verdict;
+        const result = await hold.verify(...args);
+        if (result.state === 'met') toys.done.delete('hold/s1');
+        return result;
       },
     };
     const phases = [forgetful, toyPhase(toys, { id: 'two' })];
-    const result = await world.run({ phases }, { wishes: { pauseBetween: true } });
+    const result = await world.run({ phases }, { runOptions: { pauseBetween: true } });
     expect(result.status).toBe('done');
     expect(toys.log).toEqual(['hold: s1', 'two: s1 s2 s3 a1 a2']);
   });
 });
 
-describe('a phase that is left out', () => {
-  it('does nothing, says why, and claims no stage', async () => {
+describe('a skipped phase', () => {
+  it('changes nothing, says why, and does not advance the install stage', async () => {
     const optional = {
       ...toyPhase(toys, { id: 'one' }),
       skipWarning: 'Sure?',
@@ -296,7 +298,7 @@ describe('a phase that is left out', () => {
     };
     const phases = [optional, toyPhase(toys, { id: 'two' })];
     const skip = new Map([['one', 'done by hand']]);
-    const first = await world.run({ phases }, { wishes: { skip } });
+    const first = await world.run({ phases }, { runOptions: { skip } });
     expect(first.status).toBe('done');
     expect(toys.log).toEqual(['two: s1 s2 s3 a1 a2']);
     const [step] = world.journal.steps(first.run.id);
@@ -305,20 +307,20 @@ describe('a phase that is left out', () => {
     expect(world.stores.clusters.byId(world.desired.cluster.id)?.installStage).toBe('none');
   });
 
-  it('stays left out when the run goes on', async () => {
+  it('stays skipped when the run is resumed', async () => {
     const phases = (fails: readonly string[]) => [
       { ...looking(), skipWarning: 'Sure?' },
       toyPhase(toys, { fails: new Set(fails) }),
     ];
     const skip = new Map([['look', 'blind']]);
-    const first = await world.run({ phases: phases(['s1']) }, { wishes: { skip } });
+    const first = await world.run({ phases: phases(['s1']) }, { runOptions: { skip } });
     await world.resume(first.run.id, { phases: phases([]) });
     expect(toys.log).not.toContain('look');
     expect(phaseRows(first.run.id)).toEqual(['skipped', 'done']);
   });
 });
 
-describe('somebody who asks to stop soon', () => {
+describe('a stop request', () => {
   function asking() {
     const soon = new AbortController();
     const ctx = rootContext({ stopSoon: soon.signal });
@@ -327,7 +329,7 @@ describe('somebody who asks to stop soon', () => {
   }
 
   it.each(['stays', 'is recalled', 'is cut off'] as const)(
-    'gets a pause instead of an end, as long as the wish stays: it %s',
+    'pauses the run only while the pause is still requested: it %s',
     async (then) => {
       const { ctx, wish, pause } = asking();
       const stop = new AbortController();
@@ -351,7 +353,7 @@ describe('somebody who asks to stop soon', () => {
     },
   );
 
-  it('gets it after the steps under way, which are finished', async () => {
+  it('takes effect after the steps in progress have finished', async () => {
     const { ctx, ask } = asking();
     const toy = toyPhase(toys, { size: 2 });
     const phases = [
@@ -377,7 +379,7 @@ describe('somebody who asks to stop soon', () => {
     expect((await world.resume(result.run.id, { phases: [toy] })).status).toBe('done');
   });
 
-  it('gets it between two phases', async () => {
+  it('takes effect between phases', async () => {
     const { ctx, ask } = asking();
     const crash = (point: CrashPoint) => point === 'phase-finished' && ask();
     const phases = [toyPhase(toys, { id: 'one' }), toyPhase(toys, { id: 'two' })];
@@ -386,7 +388,7 @@ describe('somebody who asks to stop soon', () => {
     expect(phaseRows(result.run.id)).toEqual(['done', 'pending']);
   });
 
-  it('does not wait for a gate, nor for a look', async () => {
+  it('does not wait for a gate or a check', async () => {
     const gated = asking();
     const gate = async () => {
       gated.ask();
@@ -404,7 +406,7 @@ describe('somebody who asks to stop soon', () => {
     expect(second.status).toBe('cancelled');
   });
 
-  it('is heard before a group acts, while it is only looked at', async () => {
+  it('takes effect before a batch is applied, while it is being checked', async () => {
     const { ctx, ask } = asking();
     const toy = toyPhase(toys, { size: 1 });
     const phases = [

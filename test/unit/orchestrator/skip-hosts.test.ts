@@ -1,13 +1,12 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { ChangingPhase, ReadOnlyPhase } from '../../../src/main/orchestrator/engine/phase.ts';
 import { hostsSkippedBefore } from '../../../src/main/orchestrator/engine/run-state.ts';
-import { nodeOf, together } from '../../../src/main/orchestrator/phases/steps.ts';
+import { inOneBatch, nodeOf } from '../../../src/main/orchestrator/phases/steps.ts';
 import { MusterError } from '../../../src/shared/model/error.ts';
 import type { NodeId, RunId } from '../../../src/shared/model/ids.ts';
 import { type EngineWorld, engineWorld } from '../../support/engine-world.ts';
 import { operationOf, rollback } from '../../support/rollback-world.ts';
-import { type ToyWorld, toyPhase } from '../../support/toy-phase.ts';
-import { withWayBack } from '../../support/toy-way-back.ts';
+import { type ToyWorld, toyPhase, withRollback } from '../../support/toy-phase.ts';
 
 let world: EngineWorld;
 let toys: ToyWorld;
@@ -27,7 +26,7 @@ const only = (...hostnames: readonly string[]) => new Set(hostnames.map(idOf));
 const statusOf = (runId: RunId, stepId: string) =>
   world.journal.steps(runId).find((step) => step.stepId === stepId)?.status;
 
-/** Looks at every host, and fails at those that are dead. */
+/** Checks every host, and fails for the dead ones. */
 function connecting(dead: ReadonlySet<string>, asked: string[]): ReadOnlyPhase {
   return {
     kind: 'observe',
@@ -35,7 +34,7 @@ function connecting(dead: ReadonlySet<string>, asked: string[]): ReadOnlyPhase {
     title: 'Connect',
     purpose: 'Reach the hosts.',
     undo: 'Nothing was changed.',
-    plan: ({ nodes }) => together('connect', nodes, ({ hostname }) => `Log in to ${hostname}`),
+    plan: ({ nodes }) => inOneBatch('connect', nodes, ({ hostname }) => `Log in to ${hostname}`),
     verify: async (_ctx, step) => {
       const { hostname } = nodeOf(step);
       asked.push(hostname);
@@ -46,7 +45,7 @@ function connecting(dead: ReadonlySet<string>, asked: string[]): ReadOnlyPhase {
 }
 
 describe('a run without a host', () => {
-  it('never asks it, skips its steps in every phase, and finishes the others', async () => {
+  it('never contacts it, skips its steps in every phase, and finishes the others', async () => {
     const asked: string[] = [];
     const phases = [connecting(new Set(['a1']), asked), toyPhase(toys), toyPhase(toys, { id: 'later' })];
     const { run, status } = await world.run({ phases }, { skippedHosts: only('a1') });
@@ -71,7 +70,7 @@ describe('a run without a host', () => {
 
   it('is not confused with one that skipped a phase', async () => {
     const phases: ChangingPhase[] = [{ ...toyPhase(toys), skipWarning: 'Sure?' }];
-    const { run } = await world.run({ phases }, { wishes: { skip: new Map([['toy', 'not needed']]) } });
+    const { run } = await world.run({ phases }, { runOptions: { skip: new Map([['toy', 'not needed']]) } });
     expect(hostsSkippedBefore(run.plan, world.journal.steps(run.id))).toEqual(new Set());
   });
 
@@ -102,8 +101,8 @@ describe('a rollback without a host', () => {
   const saved = new Set<NodeId>();
   const cleanups = { save: (id: NodeId) => saved.add(id), remove: (id: NodeId) => saved.delete(id) };
   const phases = (leave: (hostname: string) => void) => [
-    withWayBack(toyPhase(toys, { id: 'prepare' }), toys),
-    withWayBack(toyPhase(toys, { id: 'join' }), toys, {
+    withRollback(toyPhase(toys, { id: 'prepare' }), toys),
+    withRollback(toyPhase(toys, { id: 'join' }), toys, {
       singleBatch: true,
       nodeStatus: leaves,
       removeFromCluster: async (_ctx, step) => leave(nodeOf(step).hostname),
@@ -132,7 +131,7 @@ describe('a rollback without a host', () => {
 
   it('removes no other server while the dead one cannot leave: etcd could lose its quorum', async () => {
     const all = phases(() => {
-      throw new MusterError('cluster-api', '1 of 3 voters answer, and 2 are needed to change anything.');
+      throw new MusterError('cluster-api', 'only 1 of 3 voters are healthy, and quorum needs 2.');
     });
     const { run } = await world.run({ phases: all });
     toys.log.length = 0;

@@ -1,12 +1,16 @@
 import { describe, expect, it } from 'vitest';
 import type { CheckResult, LiveCluster, ReadTools } from '../../../src/main/orchestrator/engine/phase.ts';
-import { verifyCluster } from '../../../src/main/orchestrator/operations/install/verify-cluster.ts';
+import { verifyCluster } from '../../../src/main/orchestrator/operations/install/install-nodes.ts';
 import { distributionAbsent } from '../../../src/main/orchestrator/waits/distribution-absent.ts';
+import {
+  installedVersion,
+  parseProperties,
+  parseVersion,
+  unitActive,
+} from '../../../src/main/orchestrator/waits/distribution-running.ts';
 import { firstUnmet } from '../../../src/main/orchestrator/waits/first-unmet.ts';
-import { installedVersion, versionIn } from '../../../src/main/orchestrator/waits/installed-version.ts';
 import { createLiveCluster } from '../../../src/main/orchestrator/waits/live-cluster.ts';
 import { etcdVoter, nodeReady } from '../../../src/main/orchestrator/waits/node-conditions.ts';
-import { parseProperties, unitActive } from '../../../src/main/orchestrator/waits/unit-active.ts';
 import { rootContext } from '../../../src/main/platform/call-context.ts';
 import type { ClusterNode, NodeCondition } from '../../../src/main/ports/cluster-api.ts';
 import type { ReadCommand } from '../../../src/main/ports/commands.ts';
@@ -59,50 +63,50 @@ describe('a node counts as Ready', () => {
       live({ conditions: [condition('Ready', 'False', 'KubeletNotReady', 'cni plugin not initialized')] }),
       'Ready is False (KubeletNotReady: cni plugin not initialized)',
     ],
-    ['not without conditions', live({ conditions: [] }), 'it has no condition Ready yet'],
-    ['not when the cluster does not know it', live({ name: 'other' }), 'the cluster does not know it yet'],
-    ['not while it is deleted', live({ deleting: true }), 'the cluster is deleting it'],
+    ['not without conditions', live({ conditions: [] }), 'it has no Ready condition yet'],
+    ['not when the cluster does not know it', live({ name: 'other' }), 'it has not registered yet'],
+    ['not while it is deleted', live({ deleting: true }), 'it is being deleted'],
     [
       'not in another version',
       live({ kubeletVersion: 'v1.19.0' }),
-      'its kubelet is v1.19.0, wanted is v1.20.2+rke2r1',
+      'its kubelet is v1.19.0, expected v1.20.2+rke2r1',
     ],
     ['not when the API does not answer', { isReachable: false, reason: 'refused' }, 'refused'],
   ];
   it.each(cases)('%s', (_name, state, reason) => {
-    const verdict = nodeReady(state, server, cluster);
-    expect(verdict.state).toBe(reason === null ? 'met' : 'pending');
-    expect(verdict.state === 'pending' ? verdict.reason : null).toBe(reason);
+    const result = nodeReady(state, server, cluster);
+    expect(result.state).toBe(reason === null ? 'met' : 'pending');
+    expect(result.state === 'pending' ? result.reason : null).toBe(reason);
   });
 });
 
-describe('a server votes', () => {
-  it('when the condition says so, and not as a learner', () => {
+describe('a server is an etcd voter', () => {
+  it('when its condition is True, but not as a learner', () => {
     expect(etcdVoter(live(), server).state).toBe('met');
     const learner = live({
       conditions: [condition('EtcdIsVoter', 'False', 'MemberIsLearner', 'Node has not been promoted')],
     });
     expect(etcdVoter(learner, server)).toMatchObject({
       state: 'pending',
-      waitingFor: 's2 to vote in etcd',
+      waitingFor: 's2 to become an etcd voter',
       reason: 'EtcdIsVoter is False (MemberIsLearner: Node has not been promoted)',
     });
   });
 });
 
-describe('conditions in a row', () => {
-  it('stop at the first that does not hold', async () => {
+describe('a list of conditions', () => {
+  it('stops at the first unmet one', async () => {
     const looked: string[] = [];
-    const look = (name: string, verdict: CheckResult) => () => {
+    const check = (name: string, result: CheckResult) => () => {
       looked.push(name);
-      return verdict;
+      return result;
     };
-    const verdict = await firstUnmet([
-      look('a', { state: 'met', evidence: 'a' }),
-      look('b', { state: 'pending', waitingFor: 'b', reason: 'slow' }),
-      look('c', { state: 'met', evidence: 'c' }),
+    const result = await firstUnmet([
+      check('a', { state: 'met', evidence: 'a' }),
+      check('b', { state: 'pending', waitingFor: 'b', reason: 'slow' }),
+      check('c', { state: 'met', evidence: 'c' }),
     ]);
-    expect(verdict).toMatchObject({ waitingFor: 'b' });
+    expect(result).toMatchObject({ waitingFor: 'b' });
     expect(looked).toEqual(['a', 'b']);
   });
 });
@@ -110,11 +114,11 @@ describe('conditions in a row', () => {
 describe('the live cluster', () => {
   const ask = (error: MusterError) => {
     const initial = nodeRow('s1', 'server', { isInitial: true });
-    const target = { name: 's1' } as HostTarget; // Only handed on.
+    const target = { name: 's1' } as HostTarget; // Only passed through.
     return createLiveCluster({
       desired: { ...siteOf(initial), targets: new Map([[initial.id, target]]) },
       clusterAccess: {
-        through: () => Promise.reject(error),
+        connect: () => Promise.reject(error),
         adminKubeconfig: () => Promise.reject(error),
         etcdMembers: () => Promise.reject(error),
         removeEtcdMember: () => Promise.reject(error),
@@ -130,17 +134,17 @@ describe('the live cluster', () => {
     bundle: null,
   });
 
-  it('is waited for while no server answers', async () => {
-    const silent = new MusterError('cluster-api', 'The API on s1 does not answer.', { retryable: true });
-    expect(await ask(silent)).toEqual({ isReachable: false, reason: 'The API on s1 does not answer.' });
+  it('is waited for while no server is reachable', async () => {
+    const unreachable = new MusterError('cluster-api', 'The API on s1 does not answer.', { retryable: true });
+    expect(await ask(unreachable)).toEqual({ isReachable: false, reason: 'The API on s1 does not answer.' });
   });
 
-  it('is not waited for behind a changed host key', async () => {
+  it('fails immediately if a host key has changed', async () => {
     const changed = new MusterError('host-key-changed', 'The host key of s1 has changed.');
     await expect(ask(changed)).rejects.toBe(changed);
   });
 
-  it('names the nodes that are in it and not in the site file', async () => {
+  it('lists its nodes that are not in the site file', async () => {
     const initial = nodeRow('s2', 'server', { isInitial: true });
     const found = live();
     const stranger = { ...(found.isReachable ? found.nodes : [])[0], name: 'stray' } as ClusterNode;
@@ -151,22 +155,22 @@ describe('the live cluster', () => {
         via: initial,
         nodes: [...(found.isReachable ? found.nodes : []), stranger],
       }),
-    } as unknown as ReadTools; // The phase looks at nothing else.
+    } as unknown as ReadTools; // The phase uses nothing else.
     const [[step] = []] = verifyCluster.plan(tools.desired);
     if (step === undefined) throw new Error('the phase has no step');
     expect(
       await verifyCluster.verify(rootContext(), { ...step, node: null, appliedAt: null }, tools),
     ).toEqual({
       state: 'met',
-      evidence: '1 nodes Ready, 1 voter, v1.20.2+rke2r1; also in it, and not in the site file: stray',
+      evidence: '1 nodes Ready, 1 voter, v1.20.2+rke2r1; nodes that are not in the site file: stray',
     });
   });
 });
 
-/** Answers what a host would; anything else is a mistake of the test. */
+/** Responds like a host. Any other command is a mistake in the test. */
 function runnerThat(answers: { readonly unit: string; readonly journal?: string }): ReadRunner {
   return {
-    // The conditions under test never look at the target.
+    // The conditions under test never use the target.
     target: undefined as never,
     read: async (_ctx, { argv }: ReadCommand) => {
       if (argv[0] === 'systemctl') return { exitCode: 0, stdout: answers.unit, stderr: '' };
@@ -183,36 +187,36 @@ function unit(activeState: string, loadState = 'loaded'): string {
 }
 
 describe('a unit', () => {
-  const look = (runner: ReadRunner, since: number | null) =>
+  const check = (runner: ReadRunner, since: number | null) =>
     unitActive(rootContext(), { runner, node: server, unit: 'rke2-server', since });
 
-  it('holds when it is active', async () => {
-    expect((await look(runnerThat({ unit: unit('active') }), 1)).state).toBe('met');
+  it('is met when it is active', async () => {
+    expect((await check(runnerThat({ unit: unit('active') }), 1)).state).toBe('met');
   });
 
-  it('is waited for with its state while nobody has acted', async () => {
-    expect(await look(runnerThat({ unit: unit('activating') }), null)).toMatchObject({
+  it('is pending with its state before the step is applied', async () => {
+    expect(await check(runnerThat({ unit: unit('activating') }), null)).toMatchObject({
       state: 'pending',
       waitingFor: 'rke2-server on s2',
       reason: 'activating (auto-restart)',
     });
-    expect(await look(runnerThat({ unit: unit('inactive', 'not-found') }), null)).toMatchObject({
+    expect(await check(runnerThat({ unit: unit('inactive', 'not-found') }), null)).toMatchObject({
       reason: 'not installed',
     });
   });
 
-  it('ends the wait at a text that waiting cannot fix', async () => {
+  it('fails immediately on a fatal journal message', async () => {
     const journal =
       'time="2026-01-02T03:04:05Z" level=fatal msg="Error: preparing server: failed to validate token: token CA hash does not match the Cluster CA certificate hash: a != b"\n';
-    const verdict = await look(runnerThat({ unit: unit('activating'), journal }), 1);
-    expect(verdict.state).toBe('failed');
-    expect(verdict.state === 'failed' ? verdict.error.message : '').toMatch(
-      /^s2: The join token belongs to another cluster/,
+    const result = await check(runnerThat({ unit: unit('activating'), journal }), 1);
+    expect(result.state).toBe('failed');
+    expect(result.state === 'failed' ? result.error.message : '').toMatch(
+      /^s2: The join token is for a different cluster/,
     );
-    expect(verdict.state === 'failed' ? verdict.error.fix : []).toHaveLength(1);
+    expect(result.state === 'failed' ? result.error.fix : []).toHaveLength(1);
   });
 
-  it('reads only what its present start wrote', async () => {
+  it('reads only the journal of its current invocation', async () => {
     const asked: string[] = [];
     const invocation = '0123456789abcdef0123456789abcdef';
     const runner = runnerThat({ unit: `${unit('activating')}InvocationID=${invocation}\n`, journal: '' });
@@ -223,26 +227,26 @@ describe('a unit', () => {
         return runner.read(ctx, command);
       },
     };
-    await look(listening, 1);
+    await check(listening, 1);
     expect(asked.at(-1)).toMatch(
       new RegExp(`^journalctl .*--unit rke2-server _SYSTEMD_INVOCATION_ID=${invocation}$`),
     );
   });
 
-  it('tells the last line that says something while it may still come up', async () => {
+  it('reports the last informative journal line while it may still start', async () => {
     const journal =
       'time="2026-01-02T03:04:05Z" level=error msg="Failed to validate connection to cluster at https://10.0.0.1:9345: failed to get CA certs: dial tcp 10.0.0.1:9345: connect: connection refused"\n';
-    const verdict = await look(runnerThat({ unit: unit('activating'), journal }), 1);
-    expect(verdict).toMatchObject({
+    const result = await check(runnerThat({ unit: unit('activating'), journal }), 1);
+    expect(result).toMatchObject({
       state: 'pending',
       reason: expect.stringContaining('connection refused'),
     });
   });
 });
 
-describe('the distribution is gone from a host', () => {
+describe('RKE2 or K3s is uninstalled from a host', () => {
   /** A host with these units and paths. */
-  const look = (there: { readonly units?: readonly string[]; readonly paths?: readonly string[] }) => {
+  const check = (there: { readonly units?: readonly string[]; readonly paths?: readonly string[] }) => {
     const runner: ReadRunner = {
       target: { name: 's2' } as HostTarget,
       read: async (_ctx, { argv }: ReadCommand) => {
@@ -260,16 +264,16 @@ describe('the distribution is gone from a host', () => {
     return distributionAbsent(rootContext(), { runner, node: server, cluster });
   };
 
-  it('when neither unit nor path of it is there, whatever else is in the data directory', async () => {
-    expect((await look({ paths: [cluster.dataDir] })).state).toBe('met');
+  it('when no unit or file is left, regardless of the data directory', async () => {
+    expect((await check({ paths: [cluster.dataDir] })).state).toBe('met');
   });
 
   it.each([
     ['unit rke2-agent', { units: ['rke2-agent.service'] }],
     ['/etc/rancher/rke2/config.yaml', { paths: ['/etc/rancher/rke2/config.yaml'] }],
     ['/var/lib/muster/install.json', { paths: ['/var/lib/muster/install.json'] }],
-  ])('not while %s is there', async (left, there) => {
-    expect(await look(there)).toMatchObject({ state: 'pending', reason: `${left} is still there` });
+  ])('not while %s exists', async (left, there) => {
+    expect(await check(there)).toMatchObject({ state: 'pending', reason: `${left} still exists` });
   });
 });
 
@@ -280,7 +284,7 @@ describe('the version on a host', () => {
     ...server,
     facts: sampleFacts({ observedAt, installed: [{ distribution, version: found, paths: [], units: [] }] }),
   });
-  const look = async (node: Node, factsSince: string | null) => {
+  const check = async (node: Node, factsSince: string | null) => {
     let asked = 0;
     const runner: ReadRunner = {
       target: { name: 's2' } as HostTarget,
@@ -289,12 +293,12 @@ describe('the version on a host', () => {
         return { exitCode: 0, stdout: `${distribution} version ${version} (abc)\n`, stderr: '' };
       },
     };
-    const verdict = await installedVersion(rootContext(), { runner, node, cluster, factsSince });
-    return { state: verdict.state, asked };
+    const result = await installedVersion(rootContext(), { runner, node, cluster, factsSince });
+    return { state: result.state, asked };
   };
 
-  it('is taken from the facts of this run, without starting the program again', async () => {
-    expect(await look(seen(runStart, version), runStart)).toEqual({ state: 'met', asked: 0 });
+  it('is taken from the facts of this run, without running the binary again', async () => {
+    expect(await check(seen(runStart, version), runStart)).toEqual({ state: 'met', asked: 0 });
   });
 
   it.each([
@@ -302,17 +306,17 @@ describe('the version on a host', () => {
     ['facts that say another version', seen(runStart, 'v1.0.0+rke2r1'), runStart],
     ['no facts', server, runStart],
     ['a step that has acted', seen(runStart, version), null],
-  ])('is asked of the host itself with %s', async (_what, node, factsSince) => {
-    expect(await look(node, factsSince)).toEqual({ state: 'met', asked: 1 });
+  ])('is read from the host with %s', async (_what, node, factsSince) => {
+    expect(await check(node, factsSince)).toEqual({ state: 'met', asked: 1 });
   });
 });
 
-describe('what hosts print', () => {
-  it('is read', () => {
-    expect(versionIn('rke2 version v1.36.4+rke2r1 (abc)\ngo version go1.24 X:boringcrypto\n')).toBe(
+describe('command output', () => {
+  it('is parsed', () => {
+    expect(parseVersion('rke2 version v1.36.4+rke2r1 (abc)\ngo version go1.24 X:boringcrypto\n')).toBe(
       'v1.36.4+rke2r1',
     );
-    expect(versionIn('k3s: not found')).toBeNull();
+    expect(parseVersion('k3s: not found')).toBeNull();
     expect(parseProperties('A=1\nB=x=y\n\nC\n')).toEqual(
       new Map([
         ['A', '1'],

@@ -2,12 +2,14 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { HostTarget } from '../../../src/main/ports/host-target.ts';
-import { BoundedOutput } from '../../../src/main/remote/exec/bounded-output.ts';
-import { checkExit } from '../../../src/main/remote/exec/check-exit.ts';
-import { commandLine } from '../../../src/main/remote/exec/command-line.ts';
-import { Prologue } from '../../../src/main/remote/exec/prologue.ts';
-import { commandName, quoteLine } from '../../../src/main/remote/exec/quote.ts';
-import { sudoError } from '../../../src/main/remote/exec/sudo-errors.ts';
+import { checkExit, sudoError } from '../../../src/main/remote/exec/command-errors.ts';
+import {
+  buildCommandLine,
+  commandName,
+  Prologue,
+  quoteLine,
+} from '../../../src/main/remote/exec/command-line.ts';
+import { BoundedOutput } from '../../../src/main/remote/exec/run-job.ts';
 import { byKey, credentialOf, wayTo } from '../../support/remote-world.ts';
 import { thrownBy } from '../../support/thrown.ts';
 
@@ -35,11 +37,11 @@ describe('quoting', () => {
       .split('\0')
       .slice(0, -1);
 
-  it('brings hostile arguments through a shell as they are', () => {
+  it('passes hostile arguments through a shell unchanged', () => {
     expect(echoed(hostile)).toEqual(hostile);
   });
 
-  it('brings any text through', () => {
+  it('passes arbitrary text unchanged', () => {
     const word = fc
       .string({ unit: 'binary', maxLength: 30 })
       .filter((text) => !text.includes('\0') && text.isWellFormed());
@@ -51,12 +53,12 @@ describe('quoting', () => {
     );
   });
 
-  it('refuses what cannot be an argument', () => {
+  it('rejects a NUL character and an empty command', () => {
     expect(thrownBy(() => quoteLine(['a\0b']))).toMatchObject({ code: 'bad-input' });
     expect(thrownBy(() => quoteLine([]))).toMatchObject({ code: 'bad-input' });
   });
 
-  it('shortens a command for a sentence', () => {
+  it('shortens a command for messages', () => {
     expect(commandName(['sh', '-c', `a\n${'b'.repeat(200)}`])).toMatch(/^sh -c a b+…$/);
   });
 });
@@ -64,32 +66,32 @@ describe('quoting', () => {
 describe('the wrapper', () => {
   const marker = 'muster-test';
   const run = (argv: readonly string[]) =>
-    spawnSync('sh', ['-c', commandLine(argv, 'none', marker)], { encoding: 'buffer' });
+    spawnSync('sh', ['-c', buildCommandLine(argv, 'none', marker)], { encoding: 'buffer' });
 
-  it('marks both streams, names the process group and passes arguments on', () => {
+  it('marks both streams, prints the process group and passes on the arguments', () => {
     const { stdout, stderr, status } = run(['printf', '%s|', ...hostile]);
     expect(status).toBe(0);
     const out = new Prologue(marker).feed(stdout);
     expect(out.rest?.toString()).toBe(`${hostile.join('|')}|`);
-    expect(new Prologue(marker).feed(stderr).began).toMatch(/^\d+$/);
+    expect(new Prologue(marker).feed(stderr).started).toMatch(/^\d+$/);
   });
 
-  it('settles the language and keeps the exit code', () => {
+  it('sets the locale and preserves the exit code', () => {
     expect(run(['sh', '-c', 'echo "$LC_ALL"; exit 7'])).toMatchObject({ status: 7 });
     expect(run(['sh', '-c', 'echo "$LC_ALL"']).stdout.toString()).toContain('\nC\n');
     expect(run(['no-such-program']).status).toBe(127);
   });
 
   it('keeps passwords out of the command line', () => {
-    expect(commandLine(['true'], 'sudo-asking', marker)).toMatch(
+    expect(buildCommandLine(['true'], 'sudo-asking', marker)).toMatch(
       /^exec env LC_ALL=C sudo -S -p 'muster-test\?' -- sh -c /,
     );
-    expect(commandLine(['true'], 'sudo', marker)).toContain('sudo -n -- ');
+    expect(buildCommandLine(['true'], 'sudo', marker)).toContain('sudo -n -- ');
   });
 });
 
 describe('the prologue', () => {
-  it('finds its marks however the stream is cut', () => {
+  it('finds its markers for any chunk size', () => {
     const text = 'Welcome!\nlecture\nm?\nm!4711\nfirst\nm!no mark any more\n';
     for (let size = 1; size <= text.length; size += 1) {
       const prologue = new Prologue('m');
@@ -97,9 +99,9 @@ describe('the prologue', () => {
         prologue.feed(Buffer.from(text.slice(index * size, (index + 1) * size))),
       );
       expect(steps.reduce((sum, { prompts }) => sum + prompts, 0)).toBe(1);
-      expect(steps.flatMap(({ began }) => began ?? [])).toEqual(['4711']);
+      expect(steps.flatMap(({ started }) => started ?? [])).toEqual(['4711']);
       expect(steps.map(({ rest }) => rest?.toString() ?? '').join('')).toBe('first\nm!no mark any more\n');
-      expect(prologue.talk).toBe('Welcome!\nlecture');
+      expect(prologue.text).toBe('Welcome!\nlecture');
     }
   });
 
@@ -107,26 +109,26 @@ describe('the prologue', () => {
     const prologue = new Prologue('m');
     for (let chunk = 0; chunk < 100; chunk += 1) prologue.feed(Buffer.alloc(32 * 1024, 'x'));
     expect(prologue.isFull).toBe(true);
-    expect(prologue.talk.length).toBeLessThan(300 * 1024);
+    expect(prologue.text.length).toBeLessThan(300 * 1024);
   });
 });
 
 describe('bounded output', () => {
-  it('keeps all of a short output, characters cut in two included', () => {
+  it('keeps short output whole, including characters that span chunks', () => {
     const output = new BoundedOutput(8);
     for (const byte of Buffer.from('äöüäöüäö')) output.add(Buffer.from([byte]));
     expect(output.text()).toBe('äöüäöüäö');
   });
 
-  it('keeps head and tail of a long one', () => {
+  it('keeps the start and end of long output', () => {
     const output = new BoundedOutput(10);
     for (let line = 0; line < 1000; line += 1) output.add(Buffer.from(`${String(line).padStart(4, '0')}\n`));
-    expect(output.text()).toBe('0000\n0001\n\n[… 4980 bytes left out …]\n0998\n0999\n');
+    expect(output.text()).toBe('0000\n0001\n\n[… 4980 bytes omitted …]\n0998\n0999\n');
   });
 });
 
 describe('exit codes', () => {
-  const judged = {
+  const check = {
     target,
     argv: ['systemctl', 'start', 'x'],
     allowExit: [3],
@@ -134,45 +136,45 @@ describe('exit codes', () => {
   };
   const result = (exitCode: number) => ({ exitCode, stdout: 'out', stderr: 'why\n' });
 
-  it('lets allowed ones pass', () => {
-    expect(checkExit(result(3), judged)).toEqual(result(3));
+  it('accepts an allowed exit code', () => {
+    expect(checkExit(result(3), check)).toEqual(result(3));
   });
 
-  it('says which command failed where, with the evidence redacted', () => {
+  it('names the failed command and host, and redacts the output', () => {
     const error = thrownBy(() =>
-      checkExit(result(5), { ...judged, redact: (text) => text.replace('why', '•••') }),
+      checkExit(result(5), { ...check, redact: (text) => text.replace('why', '•••') }),
     );
     expect(error).toMatchObject({
       code: 'remote-command',
       message: '`systemctl start x` on server-1 (10.0.0.5:22) failed with exit code 5.',
       detail: '•••',
     });
-    expect(thrownBy(() => checkExit(result(137), judged))).toMatchObject({
+    expect(thrownBy(() => checkExit(result(137), check))).toMatchObject({
       message: expect.stringContaining('signal 9'),
     });
-    expect(thrownBy(() => checkExit(result(127), judged))).toMatchObject({
+    expect(thrownBy(() => checkExit(result(127), check))).toMatchObject({
       message: expect.stringContaining('not found'),
     });
   });
 });
 
-describe('what sudo says', () => {
+describe('sudo errors', () => {
   it.each([
-    ['sudo: a password is required', 'asks eng for a password'],
-    ['sudo: a terminal is required to read the password', 'asks eng for a password'],
+    ['sudo: a password is required', 'requires a password for eng'],
+    ['sudo: a terminal is required to read the password', 'requires a password for eng'],
     ['sudo: sorry, you must have a tty to run sudo', 'requiretty'],
     ["env: 'sudo': No such file or directory", 'not installed'],
-    ['eng is not in the sudoers file.', 'may not become root'],
-    ['Sorry, user eng is not allowed to execute ...', 'may not become root'],
-  ])('%s', (talk, sentence) => {
-    expect(sudoError(target, talk, false)).toMatchObject({
+    ['eng is not in the sudoers file.', 'is not allowed to use sudo'],
+    ['Sorry, user eng is not allowed to execute ...', 'is not allowed to use sudo'],
+  ])('%s', (output, expected) => {
+    expect(sudoError(target, output, false)).toMatchObject({
       code: 'sudo',
       refusal: 'refused',
-      message: expect.stringContaining(sentence),
+      message: expect.stringContaining(expected),
     });
   });
 
-  it('knows a wrong password', () => {
+  it('recognizes a wrong password', () => {
     expect(sudoError(target, '', true)).toMatchObject({ refusal: 'wrong-password' });
     expect(sudoError(target, 'sudo: 1 incorrect password attempt', false)).toMatchObject({
       refusal: 'wrong-password',

@@ -1,10 +1,10 @@
 import { generateKeyPairSync } from 'node:crypto';
-// ssh2 is CommonJS: Node finds its values only on the default export.
+// ssh2 is CommonJS, so Node exposes its values only on the default export.
 import ssh2, { type Server } from 'ssh2';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { readOfferedKey } from '../../../src/main/remote/ssh/host-keys.ts';
 import { endpointOf } from '../../../src/shared/model/host-key.ts';
-import { coveredPrint } from '../../../src/shared/rules/fingerprint.ts';
+import { maskFingerprint } from '../../../src/shared/rules/hosts/fingerprint.ts';
 import {
   byPassword,
   credentialOf,
@@ -14,7 +14,7 @@ import {
   wayTo,
 } from '../../support/remote-world.ts';
 
-/** A host key of a server, and what it shows of it. */
+/** A private host key with its public key and fingerprint. */
 function hostKey(exported: string | Buffer) {
   const pem = exported.toString();
   const parsed = ssh2.utils.parseKey(pem);
@@ -28,12 +28,12 @@ const rsa = hostKey(
 const ecdsa = hostKey(
   generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey.export({ type: 'sec1', format: 'pem' }),
 );
-const strange = `SHA256:${'A'.repeat(43)}`;
+const unrelated = `SHA256:${'A'.repeat(43)}`;
 
 let server: Server;
 let logins = 0;
 beforeAll(async () => {
-  // It shows its ECDSA key first, as the client prefers that.
+  // The server presents its ECDSA key first, because the client prefers it.
   server = new ssh2.Server({ hostKeys: [ecdsa.pem, rsa.pem] }, (client) => {
     client.on('error', () => client.end());
     client.on('authentication', (attempt) => {
@@ -46,7 +46,7 @@ beforeAll(async () => {
 });
 afterAll(() => server.close());
 
-describe('a host with several keys, of which only a fingerprint is known', () => {
+describe('a host with several keys and only a pinned fingerprint', () => {
   let world: RemoteWorld;
   beforeEach(() => {
     logins = 0;
@@ -73,35 +73,35 @@ describe('a host with several keys, of which only a fingerprint is known', () =>
   };
 
   it.each([
-    ['shown first', ecdsa],
-    ['shown second', rsa],
-  ])('is logged in to by the key %s', async (_which, { fingerprint, key, algorithm }) => {
+    ['presented first', ecdsa],
+    ['presented second', rsa],
+  ])('logs in if the fingerprint matches the key %s', async (_which, { fingerprint, key, algorithm }) => {
     await login({ fingerprint });
     expect(world.hostKeys.keys).toMatchObject([{ fingerprint, key, algorithm }]);
     expect(world.asked).toEqual([]);
     expect(logins).toBe(1);
   });
 
-  it('has changed when none of its keys fits, and hears nothing of the credential', async () => {
-    const error = await errorOf(login({ fingerprint: strange }));
+  it('reports a changed key and sends no credentials if no key matches', async () => {
+    const error = await errorOf(login({ fingerprint: unrelated }));
     expect(error).toMatchObject({
       code: 'host-key-changed',
-      message: expect.stringContaining(`known is ${strange}, shown is ${coveredPrint(ecdsa.fingerprint)}.`),
+      message: expect.stringContaining(`expected ${unrelated}, got ${maskFingerprint(ecdsa.fingerprint)}.`),
       retryable: false,
     });
     expect(logins).toBe(0);
-    expect(world.hostKeys.keys).toMatchObject([{ fingerprint: strange, key: '' }]);
+    expect(world.hostKeys.keys).toMatchObject([{ fingerprint: unrelated, key: '' }]);
   });
 
-  it('is told without the last letters of what it shows, in no word of the error', async () => {
-    const { message, fix, detail } = await errorOf(login({ fingerprint: strange, key: 'AAAA' }));
-    const said = JSON.stringify([message, fix, detail]);
-    expect(said).toContain('The host key of server-1');
-    for (const { fingerprint } of [ecdsa, rsa]) expect(said).not.toContain(fingerprint);
+  it('never reveals the full offered fingerprint in the error', async () => {
+    const { message, fix, detail } = await errorOf(login({ fingerprint: unrelated, key: 'AAAA' }));
+    const text = JSON.stringify([message, fix, detail]);
+    expect(text).toContain('The host key of server-1');
+    for (const { fingerprint } of [ecdsa, rsa]) expect(text).not.toContain(fingerprint);
   });
 
-  it('is not asked for another key where the whole key is known', async () => {
-    const error = await errorOf(login({ fingerprint: strange, key: 'AAAA' }));
+  it('does not try other key types if the full key is pinned', async () => {
+    const error = await errorOf(login({ fingerprint: unrelated, key: 'AAAA' }));
     expect(error).toMatchObject({ code: 'host-key-changed' });
     expect(logins).toBe(0);
   });

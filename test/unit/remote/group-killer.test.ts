@@ -5,88 +5,85 @@ import { rootContext } from '../../../src/main/platform/call-context.ts';
 import { createLogger } from '../../../src/main/platform/log.ts';
 import { GroupKiller, type KillRequest } from '../../../src/main/remote/exec/group-killer.ts';
 
-/** A host whose answers a test gives, and what it was asked. */
+/** A fake host that records kill commands. The test settles each of them. */
 function host() {
-  const asked: { readonly groups: readonly string[]; readonly answer: PromiseWithResolvers<void> }[] = [];
-  const said: string[] = [];
-  const log = createLogger({ sink: ({ text }) => said.push(text), redact: (text) => text });
+  const requests: { readonly groups: readonly string[]; readonly answer: PromiseWithResolvers<void> }[] = [];
+  const warnings: string[] = [];
+  const log = createLogger({ sink: ({ text }) => warnings.push(text), redact: (text) => text });
   const killer = new GroupKiller();
   const run: KillRequest['run'] = (_ctx, argv) => {
     const answer = Promise.withResolvers<void>();
-    asked.push({ groups: argv.slice(4), answer });
+    requests.push({ groups: argv.slice(4), answer });
     return answer.promise;
   };
   const kill = (group: string, root = false) =>
     killer.kill(rootContext({ log }), { group, name: `\`sleep ${group}\``, root, run });
-  return { asked, said, kill };
+  return { asked: requests, said: warnings, kill };
 }
 
-/** Until everything that can go on has gone on. */
+/** Lets pending promises settle. */
 const turn = () => new Promise((resolve) => setImmediate(resolve));
 
-describe('commands that are stopped', () => {
-  it('at once are ended by one command on the host', async () => {
-    const { asked, kill } = host();
+describe('GroupKiller', () => {
+  it('kills simultaneously cancelled commands with one command', async () => {
+    const { asked: requests, kill } = host();
     const all = ['20', '21', '22'].map((group) => kill(group));
     await turn();
-    expect(asked.map(({ groups }) => groups)).toEqual([['20', '21', '22']]);
-    asked[0]?.answer.resolve();
+    expect(requests.map(({ groups }) => groups)).toEqual([['20', '21', '22']]);
+    requests[0]?.answer.resolve();
     await Promise.all(all);
   });
 
-  it('while others are being ended wait for that, and are ended together', async () => {
-    const { asked, kill } = host();
+  it('batches requests that arrive during a kill into the next one', async () => {
+    const { asked: requests, kill } = host();
     const first = kill('20');
     await turn();
     const more = ['21', '22'].map((group) => kill(group));
     await turn();
-    expect(asked).toHaveLength(1);
-    asked[0]?.answer.resolve();
+    expect(requests).toHaveLength(1);
+    requests[0]?.answer.resolve();
     await first;
     await turn();
-    expect(asked.map(({ groups }) => groups)).toEqual([['20'], ['21', '22']]);
-    asked[1]?.answer.resolve();
+    expect(requests.map(({ groups }) => groups)).toEqual([['20'], ['21', '22']]);
+    requests[1]?.answer.resolve();
     await Promise.all(more);
   });
 
-  it('as root and not as root are ended each by whom it takes', async () => {
-    const { asked, kill } = host();
+  it('kills root and non-root commands separately', async () => {
+    const { asked: requests, kill } = host();
     const all = [kill('20'), kill('21', true)];
     await turn();
-    expect(asked.map(({ groups }) => groups)).toEqual([['20'], ['21']]);
-    for (const { answer } of asked) answer.resolve();
+    expect(requests.map(({ groups }) => groups)).toEqual([['20'], ['21']]);
+    for (const { answer } of requests) answer.resolve();
     await Promise.all(all);
   });
 
-  it('and cannot be ended are named each, and do not keep the next from it', async () => {
-    const { asked, said, kill } = host();
+  it('warns about each command if a kill fails, and continues with the next batch', async () => {
+    const { asked: requests, said: warnings, kill } = host();
     const all = ['20', '21'].map((group) => kill(group));
     await turn();
     const next = kill('22');
-    asked[0]?.answer.reject(new Error('no answer'));
+    requests[0]?.answer.reject(new Error('no answer'));
     await Promise.all(all);
-    expect(said).toEqual([
-      '`sleep 20` was stopped here; on the host it may go on: no answer',
-      '`sleep 21` was stopped here; on the host it may go on: no answer',
+    expect(warnings).toEqual([
+      'Cancelled `sleep 20`, but it may still be running on the host: no answer',
+      'Cancelled `sleep 21`, but it may still be running on the host: no answer',
     ]);
     await turn();
-    asked[1]?.answer.resolve();
+    requests[1]?.answer.resolve();
     await next;
   });
 
-  it.each(['1', '0', '-1', '', '12 13', 'x'])(
-    'in a group that is none, %j, are left alone',
-    async (group) => {
-      const { asked, said, kill } = host();
-      await kill(group);
-      expect(asked).toEqual([]);
-      expect(said).toEqual([expect.stringContaining('its process group is not known')]);
-    },
-  );
+  it.each(['1', '0', '-1', '', '12 13', 'x'])('does not kill the invalid process group %j', async (group) => {
+    const { asked: requests, said: warnings, kill } = host();
+    await kill(group);
+    expect(requests).toEqual([]);
+    expect(warnings).toEqual([expect.stringContaining('its process group is unknown')]);
+  });
 });
 
-describe('the command that ends them', () => {
-  it('ends those that listen and those that do not', async () => {
+describe('the kill script', () => {
+  it('sends SIGTERM, then SIGKILL to processes that ignore it', async () => {
     const children = ['', 'trap "" TERM; '].map((before) =>
       spawn('sh', ['-c', `${before}echo begun; sleep 4712; sleep 4712`], {
         detached: true,

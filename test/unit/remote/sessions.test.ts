@@ -1,17 +1,17 @@
-// ssh2 is CommonJS: Node finds its values only on the default export.
+// ssh2 is CommonJS, so Node exposes its values only on the default export.
 import ssh2, { type AcceptConnection, type RejectConnection, type Session } from 'ssh2';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { rootContext } from '../../../src/main/platform/call-context.ts';
 import { createKillers } from '../../../src/main/remote/exec/group-killer.ts';
 import { runJob } from '../../../src/main/remote/exec/run-job.ts';
+import { dial } from '../../../src/main/remote/ssh/connect.ts';
 import { SshConnection } from '../../../src/main/remote/ssh/connection.ts';
-import { dial } from '../../../src/main/remote/ssh/dial.ts';
 import { byPassword, credentialOf, errorOf, wayTo } from '../../support/remote-world.ts';
 import { generateEd25519 } from '../../support/ssh-keys.ts';
 
 type OnSession = (accept: AcceptConnection<Session>, refuse: RejectConnection) => void;
 
-/** Gives or refuses the next session as `gives` says, and all after the last. */
+/** Accepts or refuses each session according to `gives`, and accepts all later ones. */
 const giving =
   (gives: boolean[]): OnSession =>
   (accept, refuse) => {
@@ -23,7 +23,7 @@ const giving =
     });
   };
 
-/** A connection to a server that does this where a session is wanted. */
+/** Connects to a server that handles session requests with `onSession`. */
 async function connectionTo(onSession: OnSession) {
   const server = new ssh2.Server({ hostKeys: [generateEd25519().private] }, (client) => {
     client.on('error', () => undefined);
@@ -51,7 +51,7 @@ async function connectionTo(onSession: OnSession) {
   return connection;
 }
 
-/** Opens a session and waits for its end. */
+/** Opens a session and waits until it closes. */
 async function use(connection: SshConnection): Promise<void> {
   const { channel } = await connection.session(rootContext(), 'true');
   channel.resume();
@@ -59,35 +59,35 @@ async function use(connection: SshConnection): Promise<void> {
 }
 
 describe('sessions of a connection', () => {
-  it('are asked for again where sshd still counts one that has ended', async () => {
+  it('are retried if sshd still counts a session that has ended', async () => {
     const connection = await connectionTo(giving([true, false, false, true]));
     await use(connection);
     await use(connection);
   });
 
-  it('are not asked for again where there never was one', async () => {
+  it('are not retried if sshd has never granted one', async () => {
     const gives = [false, true];
     const connection = await connectionTo(giving(gives));
     expect(await errorOf(use(connection))).toMatchObject({
       code: 'host-unreachable',
-      message: expect.stringContaining('opens no session'),
+      message: expect.stringContaining('refuses to open a session'),
       fix: [expect.stringContaining('MaxSessions')],
     });
     expect(gives).toEqual([true]);
   });
 });
 
-describe('a command that is stopped', () => {
-  it('is left alone where the host does not end it in time, and the next one too', async () => {
-    const begun: string[] = [];
-    // Every command begins, says so, and hears of nothing more: a host that stands still.
+describe('a cancelled command', () => {
+  it('is abandoned if the kill times out, and does not block the next kill', async () => {
+    const started: string[] = [];
+    // Simulates a frozen host: every command reports that it started, then never responds.
     const connection = await connectionTo((accept) => {
       accept().on('exec', (take, _refuse, { command }) => {
         const channel = take();
         const marker = /muster-[0-9a-f]+/.exec(command)?.[0] ?? '';
         channel.write(`${marker}!\n`);
         channel.stderr.write(`${marker}!4242\n`);
-        begun.push(command);
+        started.push(command);
       });
     });
     const killer = createKillers(200)(connection);
@@ -95,10 +95,10 @@ describe('a command that is stopped', () => {
       const stop = new AbortController();
       const ctx = rootContext({ signal: stop.signal });
       const work = runJob(ctx, { connection, sudoPassword: null, killer }, { argv: [name], root: false });
-      await expect.poll(() => begun.filter((command) => command.includes(name))).toHaveLength(1);
+      await expect.poll(() => started.filter((command) => command.includes(name))).toHaveLength(1);
       stop.abort(new Error('enough'));
       await expect(work).rejects.toThrow('enough');
     }
-    expect(begun.filter((command) => command.includes('kill -s TERM'))).toHaveLength(2);
+    expect(started.filter((command) => command.includes('kill -s TERM'))).toHaveLength(2);
   });
 });

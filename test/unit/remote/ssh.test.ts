@@ -5,10 +5,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { withDeadline } from '../../../src/main/platform/call-context.ts';
-import { offeredAlgorithms } from '../../../src/main/remote/ssh/algorithms.ts';
-import { Gate } from '../../../src/main/remote/ssh/gate.ts';
-import { judgeKey, readOfferedKey } from '../../../src/main/remote/ssh/host-keys.ts';
-import { readPrivateKey } from '../../../src/main/remote/ssh/private-key.ts';
+import { parsePrivateKey } from '../../../src/main/remote/ssh/auth.ts';
+import { compareKey, offeredAlgorithms, readOfferedKey } from '../../../src/main/remote/ssh/host-keys.ts';
+import { Semaphore } from '../../../src/main/remote/ssh/semaphore.ts';
 import { endpointOf } from '../../../src/shared/model/host-key.ts';
 import {
   byAgent,
@@ -28,7 +27,7 @@ beforeAll(() => {
 afterAll(() => rmSync(dir, { recursive: true, force: true }));
 
 let keys = 0;
-/** A key file as ssh-keygen makes it. */
+/** Generates a key file with ssh-keygen. */
 function keyFile(type: readonly string[], passphrase = ''): string {
   keys += 1;
   const path = join(dir, `key-${keys}`);
@@ -50,28 +49,28 @@ describe('private keys', () => {
     ['PEM ecdsa', ['-t', 'ecdsa', '-m', 'PEM'], 'ecdsa-sha2-nistp256'],
     ['PKCS#8 rsa', ['-t', 'rsa', '-b', '2048', '-m', 'PKCS8'], 'ssh-rsa'],
     ['PKCS#8 ecdsa', ['-t', 'ecdsa', '-m', 'PKCS8'], 'ecdsa-sha2-nistp256'],
-  ])('%s, plain and encrypted', (_name, type, algorithm) => {
-    expect(readPrivateKey(target, readFileSync(keyFile(type), 'utf8'), undefined).type).toBe(algorithm);
-    const sealed = readFileSync(keyFile(type, 'open sesame'), 'utf8');
-    expect(readPrivateKey(target, sealed, 'open sesame').type).toBe(algorithm);
-    expect(thrownBy(() => readPrivateKey(target, sealed, undefined))).toMatchObject({
+  ])('parses %s, plain and encrypted', (_name, type, algorithm) => {
+    expect(parsePrivateKey(target, readFileSync(keyFile(type), 'utf8'), undefined).type).toBe(algorithm);
+    const encrypted = readFileSync(keyFile(type, 'open sesame'), 'utf8');
+    expect(parsePrivateKey(target, encrypted, 'open sesame').type).toBe(algorithm);
+    expect(thrownBy(() => parsePrivateKey(target, encrypted, undefined))).toMatchObject({
       code: 'host-login',
-      message: expect.stringContaining('is encrypted and no passphrase is given'),
+      message: expect.stringContaining('is encrypted and no passphrase was provided'),
     });
-    expect(thrownBy(() => readPrivateKey(target, sealed, 'wrong'))).toMatchObject({
+    expect(thrownBy(() => parsePrivateKey(target, encrypted, 'wrong'))).toMatchObject({
       code: 'host-login',
-      message: expect.stringContaining('passphrase of its private key is wrong'),
+      message: expect.stringContaining('wrong passphrase for the private key'),
     });
   });
 
-  it('blames the passphrase for whatever a sealed PKCS#8 file turns out to be', () => {
+  it('reports a wrong passphrase for any error in an encrypted PKCS#8 file', () => {
     const garbled = '-----BEGIN ENCRYPTED PRIVATE KEY-----\nMAAwAA==\n-----END ENCRYPTED PRIVATE KEY-----\n';
-    expect(thrownBy(() => readPrivateKey(target, garbled, 'wrong'))).toMatchObject({
-      message: expect.stringContaining('passphrase of its private key is wrong'),
+    expect(thrownBy(() => parsePrivateKey(target, garbled, 'wrong'))).toMatchObject({
+      message: expect.stringContaining('wrong passphrase for the private key'),
     });
   });
 
-  it('refuses public keys and other texts', () => {
+  it('rejects public keys and other text', () => {
     const publicKey = readFileSync(`${keyFile(['-t', 'ed25519'])}.pub`, 'utf8');
     for (const text of [
       '',
@@ -79,7 +78,7 @@ describe('private keys', () => {
       publicKey,
       '-----BEGIN OPENSSH PRIVATE KEY-----\nAAAA\n-----END OPENSSH PRIVATE KEY-----\n',
     ]) {
-      expect(thrownBy(() => readPrivateKey(target, text, undefined))).toMatchObject({ code: 'host-login' });
+      expect(thrownBy(() => parsePrivateKey(target, text, undefined))).toMatchObject({ code: 'host-login' });
     }
   });
 });
@@ -92,16 +91,16 @@ describe('host keys', () => {
     expect(readOfferedKey(Buffer.from(key, 'base64'))).toEqual({ algorithm, key, fingerprint });
   });
 
-  it('takes any key but the pinned ones for a changed key', () => {
+  it('treats any key except the pinned ones as changed', () => {
     const offered = { algorithm: 'ssh-ed25519', key: 'k', fingerprint: 'SHA256:a' };
     const pin = { endpoint: 'e', ...offered, firstSeenAt: '', confirmedAt: '' };
-    expect(judgeKey([], offered)).toBe('unknown');
-    expect(judgeKey([{ ...pin, key: '' }], offered)).toBe('known');
-    expect(judgeKey([{ ...pin, fingerprint: 'SHA256:b' }], offered)).toBe('changed');
-    expect(judgeKey([{ ...pin, fingerprint: 'SHA256:b' }, pin], offered)).toBe('known');
+    expect(compareKey([], offered)).toBe('unknown');
+    expect(compareKey([{ ...pin, key: '' }], offered)).toBe('known');
+    expect(compareKey([{ ...pin, fingerprint: 'SHA256:b' }], offered)).toBe('changed');
+    expect(compareKey([{ ...pin, fingerprint: 'SHA256:b' }, pin], offered)).toBe('known');
   });
 
-  it('asks first for the kind of key that is pinned, and never for SHA-1', () => {
+  it('requests the pinned key type first, and never SHA-1', () => {
     const { serverHostKey } = offeredAlgorithms(['ssh-rsa']);
     expect(serverHostKey).toEqual(expect.arrayContaining(['ssh-ed25519']));
     expect(Array.isArray(serverHostKey) && serverHostKey.slice(0, 2)).toEqual([
@@ -111,50 +110,50 @@ describe('host keys', () => {
     expect(serverHostKey).not.toContain('ssh-rsa');
   });
 
-  it('pins at the whole way to a host', () => {
+  it('includes jump hosts in the pinned endpoint', () => {
     const jump = { address: '10.0.0.5', port: 22, jump: null };
     expect(endpointOf({ address: 'fd00::5', port: 2222, jump })).toBe('[fd00::5]:2222 via 10.0.0.5:22');
   });
 });
 
-describe('the gate', () => {
+describe('Semaphore', () => {
   const { signal } = new AbortController();
 
-  it('lets in as many as fit, in order', async () => {
-    const gate = new Gate(1);
+  it('admits waiters in order, up to its size', async () => {
+    const semaphore = new Semaphore(1);
     const order: number[] = [];
-    const leave = await gate.enter(signal);
+    const release = await semaphore.acquire(signal);
     const waiting = [1, 2].map(async (number) => {
-      const go = await gate.enter(signal);
+      const go = await semaphore.acquire(signal);
       order.push(number);
       go();
     });
     expect(order).toEqual([]);
-    leave();
-    leave();
+    release();
+    release();
     await Promise.all(waiting);
     expect(order).toEqual([1, 2]);
-    expect(gate.inside).toBe(0);
+    expect(semaphore.inUse).toBe(0);
   });
 
-  it('forgets who stopped waiting, and shrinks', async () => {
-    const gate = new Gate(2);
+  it('drops aborted waiters, and can shrink', async () => {
+    const semaphore = new Semaphore(2);
     const stop = new AbortController();
-    const [first, second] = [await gate.enter(signal), await gate.enter(signal)];
-    const given = gate.enter(stop.signal);
+    const [first, second] = [await semaphore.acquire(signal), await semaphore.acquire(signal)];
+    const given = semaphore.acquire(stop.signal);
     stop.abort(new Error('enough'));
     await expect(given).rejects.toThrow('enough');
-    gate.shrink(1);
-    const late = gate.enter(signal);
+    semaphore.shrink(1);
+    const late = semaphore.acquire(signal);
     first();
-    expect(gate.inside).toBe(1);
+    expect(semaphore.inUse).toBe(1);
     second();
     await late;
-    expect(gate.inside).toBe(1);
+    expect(semaphore.inUse).toBe(1);
   });
 });
 
-describe('a login that never comes to SSH', () => {
+describe('a connection that fails before the login', () => {
   const world = remoteWorld({ secrets: { 'credential-password/cred': 'secret' } });
   const servers: Server[] = [];
   afterAll(async () => {
@@ -169,10 +168,10 @@ describe('a login that never comes to SSH', () => {
     if (address === null || typeof address === 'string') throw new Error('no port');
     return address.port;
   };
-  /** @param patienceMs short for a server that will not answer. */
-  const login = (port: number, { address = '127.0.0.1', patienceMs = 60_000 } = {}) =>
+  /** @param timeoutMs pass a short one for a server that will not respond. */
+  const login = (port: number, { address = '127.0.0.1', timeoutMs = 60_000 } = {}) =>
     errorOf(
-      withDeadline(world.ctx, { ms: patienceMs, what: 'Connect' }, (ctx) =>
+      withDeadline(world.ctx, { ms: timeoutMs, what: 'Connect' }, (ctx) =>
         world.hosts.reader(
           ctx,
           wayTo({ name: 'server-1', address, port }, credentialOf({ user: 'eng', auth: byPassword })),
@@ -180,79 +179,79 @@ describe('a login that never comes to SSH', () => {
       ),
     );
 
-  it('is refused where nothing listens', async () => {
+  it('is refused if nothing is listening', async () => {
     const port = await listen(() => undefined);
     servers.at(-1)?.close();
     expect(await login(port)).toMatchObject({
       code: 'host-unreachable',
-      message: `server-1 (127.0.0.1:${port}) refused the connection: nothing listens on that port.`,
+      message: `server-1 (127.0.0.1:${port}) refused the connection: nothing is listening on that port.`,
       retryable: true,
     });
   });
 
-  it('names a host that does not answer when the deadline has come', async () => {
+  it('names the host when the deadline expires', async () => {
     const port = await listen((socket) => socket.on('error', () => socket.destroy()));
-    expect(await login(port, { patienceMs: 500 })).toMatchObject({
+    expect(await login(port, { timeoutMs: 500 })).toMatchObject({
       code: 'host-unreachable',
-      message: `server-1 (127.0.0.1:${port}) did not answer in time while beginning SSH.`,
+      message: `server-1 (127.0.0.1:${port}) timed out while starting the SSH handshake.`,
       retryable: true,
     });
   });
 
-  it('says when something else than sshd answers', async () => {
+  it('is reported as unreachable if the service is not sshd', async () => {
     const hangUp = await listen((socket) => socket.end());
     expect(await login(hangUp)).toMatchObject({
       code: 'host-unreachable',
-      message: expect.stringContaining('closed the connection before SSH began'),
+      message: expect.stringContaining('closed the connection before the SSH handshake'),
     });
     const web = await listen((socket) => socket.end('HTTP/1.1 400 Bad Request\r\n\r\n'));
     expect(await login(web)).toMatchObject({ code: 'host-unreachable' });
   });
 
-  it('survives a host that hangs up while others hold all places for a handshake', async () => {
+  it('handles a host that disconnects while all handshake slots are in use', async () => {
     const silent = await listen((socket) => socket.on('error', () => socket.destroy()));
     const rude = await listen((socket) => setTimeout(() => socket.resetAndDestroy(), 50));
-    // As many as there are places; 127.0.0.0/8 makes each a host of its own.
-    const holders = Array.from({ length: 8 }, (_, index) =>
-      login(silent, { address: `127.0.0.${index + 1}`, patienceMs: 500 }),
+    // One host per slot: every address in 127.0.0.0/8 counts as a separate host.
+    const blockers = Array.from({ length: 8 }, (_, index) =>
+      login(silent, { address: `127.0.0.${index + 1}`, timeoutMs: 500 }),
     );
     await new Promise((resolve) => setTimeout(resolve, 20));
     expect(await login(rude)).toMatchObject({
       code: 'host-unreachable',
-      message: `server-1 (127.0.0.1:${rude}) closed the connection before SSH began.`,
+      message: `server-1 (127.0.0.1:${rude}) closed the connection before the SSH handshake.`,
     });
-    for (const held of await Promise.all(holders)) expect(held.message).toContain('did not answer in time');
+    for (const error of await Promise.all(blockers)) expect(error.message).toContain('timed out');
   });
 
-  it('does not keep a terminal waiting behind hosts that a run logs in to', async () => {
-    const begun = new Set<string>();
+  it("does not make a terminal wait behind a run's handshakes", async () => {
+    const started = new Set<string>();
     const port = await listen((socket) => {
       socket.on('error', () => socket.destroy());
-      // Whoever has a place says its version first.
-      socket.once('data', () => begun.add(socket.localAddress ?? ''));
+      // A client sends its version as soon as it has a slot.
+      socket.once('data', () => started.add(socket.localAddress ?? ''));
     });
     const stop = new AbortController();
     const ctx = { ...world.ctx, signal: stop.signal };
-    const way = (last: number) =>
+    const targetAt = (last: number) =>
       wayTo(
         { name: `host-${last}`, address: `127.0.1.${last}`, port },
         credentialOf({ user: 'eng', auth: byPassword }),
       );
-    const runs = Array.from({ length: 20 }, (_, index) => world.hosts.reader(ctx, way(index + 1)));
+    const runs = Array.from({ length: 20 }, (_, index) => world.hosts.reader(ctx, targetAt(index + 1)));
     const ended = Promise.allSettled(runs);
-    const until = async (holds: () => boolean) => {
-      while (!holds()) await new Promise((resolve) => setTimeout(resolve, 5));
+    const until = async (condition: () => boolean) => {
+      while (!condition()) await new Promise((resolve) => setTimeout(resolve, 5));
     };
-    await until(() => begun.size === 8);
-    const shell = world.hosts.shell(ctx, way(100), { columns: 80, rows: 24 });
-    await until(() => begun.has('127.0.1.100'));
-    expect(begun.size).toBe(9);
+    await until(() => started.size === 8);
+    const shell = world.hosts.shell(ctx, targetAt(100), { columns: 80, rows: 24 });
+    await until(() => started.has('127.0.1.100'));
+    expect(started.size).toBe(9);
     stop.abort(new Error('seen enough'));
     await expect(shell).rejects.toThrow('seen enough');
     await ended;
   });
 
-  it('knows a cancel from a deadline', async () => {
+  it('passes on a cancellation unchanged', async () => {
     const port = await listen((socket) => socket.on('error', () => socket.destroy()));
     const stop = new AbortController();
     const why = new Error('no more');
@@ -264,7 +263,7 @@ describe('a login that never comes to SSH', () => {
     await expect(world.hosts.reader({ ...world.ctx, signal: stop.signal }, host)).rejects.toBe(why);
   });
 
-  it('says that there is no agent', async () => {
+  it('reports a missing ssh-agent', async () => {
     const host = wayTo(
       { name: 'server-1', address: '127.0.0.1', port: 1 },
       credentialOf({ user: 'eng', auth: byAgent }),

@@ -1,15 +1,13 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import type { Action } from '../../../src/renderer/app/actions/action.ts';
-import { declaredActions, declaredName } from '../../../src/renderer/app/actions/declared.ts';
 import { fleetActions } from '../../../src/renderer/app/actions/fleet-actions.ts';
 import { planActions } from '../../../src/renderer/app/actions/plan-actions.ts';
 import { runActions } from '../../../src/renderer/app/actions/run-actions.ts';
 import { shellActions } from '../../../src/renderer/app/actions/shell-actions.ts';
-import { squareActions } from '../../../src/renderer/app/actions/square-actions.ts';
 import { terminalActions } from '../../../src/renderer/app/actions/terminal-actions.ts';
-import { topologyActions } from '../../../src/renderer/app/actions/topology-actions.ts';
-import { screensOf } from '../../../src/renderer/app/screens.ts';
-import type { Move } from '../../../src/renderer/features/topology/moves.ts';
+import { squareActions, topologyActions } from '../../../src/renderer/app/actions/topology-actions.ts';
+import { screensOf } from '../../../src/renderer/app/shell/screens.ts';
+import type { HostAction } from '../../../src/renderer/features/topology/editing/host-actions.ts';
 import {
   addPane,
   createTerminalsStore,
@@ -22,16 +20,92 @@ import type { Terminal } from '../../../src/shared/contract/terminals.ts';
 import { nodeIdSchema, type TerminalId, terminalIdSchema } from '../../../src/shared/model/ids.ts';
 import { endedRun, freshRun } from './samples.ts';
 
+/**
+ * Every action id, or its prefix if there is one action per host, cluster and so on. Add an id here for each new button: a test
+ * checks that the palette offers it.
+ */
+const declaredActions = [
+  'screen',
+  'theme',
+  'touch',
+  'notices',
+  'history',
+  'audit',
+  'about',
+  'legend',
+  'topology',
+  'run',
+  'plan',
+  'uninstall',
+  'host',
+  'terminal',
+  'square',
+  'fleet.hosts',
+  'fleet.cluster',
+  'fleet.file',
+  'fleet.secrets',
+  'fleet.vault',
+  'fleet.host-keys',
+  'topology.undo',
+  'topology.redo',
+  'topology.save',
+  'topology.plan',
+  'topology.file',
+  'topology.fit',
+  'topology.template',
+  'topology.templates',
+  'topology.settings',
+  'topology.remove',
+  'topology.move',
+  'plan.start',
+  'plan.dry-run',
+  'plan.dry-run.stop',
+  'plan.save',
+  'plan.install',
+  'plan.uninstall',
+  'run.pause',
+  'run.cancel',
+  'run.resume',
+  'run.rollback',
+  'run.report.html',
+  'run.report.markdown',
+  'run.report.pdf',
+  'run.follow',
+  'run.fold',
+  'run.next',
+  'cell',
+  'terminal.right',
+  'terminal.down',
+  'terminal.record',
+  'terminal.find',
+  'terminal.send',
+  'terminal.retry',
+  'terminal.again',
+  'terminal.close',
+  'terminal.broadcast',
+  'terminal.target',
+  'terminal.next',
+  'terminal.last',
+  'terminal.larger',
+  'terminal.smaller',
+  'terminal.usual',
+  'terminal.hidden',
+] as const;
+
+function declaredName({ id }: { readonly id: string }): string {
+  return id.split(' ')[0] ?? id;
+}
+
 const noop = () => undefined;
 const { fleet: known, run: stopped } = await endedRun('fails');
-/** Phases whose cells were brought into sight. */
+/** Phases whose cells were focused. */
 const shown: string[] = [];
 const view = createViewStore({ read: () => null, write: noop }, false);
 
 const shell = () =>
   shellActions({
     fleet: { ...known, clusters: known.clusters.map((one) => ({ ...one, installStage: 'agents' })) },
-    screens: screensOf({ route: { screen: 'fleet' }, fleet: known, chosen: null, shownRun: null }),
+    screens: screensOf({ route: { screen: 'fleet' }, fleet: known, selectedClusterId: null, shownRun: null }),
     view,
     onInstall: noop,
     onLegend: noop,
@@ -58,19 +132,26 @@ const plan = (
   planActions({
     clusterName: 'km7',
     operation,
-    isMade,
-    held: null,
-    isLooking,
+    hasPlan: isMade,
+    blockedReason: null,
+    isDryRunning: isLooking,
     onOperation,
     onStart: noop,
-    onLook: noop,
-    onStopLook: noop,
+    onDryRun: noop,
+    onStopDryRun: noop,
     onSave: noop,
   });
 
-const move: Move = { key: 'server', label: 'Servers', hint: null, disabled: false, show: noop, act: noop };
+const move: HostAction = {
+  key: 'server',
+  label: 'Servers',
+  hint: null,
+  disabled: false,
+  preview: noop,
+  run: noop,
+};
 
-const topology = (store: TopologyStore, chosen: string, removalRefusal: string | null) =>
+const topology = (store: TopologyStore, selection: string, removalRefusal: string | null) =>
   topologyActions({
     store,
     onSave: noop,
@@ -78,31 +159,31 @@ const topology = (store: TopologyStore, chosen: string, removalRefusal: string |
     onSiteFile: noop,
     onTemplate: noop,
     onTemplates: noop,
-    onWholeSheet: noop,
-    chosen,
+    onFitToView: noop,
+    selection,
     moves: [move],
     removalRefusal,
-    isDrawn: false,
+    hasUnsavedChanges: false,
     refusal: null,
   });
 
-interface Laid {
+interface Panes {
   readonly kind?: 'open' | 'lost' | 'ended';
   readonly isOn?: boolean;
   readonly ids?: readonly string[];
 }
 
-/** What was done by the actions of the terminals. */
+/** The calls made by terminal actions. */
 const done: string[] = [];
-const stateOf = (kind: Laid['kind']): Terminal['state'] => {
+const stateOf = (kind: Panes['kind']): Terminal['state'] => {
   const since = '2026-11-20T12:00:00Z';
   if (kind === 'ended') return { kind, since, exitCode: 0, signal: null };
   if (kind !== 'lost') return { kind: 'open', since };
   const error = { code: 'host-unreachable', message: 'no answer', retryable: true } as const;
   return { kind, since, error, attempt: 1, nextAt: null };
 };
-/** The actions of panes that stand beside each other in one tab, the last of them in front. */
-const terminals = ({ kind = 'open', isOn = false, ids = ['t-1', 't-2'] }: Laid) => {
+/** The actions for a tab of side-by-side panes. The last pane is active. */
+const terminals = ({ kind = 'open', isOn = false, ids = ['t-1', 't-2'] }: Panes) => {
   const layout = createTerminalsStore({ read: () => null, write: noop });
   const known = new Map<TerminalId, Terminal>();
   for (const name of [...ids, 't-hidden']) {
@@ -118,30 +199,30 @@ const terminals = ({ kind = 'open', isOn = false, ids = ['t-1', 't-2'] }: Laid) 
     if (name !== 't-hidden') addPane(layout, 'right', id);
   }
   if (isOn) startBroadcast(layout);
-  const told = (what: string) => (id: string) => void done.push(`${what} ${id}`);
+  const logCall = (what: string) => (id: string) => void done.push(`${what} ${id}`);
   return terminalActions({
-    laid: layout.getState(),
-    known,
+    layout: layout.getState(),
+    terminals: known,
     hidden: new Map([[nodeIdSchema.parse('node-t-hidden'), 1]]),
     onAct: (at, action) => done.push(`${action} ${at}`),
     onFont: (step) => done.push(`font ${step}`),
     onTarget: (id, receives) => done.push(`${receives ? 'include' : 'exclude'} ${id}`),
     onSend: ({ id }) => done.push(`send ${id}`),
-    onClose: told('close'),
-    onReconnect: told('retry'),
+    onClose: logCall('close'),
+    onReconnect: logCall('retry'),
     onOpenAgain: ({ id }) => done.push(`again ${id}`),
-    onShowHidden: told('show'),
+    onShowHidden: logCall('show'),
   });
 };
 
-/** Every action of every screen, in the states in which it is offered. */
+/** Every action of every screen, in each state that offers it. */
 function everyAction(): readonly Action[] {
-  // A browser in which nobody was asked yet.
+  // A browser that has not asked for notification permission yet.
   vi.stubGlobal('Notification', { permission: 'default' });
   try {
     return [
       ...shell(),
-      ...fleetActions({ fleet: known, onAsk: noop, onReadFile: noop }),
+      ...fleetActions({ fleet: known, onOpenDialog: noop, onImportFile: noop }),
       ...topology(createTopologyStore({ read: () => null, write: noop }), 'km7-h4', null),
       ...plan('install', false),
       ...plan('uninstall', true),
@@ -156,35 +237,35 @@ function everyAction(): readonly Action[] {
 }
 
 describe('the palette', () => {
-  it('has every declared action, and declares every one it has', () => {
+  it('offers exactly the declared actions', () => {
     const names = new Set(everyAction().map(declaredName));
-    // The squares are read from the sheet that is drawn; a test in the browser looks for one.
+    // Grid squares are read from the rendered canvas. An e2e test covers them.
     expect([...names, 'square'].toSorted()).toEqual([...declaredActions].toSorted());
   });
 
-  it('gives no two actions of one screen the same id', () => {
+  it('has unique ids on each screen', () => {
     for (const actions of [shell(), run(freshRun()), run(stopped), plan('install', false)]) {
       const ids = actions.map(({ id }) => id);
       expect(new Set(ids).size).toBe(ids.length);
     }
   });
 
-  it('says why something cannot be done now', () => {
+  it('says why an action is disabled', () => {
     const refusal = (actions: readonly Action[], id: string) =>
-      actions.find((action) => action.id === id)?.refusal;
-    expect(refusal(run(freshRun(), true), 'run.pause')).toBe('pauses already');
-    const ofFleet = (fleet: typeof known) => fleetActions({ fleet, onAsk: noop, onReadFile: noop });
-    const contact = `fleet.contact ${known.sites[0]?.id}`;
+      actions.find((action) => action.id === id)?.disabledReason;
+    expect(refusal(run(freshRun(), true), 'run.pause')).toBe('already pausing');
+    const ofFleet = (fleet: typeof known) => fleetActions({ fleet, onOpenDialog: noop, onImportFile: noop });
+    const contact = `fleet.host-keys ${known.sites[0]?.id}`;
     expect(refusal(ofFleet(known), contact)).toBeUndefined();
-    expect(refusal(ofFleet({ ...known, nodes: [] }), contact)).toBe('it has no hosts');
+    expect(refusal(ofFleet({ ...known, nodes: [] }), contact)).toBe('the site has no hosts');
     expect(refusal(run(freshRun()), 'run.pause')).toBeUndefined();
-    expect(refusal(run(freshRun()), 'run.next')).toBe('nothing needs a person');
+    expect(refusal(run(freshRun()), 'run.next')).toBe('nothing needs attention');
     expect(refusal(run(stopped), 'run.next')).toBeUndefined();
     expect(refusal(plan('install', false, false), 'plan.start')).toBe('there is no plan yet');
     expect(run(null)).toEqual([]);
   });
 
-  it('offers of a plan the operation that is not shown', () => {
+  it('offers to switch a plan to the other operation', () => {
     const asked: string[] = [];
     for (const operation of ['install', 'uninstall'] as const)
       plan(operation, false, true, (other) => asked.push(other))
@@ -193,7 +274,7 @@ describe('the palette', () => {
     expect(asked).toEqual(['uninstall', 'install']);
   });
 
-  it('does with terminals what their buttons do, to the pane in front', () => {
+  it('applies terminal actions to the active pane', () => {
     done.length = 0;
     const all = [
       ...terminals({}),
@@ -225,10 +306,12 @@ describe('the palette', () => {
     ]);
   });
 
-  it('says of terminals why something cannot be done now', () => {
-    const refused = (laid: Laid) =>
+  it('says why a terminal action is disabled', () => {
+    const refused = (panes: Panes) =>
       Object.fromEntries(
-        terminals(laid).flatMap(({ id, refusal }) => (refusal === undefined ? [] : [[id, refusal]])),
+        terminals(panes).flatMap(({ id, disabledReason }) =>
+          disabledReason === undefined ? [] : [[id, disabledReason]],
+        ),
       );
     expect(refused({})).toEqual({
       'terminal.next': 'there is no other tab',
@@ -236,20 +319,23 @@ describe('the palette', () => {
     });
     expect(refused({ ids: ['t-1'] })['terminal.broadcast']).toBe('needs two panes');
     const none = refused({ ids: [] });
-    expect(none['terminal.right']).toBe('no terminal is in front');
+    expect(none['terminal.right']).toBe('no active terminal');
     expect(Object.keys(none)).not.toContain('terminal.larger');
   });
 
-  it('opens the dialogs of a topology, and says whom it would remove', () => {
+  it('opens the topology dialogs and names the hosts to remove', () => {
     const store = createTopologyStore({ read: () => null, write: noop });
-    const acts = (chosen: string, removalRefusal: string | null) => topology(store, chosen, removalRefusal);
+    const acts = (selection: string, removalRefusal: string | null) =>
+      topology(store, selection, removalRefusal);
     const of = (id: string, actions: readonly Action[]) => actions.find((action) => action.id === id);
     expect(of('topology.remove', acts('km7-h4', null))?.title).toBe('Remove km7-h4 from the site…');
-    expect(of('topology.remove', acts('', 'no host is chosen'))?.refusal).toBe('no host is chosen');
+    expect(of('topology.remove', acts('', 'no host is selected'))?.disabledReason).toBe(
+      'no host is selected',
+    );
     of('topology.settings', acts('', null))?.run();
-    expect(store.getState().asked).toBe('settings');
+    expect(store.getState().dialog).toBe('settings');
     of('topology.remove', acts('km7-h4', null))?.run();
-    expect(store.getState().asked).toBe('removal');
+    expect(store.getState().dialog).toBe('removal');
   });
 
   it('goes to the next problem', () => {
@@ -261,10 +347,10 @@ describe('the palette', () => {
   });
 });
 
-describe('the squares of a sheet', () => {
+describe('the grid squares of the canvas', () => {
   afterEach(() => vi.unstubAllGlobals());
 
-  it('are found by the hosts that lie in them, and by the groups that agents stand in', () => {
+  it('are listed with the hosts and agent groups they contain', () => {
     const at = (left: number, dataset: Readonly<Record<string, string>>) => ({
       dataset,
       getBoundingClientRect: () => ({ left, right: left + 10, top: 0, bottom: 10 }),

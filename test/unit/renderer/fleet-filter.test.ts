@@ -1,13 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { fleetSnapshot } from '../../../src/main/api/fleet-snapshot.ts';
 import { filterRows, rackOf, racksIn } from '../../../src/renderer/features/fleet/filter-rows.ts';
-import { fleetRows } from '../../../src/renderer/features/fleet/fleet-rows.ts';
-import { glancesOf } from '../../../src/renderer/features/fleet/glance.ts';
-import { needsOf } from '../../../src/renderer/features/fleet/needs-of.ts';
-import { tableItems } from '../../../src/renderer/features/fleet/table-items.ts';
-import { type FleetFilter, wholeFleet } from '../../../src/renderer/stores/view/fleet-filter.ts';
+import { fleetRows, healthCounts } from '../../../src/renderer/features/fleet/fleet-rows.ts';
+import { tableItems } from '../../../src/renderer/features/fleet/fleet-table.tsx';
+import { problemsOf } from '../../../src/renderer/features/fleet/problem-list.tsx';
+import { type FleetFilter, noFilter } from '../../../src/renderer/stores/view/fleet-filter.ts';
 import type { FleetNode, FleetSnapshot } from '../../../src/shared/contract/fleet.ts';
-import { scriptedApp } from '../../support/face/scripted-app.ts';
+import { scriptedApp } from '../../support/app/scripted-app.ts';
 import { endedRun } from './samples.ts';
 
 const fresh = () => fleetSnapshot(scriptedApp({ pace: 1 }).sources, null);
@@ -17,9 +16,9 @@ function changed(fleet: FleetSnapshot, hostname: string, part: Partial<FleetNode
   return { ...fleet, nodes };
 }
 
-/** Names of what a filter leaves: clusters with the hosts of theirs that fit, then spare hosts. */
-function left(fleet: FleetSnapshot, filter: Partial<FleetFilter>) {
-  const { rows, hosts } = filterRows(fleetRows(fleet), { ...wholeFleet, ...filter });
+/** The names that match a filter: clusters with their matching hosts, then spare hosts. */
+function matching(fleet: FleetSnapshot, filter: Partial<FleetFilter>) {
+  const { rows, hosts } = filterRows(fleetRows(fleet), { ...noFilter, ...filter });
   const nameOf = new Map(fleet.nodes.map(({ id, hostname }) => [id, hostname]));
   const clusters = rows.sites
     .flatMap((site) => site.clusters)
@@ -30,9 +29,9 @@ function left(fleet: FleetSnapshot, filter: Partial<FleetFilter>) {
   return { clusters, spare: rows.spare.map(({ hostname }) => hostname), hosts };
 }
 
-describe('a filter of the fleet', () => {
-  it('leaves everything where it says nothing', () => {
-    expect(left(fresh(), {})).toEqual({
+describe('the fleet filter', () => {
+  it('matches everything when empty', () => {
+    expect(matching(fresh(), {})).toEqual({
       clusters: [
         ['km7', null],
         ['km7-cam', null],
@@ -42,49 +41,53 @@ describe('a filter of the fleet', () => {
     });
   });
 
-  it('finds hosts by words of their names, addresses and labels, which all have to be there', () => {
-    expect(left(fresh(), { text: 'km7-s2' })).toEqual({
+  it('requires every word to match a name, address or label', () => {
+    expect(matching(fresh(), { text: 'km7-s2' })).toEqual({
       clusters: [['km7', ['km7-s2']]],
       spare: [],
       hosts: 1,
     });
-    expect(left(fresh(), { text: '10.47.7.24' })).toEqual({ clusters: [], spare: ['km7-h4'], hosts: 1 });
+    expect(matching(fresh(), { text: '10.47.7.24' })).toEqual({ clusters: [], spare: ['km7-h4'], hosts: 1 });
     const labelled = changed(fresh(), 'km7-a3', { labels: { rack: '2', disk: 'fast' } });
-    expect(left(labelled, { text: 'DISK=fast rack=2' }).clusters).toEqual([['km7', ['km7-a3']]]);
-    expect(left(labelled, { text: 'disk=fast rack=3' })).toEqual({ clusters: [], spare: [], hosts: 0 });
+    expect(matching(labelled, { text: 'DISK=fast rack=2' }).clusters).toEqual([['km7', ['km7-a3']]]);
+    expect(matching(labelled, { text: 'disk=fast rack=3' })).toEqual({ clusters: [], spare: [], hosts: 0 });
   });
 
-  it('keeps all hosts of a cluster that is named itself', () => {
-    const { clusters } = left(fresh(), { text: 'km7-cam' });
+  it('keeps all hosts of a cluster that matches by name', () => {
+    const { clusters } = matching(fresh(), { text: 'km7-cam' });
     expect(clusters).toEqual([['km7-cam', ['cam-s1', 'cam-a1']]]);
   });
 
-  it('narrows by role, and to hosts without a cluster', () => {
-    expect(left(fresh(), { role: 'server' })).toMatchObject({
+  it('filters by role, including spare hosts', () => {
+    expect(matching(fresh(), { role: 'server' })).toMatchObject({
       clusters: [
         ['km7', ['km7-s1', 'km7-s2', 'km7-s3']],
         ['km7-cam', ['cam-s1']],
       ],
       spare: [],
     });
-    expect(left(fresh(), { role: 'none' })).toEqual({ clusters: [], spare: ['km7-h4', 'km7-h7'], hosts: 2 });
+    expect(matching(fresh(), { role: 'none' })).toEqual({
+      clusters: [],
+      spare: ['km7-h4', 'km7-h7'],
+      hosts: 2,
+    });
   });
 
-  it('narrows by rack and by site', () => {
+  it('filters by rack and by site', () => {
     const racked = changed(fresh(), 'km7-a1', { labels: { 'topology.example.org/rack': '10' } });
-    expect(left(racked, { rack: '10' }).clusters).toEqual([['km7', ['km7-a1']]]);
-    expect(left(racked, { rack: '10', role: 'server' }).clusters).toEqual([]);
-    expect(left(fresh(), { siteId: 'elsewhere' })).toEqual({ clusters: [], spare: [], hosts: 0 });
+    expect(matching(racked, { rack: '10' }).clusters).toEqual([['km7', ['km7-a1']]]);
+    expect(matching(racked, { rack: '10', role: 'server' }).clusters).toEqual([]);
+    expect(matching(fresh(), { siteId: 'elsewhere' })).toEqual({ clusters: [], spare: [], hosts: 0 });
   });
 
-  it('narrows by state; a spare host needs somebody where it shows another key', async () => {
+  it('filters by status, and counts a spare host with a changed key as needing attention', async () => {
     const { fleet } = await endedRun('fails');
-    const odd = changed(fleet, 'km7-h7', { meeting: 'changed' });
-    expect(left(odd, { state: 'needs' })).toMatchObject({
+    const odd = changed(fleet, 'km7-h7', { connection: 'changed' });
+    expect(matching(odd, { state: 'attention' })).toMatchObject({
       clusters: [['km7', expect.anything()]],
       spare: ['km7-h7'],
     });
-    expect(left(odd, { state: 'healthy' })).toMatchObject({
+    expect(matching(odd, { state: 'healthy' })).toMatchObject({
       clusters: [['km7-cam', expect.anything()]],
       spare: [],
     });
@@ -92,7 +95,7 @@ describe('a filter of the fleet', () => {
 });
 
 describe('racks', () => {
-  it('are what a label of that name says, in the order people count', () => {
+  it('come from rack labels, in natural order', () => {
     expect(rackOf({ labels: { tracks: '1' } })).toBeNull();
     const named = ['10', '9', 'B'].reduce(
       (fleet, rack, index) => changed(fleet, `km7-a${index + 1}`, { labels: { rack } }),
@@ -102,60 +105,60 @@ describe('racks', () => {
   });
 });
 
-describe('a cluster in a word', () => {
-  const glances = (fleet: FleetSnapshot) =>
-    fleetRows(fleet).sites.flatMap(({ clusters }) => clusters.map(({ glance }) => glance));
+describe('cluster health', () => {
+  const healthOfAll = (fleet: FleetSnapshot) =>
+    fleetRows(fleet).sites.flatMap(({ clusters }) => clusters.map(({ health }) => health));
 
-  it('is not installed, then running, then healthy', async () => {
-    expect(glances(fresh())).toEqual(['planned', 'healthy']);
-    const { fleet, fresh: begun } = await endedRun('good');
-    expect(glances(begun.fleet)).toEqual(['running', 'healthy']);
-    expect(glances(fleet)).toEqual(['healthy', 'healthy']);
+  it('goes from not installed to running to healthy', async () => {
+    expect(healthOfAll(fresh())).toEqual(['planned', 'healthy']);
+    const { fleet, fresh: started } = await endedRun('good');
+    expect(healthOfAll(started.fleet)).toEqual(['running', 'healthy']);
+    expect(healthOfAll(fleet)).toEqual(['healthy', 'healthy']);
   });
 
   it.each([
-    ['a host that failed', { status: 'failed' }, 'needs'],
-    ['a host with another key', { meeting: 'changed' }, 'needs'],
-    ['a host that is silent', { meeting: 'silent' }, 'degraded'],
-    ['a host that lets nobody in', { meeting: 'refused' }, 'degraded'],
-    ['a host that leaves', { status: 'draining' }, 'degraded'],
-    ['a host that was never met', { meeting: 'unmet' }, 'healthy'],
-  ] as const)('says of %s', (_what, part, glance) =>
-    expect(glances(changed(fresh(), 'cam-a1', part))[1]).toBe(glance),
+    ['a host that failed', { status: 'failed' }, 'attention'],
+    ['a host with a changed key', { connection: 'changed' }, 'attention'],
+    ['an unreachable host', { connection: 'unreachable' }, 'degraded'],
+    ['a host that rejects the login', { connection: 'refused' }, 'degraded'],
+    ['a draining host', { status: 'draining' }, 'degraded'],
+    ['an unverified host', { connection: 'unverified' }, 'healthy'],
+  ] as const)('accounts for %s', (_what, part, health) =>
+    expect(healthOfAll(changed(fresh(), 'cam-a1', part))[1]).toBe(health),
   );
 
   it.each([
     ['active', 'healthy', 'active'],
-    ['failed', 'needs', 'failed'],
-  ] as const)('has the mark of its word where a host is %s', (status, glance, mark) => {
+    ['failed', 'attention', 'failed'],
+  ] as const)('has a matching mark when a host is %s', (status, health, mark) => {
     const [, cam] = fleetRows(changed(fresh(), 'cam-a1', { status })).sites[0]?.clusters ?? [];
-    expect(cam).toMatchObject({ glance, mark });
+    expect(cam).toMatchObject({ health, mark });
   });
 
   it.each([
-    [{ meeting: 'changed' }, 'warns'],
-    [{ meeting: 'silent' }, 'waiting'],
-  ] as const)('never has the mark of a healthy one beside another word: %j', (part, mark) => {
+    [{ connection: 'changed' }, 'warns'],
+    [{ connection: 'unreachable' }, 'waiting'],
+  ] as const)('does not show the healthy mark for a host with %j', (part, mark) => {
     const [, cam] = fleetRows(changed(fresh(), 'cam-a1', part)).sites[0]?.clusters ?? [];
     expect(cam?.mark).toBe(mark);
   });
 
   it.each([
     ['none', 'planned'],
-    ['initial-server', 'half'],
-    ['agents', 'half'],
+    ['initial-server', 'partial'],
+    ['agents', 'partial'],
     ['completed', 'healthy'],
-  ] as const)('of stage %s is %s where no run goes on', (installStage, glance) => {
+  ] as const)('at install stage %s is %s when no run is in progress', (installStage, health) => {
     const fleet = fresh();
     const clusters = fleet.clusters.map((one) => ({ ...one, installStage }));
-    expect(glances({ ...fleet, clusters })[1]).toBe(glance);
+    expect(healthOfAll({ ...fleet, clusters })[1]).toBe(health);
   });
 
-  it('needs somebody where its run stands still, and is counted for its site, worst first', async () => {
+  it('needs attention after a failed run, and is counted per site, worst first', async () => {
     const rows = fleetRows((await endedRun('fails')).fleet);
-    expect(rows.sites.map(glancesOf)).toEqual([
+    expect(rows.sites.map(healthCounts)).toEqual([
       [
-        ['needs', 1],
+        ['attention', 1],
         ['healthy', 1],
       ],
     ]);
@@ -163,27 +166,27 @@ describe('a cluster in a word', () => {
 });
 
 describe('the table', () => {
-  it('has a row for each site and cluster, and the sheet of the chosen one below it', () => {
+  it('has a row per site and cluster, and a card below the selected cluster', () => {
     const rows = fleetRows(fresh());
     const [km7] = rows.sites[0]?.clusters ?? [];
-    const kinds = (chosen: typeof km7) => tableItems(rows, chosen?.cluster.id).map(({ kind }) => kind);
+    const kinds = (selected: typeof km7) => tableItems(rows, selected?.cluster.id).map(({ kind }) => kind);
     expect(kinds(undefined)).toEqual(['site', 'cluster', 'cluster']);
-    expect(kinds(km7)).toEqual(['site', 'cluster', 'sheet', 'cluster']);
+    expect(kinds(km7)).toEqual(['site', 'cluster', 'card', 'cluster']);
   });
 });
 
-describe('what needs a person', () => {
-  const other = { meeting: 'changed' } as const;
+describe('the problem list', () => {
+  const other = { connection: 'changed' } as const;
   const lines = (fleet: FleetSnapshot) =>
-    needsOf(fleetRows(fleet)).map(({ kind, hostname, nodes }) => [kind, hostname, nodes.length]);
+    problemsOf(fleetRows(fleet)).map(({ kind, hostname, nodes }) => [kind, hostname, nodes.length]);
 
-  it('names a host that shows another key, wherever it is, and several of a site in one line', () => {
+  it('lists changed host keys, with one entry per site', () => {
     const one = changed(fresh(), 'km7-h7', other);
     expect(lines(one)).toEqual([['key-changed', 'km7-h7', 1]]);
     expect(lines(changed(one, 'km7-s1', other))).toEqual([['key-changed', null, 2]]);
   });
 
-  it('begins with the worst', async () => {
+  it('lists the worst problem first', async () => {
     const { fleet } = await endedRun('fails');
     const ill = changed(changed(fleet, 'km7-s1', other), 'cam-a1', { status: 'failed' });
     expect(lines(ill).map(([kind]) => kind)).toEqual(['stopped', 'node-failed', 'key-changed']);
@@ -191,11 +194,11 @@ describe('what needs a person', () => {
     expect(lines({ ...ill, runs }).map(([kind]) => kind)).toEqual(['node-failed', 'key-changed', 'paused']);
   });
 
-  it('names a cluster that is half installed where no run goes on with it', () => {
+  it('lists a partly installed cluster that has no run in progress', () => {
     const fleet = fresh();
     const clusters = fleet.clusters.map((one) =>
       one.name === 'km7' ? { ...one, installStage: 'agents' as const } : one,
     );
-    expect(lines({ ...fleet, clusters })).toEqual([['half-installed', null, 0]]);
+    expect(lines({ ...fleet, clusters })).toEqual([['partly-installed', null, 0]]);
   });
 });

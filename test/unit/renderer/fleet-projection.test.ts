@@ -2,12 +2,12 @@ import { describe, expect, it } from 'vitest';
 import { fleetSnapshot } from '../../../src/main/api/fleet-snapshot.ts';
 import { applyFleetEvents } from '../../../src/renderer/stores/projections/fleet-store.ts';
 import { runIdSchema } from '../../../src/shared/model/ids.ts';
-import { scriptedApp } from '../../support/face/scripted-app.ts';
+import { scriptedApp } from '../../support/app/scripted-app.ts';
 import { endedRun, eventsOf, stepBody } from './samples.ts';
 
 describe('fleet projection', () => {
   it.each(['good', 'fails'] as const)(
-    "comes to the app's own snapshot by events alone (%s)",
+    'matches a fresh snapshot after applying all events (%s)',
     async (script) => {
       const { fresh, events, fleet } = await endedRun(script);
       const next = applyFleetEvents(
@@ -24,18 +24,18 @@ describe('fleet projection', () => {
     },
   );
 
-  it('asks for a new snapshot when an unknown run speaks', () => {
+  it('returns null for an event of an unknown run', () => {
     const { sources } = scriptedApp({ pace: 1 });
     const events = eventsOf(runIdSchema.parse('run-new'), [{ type: 'run', status: 'running', error: null }]);
     expect(applyFleetEvents(fleetSnapshot(sources, null), events)).toBeNull();
   });
 
-  it('passes over what the snapshot already holds', async () => {
+  it('skips events that the snapshot already includes', async () => {
     const { fleet, events } = await endedRun('good');
     expect(applyFleetEvents(fleet, events)?.runs).toEqual(fleet.runs);
   });
 
-  it('keeps a step only while it has something to say', () => {
+  it('drops a step once it is done', () => {
     const app = scriptedApp({ pace: 1_000_000 });
     const runId = app.start();
     const fleet = fleetSnapshot(app.sources, null);
@@ -57,7 +57,7 @@ describe('fleet projection', () => {
     ['rollback-failed', true],
     ['rolled-back', false],
     ['skipped', false],
-  ] as const)('has the same to say of a step that is %s as the snapshot of the app', (status, told) => {
+  ] as const)('agrees with a fresh snapshot on whether to keep a step that is %s', (status, isKept) => {
     const app = scriptedApp({ pace: 1_000_000 });
     const runId = app.start();
     const before = fleetSnapshot(app.sources, null);
@@ -67,10 +67,10 @@ describe('fleet projection', () => {
     ];
     const events = eventsOf(runId, bodies, (before.runs[0]?.lastSequence ?? 0) + 1);
     app.journal.append(runId, bodies);
-    const speaks = (fleet: typeof before | null) =>
+    const hasStep = (fleet: typeof before | null) =>
       fleet?.runs[0]?.steps.some(({ stepId }) => stepId === 'connect/km7-a1');
-    expect(speaks(applyFleetEvents(before, events))).toBe(told);
-    expect(speaks(fleetSnapshot(app.sources, null))).toBe(told);
+    expect(hasStep(applyFleetEvents(before, events))).toBe(isKept);
+    expect(hasStep(fleetSnapshot(app.sources, null))).toBe(isKept);
     expect(applyFleetEvents(before, events)?.runs[0]?.run.finishedAt).toBeNull();
   });
 });

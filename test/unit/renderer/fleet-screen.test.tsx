@@ -2,29 +2,29 @@ import { renderToStaticMarkup } from 'react-dom/server';
 import { describe, expect, it } from 'vitest';
 import { fleetSnapshot } from '../../../src/main/api/fleet-snapshot.ts';
 import {
-  failuresSurvived,
+  faultTolerance,
   fleetRows,
   onlyStatus,
   statusCounts,
 } from '../../../src/renderer/features/fleet/fleet-rows.ts';
 import { FleetScreen } from '../../../src/renderer/features/fleet/fleet-screen.tsx';
-import { needsOf } from '../../../src/renderer/features/fleet/needs-of.ts';
+import { problemsOf } from '../../../src/renderer/features/fleet/problem-list.tsx';
 import {
-  cutOff,
-  freshlyKnown,
+  disconnected,
   type Live,
-  nothingKnown,
+  loadedLive,
+  notLoaded,
 } from '../../../src/renderer/stores/projections/live.ts';
 import { createViewStore } from '../../../src/renderer/stores/view/view-store.ts';
 import type { FleetSnapshot } from '../../../src/shared/contract/fleet.ts';
 import { clusterIdSchema, nodeIdSchema } from '../../../src/shared/model/ids.ts';
-import { scriptedApp } from '../../support/face/scripted-app.ts';
+import { scriptedApp } from '../../support/app/scripted-app.ts';
 import { endedRun } from './samples.ts';
 
 const fresh = () => fleetSnapshot(scriptedApp({ pace: 1 }).sources, null);
 
 describe('fleet rows', () => {
-  it('sort nodes by role, the initial server leading, and keep hosts without a cluster apart', () => {
+  it('group nodes by role with the initial server first, and list spare hosts separately', () => {
     const { sites, spare, nodeCount } = fleetRows(fresh());
     const [km7] = sites[0]?.clusters ?? [];
     expect(km7?.servers.map(({ hostname }) => hostname)).toEqual(['km7-s1', 'km7-s2', 'km7-s3']);
@@ -33,7 +33,7 @@ describe('fleet rows', () => {
     expect(nodeCount).toBe(10);
   });
 
-  it('leave out nodes that were removed', () => {
+  it('omit removed nodes', () => {
     const fleet = fresh();
     const nodes = fleet.nodes.map((node) =>
       node.hostname === 'km7-a5' ? { ...node, status: 'removed' as const } : node,
@@ -48,11 +48,11 @@ describe('fleet rows', () => {
     [3, 1],
     [4, 1],
     [5, 2],
-  ])('know that %i servers survive %i failures', (servers, failures) =>
-    expect(failuresSurvived(servers)).toBe(failures),
+  ])('say that %i servers tolerate %i failures', (servers, failures) =>
+    expect(faultTolerance(servers)).toBe(failures),
   );
 
-  it('give a cluster the mark of what is worst', async () => {
+  it('give a cluster the mark of its worst status', async () => {
     const mark = (fleet: FleetSnapshot) => fleetRows(fleet).sites[0]?.clusters.map((row) => row.mark);
     expect(mark(fresh())).toEqual(['pending', 'active']);
     expect(mark((await endedRun('fails')).fleet)).toEqual(['failed', 'active']);
@@ -69,30 +69,30 @@ describe('fleet rows', () => {
   });
 });
 
-describe('needs', () => {
-  it('are none where all is well', async () => {
-    expect(needsOf(fleetRows((await endedRun('good')).fleet))).toEqual([]);
+describe('problems', () => {
+  it('are empty when all is well', async () => {
+    expect(problemsOf(fleetRows((await endedRun('good')).fleet))).toEqual([]);
   });
 
-  it('name a stopped run once, with what to do, and not its node again', async () => {
-    const needs = needsOf(fleetRows((await endedRun('fails')).fleet));
-    expect(needs).toMatchObject([
+  it('list a failed run with its fix, but not its failed node', async () => {
+    const problems = problemsOf(fleetRows((await endedRun('fails')).fleet));
+    expect(problems).toMatchObject([
       { kind: 'stopped', clusterName: 'km7', error: { fix: [expect.any(String)] } },
     ]);
   });
 
-  it.each(['paused', 'needs-attention'] as const)('name a run that is %s', async (status) => {
+  it.each(['paused', 'needs-attention'] as const)('list a run that is %s', async (status) => {
     const { fleet } = await endedRun('fails');
     const runs = fleet.runs.map((row) => ({ ...row, run: { ...row.run, status } }));
-    expect(needsOf(fleetRows({ ...fleet, runs }))).toMatchObject([{ kind: status, clusterName: 'km7' }]);
+    expect(problemsOf(fleetRows({ ...fleet, runs }))).toMatchObject([{ kind: status, clusterName: 'km7' }]);
   });
 
-  it('name a failed node that no run speaks of', () => {
+  it('list a failed node that has no failed run', () => {
     const fleet = fresh();
     const nodes = fleet.nodes.map((node) =>
       node.hostname === 'cam-a1' ? { ...node, status: 'failed' as const, installationError: 'gone' } : node,
     );
-    expect(needsOf(fleetRows({ ...fleet, nodes }))).toMatchObject([
+    expect(problemsOf(fleetRows({ ...fleet, nodes }))).toMatchObject([
       { kind: 'node-failed', hostname: 'cam-a1', error: { message: 'gone' } },
     ]);
   });
@@ -109,62 +109,62 @@ describe('fleet screen', () => {
         onOpenRun={noop}
         onInstall={noop}
         onTopology={noop}
-        onReadFile={noop}
+        onImportFile={noop}
         onSecrets={noop}
         onAddHosts={noop}
-        onContact={noop}
+        onVerifyKeys={noop}
         onTerminal={noop}
         onNewCluster={noop}
       />,
     );
 
-  it('keeps the frame before the first answer, with no spinner', () => {
-    const html = draw(nothingKnown());
+  it('shows the layout without a spinner while loading', () => {
+    const html = draw(notLoaded());
     expect(html).toContain('Fleet');
     expect(html).not.toMatch(/spinner|skeleton/);
   });
 
-  it('shows nodes with role and status, and one way on', () => {
-    const html = draw(freshlyKnown(fresh(), new Date().toISOString(), Date.now()));
+  it('shows nodes with role and status, and the next action', () => {
+    const html = draw(loadedLive(fresh(), new Date().toISOString(), Date.now()));
     expect(html).toContain('data-node="km7-s1" data-status="pending"');
     expect(html).toContain('Install…');
     expect(html).toContain('initial server');
   });
 
-  it('keeps what is known when the connection goes, and says when it was recorded', () => {
-    const live = cutOff(freshlyKnown(fresh(), new Date().toISOString(), Date.now()), null);
+  it('keeps the data and shows its age when the connection is lost', () => {
+    const live = disconnected(loadedLive(fresh(), new Date().toISOString(), Date.now()), null);
     const html = draw(live);
     expect(html).toContain('km7-s1');
-    expect(html).toMatch(/recorded \d\d:\d\d · no connection to Muster for/);
+    expect(html).toMatch(/as of \d\d:\d\d · no connection to Muster for/);
   });
 
-  it('offers no second run while one is taken back', async () => {
+  it('offers no install during a rollback', async () => {
     const { fleet } = await endedRun('fails');
     const runs = fleet.runs.map((row) => ({ ...row, run: { ...row.run, status: 'rolling-back' as const } }));
-    const html = draw(freshlyKnown({ ...fleet, runs }, fleet.takenAt, Date.now()));
+    const html = draw(loadedLive({ ...fleet, runs }, fleet.takenAt, Date.now()));
     expect(html).toContain('Open run');
-    expect(html).not.toMatch(/Carry on…|Install…/);
+    expect(html).not.toMatch(/Continue…|Install…/);
   });
 
-  it('offers no install where a cluster is half taken off its hosts', async () => {
+  it('offers no install after an incomplete uninstall', async () => {
     const { fleet } = await endedRun('fails');
     const runs = fleet.runs.map((row) => ({ ...row, run: { ...row.run, operation: 'uninstall' as const } }));
-    const html = draw(freshlyKnown({ ...fleet, runs }, fleet.takenAt, Date.now()));
+    const html = draw(loadedLive({ ...fleet, runs }, fleet.takenAt, Date.now()));
     expect(html).toContain('Open run');
-    expect(html).not.toMatch(/Carry on…|Install…/);
+    expect(html).not.toMatch(/Continue…|Install…/);
   });
 
-  it('says of a cluster whose hosts were all taken back how they come back, and installs nothing on nobody', async () => {
+  it('explains how to assign hosts to an empty cluster, and offers no install', async () => {
     const { fleet } = await endedRun('good');
     const nodes = fleet.nodes.map((node) => ({ ...node, status: 'removed' as const }));
     const runs = fleet.runs.map((row) => ({ ...row, run: { ...row.run, status: 'rolled-back' as const } }));
-    const html = draw(freshlyKnown({ ...fleet, nodes, runs }, fleet.takenAt, Date.now()));
-    expect(html).toContain('No host belongs to this cluster now.');
+    const html = draw(loadedLive({ ...fleet, nodes, runs }, fleet.takenAt, Date.now()));
+    expect(html).toContain('This cluster has no hosts.');
     expect(html).toContain('Open run');
     expect(html).not.toMatch(/0 servers|No agents|Install…/);
   });
 
-  it('draws of many clusters and hosts those that are in sight', () => {
+  it('renders only the visible rows of a large fleet', () => {
     const fleet = fresh();
     const [cluster] = fleet.clusters;
     const spare = fleet.nodes.find(({ clusterId }) => clusterId === null);
@@ -172,7 +172,7 @@ describe('fleet screen', () => {
     const many = <T,>(make: (n: number) => T) => Array.from({ length: 2000 }, (_, n) => make(n));
     const clusters = many((n) => ({ ...cluster, id: clusterIdSchema.parse(`c-${n}`), name: `c-${n}` }));
     const nodes = many((n) => ({ ...spare, id: nodeIdSchema.parse(`n-${n}`), hostname: `n-${n}` }));
-    const html = draw(freshlyKnown({ ...fleet, clusters, nodes, runs: [] }, fleet.takenAt, Date.now()));
+    const html = draw(loadedLive({ ...fleet, clusters, nodes, runs: [] }, fleet.takenAt, Date.now()));
     const drawn = (what: RegExp) => html.match(what)?.length ?? 0;
     expect(html).toContain('data-cluster="c-0"');
     expect(drawn(/data-cluster=/g)).toBeLessThan(60);
@@ -181,10 +181,10 @@ describe('fleet screen', () => {
     expect(drawn(/class="spare-host"/g)).toBeGreaterThan(0);
   });
 
-  it('says on an empty sheet what would be there and how to get it', () => {
+  it('shows how to get started when nothing is saved', () => {
     const empty = fleetSnapshot(scriptedApp({ pace: 1, empty: true }).sources, null);
-    const html = draw(freshlyKnown(empty, empty.takenAt, Date.now()));
-    expect(html).toContain('An empty sheet');
+    const html = draw(loadedLive(empty, empty.takenAt, Date.now()));
+    expect(html).toContain('No hosts yet');
     expect(html).toContain('Choose a file…');
   });
 });

@@ -4,49 +4,49 @@ import { describe, expect, it } from 'vitest';
 import { createStore } from 'zustand/vanilla';
 import { fleetSnapshot } from '../../../src/main/api/fleet-snapshot.ts';
 import { planAsText, planRows } from '../../../src/renderer/features/plan/plan-rows.ts';
-import { CellAbout } from '../../../src/renderer/features/run/log/cell-about.tsx';
+import { ResumeDialog } from '../../../src/renderer/features/run/dialogs/resume-dialog.tsx';
+import { RollbackList } from '../../../src/renderer/features/run/dialogs/rollback-dialog.tsx';
 import { LogBox } from '../../../src/renderer/features/run/log/log-box.tsx';
-import { matrixOf } from '../../../src/renderer/features/run/matrix.ts';
-import { ResumeDialog } from '../../../src/renderer/features/run/resume-dialog.tsx';
-import { RollbackList } from '../../../src/renderer/features/run/rollback-list.tsx';
-import { WaitBand } from '../../../src/renderer/features/run/wait-band.tsx';
-import type { Desk } from '../../../src/renderer/features/terminals/desk.ts';
-import { FilesStrip } from '../../../src/renderer/features/terminals/files-strip.tsx';
-import { PaneNotice } from '../../../src/renderer/features/terminals/pane-notice.tsx';
-import { type FileOnItsWay, Files } from '../../../src/renderer/features/terminals/sending.ts';
-import { byBatch, groupsOf } from '../../../src/renderer/features/topology/groups.ts';
-import { Facts, Findings } from '../../../src/renderer/features/topology/host-facts.tsx';
-import { sheetOf } from '../../../src/renderer/features/topology/sheet.ts';
-import { SquarePanel } from '../../../src/renderer/features/topology/square-panel.tsx';
+import { StepDetails } from '../../../src/renderer/features/run/log/run-log.tsx';
+import { matrixOf } from '../../../src/renderer/features/run/matrix/matrix.ts';
+import { StatusBand } from '../../../src/renderer/features/run/status-band.tsx';
+import { PaneNotice } from '../../../src/renderer/features/terminals/pane.tsx';
+import type { TerminalManager } from '../../../src/renderer/features/terminals/terminal-manager.ts';
+import { TransferList } from '../../../src/renderer/features/terminals/transfer-list.tsx';
+import { type Transfer, Transfers } from '../../../src/renderer/features/terminals/transfers.ts';
+import { buildCanvas } from '../../../src/renderer/features/topology/canvas/canvas.ts';
+import { byBatch, groupsOf } from '../../../src/renderer/features/topology/groups/groups.ts';
+import { Facts, Findings } from '../../../src/renderer/features/topology/properties/host-properties.tsx';
+import { SquarePanel } from '../../../src/renderer/features/topology/properties/properties.tsx';
 import { runViewOf } from '../../../src/renderer/stores/projections/run-projection.ts';
-import { createTopologyStore, nothingDrawn } from '../../../src/renderer/stores/view/topology-store.ts';
+import { createTopologyStore, noChanges } from '../../../src/renderer/stores/view/topology-store.ts';
 import { createViewStore } from '../../../src/renderer/stores/view/view-store.ts';
 import type { Terminal } from '../../../src/shared/contract/terminals.ts';
 import type { WireError } from '../../../src/shared/model/error.ts';
 import type { Finding } from '../../../src/shared/model/finding.ts';
 import { clusterIdSchema, nodeIdSchema, terminalIdSchema } from '../../../src/shared/model/ids.ts';
 import type { RunStatus, RunStep } from '../../../src/shared/model/run.ts';
-import { sampleNodes, samplePlan, sampleSite } from '../../support/face/sample-site.ts';
-import { scriptedApp } from '../../support/face/scripted-app.ts';
+import { sampleNodes, samplePlan, sampleSite } from '../../support/app/sample-site.ts';
+import { scriptedApp } from '../../support/app/scripted-app.ts';
 import { sampleFacts } from '../../support/site-samples.ts';
 import { freshRun } from './samples.ts';
 
-/** What a host may write: a character that turns the text around, and one that steers a terminal. */
-const NASTY = 'turned \u202egnp\u001b[2J end';
+/** A bidi override and a terminal escape, as a host could send them. */
+const HOSTILE = 'turned \u202egnp\u001b[2J end';
 const SHOWN = 'turned [U+202E]gnp[U+001B][2J end';
 
 const noop = () => undefined;
-const error: WireError = { code: 'host-unreachable', message: NASTY, fix: [NASTY], retryable: false };
+const error: WireError = { code: 'host-unreachable', message: HOSTILE, fix: [HOSTILE], retryable: false };
 const finding: Finding = {
   rule: 'F143',
   severity: 'block',
   subject: { kind: 'node', name: 'km7-a1' },
-  fact: NASTY,
-  why: NASTY,
-  fix: [NASTY],
+  fact: HOSTILE,
+  why: HOSTILE,
+  fix: [HOSTILE],
 };
 
-function told(node: ReactNode): string {
+function render(node: ReactNode): string {
   return renderToStaticMarkup(node);
 }
 
@@ -61,10 +61,16 @@ function band(steps: readonly RunStep[], status: RunStatus = 'running'): string 
     run: { ...snapshot.run, status, error: status === 'running' ? null : error },
     steps: [...steps],
   });
-  return told(<WaitBand run={run} columns={matrixOf(run.snapshot).columns} spans={null} appNow={0} />);
+  return render(
+    <StatusBand run={run} columns={matrixOf(run.snapshot).columns} durations={null} appNow={0} />,
+  );
 }
 
-const said: Partial<RunStep> = { waitingFor: NASTY, lastReason: NASTY, startedAt: snapshot.run.startedAt };
+const waiting: Partial<RunStep> = {
+  waitingFor: HOSTILE,
+  lastReason: HOSTILE,
+  startedAt: snapshot.run.startedAt,
+};
 const terminal: Terminal = {
   id: terminalIdSchema.parse('terminal-1'),
   nodeId: nodeIdSchema.parse('node-km7-a1'),
@@ -74,42 +80,44 @@ const terminal: Terminal = {
   recording: null,
 };
 const notice = (changes: Partial<Terminal>) =>
-  told(<PaneNotice terminal={{ ...terminal, ...changes }} desk={{} as Desk} onOpenAgain={noop} />);
+  render(
+    <PaneNotice terminal={{ ...terminal, ...changes }} manager={{} as TerminalManager} onOpenAgain={noop} />,
+  );
 
 function files(): string {
-  const one: FileOnItsWay = {
+  const one: Transfer = {
     key: 1,
     terminalId: terminal.id,
     hostname: 'km7-a1',
-    file: new File(['x'], NASTY),
+    file: new File(['x'], HOSTILE),
     status: 'failed',
-    path: NASTY,
+    path: HOSTILE,
     done: 0,
-    beganMs: 0,
+    startedMs: 0,
     nowMs: 0,
     error,
   };
-  const sent = Object.assign(new Files(() => null), { state: createStore(() => [one]) });
-  return told(<FilesStrip files={sent} />);
+  const sent = Object.assign(new Transfers(() => null), { state: createStore(() => [one]) });
+  return render(<TransferList transfers={sent} />);
 }
 
 function square(): string {
   const fleet = fleetSnapshot(scriptedApp({ pace: 1 }).sources, null);
-  const broken = { status: 'failed', installationError: NASTY } as const;
+  const broken = { status: 'failed', installationError: HOSTILE } as const;
   const nodes = fleet.nodes.map((node) => (node.role === 'agent' ? { ...node, ...broken } : node));
-  const sheet = sheetOf({ ...fleet, nodes }, clusterIdSchema.parse('cluster-km7'), nothingDrawn);
+  const sheet = buildCanvas({ ...fleet, nodes }, clusterIdSchema.parse('cluster-km7'), noChanges);
   const [group] = groupsOf(sheet?.zones.agent ?? [], byBatch);
   const store = createTopologyStore({ read: () => null, write: noop });
-  return group === undefined ? '' : told(<SquarePanel group={group} store={store} />);
+  return group === undefined ? '' : render(<SquarePanel group={group} store={store} />);
 }
 
 function facts(): string {
   const fleet = fleetSnapshot(scriptedApp({ pace: 1 }).sources, null);
-  const sheet = sheetOf(fleet, clusterIdSchema.parse('cluster-km7'), nothingDrawn);
+  const sheet = buildCanvas(fleet, clusterIdSchema.parse('cluster-km7'), noChanges);
   const seen = sampleFacts();
   const details = {
     variables: {},
-    facts: { ...seen, os: { ...seen.os, name: NASTY }, kernel: NASTY },
+    facts: { ...seen, os: { ...seen.os, name: HOSTILE }, kernel: HOSTILE },
     findings: [finding],
   };
   const [host] = sheet?.hosts ?? [];
@@ -122,7 +130,7 @@ function facts(): string {
     clockSkewMs: 0,
   };
   const met = { ...host, node: { ...host.node, facts: known } };
-  return told(
+  return render(
     <>
       <Facts host={met} details={details} nowMs={0} />
       <Findings details={details} />
@@ -133,43 +141,45 @@ function facts(): string {
 const [cluster] = sampleSite.clusters;
 const plan = samplePlan(cluster, sampleNodes().ofCluster(cluster.id));
 
-describe('what a host has written', () => {
+describe('text from a host', () => {
   it.each<[string, () => string]>([
-    ['what a run waits for', () => band([{ ...step, ...said, status: 'waiting' }])],
+    ['what a run waits for', () => band([{ ...step, ...waiting, status: 'waiting' }])],
     [
-      'the last reason on the way back',
-      () => band([{ ...step, ...said, status: 'rolling-back' }], 'rolling-back'),
+      'the last wait reason during a rollback',
+      () => band([{ ...step, ...waiting, status: 'rolling-back' }], 'rolling-back'),
     ],
-    ['why a run stopped', () => band([step], 'stopped')],
+    ['why a run failed', () => band([step], 'stopped')],
     [
       'a finding on a cell',
       () => {
         const named = snapshot.nodes.find(({ id }) => id === step.nodeId)?.hostname ?? '';
         const own = { ...finding, subject: { kind: 'node' as const, name: named } };
         const found = { ...snapshot, findings: [own] };
-        return told(<CellAbout snapshot={found} step={step} phase={{ ...phase, skip: NASTY }} appNow={0} />);
+        return render(
+          <StepDetails snapshot={found} step={step} phase={{ ...phase, skip: HOSTILE }} appNow={0} />,
+        );
       },
     ],
     [
       'why a log cannot be read',
       () =>
-        told(
+        render(
           <LogBox
             log={null}
             state={{ count: 0, scannedTo: 0, lastSequence: 0, error }}
-            isNarrow={false}
+            isFiltered={false}
             names={{ host: String, phase: String }}
             follow
             view={createViewStore({ read: () => null, write: noop }, false)}
-            searched=""
-            standsAt={null}
+            query=""
+            currentMatch={null}
           />,
         ),
     ],
     [
-      'what has changed before a run goes on',
+      'the changes shown before a resume',
       () =>
-        told(
+        render(
           <ResumeDialog
             clusterName="km7"
             operation="uninstall"
@@ -177,8 +187,8 @@ describe('what a host has written', () => {
             createsCluster={false}
             preview={{
               point: null,
-              uninstalls: [NASTY],
-              changes: [{ name: 'site-file', what: NASTY, details: [NASTY] }],
+              uninstalls: [HOSTILE],
+              changes: [{ name: 'site-file', what: HOSTILE, details: [HOSTILE] }],
               revision: 1,
             }}
             error={null}
@@ -189,34 +199,34 @@ describe('what a host has written', () => {
         ),
     ],
     [
-      'what is taken back',
+      'the rollback list',
       () => {
-        const row = { id: 'x', phase: 'Connect', verdict: 'nothing', groups: [] } as const;
-        return told(<RollbackList rows={[{ ...row, words: NASTY }]} isOpen />);
+        const row = { id: 'x', phase: 'Connect', outcome: 'nothing', batches: [] } as const;
+        return render(<RollbackList rows={[{ ...row, description: HOSTILE }]} isOpen />);
       },
     ],
     ['why a terminal was lost', () => notice({})],
     [
       'why a recording stopped',
       () =>
-        notice({ state: { kind: 'open', since: '' }, recording: { path: '', since: '', stopped: NASTY } }),
+        notice({ state: { kind: 'open', since: '' }, recording: { path: '', since: '', stopped: HOSTILE } }),
     ],
     ['why a file was not sent', files],
-    ['why hosts of a square failed', square],
-    ['what is known of a host', facts],
+    ['why hosts in a group failed', square],
+    ['the facts of a host', facts],
     [
-      'a plan in a file',
+      'a plan saved as text',
       () =>
         planAsText(
           { ...plan, findings: [finding] },
           {
             rows: planRows(plan, null),
-            wishes: { pauseBefore: [], pauseBetween: false, skip: [] },
+            options: { pauseBefore: [], pauseBetween: false, skip: [] },
             hostOf: String,
           },
         ),
     ],
-  ])('neither hides nor turns anything: %s', (_what, draw) => {
+  ])('has its control characters made visible: %s', (_what, draw) => {
     const page = draw();
     expect(page).toContain(SHOWN);
     for (const raw of ['\u202e', '\u001b']) expect(page).not.toContain(raw);

@@ -3,19 +3,22 @@ import { describe, expect, it } from 'vitest';
 import { createStore } from 'zustand/vanilla';
 import { logLine, namesOf, piecesOf } from '../../../src/renderer/features/run/log/log-line.ts';
 import {
-  firstInSight,
+  firstVisibleLine,
   logHeight,
   offsetOf,
   scrollTo,
-} from '../../../src/renderer/features/run/log/log-window.ts';
-import { createLogIndex } from '../../../src/renderer/stores/projections/log-index.ts';
-import { countedTo, type LogState } from '../../../src/renderer/stores/projections/log-store.ts';
+} from '../../../src/renderer/features/run/log/viewport.ts';
+import {
+  countedTo,
+  createLogIndex,
+  type LogState,
+} from '../../../src/renderer/stores/projections/log-store.ts';
 import { eventsOf, freshRun, stepBody } from './samples.ts';
 
 describe('log index', () => {
   const numbers = fc.uniqueArray(fc.integer({ min: 1, max: 300 }), { maxLength: 120 });
 
-  it('knows the number of every place and the place of every number, however they came', () => {
+  it('maps between line index and sequence number for any set of lines', () => {
     fc.assert(
       fc.property(numbers, fc.integer({ min: 0, max: 130 }), fc.nat(130), (chosen, place, count) => {
         const sorted = chosen.toSorted((a, b) => a - b);
@@ -27,13 +30,13 @@ describe('log index', () => {
         expect(index.count()).toBe(sorted.length);
         expect(found).toEqual(sorted.slice(place, place + count));
         for (const sequence of [0, 1, place, 301]) {
-          expect(index.placeOf(sequence)).toBe(sorted.filter((number) => number < sequence).length);
+          expect(index.positionOf(sequence)).toBe(sorted.filter((number) => number < sequence).length);
         }
       }),
     );
   });
 
-  it('holds a log without a gap as one range', () => {
+  it('stores a log without gaps as one range', () => {
     const index = createLogIndex();
     index.add([[1, 1000]]);
     index.add([[1001, 5000]]);
@@ -41,10 +44,10 @@ describe('log index', () => {
   });
 });
 
-describe('lines that fit among all there are', () => {
+describe('the count of matching lines', () => {
   const state = { count: 3, scannedTo: 5, lastSequence: 10, error: null };
 
-  it('are counted when the older ones are looked through, and not before', async () => {
+  it('resolves only after older lines are scanned', async () => {
     const store = createStore<LogState>(() => state);
     const counted = countedTo(store, new AbortController().signal);
     store.setState({ scannedTo: 9, count: 4 });
@@ -58,7 +61,7 @@ describe('lines that fit among all there are', () => {
     ).toBe(3);
   });
 
-  it('are not told to somebody who left', async () => {
+  it('is null when the caller aborts', async () => {
     const leaving = new AbortController();
     const counted = countedTo(
       createStore(() => state),
@@ -69,29 +72,29 @@ describe('lines that fit among all there are', () => {
   });
 });
 
-describe('log window', () => {
+describe('log viewport', () => {
   const everywhere = [10, 1000, 600_000, 5_000_000].flatMap((count) =>
     [18, 22].map((line) => [count, line] as const),
   );
 
-  it.each(everywhere)('comes to every line of %i that are %i pixels high', (count, high) => {
+  it.each(everywhere)('can scroll to each of %i lines that are %i pixels high', (count, high) => {
     const viewport = { count, height: 180, line: high };
     for (const line of [0, Math.floor(count / 3), count - 1]) {
       const top = Math.min(scrollTo(line, viewport), Math.max(0, logHeight(viewport) - 180));
-      const first = firstInSight(top, viewport);
+      const first = firstVisibleLine(top, viewport);
       expect(first).toBeLessThanOrEqual(line);
       expect(first + 11).toBeGreaterThanOrEqual(Math.min(line, count - 1));
       expect(Math.abs(offsetOf(first, top, viewport) - top)).toBeLessThanOrEqual(high);
     }
   });
 
-  it('is never higher than a browser can draw', () => {
+  it('is never higher than a browser can render', () => {
     expect(logHeight({ count: 50_000_000, line: 18 })).toBeLessThan(30_000_000);
     expect(logHeight({ count: 100, line: 22 })).toBe(2200);
   });
 });
 
-describe('a line of the log', () => {
+describe('a log line', () => {
   const run = freshRun();
   const names = namesOf(run);
   const said = (text: string) =>
@@ -103,17 +106,17 @@ describe('a line of the log', () => {
     ]);
     expect(event && logLine(event, names)).toMatchObject({
       host: 'km7-s2',
-      text: 'Joining servers: waits for voter: 12 behind',
+      text: 'Join servers: waiting for voter: 12 behind',
       tone: 'ochre',
     });
   });
 
-  it('is one line whatever a host wrote, and shows what cannot be seen', () => {
+  it('joins multi-line output and escapes control characters', () => {
     const event = said('one\ntwo\u202Eevil\u001b[2J\n');
     expect(event && logLine(event, names).text).toBe('one ⏎ two[U+202E]evil[U+001B][2J');
   });
 
-  it('marks what was searched for, and loses no letter', () => {
+  it('highlights matches without losing characters', () => {
     fc.assert(
       fc.property(fc.string(), fc.string({ minLength: 1, maxLength: 2 }), (text, searched) => {
         const pieces = piecesOf(text, searched);

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { type Action, createActionRegistry } from '../../../src/renderer/app/actions/action.ts';
-import { findActions } from '../../../src/renderer/app/palette/find-actions.ts';
+import { findActions } from '../../../src/renderer/app/shell/palette.tsx';
 
 const action = (id: string, changes: Partial<Action> = {}): Action => ({
   id,
@@ -11,11 +11,17 @@ const action = (id: string, changes: Partial<Action> = {}): Action => ({
 });
 
 const host = (name: string, more: Partial<Action> = {}) =>
-  action(`host ${name}`, { group: 'node', name, title: 'go to its card', say: 'km7 · 10.47.7.32', ...more });
+  action(`host ${name}`, {
+    group: 'node',
+    name,
+    title: 'show in topology',
+    detail: 'km7 · 10.47.7.32',
+    ...more,
+  });
 
 const all = [
-  action('Save report', { say: 'km7' }),
-  action('Roll back…', { say: 'km7' }),
+  action('Save report', { detail: 'km7' }),
+  action('Roll back…', { detail: 'km7' }),
   action('Theme: Slate'),
   action('Screen: Fleet', { group: 'go', keys: 'Alt 1' }),
   host('km7-a2'),
@@ -27,8 +33,8 @@ const all = [
 const lines = (query: string) =>
   findActions(all, query).groups.flatMap(({ actions }) => actions.map(({ id }) => id));
 
-describe('finding an action', () => {
-  it('lists before a letter is typed what can be done and gone to, and no host', () => {
+describe('findActions', () => {
+  it('lists commands and screens but no hosts for an empty query', () => {
     expect(lines('')).toEqual(['Save report', 'Roll back…', 'Theme: Slate', 'Screen: Fleet']);
     expect(findActions(all, '')).toMatchObject({ count: 4, total: all.length });
   });
@@ -36,7 +42,7 @@ describe('finding an action', () => {
   it.each([
     ['a2', ['host km7-a2', 'host km7-a20']],
     ['km7-a2', ['host km7-a2', 'host km7-a20']],
-    ['KM7 card', ['host km7-a2', 'host km7-a20', 'host lynx-n9']],
+    ['KM7 topology', ['host km7-a2', 'host km7-a20', 'host lynx-n9']],
     ['10.47.7.32', ['host km7-a2', 'host km7-a20', 'host lynx-n9']],
     ['back roll', ['Roll back…']],
     ['slate', ['Theme: Slate']],
@@ -49,16 +55,16 @@ describe('finding an action', () => {
     ['nothing of the kind', []],
   ])('%j finds %j', (query, ids) => expect(lines(query)).toEqual(ids));
 
-  it('puts the group of the best match first, and what cannot be done now last of its kind', () => {
+  it('puts the group of the best match first, and disabled actions last', () => {
     const found = findActions(
-      [action('draft', { refusal: 'no changes' }), action('drafts'), host('draft-1')],
+      [action('draft', { disabledReason: 'no changes' }), action('drafts'), host('draft-1')],
       'draft',
     );
     expect(found.groups.map(({ group }) => group)).toEqual(['do', 'node']);
     expect(found.groups[0]?.actions.map(({ id }) => id)).toEqual(['drafts', 'draft']);
   });
 
-  it('draws no more than a person reads, and counts all', () => {
+  it('limits the results but counts all matches', () => {
     const hosts = Array.from({ length: 5000 }, (_, index) => host(`node-${index}`));
     const found = findActions(hosts, 'node');
     expect(found.count).toBe(5000);
@@ -67,11 +73,11 @@ describe('finding an action', () => {
 });
 
 describe('the registry', () => {
-  it('asks its sources when somebody looks, and the later one wins an id', () => {
+  it('calls its sources on every lookup, and the later source wins an id', () => {
     const registry = createActionRegistry();
     let title = 'first';
-    registry.contribute(() => [action('one', { title }), action('two')]);
-    const rollback = registry.contribute(() => [action('two', { title: 'of the screen' })]);
+    registry.register(() => [action('one', { title }), action('two')]);
+    const rollback = registry.register(() => [action('two', { title: 'of the screen' })]);
     title = 'second';
     expect(registry.all().map((found) => found.title)).toEqual(['second', 'of the screen']);
     rollback();

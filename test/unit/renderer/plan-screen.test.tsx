@@ -5,17 +5,17 @@ import { planAsText, planRows, stepLines } from '../../../src/renderer/features/
 import { PlanScreen } from '../../../src/renderer/features/plan/plan-screen.tsx';
 import type { Finding } from '../../../src/shared/model/finding.ts';
 import type { OperationId } from '../../../src/shared/operations/index.ts';
-import { sampleLook, sampleNodes, samplePlan, sampleSite } from '../../support/face/sample-site.ts';
+import { sampleLook, sampleNodes, samplePlan, sampleSite } from '../../support/app/sample-site.ts';
 
 const noop = () => undefined;
 const [cluster] = sampleSite.clusters;
 const nodes = sampleNodes().ofCluster(cluster.id);
 const defaultRunOptions = { pauseBefore: [], pauseBetween: false, skip: [] };
 const planFor = (operation: OperationId) =>
-  samplePlan(cluster, nodes, { operation, wishes: defaultRunOptions });
+  samplePlan(cluster, nodes, { operation, options: defaultRunOptions });
 const hostOf = (id: string) => id.replace('node-', '');
 
-function draw(props: Partial<ComponentProps<typeof PlanScreen>>): string {
+function render(props: Partial<ComponentProps<typeof PlanScreen>>): string {
   return renderToStaticMarkup(
     <PlanScreen
       clusterName="km7"
@@ -24,18 +24,18 @@ function draw(props: Partial<ComponentProps<typeof PlanScreen>>): string {
       plan={planFor('install')}
       planKey="s"
       error={null}
-      spans={null}
+      durations={null}
       votes={[]}
       questions={new Map()}
-      wishes={defaultRunOptions}
-      onWishes={noop}
+      options={defaultRunOptions}
+      onOptions={noop}
       hosts={nodes}
       hostOf={hostOf}
-      look={null}
-      onLook={noop}
-      onStopLook={noop}
+      dryRun={null}
+      onDryRun={noop}
+      onStopDryRun={noop}
       nowMs={0}
-      making={false}
+      updating={false}
       starting={false}
       busy={false}
       onFix={noop}
@@ -59,23 +59,24 @@ const finding: Finding = {
 const startButton = /<button type="submit"[^>]*>/;
 
 describe('plan screen', () => {
-  it('lists every phase before anything can be started', () => {
-    const html = draw({});
-    for (const { purpose } of planFor('install').phases) expect(html).toContain(purpose);
-    expect(html).toContain('2 nodes, one by one');
+  it('lists every phase and enables Start', () => {
+    const html = render({});
+    for (const { purpose } of planFor('install').phases)
+      expect(html).toContain(purpose.replaceAll("'", '&#x27;'));
+    expect(html).toContain('2 nodes, one at a time');
     expect(html.match(startButton)?.[0]).not.toContain('disabled');
     expect(html).not.toContain('no-return');
   });
 
-  it('can be left while it starts, and does not call that "not now"', () => {
-    expect(draw({})).toContain('>Not now</button>');
-    const html = draw({ starting: true });
-    expect(html).toContain('Making the plan once more and beginning the run.');
+  it('offers Close instead of Cancel while the run starts', () => {
+    expect(render({})).toContain('>Cancel</button>');
+    const html = render({ starting: true });
+    expect(html).toContain('Checking the plan again and starting the run…');
     expect(html).toContain('>Close</button>');
-    expect(html).not.toContain('Not now');
+    expect(html).not.toContain('>Cancel<');
   });
 
-  it('cannot be started without a plan, with one that is blocked, or while a reason is missing', () => {
+  it('disables Start without a plan, with a blocking finding, or without a reason for a skip', () => {
     const block = {
       rule: 'F301',
       severity: 'block',
@@ -84,91 +85,93 @@ describe('plan screen', () => {
       why: 'w',
       fix: ['Copy it.'],
     } as const;
-    expect(draw({ plan: null }).match(startButton)?.[0]).toContain('disabled');
-    const blocked = draw({ plan: { ...planFor('install'), findings: [{ ...block, fix: ['Copy it.'] }] } });
+    expect(render({ plan: null }).match(startButton)?.[0]).toContain('disabled');
+    const blocked = render({ plan: { ...planFor('install'), findings: [{ ...block, fix: ['Copy it.'] }] } });
     expect(blocked.match(startButton)?.[0]).toContain('disabled');
     expect(blocked).toContain('Copy it.');
-    const wishes = { ...defaultRunOptions, skip: [{ phaseId: 'report', reason: ' ' }] };
-    expect(draw({ wishes }).match(startButton)?.[0]).toContain('disabled');
+    const options = { ...defaultRunOptions, skip: [{ phaseId: 'report', reason: ' ' }] };
+    expect(render({ options: options }).match(startButton)?.[0]).toContain('disabled');
   });
 
-  it('asks for the name only where data is lost, and draws the line of no return there', () => {
-    const html = draw({ operation: 'uninstall', plan: planFor('uninstall') });
-    expect(html).toContain('Type its name to allow it:');
+  it('asks for the name only when data is deleted, and marks the first irreversible phase', () => {
+    const html = render({ operation: 'uninstall', plan: planFor('uninstall') });
+    expect(html).toContain('To confirm, type its name:');
     expect(html.match(startButton)?.[0]).toContain('disabled');
     expect(html.match(/class="[^"]*no-return"/g)).toHaveLength(1);
-    expect(draw({})).not.toContain('Type its name');
+    expect(render({})).not.toContain('type its name');
   });
 
-  it('is not started while it is made anew for what is asked for now', () => {
-    const html = draw({ making: true });
+  it('disables Start while the plan is being updated', () => {
+    const html = render({ updating: true });
     expect(html.match(startButton)?.[0]).toContain('disabled');
-    expect(html).toContain('being made anew');
+    expect(html).toContain('Updating the plan…');
   });
 
-  it('shows what a dry run saw as text, and stamps only one that has ended', () => {
-    const look = { startedAtMs: 0, endedAtMs: null, lines: sampleLook(nodes), end: null, error: null };
-    const html = draw({ look, nowMs: 5000 });
-    expect(html).toContain('looking, 5 s');
+  it('escapes dry run output, and shows a verdict only when the dry run has ended', () => {
+    const dryRun = { startedAtMs: 0, endedAtMs: null, lines: sampleLook(nodes), end: null, error: null };
+    const html = render({ dryRun: dryRun, nowMs: 5000 });
+    expect(html).toContain('checking, 5 s');
     expect(html).not.toContain('nothing changed');
     expect(html).toContain('+cni: &lt;b&gt;cilium&lt;/b&gt;');
     const ended = { summary: { unchanged: 1, wouldChange: 2, unknown: 0 }, findings: [], error: null };
-    const good = draw({ look: { ...look, endedAtMs: 9000, end: ended } });
+    const good = render({ dryRun: { ...dryRun, endedAtMs: 9000, end: ended } });
     expect(good).toContain('nothing changed');
-    expect(good).toContain('Starting is safe');
-    expect(good).toContain('Nothing was found that speaks against it.');
+    expect(good).toContain('Safe to start');
+    expect(good).toContain('No problems found.');
   });
 
-  it('says in its stamp when a dry run was stopped, failed, or saw what would stop the run', () => {
+  it('says when a dry run was stopped, failed, or found a problem', () => {
     const end = { summary: { unchanged: 0, wouldChange: 0, unknown: 9 }, findings: [], error: null };
-    const look = { startedAtMs: 0, endedAtMs: 9000, lines: sampleLook(nodes), end, error: null };
-    const [step] = look.lines.filter((line) => line.type === 'step');
-    if (step === undefined) throw new Error('the sample looks at no step');
-    const stopped = draw({ look: { ...look, end: null } });
-    expect(stopped).toContain('looking stopped');
-    const lost = draw({
-      look: { ...look, end: null, error: { code: 'host-unreachable', message: 'gone', retryable: true } },
+    const dryRun = { startedAtMs: 0, endedAtMs: 9000, lines: sampleLook(nodes), end, error: null };
+    const [step] = dryRun.lines.filter((line) => line.type === 'step');
+    if (step === undefined) throw new Error('the sample dry run has no step');
+    const stopped = render({ dryRun: { ...dryRun, end: null } });
+    expect(stopped).toContain('>stopped');
+    const lost = render({
+      dryRun: { ...dryRun, end: null, error: { code: 'host-unreachable', message: 'gone', retryable: true } },
     });
-    expect(lost).toContain('not looked to the end');
-    const failing = draw({ look: { ...look, lines: [...look.lines, { ...step, status: 'failed' }] } });
-    expect(failing).toContain('1 step would stop it');
-    const found = draw({ look: { ...look, end: { ...end, findings: [finding, finding] } } });
-    expect(found).toContain('2 findings block');
+    expect(lost).toContain('>incomplete');
+    const failing = render({
+      dryRun: { ...dryRun, lines: [...dryRun.lines, { ...step, status: 'failed' }] },
+    });
+    expect(failing).toContain('1 step would fail');
+    const found = render({ dryRun: { ...dryRun, end: { ...end, findings: [finding, finding] } } });
+    expect(found).toContain('2 blocking findings');
     expect(found.match(/Open it\./g)).toHaveLength(1);
     for (const html of [stopped, lost, failing, found]) expect(html).not.toContain('nothing changed');
     for (const html of [lost, failing, found]) {
-      expect(html).not.toContain('Starting is safe');
+      expect(html).not.toContain('Safe to start');
       expect(html.match(startButton)?.[0]).not.toContain('disabled');
     }
   });
 
-  it('says why it cannot be started while a run has the cluster, and when no plan could be made', () => {
-    expect(draw({ busy: true })).toContain('A run has this cluster now.');
-    expect(draw({ busy: true }).match(startButton)?.[0]).toContain('disabled');
-    const none = draw({ plan: null, error: { code: 'not-found', message: 'gone', retryable: false } });
-    expect(none).toContain('There is no plan to start');
-    expect(none).not.toContain('Starting is safe');
+  it('explains why Start is disabled during another run, and when there is no plan', () => {
+    expect(render({ busy: true })).toContain('Another run is in progress on this cluster.');
+    expect(render({ busy: true }).match(startButton)?.[0]).toContain('disabled');
+    const none = render({ plan: null, error: { code: 'not-found', message: 'gone', retryable: false } });
+    expect(none).toContain('No plan could be created');
+    expect(none).not.toContain('Safe to start');
   });
 
-  it('does not claim that hosts were looked at before they were', () => {
-    expect(draw({})).toContain('No host was looked at for this');
+  it('says that hosts have not been checked before a dry run', () => {
+    expect(render({})).toContain('Hosts have not been checked yet');
   });
 });
 
 describe('findings of a plan', () => {
-  it('are one note where they say the same of many hosts, with as many names as can be read', () => {
+  it('become one note when they are the same for many hosts', () => {
     const hosts = Array.from({ length: 2000 }, (_, index) => `n${index}`);
     const findings = hosts.map((name) => ({ ...finding, subject: { kind: 'node' as const, name } }));
-    const html = draw({ plan: { ...planFor('install'), findings } });
+    const html = render({ plan: { ...planFor('install'), findings } });
     expect(html.match(/class="note /g)).toHaveLength(1);
     expect(html).toContain('n0, n1, n2, n3 and 1996 more');
   });
 });
 
 describe('plan rows', () => {
-  it('say how long earlier runs took, and nothing where that is not known', () => {
-    const phases = [{ phaseId: 'connect', leastMs: 2000, mostMs: 65_000 }];
-    const rows = planRows(planFor('install'), { runs: 2, whole: null, phases });
+  it('show the duration of earlier runs only when it is known', () => {
+    const phases = [{ phaseId: 'connect', minMs: 2000, maxMs: 65_000 }];
+    const rows = planRows(planFor('install'), { runs: 2, total: null, phases });
     expect(rows.slice(0, 2).map(({ time }) => time)).toEqual(['0:02 to 1:05', null]);
   });
 
@@ -177,23 +180,23 @@ describe('plan rows', () => {
     expect(join && stepLines(join, hostOf).map(({ host }) => host)).toEqual(['km7-s2', 'km7-s3']);
   });
 
-  it('are a text with every step and the line of no return', () => {
+  it('export as text with every step and the rollback warning', () => {
     const plan = planFor('uninstall');
-    const told = planAsText(plan, { rows: planRows(plan, null), wishes: defaultRunOptions, hostOf });
+    const output = planAsText(plan, { rows: planRows(plan, null), options: defaultRunOptions, hostOf });
     for (const { title } of plan.phases.flatMap(({ batches }) => batches.flat()))
-      expect(told).toContain(title);
-    expect(told.match(/no way back/g)).toHaveLength(1);
+      expect(output).toContain(title);
+    expect(output.match(/No rollback from here on/g)).toHaveLength(1);
   });
 
-  it('tell in their text what is left out and why, and where the run stands still', () => {
+  it('export skipped phases with their reason, and pauses', () => {
     const plan = planFor('install');
-    const wishes = {
+    const options = {
       pauseBefore: ['join-servers'],
       pauseBetween: false,
       skip: [{ phaseId: 'report', reason: 'no time' }],
     };
-    const told = planAsText(plan, { rows: planRows(plan, null), wishes, hostOf });
-    expect(told).toContain('left out: no time');
-    expect(told.match(/stands still before it/g)).toHaveLength(1);
+    const output = planAsText(plan, { rows: planRows(plan, null), options: options, hostOf });
+    expect(output).toContain('skipped: no time');
+    expect(output.match(/pauses before this phase/g)).toHaveLength(1);
   });
 });

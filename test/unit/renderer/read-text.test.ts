@@ -6,7 +6,7 @@ const fileOf = (content: string | Uint8Array<ArrayBuffer>, name = 'site.yaml'): 
   return { name, size: bytes.length, arrayBuffer: async () => bytes.buffer };
 };
 
-describe('a file that was dropped', () => {
+describe('a dropped file', () => {
   it('is read as UTF-8', async () => {
     expect(await readText([fileOf('site: Kittilä\n')])).toEqual({
       ok: true,
@@ -19,19 +19,19 @@ describe('a file that was dropped', () => {
     [
       'binary',
       fileOf(new Uint8Array([0xff, 0xd8, 0xff])),
-      'site.yaml is no UTF-8 text, so it is no site file.',
+      'site.yaml is not a site file: it is not UTF-8 text.',
     ],
-    ['with NUL', fileOf('a\u0000b'), 'site.yaml is no UTF-8 text, so it is no site file.'],
+    ['text with NUL', fileOf('a\u0000b'), 'site.yaml is not a site file: it is not UTF-8 text.'],
     [
-      'gone or a folder',
+      'missing or a directory',
       { ...fileOf(''), arrayBuffer: () => Promise.reject(new Error('NotReadableError')) },
-      'site.yaml cannot be read.',
+      'Cannot read site.yaml.',
     ],
-  ])('is refused %s, in one sentence with a fix', async (_what, file, message) => {
+  ])('is rejected with a fix when it is %s', async (_what, file, message) => {
     expect(await readText([file])).toMatchObject({ ok: false, message, fix: [expect.stringMatching(/\.$/)] });
   });
 
-  it('is refused huge without being read', async () => {
+  it('is rejected without being read when it is too large', async () => {
     const huge = {
       ...fileOf('', 'film.mkv'),
       size: 2 ** 40,
@@ -39,18 +39,18 @@ describe('a file that was dropped', () => {
     };
     expect(await readText([huge])).toMatchObject({
       ok: false,
-      message: 'film.mkv is larger than 1 MB, so it is no site file.',
+      message: 'film.mkv is not a site file: it is larger than 1 MB.',
     });
   });
 
-  it('is refused where there are several', async () => {
+  it('is rejected when there are several', async () => {
     expect(await readText([fileOf('a'), fileOf('b')])).toMatchObject({
       ok: false,
-      message: '2 files were dropped, and one site file is read at a time.',
+      message: 'Cannot import 2 files at once.',
     });
   });
 
-  it('has its name made plain', async () => {
+  it('has its name escaped and truncated', async () => {
     const hostile = fileOf('a', `x\u202eLMTH\n${'y'.repeat(400)}`);
     const read = await readText([hostile]);
     expect(read).toMatchObject({ ok: true, fileName: expect.stringMatching(/^x\[U\+202E\]LMTH y+$/) });

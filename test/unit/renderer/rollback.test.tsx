@@ -1,8 +1,8 @@
 import { renderToStaticMarkup } from 'react-dom/server';
 import { describe, expect, it } from 'vitest';
 import { rootContext } from '../../../src/main/platform/call-context.ts';
-import { RollbackDialog } from '../../../src/renderer/features/run/rollback-dialog.tsx';
-import { failedHosts, mayGoBack, rowsBack } from '../../../src/renderer/features/run/way-back.ts';
+import { RollbackDialog } from '../../../src/renderer/features/run/dialogs/rollback-dialog.tsx';
+import { canRollBack, failedHosts, rollbackRows } from '../../../src/renderer/features/run/rollback.ts';
 import { type NodeId, nodeIdSchema, stepIdSchema } from '../../../src/shared/model/ids.ts';
 import type { RollbackItem } from '../../../src/shared/model/rollback.ts';
 import { endedRun, freshRun } from './samples.ts';
@@ -22,52 +22,54 @@ function item(phaseId: string, host: string | null, changes: Partial<RollbackIte
   };
 }
 
-describe('rows of the way back', () => {
-  it('keep the order of phases and groups, and tell apart what stays', () => {
-    const stays = { action: 'nothing', description: 'It was so before.' } as const;
-    const batches = [[item('join', 's3')], [item('join', 's2'), item('join', 's1', stays)]];
+describe('rollback rows', () => {
+  it('keep the order of phases and batches, and list kept steps separately', () => {
+    const isPinned = { action: 'nothing', description: 'It was so before.' } as const;
+    const batches = [[item('join', 's3')], [item('join', 's2'), item('join', 's1', isPinned)]];
     const phases = [
       { id: 'kubeconfig', title: 'Kubeconfig', batches: [[item('kubeconfig', null)]] },
-      { id: 'join', title: 'Joining servers', batches },
+      { id: 'join', title: 'Join servers', batches },
     ];
-    expect(rowsBack({ phases }, nameOf)).toMatchObject([
-      { phase: 'Kubeconfig', verdict: 'undo', groups: [] },
-      { phase: 'Joining servers', verdict: 'undo', groups: [['s3'], ['s2']] },
-      { phase: 'Joining servers', verdict: 'nothing', words: stays.description, groups: [['s1']] },
+    expect(rollbackRows({ phases }, nameOf)).toMatchObject([
+      { phase: 'Kubeconfig', outcome: 'undo', batches: [] },
+      { phase: 'Join servers', outcome: 'undo', batches: [['s3'], ['s2']] },
+      { phase: 'Join servers', outcome: 'nothing', description: isPinned.description, batches: [['s1']] },
     ]);
   });
 });
 
-describe('a way back', () => {
+describe('a rollback', () => {
   const { run, steps } = freshRun();
 
   it.each(['stopped', 'interrupted', 'cancelled', 'paused', 'done', 'needs-attention'] as const)(
-    'is offered of a run that is %s',
-    (status) => expect(mayGoBack({ steps, run: { ...run, status } })).toBe(true),
+    'is offered for a run that is %s',
+    (status) => expect(canRollBack({ steps, run: { ...run, status } })).toBe(true),
   );
 
   it.each(['running', 'unchanged', 'rolling-back', 'rolled-back'] as const)(
-    'is not offered of one that is %s',
-    (status) => expect(mayGoBack({ steps, run: { ...run, status } })).toBe(false),
+    'is not offered for a run that is %s',
+    (status) => expect(canRollBack({ steps, run: { ...run, status } })).toBe(false),
   );
 
   it('is offered again for a host that the rollback skipped', () => {
     const skipped = steps.slice(0, 1).map((step) => ({ ...step, status: 'rollback-failed' as const }));
-    expect(mayGoBack({ steps: skipped, run: { ...run, status: 'rolled-back' } })).toBe(true);
+    expect(canRollBack({ steps: skipped, run: { ...run, status: 'rolled-back' } })).toBe(true);
   });
 
-  it('is not offered where no phase has one', () => {
+  it('is not offered when no phase is reversible', () => {
     const phases = run.plan.phases.map((phase) => ({ ...phase, reversal: 'irreversible' as const }));
-    expect(mayGoBack({ steps, run: { ...run, status: 'done', plan: { ...run.plan, phases } } })).toBe(false);
+    expect(canRollBack({ steps, run: { ...run, status: 'done', plan: { ...run.plan, phases } } })).toBe(
+      false,
+    );
   });
 
-  it('can be limited to the hosts on which something went wrong', async () => {
+  it('can be limited to the failed hosts', async () => {
     expect(failedHosts((await endedRun('fails')).run)).toEqual(['km7-a3']);
     expect(failedHosts((await endedRun('good')).run)).toEqual([]);
   });
 });
 
-describe('the dialog', () => {
+describe('the rollback dialog', () => {
   async function preview(limit: 'all' | 'only-failed') {
     const { app, run } = await endedRun('fails');
     return app.handlers['runs.rollbackPlan']({
@@ -76,7 +78,7 @@ describe('the dialog', () => {
     });
   }
 
-  const draw = (given: Partial<Parameters<typeof RollbackDialog>[0]>) =>
+  const render = (given: Partial<Parameters<typeof RollbackDialog>[0]>) =>
     renderToStaticMarkup(
       <RollbackDialog
         clusterName="km7"
@@ -94,33 +96,35 @@ describe('the dialog', () => {
       />,
     );
 
-  it('shows the whole list, last step first, and cannot be started before the name is typed', async () => {
-    const html = draw({ preview: await preview('all') });
-    const agents = html.indexOf('Other agents');
-    const servers = html.indexOf('Joining servers');
+  it('lists all steps, last first, and cannot start before the name is typed', async () => {
+    const html = render({ preview: await preview('all') });
+    const agents = html.indexOf('Join other agents');
+    const servers = html.indexOf('Join servers');
     expect(agents).toBeGreaterThan(0);
     expect(servers).toBeGreaterThan(agents);
     expect(html).toContain('km7-s3, then km7-s2');
-    expect(html).toContain('Type the name of the cluster, km7:');
+    expect(html).toContain('To confirm, type the cluster name (km7):');
     expect(html).toMatch(/<button type="submit"[^>]* disabled=""/);
   });
 
-  it('cannot be started with the list of another choice', async () => {
+  it('cannot start while it shows the list of another scope', async () => {
     const untyped = { ...(await preview('all')), touchesHosts: false };
-    expect(draw({ preview: untyped })).not.toContain('disabled');
-    expect(draw({ preview: untyped, scope: 'only-failed' })).toContain('disabled');
+    expect(render({ preview: untyped })).not.toContain('disabled');
+    expect(render({ preview: untyped, scope: 'only-failed' })).toContain('disabled');
   });
 
-  it('says so where there is nothing to take back, and asks for no name', async () => {
+  it('says when there is nothing to roll back, and asks for no name', async () => {
     const all = await preview('all');
-    const html = draw({ preview: { plan: { ...all.plan, phases: [] }, touchesHosts: false, isOpen: false } });
+    const html = render({
+      preview: { plan: { ...all.plan, phases: [] }, touchesHosts: false, isOpen: false },
+    });
     expect(html).toContain('This run changed nothing that can be rolled back');
-    expect(html).not.toContain('Type the name');
+    expect(html).not.toContain('type the cluster name');
     expect(html).toMatch(/<button type="submit"[^>]* disabled=""/);
   });
 
-  it('offers no choice where nothing went wrong on a single host', () => {
-    expect(draw({ failedHosts: [] })).not.toContain('type="radio"');
-    expect(draw({})).toContain('Only failed hosts: km7-a3');
+  it('offers no scope when no host failed', () => {
+    expect(render({ failedHosts: [] })).not.toContain('type="radio"');
+    expect(render({})).toContain('Only failed hosts: km7-a3');
   });
 });

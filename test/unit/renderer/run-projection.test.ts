@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { applyRunNews, runViewOf } from '../../../src/renderer/stores/projections/run-projection.ts';
+import { applyRunUpdate, runViewOf } from '../../../src/renderer/stores/projections/run-projection.ts';
 import type { RunEventBody } from '../../../src/shared/model/event.ts';
 import { applyRunEvents, endedRun, eventsOf, freshRun, stepBody } from './samples.ts';
 
 describe('run projection', () => {
   it.each(['good', 'fails'] as const)(
-    "comes to the app's own snapshot by events alone (%s)",
+    'matches a fresh snapshot after applying all events (%s)',
     async (script) => {
       const { fresh, events, run } = await endedRun(script);
       const view = applyRunEvents(runViewOf(fresh.run), events.slice(fresh.run.lastSequence));
@@ -15,7 +15,7 @@ describe('run projection', () => {
     },
   );
 
-  it('comes to the same whichever way the events are grouped', async () => {
+  it('gives the same result however the events are batched', async () => {
     const { fresh, events } = await endedRun('fails');
     const rest = events.slice(fresh.run.lastSequence);
     const whole = applyRunEvents(runViewOf(fresh.run), rest);
@@ -24,7 +24,7 @@ describe('run projection', () => {
     expect(one.snapshot).toEqual(whole?.snapshot);
   });
 
-  it('says so when a number was left out', () => {
+  it('returns null when an event is missing', () => {
     const view = runViewOf(freshRun());
     const [, second] = eventsOf(view.snapshot.run.id, [
       stepBody('connect', 'km7-s1', 'running'),
@@ -33,7 +33,7 @@ describe('run projection', () => {
     expect(applyRunEvents(view, second === undefined ? [] : [second])).toBeNull();
   });
 
-  it('passes over events that the snapshot already holds', () => {
+  it('skips events that the snapshot already includes', () => {
     const view = runViewOf({ ...freshRun(), lastSequence: 2 });
     const events = eventsOf(view.snapshot.run.id, [
       stepBody('connect', 'km7-s1', 'failed'),
@@ -43,7 +43,7 @@ describe('run projection', () => {
     expect(next?.snapshot.steps).toEqual(view.snapshot.steps);
   });
 
-  it('counts a wait from when it waits for that, not from the newest reason', () => {
+  it('times a wait from its start, not from its latest reason', () => {
     const view = runViewOf(freshRun());
     const wait = (waitingFor: string, lastReason: string) =>
       stepBody('join-servers', 'km7-s2', 'waiting', { waitingFor, lastReason });
@@ -66,7 +66,7 @@ describe('run projection', () => {
     ).toBe(events[0]?.at);
   });
 
-  it('begins the time of a step anew with each attempt', () => {
+  it('restarts the time of a step with each attempt', () => {
     const view = runViewOf(freshRun());
     const events = eventsOf(view.snapshot.run.id, [
       stepBody('connect', 'km7-s1', 'running'),
@@ -85,7 +85,7 @@ describe('run projection', () => {
     });
   });
 
-  it('gives the way back of a step times of its own, and leaves those of the way there', () => {
+  it('keeps separate timestamps for the rollback of a step', () => {
     const view = runViewOf(freshRun());
     const events = eventsOf(view.snapshot.run.id, [
       stepBody('connect', 'km7-s1', 'running'),
@@ -108,7 +108,7 @@ describe('run projection', () => {
     });
   });
 
-  it('ends the time of a step that was left out', () => {
+  it('sets the end time of a skipped step', () => {
     const view = runViewOf(freshRun());
     const events = eventsOf(view.snapshot.run.id, [stepBody('connect', 'km7-s1', 'skipped')]);
     const step = applyRunEvents(view, events)?.snapshot.steps.find(
@@ -134,15 +134,15 @@ describe('run projection', () => {
     expect(next?.snapshot.findings.map(({ fact }) => fact)).toEqual(['two']);
   });
 
-  it('counts log lines that it was not sent', () => {
+  it('advances the sequence past log lines that were not sent', () => {
     const view = runViewOf(freshRun());
     const [event] = eventsOf(view.snapshot.run.id, [stepBody('connect', 'km7-s1', 'running')], 40);
     const events = event === undefined ? [] : [event];
-    expect(applyRunNews(view, { after: 0, events, lastSequence: 90 })?.snapshot.lastSequence).toBe(90);
-    expect(applyRunNews(view, { after: 1, events, lastSequence: 90 })).toBeNull();
+    expect(applyRunUpdate(view, { after: 0, events, lastSequence: 90 })?.snapshot.lastSequence).toBe(90);
+    expect(applyRunUpdate(view, { after: 1, events, lastSequence: 90 })).toBeNull();
   });
 
-  it('starts the time of waits from a snapshot', () => {
+  it('takes the start of waits from the snapshot', () => {
     const fresh = freshRun();
     const steps = fresh.steps.map((step, index) =>
       index === 0 ? { ...step, status: 'waiting' as const, startedAt: '2026-11-20T12:00:00.000Z' } : step,

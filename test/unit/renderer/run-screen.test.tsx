@@ -1,19 +1,18 @@
 import { renderToStaticMarkup } from 'react-dom/server';
 import { describe, expect, it } from 'vitest';
-import { marginOf } from '../../../src/renderer/features/run/margin.ts';
 import {
-  doorOf,
   markCounts,
   matrixOf,
   onlyMark,
+  stepDurationMs,
   stepMark,
-  stepSpanMs,
-} from '../../../src/renderer/features/run/matrix.ts';
-import { nextNeedy } from '../../../src/renderer/features/run/needs.ts';
-import { readRunState } from '../../../src/renderer/features/run/now.ts';
+  tabStopOf,
+} from '../../../src/renderer/features/run/matrix/matrix.ts';
+import { notesOf } from '../../../src/renderer/features/run/note-list.tsx';
 import { RunScreen } from '../../../src/renderer/features/run/run-screen.tsx';
-import { gaugeTimes, WaitGauge } from '../../../src/renderer/features/run/wait-gauge.tsx';
-import { freshlyKnown } from '../../../src/renderer/stores/projections/live.ts';
+import { nextNeedingAttention, readRunState } from '../../../src/renderer/features/run/run-state.ts';
+import { gaugeTimes, PhaseGauge } from '../../../src/renderer/features/run/status-band.tsx';
+import { loadedLive } from '../../../src/renderer/stores/projections/live.ts';
 import { type RunView, runViewOf } from '../../../src/renderer/stores/projections/run-projection.ts';
 import { createViewStore } from '../../../src/renderer/stores/view/view-store.ts';
 import type { RunEventBody } from '../../../src/shared/model/event.ts';
@@ -41,7 +40,7 @@ describe('matrix', () => {
     ]);
   });
 
-  it('leaves a bare track where a phase does not concern a node', () => {
+  it('has no cell where a phase does not apply to a node', () => {
     const [servers] = matrixOf(freshRun()).groups;
     const cells = servers?.rows[0]?.cells.map((cell) => cell?.step.phaseId ?? null);
     expect(cells?.[6]).toBe('install-initial-server');
@@ -55,55 +54,55 @@ describe('matrix', () => {
     ['done', 'done', 'done'],
     ['unchanged', 'done', 'unchanged'],
     ['failed', 'failed', 'failed'],
-  ] as const)('draws a %s step of a %s phase as %s', (status, phase, mark) => {
+  ] as const)('shows a %s step of a %s phase as %s', (status, phase, mark) => {
     expect(stepMark({ status }, phase)).toBe(mark);
   });
 
-  it('counts every cell once, and keeps the usual marks at nought', async () => {
+  it('counts every cell once, and includes common marks with a count of 0', async () => {
     const { run } = await endedRun('good');
     const counts = markCounts(matrixOf(run));
     expect([...counts.values()].reduce((sum, count) => sum + count)).toBe(run.steps.length);
     expect(counts.get('failed')).toBe(0);
   });
 
-  it('leaves only rows with the mark asked for', async () => {
+  it('keeps only rows with the filtered mark', async () => {
     const { run } = await endedRun('fails');
     const left = onlyMark(matrixOf(run), 'failed').groups.flatMap(({ rows }) => rows);
     expect(left.map(({ node }) => node?.hostname)).toEqual(['km7-a3']);
     expect(onlyMark(matrixOf(run), null).groups).toHaveLength(3);
   });
 
-  it('has one cell that Tab comes to: the last one that had focus, else the first that is shown', async () => {
+  it('has one tab stop: the last focused cell, or else the first visible one', async () => {
     const { run } = await endedRun('fails');
     const matrix = matrixOf(run);
-    expect(doorOf(matrix, { mark: null, last: null })).toBe('connect/km7-s1');
-    expect(doorOf(matrix, { mark: null, last: 'join-servers/km7-s2' })).toBe('join-servers/km7-s2');
+    expect(tabStopOf(matrix, { mark: null, last: null })).toBe('connect/km7-s1');
+    expect(tabStopOf(matrix, { mark: null, last: 'join-servers/km7-s2' })).toBe('join-servers/km7-s2');
     const failed = onlyMark(matrix, 'failed');
-    expect(doorOf(failed, { mark: 'failed', last: 'join-servers/km7-s2' })).toBe('join-agents/km7-a3');
-    expect(doorOf(onlyMark(matrix, 'waiting'), { mark: 'waiting', last: null })).toBeNull();
+    expect(tabStopOf(failed, { mark: 'failed', last: 'join-servers/km7-s2' })).toBe('join-agents/km7-a3');
+    expect(tabStopOf(onlyMark(matrix, 'waiting'), { mark: 'waiting', last: null })).toBeNull();
   });
 
   it('measures a step up to its end, or up to now', () => {
     const startedAt = '2026-11-20T12:00:00.000Z';
-    expect(stepSpanMs({ startedAt: null, finishedAt: null }, 0)).toBeNull();
-    expect(stepSpanMs({ startedAt, finishedAt: '2026-11-20T12:01:00.000Z' }, 0)).toBe(60_000);
-    expect(stepSpanMs({ startedAt, finishedAt: null }, Date.parse(startedAt) + 5000)).toBe(5000);
-    expect(stepSpanMs({ startedAt, finishedAt: null }, Date.parse(startedAt) - 5000)).toBe(0);
+    expect(stepDurationMs({ startedAt: null, finishedAt: null }, 0)).toBeNull();
+    expect(stepDurationMs({ startedAt, finishedAt: '2026-11-20T12:01:00.000Z' }, 0)).toBe(60_000);
+    expect(stepDurationMs({ startedAt, finishedAt: null }, Date.parse(startedAt) + 5000)).toBe(5000);
+    expect(stepDurationMs({ startedAt, finishedAt: null }, Date.parse(startedAt) - 5000)).toBe(0);
   });
 });
 
-describe('standing', () => {
+describe('run state', () => {
   const wait = (host: string) =>
     stepBody('join-servers', host, 'waiting', { waitingFor: 'voter', lastReason: 'learner' });
 
-  it('speaks of the longest wait, and counts the others', () => {
-    const standing = readRunState(
+  it('reports the longest wait, and counts the others', () => {
+    const state = readRunState(
       viewAfter([wait('km7-s3'), wait('km7-s2'), stepBody('connect', 'km7-a1', 'running')]),
     );
-    expect(standing).toMatchObject({ kind: 'waiting', others: 1, step: { stepId: 'join-servers/km7-s3' } });
+    expect(state).toMatchObject({ kind: 'waiting', others: 1, step: { stepId: 'join-servers/km7-s3' } });
   });
 
-  it('speaks of the work when nothing waits, and of neither in between', () => {
+  it('reports running steps when nothing waits', () => {
     expect(readRunState(viewAfter([stepBody('connect', 'km7-s1', 'running')]))).toMatchObject({
       kind: 'working',
     });
@@ -114,14 +113,14 @@ describe('standing', () => {
   });
 });
 
-describe('a run that is taken back', () => {
-  const draw = (run: RunView) =>
+describe('a run that is rolled back', () => {
+  const render = (run: RunView) =>
     renderToStaticMarkup(
       <RunScreen
-        live={freshlyKnown(run, run.snapshot.takenAt, Date.now())}
+        live={loadedLive(run, run.snapshot.takenAt, Date.now())}
         view={createViewStore({ read: () => null, write: () => undefined }, false)}
         log={noLog}
-        spans={null}
+        durations={null}
         onHistory={() => undefined}
         onFix={() => undefined}
         pausing={false}
@@ -135,8 +134,8 @@ describe('a run that is taken back', () => {
     );
   const back = { type: 'run', status: 'rolling-back', error: null } as const;
 
-  it('is not drawn as one that stopped', () => {
-    const html = draw(viewAfter([back, stepBody('connect', 'km7-s1', 'rolling-back')]));
+  it('is not shown as failed during the rollback', () => {
+    const html = render(viewAfter([back, stepBody('connect', 'km7-s1', 'rolling-back')]));
     expect(html).toMatch(/Rolling back [^:]+:<\/b> km7-s1/);
     expect(html).not.toContain('Failed.');
     expect(html).toContain('Cancel…');
@@ -145,34 +144,34 @@ describe('a run that is taken back', () => {
   });
 
   it('is not shown as failed after a partial rollback', () => {
-    const html = draw(viewAfter([back, { type: 'run', status: 'stopped', error: null }]));
+    const html = render(viewAfter([back, { type: 'run', status: 'stopped', error: null }]));
     expect(html).toContain('Partly rolled back.');
     expect(html).toContain('Resume…');
     expect(html).not.toContain('band-red');
   });
 
-  it('says in the margin which host was not taken back', () => {
+  it('has a note for the host whose rollback failed', () => {
     const view = viewAfter([
       back,
       stepBody('connect', 'km7-s1', 'rollback-failed'),
       { type: 'run', status: 'needs-attention', error: null },
     ]);
-    expect(marginOf(view).notes.map(({ id }) => id)).toContain('connect/km7-s1');
-    const html = draw(view);
-    expect(html).toContain('km7-s1 was not rolled back at');
+    expect(notesOf(view).notes.map(({ id }) => id)).toContain('connect/km7-s1');
+    const html = render(view);
+    expect(html).toContain('Rollback of km7-s1 failed at');
     expect(html).toContain('The rollback stopped.');
     expect(html).toContain('Resume rollback…');
-    expect(html).not.toContain('km7-s1 failed at');
+    expect(html).not.toContain('>km7-s1 failed at');
   });
 });
 
-describe('margin', () => {
-  it('puts what failed first, then what blocks, waits and warns, in the order of rows', () => {
+describe('notes', () => {
+  it('are sorted by failures, blocking findings, waits and warnings, then by row', () => {
     const finding = (severity: 'block' | 'warn' | 'ok', name: string): RunEventBody => ({
       type: 'finding',
       finding: { rule: 'F101', severity, subject: { kind: 'node', name }, fact: 's', why: 'w', fix: [] },
     });
-    const { notes, held } = marginOf(
+    const { notes, passed } = notesOf(
       viewAfter([
         finding('warn', 'km7-a1'),
         finding('warn', 'km7-s1'),
@@ -189,62 +188,62 @@ describe('margin', () => {
       'F101/km7-s1',
     ]);
     expect(notes.at(-1)).toMatchObject({ subjects: ['km7-s1', 'km7-a1'] });
-    expect(held).toBe(1);
+    expect(passed).toBe(1);
   });
 });
 
-describe('the next cell that needs a person', () => {
+describe('the next cell that needs attention', () => {
   const cell = (host: string, phaseId = 'connect') => ({
     nodeId: nodeIdSchema.parse(`node-${host}`),
     phaseId,
   });
 
-  it('is that of the next row, and after the last the first again', () => {
+  it('is in the next row, and wraps around', () => {
     const { snapshot } = viewAfter([
       stepBody('connect', 'km7-a2', 'failed'),
       stepBody('connect', 'km7-s2', 'failed'),
       stepBody('connect', 'km7-s1', 'done'),
     ]);
-    expect(nextNeedy(snapshot, null)).toEqual(cell('km7-s2'));
-    expect(nextNeedy(snapshot, cell('km7-s2'))).toEqual(cell('km7-a2'));
-    expect(nextNeedy(snapshot, cell('km7-a2'))).toEqual(cell('km7-s2'));
-    expect(nextNeedy(viewAfter([]).snapshot, null)).toBeNull();
+    expect(nextNeedingAttention(snapshot, null)).toEqual(cell('km7-s2'));
+    expect(nextNeedingAttention(snapshot, cell('km7-s2'))).toEqual(cell('km7-a2'));
+    expect(nextNeedingAttention(snapshot, cell('km7-a2'))).toEqual(cell('km7-s2'));
+    expect(nextNeedingAttention(viewAfter([]).snapshot, null)).toBeNull();
   });
 
-  it('is none that waits: what it waits for comes by itself, or the step fails', () => {
+  it('is never a waiting step', () => {
     const { snapshot } = viewAfter([stepBody('connect', 'km7-s2', 'waiting', { waitingFor: 'x' })]);
-    expect(nextNeedy(snapshot, null)).toBeNull();
+    expect(nextNeedingAttention(snapshot, null)).toBeNull();
   });
 });
 
-describe('the time line of a phase', () => {
+describe('the gauge of a phase', () => {
   const phase = { phase: { id: 'connect', deadlineMs: 60_000 }, startedAt: '2026-11-20T12:00:00.000Z' };
   const column = phase as Parameters<typeof gaugeTimes>[0];
   const now = Date.parse('2026-11-20T12:00:14.000Z');
 
-  it('has the usual range only where earlier runs say it', () => {
-    const phases = [{ phaseId: 'connect', leastMs: 20_000, mostMs: 55_000 }];
-    expect(gaugeTimes(column, { runs: 2, whole: null, phases }, now)).toMatchObject({
+  it('shows the usual range only when there are earlier runs', () => {
+    const phases = [{ phaseId: 'connect', minMs: 20_000, maxMs: 55_000 }];
+    expect(gaugeTimes(column, { runs: 2, total: null, phases }, now)).toMatchObject({
       nowMs: 14_000,
-      stopsMs: 60_000,
-      usual: { leastMs: 20_000 },
+      timeoutMs: 60_000,
+      usual: { minMs: 20_000 },
     });
     expect(gaugeTimes(column, null, now)?.usual).toBeNull();
     expect(gaugeTimes({ ...column, startedAt: null }, null, now)).toBeNull();
-    const html = renderToStaticMarkup(<WaitGauge nowMs={14_000} stopsMs={60_000} usual={null} />);
-    expect(html).toContain('now 0:14 · usual time not known · phase deadline 1:00');
+    const html = renderToStaticMarkup(<PhaseGauge nowMs={14_000} timeoutMs={60_000} usual={null} />);
+    expect(html).toContain('elapsed 0:14 · no estimate yet · phase timeout 1:00');
   });
 });
 
 describe('run screen', () => {
   const noop = () => undefined;
-  const draw = (view: RunView) =>
+  const render = (view: RunView) =>
     renderToStaticMarkup(
       <RunScreen
-        live={freshlyKnown(view, view.snapshot.takenAt, Date.now())}
+        live={loadedLive(view, view.snapshot.takenAt, Date.now())}
         view={createViewStore({ read: () => null, write: noop }, false)}
         log={noLog}
-        spans={null}
+        durations={null}
         onHistory={() => undefined}
         onFix={() => undefined}
         pausing={false}
@@ -257,26 +256,26 @@ describe('run screen', () => {
       />,
     );
 
-  it('draws a run that waits, and offers to cancel it', () => {
-    const html = draw(
+  it('shows a waiting run, and offers to cancel it', () => {
+    const html = render(
       viewAfter([
         { type: 'phase', phaseId: 'join-servers', status: 'running' },
         stepBody('join-servers', 'km7-s2', 'waiting', { waitingFor: 'a voter', lastReason: 'learner' }),
       ]),
     );
     expect(html).toContain('Waiting for km7-s2:');
-    expect(html).toContain('last seen: learner');
+    expect(html).toContain('last status: learner');
     expect(html).toContain('Cancel…');
     expect(html).not.toContain('class="stamp');
-    expect(html).toContain('aria-label="km7-s2, Joining servers: waiting');
+    expect(html).toContain('aria-label="km7-s2, Join servers: waiting');
   });
 
-  it('marks a run that has stopped, says why, and offers to resume', async () => {
+  it('shows why a run failed, and offers to resume it', async () => {
     const { run } = await endedRun('fails');
-    const html = draw(runViewOf(run));
+    const html = render(runViewOf(run));
     expect(html).toMatch(/data-run-status="stopped"><svg.*?<\/svg> failed \d\d:\d\d</);
     expect(html).not.toContain('class="stamp');
-    expect(html).toContain('km7-a3 failed at Other agents');
+    expect(html).toContain('km7-a3 failed at Join other agents');
     expect(html).toContain('>Resume…<');
     expect(html).toContain('Roll back…');
     expect(html).not.toContain('Cancel…');
@@ -290,13 +289,13 @@ describe('run screen', () => {
     ['paused', false],
     ['interrupted', false],
     ['needs-attention', false],
-  ] as const)('stamps only what is at its end: %s, %s', (status, stamped) => {
-    const html = draw(viewAfter([{ type: 'run', status, error: null }]));
+  ] as const)('stamps only a final status: %s, %s', (status, stamped) => {
+    const html = render(viewAfter([{ type: 'run', status, error: null }]));
     expect(html.includes('class="stamp')).toBe(stamped);
   });
 
   it('shows hostile output as text', () => {
-    const html = draw(
+    const html = render(
       viewAfter([
         stepBody('connect', 'km7-s1', 'waiting', {
           waitingFor: '<script>x</script>',

@@ -3,15 +3,15 @@ import { fleetSnapshot } from '../../../src/main/api/fleet-snapshot.ts';
 import { runSnapshot } from '../../../src/main/api/run-snapshot.ts';
 import type { LogServices } from '../../../src/renderer/features/run/log/log-services.ts';
 import type { LogState } from '../../../src/renderer/stores/projections/log-store.ts';
-import { applyRunNews, type RunView } from '../../../src/renderer/stores/projections/run-projection.ts';
+import { applyRunUpdate, type RunView } from '../../../src/renderer/stores/projections/run-projection.ts';
 import type { RunSnapshot } from '../../../src/shared/contract/runs.ts';
 import type { RunEvent, RunEventBody } from '../../../src/shared/model/event.ts';
 import { nodeIdSchema, type RunId, stepIdSchema } from '../../../src/shared/model/ids.ts';
 import type { StepStatus } from '../../../src/shared/model/run.ts';
-import type { Script } from '../../support/face/play-install.ts';
-import { scriptedApp } from '../../support/face/scripted-app.ts';
+import type { Script } from '../../support/app/play-install.ts';
+import { scriptedApp } from '../../support/app/scripted-app.ts';
 
-/** A run that has just begun, and whose events a test writes itself. */
+/** A run that has just started. The test supplies its events. */
 export function freshRun(): RunSnapshot {
   const app = scriptedApp({ pace: 1_000_000 });
   const snapshot = runSnapshot(app.sources, app.start());
@@ -25,7 +25,7 @@ export function freshRun(): RunSnapshot {
   return { ...snapshot, steps, phases, lastSequence: 0 };
 }
 
-/** Snapshots and all events of a scripted run that has come to its end. */
+/** The snapshots and all events of a scripted run that has ended. */
 export async function endedRun(script: Script) {
   const app = scriptedApp({ pace: 1, script });
   const before = app.start();
@@ -40,13 +40,13 @@ export async function endedRun(script: Script) {
   return { app, fresh, events, run, fleet: fleetSnapshot(app.sources, null) };
 }
 
-/** Lays events over a view as the app would send them together. */
+/** Applies events as one batch. */
 export function applyRunEvents(view: RunView, events: readonly RunEvent[]): RunView | null {
   const after = (events[0]?.sequence ?? 1) - 1;
-  return applyRunNews(view, { after, events: [...events], lastSequence: events.at(-1)?.sequence ?? after });
+  return applyRunUpdate(view, { after, events: [...events], lastSequence: events.at(-1)?.sequence ?? after });
 }
 
-/** Numbers bodies as events of a run, a second apart. */
+/** Turns bodies into numbered events, one second apart. */
 export function eventsOf(runId: RunId, bodies: readonly RunEventBody[], from = 1): RunEvent[] {
   return bodies.map((body, index) => ({
     runId,
@@ -56,7 +56,6 @@ export function eventsOf(runId: RunId, bodies: readonly RunEventBody[], from = 1
   }));
 }
 
-/** What is told of a step of a node. */
 export function stepBody(
   phaseId: string,
   host: string,
@@ -79,12 +78,12 @@ export function stepBody(
   };
 }
 
-/** A log of which nothing is known, for screens that are only drawn. */
+/** An empty log, for tests that only render a screen. */
 export const noLog: LogServices = {
   openLog: () => ({
     store: createStore<LogState>(() => ({ count: 0, scannedTo: 0, lastSequence: 0, error: null })),
     lines: async () => [],
-    placeOf: () => 0,
+    positionOf: () => 0,
     counted: () => Promise.resolve(0),
     sequenceAt: () => null,
     stop: () => undefined,

@@ -11,27 +11,27 @@ import { createViewStore, nextTheme, toggleMark } from '../../../src/renderer/st
 import { type Wire, wirePair } from '../../../src/shared/contract/wire.ts';
 import { MusterError } from '../../../src/shared/model/error.ts';
 import type { RunEventBody } from '../../../src/shared/model/event.ts';
-import { scriptedApp } from '../../support/face/scripted-app.ts';
+import { scriptedApp } from '../../support/app/scripted-app.ts';
 
-/** A window joined to a scripted app by a wire that a test can cut. */
+/** A window connected to a scripted app by a wire that the test can cut. */
 function windowOn(app: ReturnType<typeof scriptedApp>, journal: ReadJournal = app.journal) {
   const handlers = { ...app.handlers, ...readHandlers({ ...app.sources, journal }) };
-  const wires: { readonly face: Wire; readonly main: Wire }[] = [];
+  const wires: { readonly renderer: Wire; readonly main: Wire }[] = [];
   let refuse: Error | null = null;
   const connection = createConnection({
     openWire: async () => {
       if (refuse !== null) throw refuse;
-      const [face, main] = wirePair();
+      const [renderer, main] = wirePair();
       serveWire(main, { handlers, log: silentLogger });
-      wires.push({ face, main });
-      return face;
+      wires.push({ renderer, main });
+      return renderer;
     },
     nowMs: () => Date.now(),
     sleep: () => new Promise((resolve) => setTimeout(resolve, 1)),
   });
   return {
     connection,
-    cut: () => wires.at(-1)?.face.close(),
+    cut: () => wires.at(-1)?.renderer.close(),
     last: () => {
       const wire = wires.at(-1);
       if (wire === undefined) throw new Error('nothing was opened');
@@ -44,17 +44,17 @@ function windowOn(app: ReturnType<typeof scriptedApp>, journal: ReadJournal = ap
   };
 }
 
-/** Asks again at once. */
+/** Retries immediately. */
 const soon = (work: () => void) => void setTimeout(work, 1);
 
-async function until(holds: () => boolean): Promise<void> {
-  for (let round = 0; round < 4000 && !holds(); round += 1)
+async function until(condition: () => boolean): Promise<void> {
+  for (let round = 0; round < 4000 && !condition(); round += 1)
     await new Promise((resolve) => setTimeout(resolve, 5));
-  expect(holds()).toBe(true);
+  expect(condition()).toBe(true);
 }
 
 describe('connection', () => {
-  it('comes back by itself, and says that it was lost', async () => {
+  it('reports a lost connection and reconnects', async () => {
     const { connection, cut, refuseWith, opened } = windowOn(scriptedApp({ pace: 1 }));
     await until(() => connection.state().status === 'open');
     refuseWith(new Error('not there'));
@@ -65,7 +65,7 @@ describe('connection', () => {
     expect(opened()).toBe(2);
   });
 
-  it('does not ask again where it has no right to', async () => {
+  it('does not retry when it is unauthorized', async () => {
     const { connection, cut, refuseWith, opened } = windowOn(scriptedApp({ pace: 1 }));
     await until(() => connection.state().status === 'open');
     refuseWith(new MusterError('unauthorized', 'no'));
@@ -75,25 +75,25 @@ describe('connection', () => {
   });
 });
 
-describe('a window and an app that do not understand each other', () => {
-  it('stay apart, and the window knows, whichever of the two noticed', async () => {
+describe('an invalid message', () => {
+  it('closes the connection for good, whichever side sent it', async () => {
     for (const nonsense of ['from the window', 'from the app']) {
       const { connection, last, opened } = windowOn(scriptedApp({ pace: 1 }));
       await until(() => connection.state().status === 'open');
-      if (nonsense === 'from the window') last().face.send({ type: 'nonsense' });
+      if (nonsense === 'from the window') last().renderer.send({ type: 'nonsense' });
       else last().main.send({ type: 'nonsense' });
       await until(() => connection.state().status === 'misunderstood');
       expect(opened()).toBe(1);
     }
   });
 
-  it('are told apart by the desktop too, whose wire nobody opens anew', async () => {
-    const app: { say?: (message: unknown) => void; close?: () => void } = {};
+  it('also closes the desktop wire, which is not reopened', async () => {
+    const app: { send?: (message: unknown) => void; close?: () => void } = {};
     const sent: unknown[] = [];
     const musterBridge = {
       send: (message: unknown) => sent.push(message),
       onMessage: (listener: (message: unknown) => void) => {
-        app.say = listener;
+        app.send = listener;
       },
       onClose: (listener: () => void) => {
         app.close = listener;
@@ -113,7 +113,7 @@ describe('a window and an app that do not understand each other', () => {
 });
 
 describe('fleet store', () => {
-  it("follows runs that begin later, over a lost connection, to the app's own state", async () => {
+  it('follows a new run to its end across a lost connection', async () => {
     const app = scriptedApp({ pace: 6 });
     const { connection, cut } = windowOn(app);
     const fleet = createFleetStore(connection, () => Date.now(), soon);
@@ -140,8 +140,8 @@ function failingOnce<A extends unknown[], R>(real: (...args: A) => R): (...args:
   };
 }
 
-describe('a snapshot that could not be given', () => {
-  it('is asked for again, of the fleet', async () => {
+describe('a snapshot that fails to load', () => {
+  it('is retried for the fleet', async () => {
     const app = scriptedApp({ pace: 1 });
     const { journal } = app;
     const failing = { ...journal, currentRun: failingOnce(journal.currentRun) };
@@ -151,7 +151,7 @@ describe('a snapshot that could not be given', () => {
     expect(fleet.getState()).toMatchObject({ connected: true, error: null });
   });
 
-  it('is asked for again, of a run', async () => {
+  it('is retried for a run', async () => {
     const app = scriptedApp({ pace: 1_000_000 });
     const runId = app.start();
     const { journal } = app;
@@ -165,7 +165,7 @@ describe('a snapshot that could not be given', () => {
 });
 
 describe('run store', () => {
-  it('follows a run to its end over a connection that is cut again and again', async () => {
+  it('follows a run to its end while the connection drops repeatedly', async () => {
     const app = scriptedApp({ pace: 8 });
     const runId = app.start();
     const { connection, cut } = windowOn(app);
@@ -183,7 +183,7 @@ describe('run store', () => {
     followed.stop();
   });
 
-  it('takes a new snapshot when a number was left out', async () => {
+  it('loads a new snapshot when an event is missing', async () => {
     const app = scriptedApp({ pace: 1_000_000 });
     const runId = app.start();
     let torn = true;
@@ -219,7 +219,7 @@ describe('run store', () => {
     followed.stop();
   });
 
-  it('asks again where the app ended its stream with an error', async () => {
+  it('retries when the stream ends with an error', async () => {
     const app = scriptedApp({ pace: 1_000_000 });
     const runId = app.start();
     const journal = { ...app.journal, events: failingOnce(app.journal.events) };
@@ -233,7 +233,7 @@ describe('run store', () => {
     followed.stop();
   });
 
-  it('says what is wrong with a run that is not there', async () => {
+  it('reports an error for a run that does not exist', async () => {
     const { connection } = windowOn(scriptedApp({ pace: 1 }));
     const { runId } = { runId: 'run-none' as Parameters<typeof followRun>[1] };
     const followed = followRun(connection, runId, () => Date.now(), soon);
@@ -244,22 +244,22 @@ describe('run store', () => {
 });
 
 describe('view store', () => {
-  it('remembers the theme, and nothing else', () => {
-    const kept: string[] = [];
-    const view = createViewStore({ read: () => 'sun', write: (theme) => kept.push(theme) }, true);
+  it('saves only the theme', () => {
+    const saved: string[] = [];
+    const view = createViewStore({ read: () => 'sun', write: (theme) => saved.push(theme) }, true);
     expect(view.getState().theme).toBe('sun');
     view.setState({ theme: nextTheme('sun') });
     view.setState({ follow: false });
-    expect(kept).toEqual(['paper']);
+    expect(saved).toEqual(['paper']);
   });
 
-  it('follows the laptop where nobody has chosen, and forgets a theme that is none', () => {
+  it('follows the system theme if the saved one is missing or invalid', () => {
     const view = (read: string | null, dark: boolean) =>
       createViewStore({ read: () => read, write: () => undefined }, dark).getState().theme;
     expect([view(null, true), view(null, false), view('neon', false)]).toEqual(['slate', 'paper', 'paper']);
   });
 
-  it('shows all again at the second click', () => {
+  it('clears the mark filter on the second click', () => {
     const view = createViewStore({ read: () => null, write: () => undefined }, false);
     toggleMark(view, 'failed');
     expect(view.getState().mark).toBe('failed');

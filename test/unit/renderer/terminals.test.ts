@@ -5,15 +5,14 @@ import {
   receiversOf,
   targetsOf,
 } from '../../../src/renderer/features/terminals/broadcast.ts';
-import { actionOf, createTwice } from '../../../src/renderer/features/terminals/keys.ts';
-import { pastedOf } from '../../../src/renderer/features/terminals/paste.ts';
-import { placeOf } from '../../../src/renderer/features/terminals/place.ts';
-import { sizeText } from '../../../src/renderer/features/terminals/sizes.ts';
-import { createTypist } from '../../../src/renderer/features/terminals/typist.ts';
+import { createInputSender, parsePaste } from '../../../src/renderer/features/terminals/input.ts';
+import { actionOf, createDoubleEscape } from '../../../src/renderer/features/terminals/keys.ts';
+import { scopeOf } from '../../../src/renderer/features/terminals/scope.ts';
+import { sizeText } from '../../../src/renderer/features/terminals/transfers.ts';
 import {
   boxesOf,
+  filterPanes,
   gridOf,
-  onlyThose,
   paneOf,
   splitAt,
   terminalsOf,
@@ -39,7 +38,7 @@ const id = (name: string) => terminalIdSchema.parse(name);
 const [a, b, c, d] = [id('a'), id('b'), id('c'), id('d')];
 
 describe('the panes of a tab', () => {
-  it('stand beside each other in the same size, and below where that is asked for', () => {
+  it('split right or down into equal sizes', () => {
     const row = splitAt(splitAt(paneOf(a), a, 'right', b), a, 'right', c);
     expect(terminalsOf(row)).toEqual([a, c, b]);
     const boxes = boxesOf(splitAt(row, b, 'down', d));
@@ -47,13 +46,13 @@ describe('the panes of a tab', () => {
     expect(boxes.get(d)).toEqual({ left: 2 / 3, top: 0.5, width: 1 / 3, height: 0.5 });
   });
 
-  it('make a grid of several, and close up when one goes', () => {
+  it('form a grid, and fill the gap when one closes', () => {
     const grid = gridOf([a, b, c, d]);
     if (grid === null) throw new Error('no grid');
     expect(boxesOf(grid).get(d)).toEqual({ left: 0.5, top: 0.5, width: 0.5, height: 0.5 });
-    const rest = onlyThose(grid, (one) => one !== c);
+    const rest = filterPanes(grid, (one) => one !== c);
     expect(rest && boxesOf(rest).get(d)).toEqual({ left: 0, top: 0.5, width: 1, height: 0.5 });
-    expect(onlyThose(grid, () => false)).toBeNull();
+    expect(filterPanes(grid, () => false)).toBeNull();
     expect(gridOf([])).toBeNull();
   });
 });
@@ -70,7 +69,7 @@ function storeOf(text: string | null = null) {
 }
 
 describe('the layout of a window', () => {
-  it('survives a reload, but for a broadcast', () => {
+  it('survives a reload, except for a broadcast', () => {
     const { store, kept } = storeOf();
     addTab(store, paneOf(a));
     addPane(store, 'right', b);
@@ -81,11 +80,11 @@ describe('the layout of a window', () => {
     expect(again).toMatchObject({ focused: b, fontSize: 14, broadcast: null });
   });
 
-  it.each(['{', '[]', '{"tabs":[{"id":1}]}', 'null'])('begins anew where %s was kept', (text) => {
+  it.each(['{', '[]', '{"tabs":[{"id":1}]}', 'null'])('starts empty when %s was stored', (text) => {
     expect(storeOf(text).store.getState().tabs).toEqual([]);
   });
 
-  it('goes on with what is left when a terminal goes, and ends a broadcast that has nobody but one', () => {
+  it('keeps the other panes when one closes, and ends a broadcast with one pane left', () => {
     const { store } = storeOf();
     addTab(store, paneOf(a));
     addPane(store, 'down', b);
@@ -96,7 +95,7 @@ describe('the layout of a window', () => {
     expect(store.getState()).toMatchObject({ tabs: [], tabId: null, focused: null });
   });
 
-  it('keeps a broadcast to those that were chosen: what comes into sight is left out until somebody includes it', () => {
+  it('excludes new panes from a broadcast until the user includes them', () => {
     const { store } = storeOf();
     addTab(store, paneOf(a));
     addPane(store, 'right', b);
@@ -111,7 +110,7 @@ describe('the layout of a window', () => {
     expect([...(store.getState().broadcast?.excluded.keys() ?? [])]).toEqual([d]);
   });
 
-  it('ends a broadcast when its targets go out of sight', () => {
+  it('ends a broadcast when another tab is shown', () => {
     const { store } = storeOf();
     addTab(store, paneOf(a));
     addTab(store, paneOf(b));
@@ -143,28 +142,28 @@ describe('a broadcast', () => {
   const excluded = new Map<typeof a, string | null>();
   const typed = { at: a, panes: [a, b, c], known, broadcast: { excluded }, asks: () => false };
 
-  it('goes to what is in sight, open and not excluded', () => {
+  it('goes to panes that are visible, open and not excluded', () => {
     expect(receiversOf(typed)).toEqual([a, b]);
     expect(targetsOf(typed)).toEqual([a, b]);
     expect(receiversOf({ ...typed, panes: [b] })).toEqual([b]);
     expect(receiversOf({ ...typed, broadcast: null })).toEqual([]);
   });
 
-  it('leaves an excluded pane to itself', () => {
+  it('sends input in an excluded pane only to that pane', () => {
     const broadcast = { excluded: new Map([[b, null]]) };
     expect(targetsOf({ ...typed, broadcast })).toEqual([a]);
     expect(targetsOf({ ...typed, at: b, broadcast })).toEqual([b]);
   });
 
-  it('never carries a password', () => {
+  it('never includes a password', () => {
     expect(targetsOf({ ...typed, asks: (one) => one === b })).toEqual([a]);
   });
 
-  it('keeps why somebody was left out first', () => {
+  it('keeps the first reason for an exclusion', () => {
     const { store } = storeOf();
     startBroadcast(store);
     exclude(store, a, null);
-    exclude(store, a, 'link lost');
+    exclude(store, a, 'connection lost');
     expect(store.getState().broadcast?.excluded.get(a)).toBeNull();
     include(store, a);
     expect(store.getState().broadcast?.excluded.size).toBe(0);
@@ -175,7 +174,7 @@ describe('a broadcast', () => {
     ["Enter passphrase for key '/root/.ssh/id': ", true],
     ['ops@km7:~$ ', false],
     ['the password: was changed', false],
-  ])('knows a question for a password: %s', (line, asks) => {
+  ])('detects a password prompt: %s', (line, asks) => {
     expect(asksForPassword(line)).toBe(asks);
   });
 });
@@ -184,28 +183,28 @@ describe('keys', () => {
   const key = (name: string, held: Partial<Record<'ctrlKey' | 'shiftKey' | 'altKey', boolean>> = {}) =>
     actionOf({ key: name, ctrlKey: false, shiftKey: false, altKey: false, metaKey: false, ...held });
 
-  it('leave the shell what is its own', () => {
+  it('go to the shell unless they are shortcuts', () => {
     for (const name of ['d', 'e', 'r', 'c', 'b', 'x', 'f']) expect(key(name, { ctrlKey: true })).toBeNull();
     expect(key('K', { ctrlKey: true, shiftKey: true })).toBeNull();
     expect(key('b', { altKey: true })).toBeNull();
   });
 
-  it('leave the window what is everywhere the same', () => {
+  it('go to the app when they are global shortcuts', () => {
     expect(key('k', { ctrlKey: true })).toBe('leave');
     expect(key('F6')).toBe('leave');
     expect(key('5', { altKey: true })).toBe('leave');
-    // There is no sixth screen: the key is the shell's, as every other one with Alt.
+    // There is no sixth screen, so Alt 6 goes to the shell like any other Alt key.
     expect(key('6', { altKey: true })).toBeNull();
   });
 
-  it('act with Shift', () => {
+  it('run terminal actions with Ctrl Shift', () => {
     expect(key('D', { ctrlKey: true, shiftKey: true })).toBe('split-right');
     expect(key('+', { ctrlKey: true, shiftKey: true })).toBe('larger');
   });
 
-  it('notice Esc twice, soon and with nothing between', () => {
+  it('count as a double Esc only in quick succession', () => {
     let now = 0;
-    const twice = createTwice(() => now);
+    const twice = createDoubleEscape(() => now);
     const press = (name: string, after: number) => {
       now += after;
       return twice(name);
@@ -215,24 +214,24 @@ describe('keys', () => {
   });
 });
 
-describe('a pasted text', () => {
-  it('asks for more than a part of a line, and brings no keys along', () => {
-    expect(pastedOf('df -h')).toEqual({ text: 'df -h', lines: ['df -h'], asks: false });
-    expect(pastedOf('df -h\r\n')).toMatchObject({ asks: true, lines: ['df -h'] });
-    expect(pastedOf('a\u001b[201~\u0003b\tc')).toMatchObject({ text: 'a[201~b\tc', asks: false });
-    expect(pastedOf('a\r\nb\n').lines).toEqual(['a', 'b']);
+describe('pasted text', () => {
+  it('needs confirmation when it has a line break, and loses its control characters', () => {
+    expect(parsePaste('df -h')).toEqual({ text: 'df -h', lines: ['df -h'], asks: false });
+    expect(parsePaste('df -h\r\n')).toMatchObject({ asks: true, lines: ['df -h'] });
+    expect(parsePaste('a\u001b[201~\u0003b\tc')).toMatchObject({ text: 'a[201~b\tc', asks: false });
+    expect(parsePaste('a\r\nb\n').lines).toEqual(['a', 'b']);
   });
 });
 
 describe('typing', () => {
-  it('keeps the order, and puts together what comes while a message is under way', async () => {
+  it('keeps the order, and merges input while a message is in flight', async () => {
     const sent: string[] = [];
     const answers: (() => void)[] = [];
     const call = (_name: string, { data }: { data: string }) => {
       sent.push(atob(data));
       return new Promise((resolve) => answers.push(() => resolve({ refused: [] })));
     };
-    const type = createTypist({
+    const type = createInputSender({
       client: () => ({ call, stream: () => undefined }) as never,
       onRefused: () => undefined,
     });
@@ -244,14 +243,14 @@ describe('typing', () => {
     expect(sent).toEqual(['a', 'x', 'bc']);
   });
 
-  it('keeps the order of keys also where some go to several and the next to one of them', async () => {
+  it('keeps the order when broadcast and single input alternate', async () => {
     const sent: string[] = [];
     const answers: (() => void)[] = [];
     const call = (_name: string, { ids, data }: { ids: string[]; data: string }) => {
       sent.push(`${ids.join('+')}: ${new TextDecoder().decode(fromBase64(data))}`);
       return new Promise((resolve) => answers.push(() => resolve({ refused: [] })));
     };
-    const type = createTypist({
+    const type = createInputSender({
       client: () => ({ call, stream: () => undefined }) as never,
       onRefused: () => undefined,
     });
@@ -270,10 +269,10 @@ describe('typing', () => {
     expect(sent).toEqual(['a+b: 1', 'c: x', 'a+b: 2', 'a: 3', 'a+b: 4']);
   });
 
-  it('names those that could not take it', async () => {
+  it('reports the terminals that refused input', async () => {
     const refused: unknown[] = [];
     const call = async () => ({ refused: [a] });
-    const type = createTypist({
+    const type = createInputSender({
       client: () => ({ call }) as never,
       onRefused: (ids) => refused.push(...ids),
     });
@@ -282,13 +281,13 @@ describe('typing', () => {
     expect(refused).toEqual([a]);
   });
 
-  it('carries bytes there and back', () => {
+  it('round-trips bytes through base64', () => {
     const bytes = Uint8Array.from({ length: 70_000 }, (_, n) => (n * 7) % 256);
     expect(fromBase64(toBase64(bytes))).toEqual(bytes);
   });
 });
 
-describe('a place', () => {
+describe('a scope', () => {
   const node = (hostname: string, more: Partial<FleetNode>) =>
     ({
       id: hostname,
@@ -315,15 +314,15 @@ describe('a place', () => {
   } as unknown as FleetSnapshot;
   const names = (hosts: readonly FleetNode[] | undefined) => hosts?.map(({ hostname }) => hostname);
 
-  it('is a cluster with its nodes and the hosts on the way to them', () => {
-    const place = placeOf(fleet, 'km7');
-    expect(names(place?.nodes)).toEqual(['s3', 's2', 'a2', 'a10']);
-    expect(names(place?.others)).toEqual(['jump', 'outer']);
+  it('has the nodes and jump hosts of a cluster', () => {
+    const scope = scopeOf(fleet, 'km7');
+    expect(names(scope?.nodes)).toEqual(['s3', 's2', 'a2', 'a10']);
+    expect(names(scope?.others)).toEqual(['jump', 'outer']);
   });
 
-  it('is a site with all its hosts, or nothing', () => {
-    expect(names(placeOf(fleet, 'mill')?.others)).toEqual(['jump', 'outer', 'spare']);
-    expect(placeOf(fleet, 'elsewhere')).toBeNull();
+  it('has all hosts of a site, and is null for an unknown id', () => {
+    expect(names(scopeOf(fleet, 'mill')?.others)).toEqual(['jump', 'outer', 'spare']);
+    expect(scopeOf(fleet, 'elsewhere')).toBeNull();
   });
 });
 

@@ -1,23 +1,31 @@
 import { describe, expect, it } from 'vitest';
 import { fleetSnapshot } from '../../../src/main/api/fleet-snapshot.ts';
-import { signOf } from '../../../src/renderer/features/topology/dots.tsx';
+import {
+  buildCanvas,
+  type Canvas,
+  type Card,
+} from '../../../src/renderer/features/topology/canvas/canvas.ts';
+import {
+  isFullySelected,
+  pickUpAll,
+  selectAll,
+} from '../../../src/renderer/features/topology/editing/selection.ts';
+import { symbolOf } from '../../../src/renderer/features/topology/groups/dots.tsx';
 import {
   byBatch,
   commonReason,
   exceptionsIn,
   groupingsOf,
   groupsOf,
-} from '../../../src/renderer/features/topology/groups.ts';
-import { type Card, type Sheet, sheetOf } from '../../../src/renderer/features/topology/sheet.ts';
-import { chooseAll, isWhole, pickUpAll } from '../../../src/renderer/features/topology/square-moves.ts';
-import { chosenGroup } from '../../../src/renderer/features/topology/use-groups.ts';
-import { createTopologyStore, nothingDrawn } from '../../../src/renderer/stores/view/topology-store.ts';
+  selectedGroup,
+} from '../../../src/renderer/features/topology/groups/groups.ts';
+import { createTopologyStore, noChanges } from '../../../src/renderer/stores/view/topology-store.ts';
 import type { FleetNode } from '../../../src/shared/contract/fleet.ts';
 import { clusterIdSchema, nodeIdSchema } from '../../../src/shared/model/ids.ts';
-import { scriptedApp } from '../../support/face/scripted-app.ts';
+import { scriptedApp } from '../../support/app/scripted-app.ts';
 
-/** A sheet with so many agents more, each changed as wanted. */
-function sheetWith(count: number, change: (index: number) => Partial<FleetNode>): Sheet {
+/** A canvas whose agents are replaced by `count` generated ones. */
+function canvasWith(count: number, change: (index: number) => Partial<FleetNode>): Canvas {
   const fleet = fleetSnapshot(scriptedApp({ pace: 1 }).sources, null);
   const model = fleet.nodes.find(({ role }) => role === 'agent');
   if (model === undefined) throw new Error('no agent');
@@ -31,31 +39,31 @@ function sheetWith(count: number, change: (index: number) => Partial<FleetNode>)
     ...change(index),
   }));
   const others = fleet.nodes.filter(({ role }) => role !== 'agent');
-  const sheet = sheetOf(
+  const canvas = buildCanvas(
     { ...fleet, nodes: [...others, ...agents] },
     clusterIdSchema.parse('cluster-km7'),
-    nothingDrawn,
+    noChanges,
   );
-  if (sheet === null) throw new Error('no sheet');
-  return sheet;
+  if (canvas === null) throw new Error('no canvas');
+  return canvas;
 }
 
 const names = (cards: readonly Card[]) => cards.map(({ host }) => host.node.hostname);
 
-describe('the signs of a square', () => {
-  it('differ in shape for what is well, failed, not begun, on its way, and drawn', () => {
+describe('the symbols in a square', () => {
+  it('have different shapes for active, failed, pending, in-progress and draft hosts', () => {
     const statuses = ['active', 'failed', 'pending', 'installing', 'draining'] as const;
-    const { zones } = sheetWith(statuses.length, (index) => ({ status: statuses[index] ?? 'active' }));
+    const { zones } = canvasWith(statuses.length, (index) => ({ status: statuses[index] ?? 'active' }));
     const [first] = zones.agent;
     if (first === undefined) throw new Error('no agents');
-    expect(zones.agent.map(signOf)).toEqual(['dot', 'square', 'ring', 'bar', 'bar']);
-    expect(signOf({ ...first, kind: 'draft' })).toBe('cross');
+    expect(zones.agent.map(symbolOf)).toEqual(['dot', 'square', 'ring', 'bar', 'bar']);
+    expect(symbolOf({ ...first, kind: 'draft' })).toBe('cross');
   });
 });
 
 describe('groups of agents', () => {
-  it('are those of a label, in the order in which people count, and whoever has none', () => {
-    const { zones } = sheetWith(30, (index) => ({
+  it('follow a label in numeric order, with unlabeled hosts last', () => {
+    const { zones } = canvasWith(30, (index) => ({
       labels: index === 0 ? {} : { 'site.example/rack': String((index % 11) + 1) },
     }));
     const groups = groupsOf(zones.agent, 'site.example/rack');
@@ -65,8 +73,8 @@ describe('groups of agents', () => {
     expect(groups.flatMap(({ cards }) => names(cards)).toSorted()).toEqual(names(zones.agent).toSorted());
   });
 
-  it('are batches by name where no label divides', () => {
-    const { zones } = sheetWith(200, () => ({}));
+  it('are batches by name when no label is used', () => {
+    const { zones } = canvasWith(200, () => ({}));
     const groups = groupsOf(zones.agent, byBatch);
     expect(groups.map(({ name, cards }) => [name, cards.length])).toEqual([
       ['batch 01', 84],
@@ -76,15 +84,15 @@ describe('groups of agents', () => {
     expect(names(groups[0]?.cards ?? []).at(-1)).toBe('many-83');
   });
 
-  it('are offered by labels that divide, racks and zones first', () => {
-    const { zones } = sheetWith(300, (index) => ({
+  it('are offered for useful labels, racks and zones first', () => {
+    const { zones } = canvasWith(300, (index) => ({
       labels: { same: '1', own: String(index), batch: String(index % 2), rack: String(index % 3) },
     }));
     expect(groupingsOf(zones.agent.map(({ host }) => host.node))).toEqual(['rack', 'batch']);
   });
 
-  it('count what stands out, worst first, and say what failed for the same reason', () => {
-    const { zones } = sheetWith(10, (index) => ({
+  it('count exceptions, worst first, and report a common error', () => {
+    const { zones } = canvasWith(10, (index) => ({
       status: index < 3 ? 'failed' : index === 3 ? 'draining' : 'active',
       installationError: index < 2 ? 'disk full' : index === 2 ? 'no answer' : null,
     }));
@@ -99,30 +107,30 @@ describe('groups of agents', () => {
     expect(commonReason({ ...group, cards: group.cards.slice(2) })).toBeNull();
   });
 
-  it('are chosen and picked up whole', () => {
-    const { zones } = sheetWith(200, () => ({}));
+  it('are selected and dragged as a whole', () => {
+    const { zones } = canvasWith(200, () => ({}));
     const groups = groupsOf(zones.agent, byBatch);
-    const grouping = { offered: [], by: byBatch, groups, folded: true, open: null };
+    const grouping = { labelKeys: [], by: byBatch, groups, collapsed: true, open: null };
     const store = createTopologyStore({ read: () => null, write: () => undefined });
-    chooseAll(store, groups[1]?.cards ?? []);
-    expect(chosenGroup(grouping, store.getState().chosen)?.name).toBe('batch 02');
-    expect(chosenGroup(grouping, new Set())).toBeNull();
+    selectAll(store, groups[1]?.cards ?? []);
+    expect(selectedGroup(grouping, store.getState().selected)?.name).toBe('batch 02');
+    expect(selectedGroup(grouping, new Set())).toBeNull();
     pickUpAll(store, groups[2]?.cards ?? [], 'keys');
-    expect(store.getState().hand).toMatchObject({ by: 'keys', over: 'agent' });
-    expect(store.getState().hand?.ids.size).toBe(32);
+    expect(store.getState().drag).toMatchObject({ by: 'keys', over: 'agent' });
+    expect(store.getState().drag?.ids.size).toBe(32);
   });
 
-  it('are whole also where somebody leaves them, whose ghost stands there', () => {
-    const { zones } = sheetWith(3, () => ({}));
+  it('count as fully selected when they also contain a ghost', () => {
+    const { zones } = canvasWith(3, () => ({}));
     const [gone, ...others] = zones.agent;
     if (gone === undefined) throw new Error('no agents');
     const cards: readonly Card[] = [...others, { ...gone, kind: 'ghost' }];
     const store = createTopologyStore({ read: () => null, write: () => undefined });
-    chooseAll(store, cards);
-    const { chosen } = store.getState();
-    expect(chosen.size).toBe(2);
-    expect(isWhole(cards, chosen)).toBe(true);
-    expect(isWhole(cards, new Set([...chosen].slice(1)))).toBe(false);
-    expect(isWhole([{ ...gone, kind: 'ghost' }], chosen)).toBe(false);
+    selectAll(store, cards);
+    const { selected } = store.getState();
+    expect(selected.size).toBe(2);
+    expect(isFullySelected(cards, selected)).toBe(true);
+    expect(isFullySelected(cards, new Set([...selected].slice(1)))).toBe(false);
+    expect(isFullySelected([{ ...gone, kind: 'ghost' }], selected)).toBe(false);
   });
 });

@@ -1,19 +1,19 @@
 import { renderToStaticMarkup } from 'react-dom/server';
 import { describe, expect, it } from 'vitest';
 import { fleetSnapshot } from '../../../src/main/api/fleet-snapshot.ts';
-import { Facts } from '../../../src/renderer/features/topology/host-facts.tsx';
-import { sheetOf } from '../../../src/renderer/features/topology/sheet.ts';
+import { buildCanvas } from '../../../src/renderer/features/topology/canvas/canvas.ts';
+import { Facts } from '../../../src/renderer/features/topology/properties/host-properties.tsx';
 import { TopologyScreen } from '../../../src/renderer/features/topology/topology-screen.tsx';
-import { freshlyKnown, type Live, nothingKnown } from '../../../src/renderer/stores/projections/live.ts';
-import { createTopologyStore, nothingDrawn } from '../../../src/renderer/stores/view/topology-store.ts';
+import { type Live, loadedLive, notLoaded } from '../../../src/renderer/stores/projections/live.ts';
+import { createTopologyStore, noChanges } from '../../../src/renderer/stores/view/topology-store.ts';
 import { createViewStore } from '../../../src/renderer/stores/view/view-store.ts';
 import type { FleetSnapshot } from '../../../src/shared/contract/fleet.ts';
 import { clusterIdSchema, nodeIdSchema } from '../../../src/shared/model/ids.ts';
-import { scriptedApp } from '../../support/face/scripted-app.ts';
+import { scriptedApp } from '../../support/app/scripted-app.ts';
 
 const noop = () => undefined;
 
-function drawn(
+function render(
   live: Live<FleetSnapshot>,
   cluster = 'cluster-km7',
   store = createTopologyStore({ read: () => null, write: noop }),
@@ -29,12 +29,12 @@ function drawn(
       onPlan={noop}
       onSiteFile={noop}
       onLeave={noop}
-      ask={{
+      requests={{
         host: () => Promise.resolve(null),
         terminal: () => undefined,
         templates: () => Promise.resolve([]),
-        keepTemplate: () => Promise.resolve(true),
-        dropTemplate: () => Promise.resolve(true),
+        saveTemplate: () => Promise.resolve(true),
+        deleteTemplate: () => Promise.resolve(true),
         editCluster: () => Promise.resolve(null),
         removeCluster: () => Promise.resolve(null),
         removeHosts: () => Promise.resolve(null),
@@ -43,61 +43,61 @@ function drawn(
   );
 }
 
-const known = (fleet: FleetSnapshot) => freshlyKnown(fleet, fleet.takenAt, 0);
+const known = (fleet: FleetSnapshot) => loadedLive(fleet, fleet.takenAt, 0);
 const planButton = /<button type="button" class="btn primary"( disabled="")?>Review plan/;
 
 describe('the topology screen', () => {
-  it('offers the plan of what is recorded', () => {
-    const html = drawn(known(fleetSnapshot(scriptedApp({ pace: 1000 }).sources, null)));
+  it('offers the plan when there are no unsaved changes', () => {
+    const html = render(known(fleetSnapshot(scriptedApp({ pace: 1000 }).sources, null)));
     expect(html).toContain('Topology of km7');
     expect(planButton.exec(html)?.[1]).toBeUndefined();
     expect(html).toMatch(planButton);
   });
 
   it.each([
-    ['under a run', 'cluster-km7', 'A run is under way on km7.'],
-    ['for a cluster that others built', 'cluster-km7-cam', 'km7-cam was built by others.'],
-  ])('offers none %s, and says why', (_what, cluster, why) => {
+    ['during a run', 'cluster-km7', 'A run is in progress on km7.'],
+    ['for a cluster that Muster did not install', 'cluster-km7-cam', 'km7-cam was not installed by Muster.'],
+  ])('disables the plan %s, and says why', (_what, cluster, why) => {
     const app = scriptedApp({ pace: 1000 });
     app.start();
-    const html = drawn(known(fleetSnapshot(app.sources, null)), cluster);
+    const html = render(known(fleetSnapshot(app.sources, null)), cluster);
     expect(html).toContain(why);
     expect(planButton.exec(html)?.[1]).toBe(' disabled=""');
   });
 
-  it('says how many servers vote now, where they are not as many as are recorded', () => {
+  it('shows the current voters when they differ from the saved servers', () => {
     const fleet = fleetSnapshot(scriptedApp({ pace: 1000 }).sources, null);
     const rows = (html: string) =>
       [...html.matchAll(/<tr class="votes-(\w+)">.*?<td>(\d+)/g)].map(([, row, n]) => `${row} ${n}`);
-    expect(rows(drawn(known(fleet)))).toEqual(['now 0', 'recorded 3']);
+    expect(rows(render(known(fleet)))).toEqual(['now 0', 'recorded 3']);
     const nodes = fleet.nodes.map((node) => ({ ...node, status: 'active' as const }));
-    expect(rows(drawn(known({ ...fleet, nodes })))).toEqual(['recorded 3']);
+    expect(rows(render(known({ ...fleet, nodes })))).toEqual(['recorded 3']);
   });
 
-  it('hides nothing of what a host says of itself', () => {
+  it('escapes control characters in host facts', () => {
     const fleet = fleetSnapshot(scriptedApp({ pace: 1000 }).sources, null);
-    const [host] = sheetOf(fleet, clusterIdSchema.parse('cluster-km7'), nothingDrawn)?.hosts ?? [];
-    if (host?.node.facts == null) throw new Error('the first host was not seen');
+    const [host] = buildCanvas(fleet, clusterIdSchema.parse('cluster-km7'), noChanges)?.hosts ?? [];
+    if (host?.node.facts == null) throw new Error('the first host has no facts');
     const node = { ...host.node, facts: { ...host.node.facts, architecture: 'arm\u202e64' } };
     const html = renderToStaticMarkup(<Facts host={{ ...host, node }} details={null} nowMs={0} />);
     expect(html).toContain('<dd>arm[U+202E]64</dd>');
     expect(html).not.toContain('\u202e');
   });
 
-  it('keeps no site file while something is drawn that the file would not have', () => {
+  it('disables saving the site file while there are unsaved changes', () => {
     const fleet = fleetSnapshot(scriptedApp({ pace: 1000 }).sources, null);
     const button = /<button[^>]*>Save site file/;
-    expect(button.exec(drawn(known(fleet)))?.[0]).not.toContain('disabled');
+    expect(button.exec(render(known(fleet)))?.[0]).not.toContain('disabled');
     const agent = fleet.nodes.find(({ role }) => role === 'agent');
     const place = { role: 'agent', isInitial: false };
     const kept = { places: [[agent?.id, place, { ...place, role: 'server' }]], hosts: [] };
     const store = createTopologyStore({ read: () => JSON.stringify(kept), write: noop });
-    const html = drawn(known(fleet), 'cluster-km7', store);
+    const html = render(known(fleet), 'cluster-km7', store);
     expect(button.exec(html)?.[0]).toContain('disabled');
-    expect(html).toContain('Save first.');
+    expect(html).toContain('Save the draft first.');
   });
 
-  it('draws the rows of a long tray as high as it counts them, higher for fingers', () => {
+  it('sets the row height of a long unassigned list, higher in touch mode', () => {
     const fleet = fleetSnapshot(scriptedApp({ pace: 1000 }).sources, null);
     const [model] = fleet.nodes;
     if (model === undefined) throw new Error('no hosts');
@@ -110,18 +110,18 @@ describe('the topology screen', () => {
       clusterId: null,
     }));
     const live = known({ ...fleet, nodes: spare });
-    expect(drawn(live)).toContain('--row-height:48px');
+    expect(render(live)).toContain('--row-height:48px');
     const flag = (on: boolean) => ({ read: () => on, write: noop });
     const view = createViewStore({ read: () => null, write: noop }, false, {
       touch: flag(true),
       allPhases: flag(false),
     });
-    expect(drawn(live, 'cluster-km7', undefined, view)).toContain('--row-height:70px');
+    expect(render(live, 'cluster-km7', undefined, view)).toContain('--row-height:70px');
   });
 
-  it('says that a cluster is not known only once it knows', () => {
-    expect(drawn(nothingKnown())).not.toContain('not recorded here');
+  it('says that a cluster was not found only after the fleet has loaded', () => {
+    expect(render(notLoaded())).not.toContain('was not found');
     const fleet = fleetSnapshot(scriptedApp({ pace: 1000 }).sources, null);
-    expect(drawn(known(fleet), 'gone')).toContain('This cluster is not recorded here.');
+    expect(render(known(fleet), 'gone')).toContain('This cluster was not found on this laptop.');
   });
 });

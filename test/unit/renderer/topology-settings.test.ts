@@ -1,43 +1,43 @@
 import { describe, expect, it } from 'vitest';
 import { fleetSnapshot } from '../../../src/main/api/fleet-snapshot.ts';
 import {
-  drawPlaces,
-  drawSettings,
-  makeInitial,
-  pennantOver,
-  startFrom,
-  tellJoin,
-} from '../../../src/renderer/features/topology/editing.ts';
-import {
+  buildCanvas,
+  type Canvas,
   changesOf,
+  conflictingHosts,
   draftOf,
-  laidOverAgain,
-  overtaken,
-  type Sheet,
-  sheetOf,
-} from '../../../src/renderer/features/topology/sheet.ts';
+  rebaseDraft,
+} from '../../../src/renderer/features/topology/canvas/canvas.ts';
 import {
+  draftRoles,
+  draftSettings,
+  draftTemplate,
+  makeInitial,
+  previewInitial,
+  showJoinAddress,
+} from '../../../src/renderer/features/topology/editing/draft-edits.ts';
+import {
+  cancelDrag,
   createTopologyStore,
-  holdPennant,
-  putBack,
+  setFlagTarget,
   type TopologyStore,
   undo,
 } from '../../../src/renderer/stores/view/topology-store.ts';
 import type { FleetNode, FleetSnapshot } from '../../../src/shared/contract/fleet.ts';
 import { clusterIdSchema, nodeIdSchema } from '../../../src/shared/model/ids.ts';
-import { movedTo } from '../../../src/shared/rules/placing/place.ts';
-import type { HostEdit } from '../../../src/shared/rules/placing/settings.ts';
-import { scriptedApp } from '../../support/face/scripted-app.ts';
+import { moveHosts } from '../../../src/shared/rules/placement/placement.ts';
+import type { HostEdit } from '../../../src/shared/rules/placement/settings.ts';
+import { scriptedApp } from '../../support/app/scripted-app.ts';
 
 const km7 = clusterIdSchema.parse('cluster-km7');
 const id = (hostname: string) => nodeIdSchema.parse(`node-${hostname}`);
 const fleet = () => fleetSnapshot(scriptedApp({ pace: 1 }).sources, null);
 const draft = () => createTopologyStore({ read: () => null, write: () => undefined });
 
-function drawn(store: TopologyStore, known: FleetSnapshot = fleet()): Sheet {
-  const sheet = sheetOf(known, km7, store.getState());
-  if (sheet === null) throw new Error('no such cluster');
-  return sheet;
+function canvasOf(store: TopologyStore, known: FleetSnapshot = fleet()): Canvas {
+  const canvas = buildCanvas(known, km7, store.getState());
+  if (canvas === null) throw new Error('no such cluster');
+  return canvas;
 }
 
 function nodeIn(known: FleetSnapshot, hostname: string): FleetNode {
@@ -47,53 +47,53 @@ function nodeIn(known: FleetSnapshot, hostname: string): FleetNode {
 }
 
 const set = (store: TopologyStore, hostname: string, edit: HostEdit) =>
-  drawSettings(store, new Map([[id(hostname), { there: nodeIn(fleet(), hostname), edit }]]));
+  draftSettings(store, new Map([[id(hostname), { saved: nodeIn(fleet(), hostname), edit }]]));
 
 const changed = (known: FleetSnapshot, hostname: string, changes: Partial<FleetNode>): FleetSnapshot => ({
   ...known,
   nodes: known.nodes.map((node) => (node.hostname === hostname ? { ...node, ...changes } : node)),
 });
 
-describe('settings that are drawn', () => {
-  it('are seen in the host, are one change and one step, and are sent without unchanged settings', () => {
+describe('edited settings', () => {
+  it('show on the card, count as one change and one undo step, and are sent without unchanged settings', () => {
     const store = draft();
     set(store, 'km7-a1', { labels: { rack: '7' }, sshPort: 22 });
-    const sheet = drawn(store);
-    const card = sheet.zones.agent.find(({ host }) => host.node.hostname === 'km7-a1');
-    expect(card).toMatchObject({ kind: 'draft', say: 'labels set otherwise' });
+    const canvas = canvasOf(store);
+    const card = canvas.zones.agent.find(({ host }) => host.node.hostname === 'km7-a1');
+    expect(card).toMatchObject({ kind: 'draft', caption: 'labels edited' });
     expect(card?.host.node.labels).toEqual({ rack: '7' });
-    expect(changesOf(sheet)).toEqual({ adds: 0, moves: 0, leaves: 0, sets: 1 });
-    expect(draftOf(sheet).hosts).toEqual([
+    expect(changesOf(canvas)).toEqual({ adds: 0, moves: 0, leaves: 0, sets: 1 });
+    expect(draftOf(canvas).hosts).toEqual([
       {
         nodeId: id('km7-a1'),
-        wanted: { labels: { rack: '7' } },
+        desired: { labels: { rack: '7' } },
       },
     ]);
     undo(store);
-    expect(changesOf(drawn(store)).sets).toBe(0);
+    expect(changesOf(canvasOf(store)).sets).toBe(0);
   });
 
   it('are sent with the previous variables, which the fleet does not include', () => {
     const store = draft();
     const [previousVariables, variables] = [{ debug: false }, { debug: true }];
-    drawSettings(
+    draftSettings(
       store,
-      new Map([[id('km7-a1'), { there: { variables: previousVariables }, edit: { variables } }]]),
+      new Map([[id('km7-a1'), { saved: { variables: previousVariables }, edit: { variables } }]]),
     );
-    expect(draftOf(drawn(store)).hosts).toEqual([
-      { nodeId: id('km7-a1'), wanted: { variables }, previousVariables },
+    expect(draftOf(canvasOf(store)).hosts).toEqual([
+      { nodeId: id('km7-a1'), desired: { variables }, previousVariables },
     ]);
   });
 
-  it('are none once they say what is recorded', () => {
+  it('are no change when they equal the saved values', () => {
     const store = draft();
     set(store, 'km7-a1', { labels: { rack: '7' } });
-    expect(changesOf(drawn(store, changed(fleet(), 'km7-a1', { labels: { rack: '7' } }))).sets).toBe(0);
+    expect(changesOf(canvasOf(store, changed(fleet(), 'km7-a1', { labels: { rack: '7' } }))).sets).toBe(0);
     set(store, 'km7-a1', { labels: nodeIn(fleet(), 'km7-a1').labels });
     expect(store.getState().edits.size).toBe(0);
   });
 
-  it('come back after a reload', () => {
+  it('survive a reload', () => {
     let kept = '';
     const memory = {
       read: () => kept,
@@ -107,29 +107,31 @@ describe('settings that are drawn', () => {
   });
 });
 
-describe('a draft that is older than what is recorded', () => {
-  it('says whose place is another by now, and can be laid over it again', () => {
+describe('a draft that is older than the saved site', () => {
+  it('reports hosts whose saved role changed, and can be reapplied', () => {
     const store = draft();
-    drawPlaces(store, movedTo(drawn(store).hosts, new Set([id('km7-h4')]), 'agent'));
+    draftRoles(store, moveHosts(canvasOf(store).hosts, new Set([id('km7-h4')]), 'agent'));
     const newer = changed(fleet(), 'km7-h4', { clusterId: km7, role: 'server' });
-    const sheet = drawn(store, newer);
-    expect(overtaken(sheet, store.getState().was).map(({ node }) => node.hostname)).toEqual(['km7-h4']);
-    expect(store.getState().was.get(id('km7-h4'))?.role).toBeNull();
-    store.setState(laidOverAgain(sheet, store.getState()));
-    expect(overtaken(drawn(store, newer), store.getState().was)).toEqual([]);
-    expect(store.getState().was.get(id('km7-h4'))?.role).toBe('server');
+    const canvas = canvasOf(store, newer);
+    expect(conflictingHosts(canvas, store.getState().base).map(({ node }) => node.hostname)).toEqual([
+      'km7-h4',
+    ]);
+    expect(store.getState().base.get(id('km7-h4'))?.role).toBeNull();
+    store.setState(rebaseDraft(canvas, store.getState()));
+    expect(conflictingHosts(canvasOf(store, newer), store.getState().base)).toEqual([]);
+    expect(store.getState().base.get(id('km7-h4'))?.role).toBe('server');
   });
 
-  it('says whose settings are others by now', () => {
+  it('reports hosts whose saved settings changed', () => {
     const store = draft();
     set(store, 'km7-a1', { labels: { rack: '7' } });
     const newer = changed(fleet(), 'km7-a1', { labels: { rack: '3' } });
-    expect(overtaken(drawn(store, newer), store.getState().was)).toHaveLength(1);
-    store.setState(laidOverAgain(drawn(store, newer), store.getState()));
-    expect(overtaken(drawn(store, newer), store.getState().was)).toEqual([]);
-    expect(drawn(store, newer).edits.get(id('km7-a1'))).toMatchObject({
-      was: { labels: { rack: '3' } },
-      wanted: { labels: { rack: '7' } },
+    expect(conflictingHosts(canvasOf(store, newer), store.getState().base)).toHaveLength(1);
+    store.setState(rebaseDraft(canvasOf(store, newer), store.getState()));
+    expect(conflictingHosts(canvasOf(store, newer), store.getState().base)).toEqual([]);
+    expect(canvasOf(store, newer).edits.get(id('km7-a1'))).toMatchObject({
+      base: { labels: { rack: '3' } },
+      desired: { labels: { rack: '7' } },
     });
   });
 
@@ -137,64 +139,69 @@ describe('a draft that is older than what is recorded', () => {
     const store = draft();
     set(store, 'km7-a1', { labels: { rack: '7' } });
     const newer = { ...fleet(), sites: fleet().sites.map((site) => ({ ...site, revision: 5 })) };
-    expect(draftOf(drawn(store, newer)).revision).toBe(5);
+    expect(draftOf(canvasOf(store, newer)).revision).toBe(5);
   });
 
-  it('is not one because something else was recorded', () => {
+  it('has no conflict when other hosts changed', () => {
     const store = draft();
-    drawPlaces(store, movedTo(drawn(store).hosts, new Set([id('km7-h4')]), 'agent'));
+    draftRoles(store, moveHosts(canvasOf(store).hosts, new Set([id('km7-h4')]), 'agent'));
     expect(
-      overtaken(drawn(store, changed(fleet(), 'km7-a1', { role: 'server' })), store.getState().was),
+      conflictingHosts(
+        canvasOf(store, changed(fleet(), 'km7-a1', { role: 'server' })),
+        store.getState().base,
+      ),
     ).toEqual([]);
   });
 });
 
-describe('a shape to start from', () => {
-  it('is one step, and a refusal that stays where there are too few hosts', () => {
+describe('a template', () => {
+  it('is applied as one undo step, and refused when there are too few hosts', () => {
     const store = draft();
-    startFrom(store, drawn(store), { name: '1 server', servers: 1, agents: 0 });
-    expect(drawn(store).zones.server.filter(({ kind }) => kind !== 'ghost')).toHaveLength(1);
+    draftTemplate(store, canvasOf(store), { name: '1 server', servers: 1, agents: 0 });
+    expect(canvasOf(store).zones.server.filter(({ kind }) => kind !== 'ghost')).toHaveLength(1);
     expect(store.getState().undo).toHaveLength(1);
-    startFrom(store, drawn(store), { name: 'hall', servers: 99, agents: 0 });
-    expect(store.getState().refused?.refusal.says).toContain('99 servers are wanted for km7');
+    draftTemplate(store, canvasOf(store), { name: 'hall', servers: 99, agents: 0 });
+    expect(store.getState().refused?.refusal.message).toContain('The template needs 99 servers, but km7');
     expect(store.getState().undo).toHaveLength(1);
   });
 });
 
-describe('through what a host joins', () => {
-  const told = (hostname: string, known: FleetSnapshot = fleet()) => {
+describe('the join address of a host', () => {
+  const joinInfo = (hostname: string, known: FleetSnapshot = fleet()) => {
     const store = draft();
-    tellJoin(store, drawn(store, known), id(hostname));
+    showJoinAddress(store, canvasOf(store, known), id(hostname));
     return store.getState().refused;
   };
 
-  it('is told where the host stands, and refuses nothing', () => {
-    expect(told('km7-a1')).toMatchObject({ zone: 'agent', who: 'km7-a1', isTold: true });
-    expect(told('km7-a1')?.refusal.says).toBe('km7-a1 joins through km7-s1:9345, as every member does.');
-    expect(told('km7-s1')?.refusal.says).toContain('it bootstraps the cluster');
-    expect(told('km7-h4')).toMatchObject({ zone: 'unassigned' });
+  it("is shown in the host's zone as information, not as a refusal", () => {
+    expect(joinInfo('km7-a1')).toMatchObject({ zone: 'agent', who: 'km7-a1', isInfo: true });
+    expect(joinInfo('km7-a1')?.refusal.message).toBe(
+      'km7-a1 joins through km7-s1:9345, like all other nodes.',
+    );
+    expect(joinInfo('km7-s1')?.refusal.message).toContain('it bootstraps the cluster');
+    expect(joinInfo('km7-h4')).toMatchObject({ zone: 'unassigned' });
   });
 
-  it('is the address of the cluster where it has one, with what would change it', () => {
+  it('is the API address when the cluster has one, with a hint on how to change it', () => {
     const known = fleet();
     const clusters = known.clusters.map((cluster) => ({ ...cluster, apiAddress: 'fd00::10' }));
-    const { refusal } = told('km7-a1', { ...known, clusters }) ?? {};
-    expect(refusal?.says).toContain('[fd00::10]:9345');
-    expect(refusal?.fix).toBe('Change the API address of the cluster in its site file.');
+    const { refusal } = joinInfo('km7-a1', { ...known, clusters }) ?? {};
+    expect(refusal?.message).toContain('[fd00::10]:9345');
+    expect(refusal?.fix).toBe('To change it, edit the cluster’s API address in the site file.');
   });
 });
 
-describe('the pennant in a hand', () => {
-  it('says whom it would go to, and nothing over an agent or the one that has it', () => {
+describe('dragging the initial server flag', () => {
+  it('previews the new initial server, but not over an agent or the current one', () => {
     const store = draft();
-    const sheet = drawn(store);
-    expect(pennantOver(sheet, id('km7-s2'))).toMatchObject({ who: 'km7-s2', refusal: null });
-    expect(pennantOver(sheet, id('km7-a1'))).toBeNull();
-    expect(pennantOver(sheet, id('km7-s1'))).toBeNull();
-    holdPennant(store, id('km7-s2'));
-    putBack(store);
-    expect(store.getState().pennant).toBeNull();
-    makeInitial(store, sheet, id('km7-s2'));
-    expect(drawn(store).hosts.find(({ wanted }) => wanted.isInitial)?.node.hostname).toBe('km7-s2');
+    const canvas = canvasOf(store);
+    expect(previewInitial(canvas, id('km7-s2'))).toMatchObject({ who: 'km7-s2', refusal: null });
+    expect(previewInitial(canvas, id('km7-a1'))).toBeNull();
+    expect(previewInitial(canvas, id('km7-s1'))).toBeNull();
+    setFlagTarget(store, id('km7-s2'));
+    cancelDrag(store);
+    expect(store.getState().flagDrag).toBeNull();
+    makeInitial(store, canvas, id('km7-s2'));
+    expect(canvasOf(store).hosts.find(({ desired }) => desired.isInitial)?.node.hostname).toBe('km7-s2');
   });
 });

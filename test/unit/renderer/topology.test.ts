@@ -1,136 +1,145 @@
 import { describe, expect, it } from 'vitest';
 import { fleetSnapshot } from '../../../src/main/api/fleet-snapshot.ts';
-import { letGo, makeInitial, outcomeOver, whoIn } from '../../../src/renderer/features/topology/editing.ts';
 import {
+  buildCanvas,
+  type Canvas,
   type Card,
   changesOf,
   draftOf,
   markCounts,
-  type Sheet,
-  sheetOf,
+  matchesFilter,
   shortName,
-  shows,
-} from '../../../src/renderer/features/topology/sheet.ts';
+} from '../../../src/renderer/features/topology/canvas/canvas.ts';
 import {
-  choose,
-  chooseUpTo,
+  describeHostIds,
+  dropHosts,
+  makeInitial,
+  previewDrop,
+} from '../../../src/renderer/features/topology/editing/draft-edits.ts';
+import {
+  beginDrag,
+  cancelDrag,
   createDrafts,
   createTopologyStore,
-  holdOver,
-  nothingDrawn,
-  pickUp,
-  putBack,
+  markSaved,
+  noChanges,
   redo,
-  settle,
+  selectHost,
+  selectRange,
+  setDragTarget,
   type TopologyStore,
   undo,
   type Zone,
 } from '../../../src/renderer/stores/view/topology-store.ts';
 import type { FleetSnapshot } from '../../../src/shared/contract/fleet.ts';
 import { clusterIdSchema, nodeIdSchema } from '../../../src/shared/model/ids.ts';
-import { scriptedApp } from '../../support/face/scripted-app.ts';
+import { scriptedApp } from '../../support/app/scripted-app.ts';
 
 const km7 = clusterIdSchema.parse('cluster-km7');
 const id = (hostname: string) => nodeIdSchema.parse(`node-${hostname}`);
 const fleet = () => fleetSnapshot(scriptedApp({ pace: 1 }).sources, null);
-const nothingKept = { read: () => null, write: () => undefined };
+const noStorage = { read: () => null, write: () => undefined };
 
-function drawn(store: TopologyStore, known: FleetSnapshot = fleet()): Sheet {
-  const sheet = sheetOf(known, km7, store.getState());
-  if (sheet === null) throw new Error('no such cluster');
-  return sheet;
+function canvasOf(store: TopologyStore, known: FleetSnapshot = fleet()): Canvas {
+  const canvas = buildCanvas(known, km7, store.getState());
+  if (canvas === null) throw new Error('no such cluster');
+  return canvas;
 }
 
-/** Picks hosts up, holds them over a zone and lets go. */
+/** Drags hosts to a zone and drops them. */
 function move(store: TopologyStore, zone: Zone, ...hostnames: readonly string[]): boolean {
   const [first = '', ...others] = hostnames;
-  choose(store, id(first), false);
-  for (const other of others) choose(store, id(other), true);
-  pickUp(store, id(first), 'mouse');
-  holdOver(store, zone);
-  return letGo(store, drawn(store));
+  selectHost(store, id(first), false);
+  for (const other of others) selectHost(store, id(other), true);
+  beginDrag(store, id(first), 'mouse');
+  setDragTarget(store, zone);
+  return dropHosts(store, canvasOf(store));
 }
 
 const names = (cards: readonly Card[]) => cards.map(({ host, kind }) => `${kind} ${host.node.hostname}`);
-const says = (cards: readonly Card[], hostname: string) =>
-  cards.find(({ host }) => host.node.hostname === hostname)?.say;
+const captionOf = (cards: readonly Card[], hostname: string) =>
+  cards.find(({ host }) => host.node.hostname === hostname)?.caption;
 
-describe('a sheet', () => {
-  it('has each host in the zone of its role, in the order of joining, and says what becomes of it', () => {
-    const { zones } = drawn(createTopologyStore(nothingKept));
+describe('the canvas', () => {
+  it('has each host in the zone of its role, in join order, with a caption', () => {
+    const { zones } = canvasOf(createTopologyStore(noStorage));
     expect(names(zones.server)).toEqual(['recorded km7-s1', 'recorded km7-s2', 'recorded km7-s3']);
-    expect(zones.server.map(({ say }) => say)).toEqual(['bootstraps the cluster', 'joins 1st', 'joins 2nd']);
-    expect(zones.agent.map(({ say }) => say).slice(0, 2)).toEqual(['proves the path', 'joins']);
+    expect(zones.server.map(({ caption }) => caption)).toEqual([
+      'bootstraps the cluster',
+      'joins 1st',
+      'joins 2nd',
+    ]);
+    expect(zones.agent.map(({ caption }) => caption).slice(0, 2)).toEqual(['canary', 'joins']);
     expect(zones.unassigned.map(({ mark }) => mark)).toEqual(['pending', 'unseen']);
   });
 
-  it('draws whoever changes role twice: plum where it is wanted, a ghost where it is recorded', () => {
-    const store = createTopologyStore(nothingKept);
+  it('shows a moved host twice: as a draft in its new role, and as a ghost in its saved role', () => {
+    const store = createTopologyStore(noStorage);
     expect(move(store, 'agent', 'km7-s3')).toBe(true);
-    const sheet = drawn(store);
-    expect(names(sheet.zones.server)).toEqual(['recorded km7-s1', 'recorded km7-s2', 'ghost km7-s3']);
-    expect(names(sheet.zones.agent)).toContain('draft km7-s3');
-    expect(changesOf(sheet)).toEqual({ adds: 0, moves: 1, leaves: 0, sets: 0 });
-    expect(markCounts(sheet).get('adds')).toBe(1);
-    expect(markCounts(sheet).get('leaves')).toBe(1);
+    const canvas = canvasOf(store);
+    expect(names(canvas.zones.server)).toEqual(['recorded km7-s1', 'recorded km7-s2', 'ghost km7-s3']);
+    expect(names(canvas.zones.agent)).toContain('draft km7-s3');
+    expect(changesOf(canvas)).toEqual({ adds: 0, moves: 1, leaves: 0, sets: 0 });
+    expect(markCounts(canvas).get('adds')).toBe(1);
+    expect(markCounts(canvas).get('leaves')).toBe(1);
   });
 
-  it('counts nobody as joining first while nobody leads', () => {
-    const store = createTopologyStore(nothingKept);
+  it('numbers all servers when there is no initial server', () => {
+    const store = createTopologyStore(noStorage);
     move(store, 'agent', 'km7-s1');
-    const { zones } = drawn(store);
-    expect(says(zones.server, 'km7-s2')).toBe('joins 1st');
-    expect(says(zones.server, 'km7-s3')).toBe('joins 2nd');
+    const { zones } = canvasOf(store);
+    expect(captionOf(zones.server, 'km7-s2')).toBe('joins 1st');
+    expect(captionOf(zones.server, 'km7-s3')).toBe('joins 2nd');
   });
 
-  it('can show one mark alone', () => {
-    const { zones } = drawn(createTopologyStore(nothingKept));
-    expect(zones.unassigned.filter((card) => shows(card, 'unseen'))).toHaveLength(1);
-    expect(zones.server.filter((card) => shows(card, 'unseen'))).toEqual([]);
-    expect(zones.server.filter((card) => shows(card, null))).toHaveLength(3);
+  it('can be filtered by one mark', () => {
+    const { zones } = canvasOf(createTopologyStore(noStorage));
+    expect(zones.unassigned.filter((card) => matchesFilter(card, 'unseen'))).toHaveLength(1);
+    expect(zones.server.filter((card) => matchesFilter(card, 'unseen'))).toEqual([]);
+    expect(zones.server.filter((card) => matchesFilter(card, null))).toHaveLength(3);
   });
 
-  it('is none for a cluster that is not known', () => {
-    expect(sheetOf(fleet(), clusterIdSchema.parse('gone'), nothingDrawn)).toBeNull();
+  it('is null for an unknown cluster', () => {
+    expect(buildCanvas(fleet(), clusterIdSchema.parse('gone'), noChanges)).toBeNull();
   });
 
   it.each([
     ['km7-s1', 's1'],
     ['server10', 'r10'],
     ['a.b.c', 'c'],
-  ])('calls %s %s where there is little room', (hostname, short) => {
+  ])('shortens %s to %s', (hostname, short) => {
     expect(shortName(hostname)).toBe(short);
   });
 });
 
 describe('editing', () => {
   it('sends the changes with the revision of the site', () => {
-    const store = createTopologyStore(nothingKept);
+    const store = createTopologyStore(noStorage);
     move(store, 'agent', 'km7-h4');
-    makeInitial(store, drawn(store), id('km7-s2'));
-    expect(draftOf(drawn(store))).toEqual({
+    makeInitial(store, canvasOf(store), id('km7-s2'));
+    expect(draftOf(canvasOf(store))).toEqual({
       clusterId: km7,
       revision: 1,
       changes: [
         {
           nodeId: id('km7-h4'),
-          wanted: { role: 'agent', isInitial: false },
+          desired: { role: 'agent', isInitial: false },
         },
         {
           nodeId: id('km7-s1'),
-          wanted: { role: 'server', isInitial: false },
+          desired: { role: 'server', isInitial: false },
         },
         {
           nodeId: id('km7-s2'),
-          wanted: { role: 'server', isInitial: true },
+          desired: { role: 'server', isInitial: true },
         },
       ],
     });
   });
 
-  it('takes each step back and makes it again; a new step ends what could be made again', () => {
-    const store = createTopologyStore(nothingKept);
-    const places = () => [...store.getState().wishes.keys()];
+  it('undoes and redoes each step, and clears redo after a new edit', () => {
+    const store = createTopologyStore(noStorage);
+    const places = () => [...store.getState().placements.keys()];
     move(store, 'agent', 'km7-h4');
     move(store, 'server', 'km7-a1', 'km7-a2');
     undo(store);
@@ -146,54 +155,54 @@ describe('editing', () => {
     expect(places()).toEqual([id('km7-h7')]);
   });
 
-  it('does nothing where nothing moves, and keeps a refusal until the next step', () => {
-    const store = createTopologyStore(nothingKept);
+  it('ignores a drop that moves nothing, and keeps a refusal until the next edit', () => {
+    const store = createTopologyStore(noStorage);
     expect(move(store, 'server', 'km7-s1')).toBe(false);
     expect(store.getState().undo).toEqual([]);
     const known = fleet();
     const active = known.nodes.map((node) =>
       node.hostname === 'km7-s1' ? { ...node, status: 'active' as const } : node,
     );
-    pickUp(store, id('km7-s1'), 'keys');
-    holdOver(store, 'agent');
-    expect(letGo(store, drawn(store, { ...known, nodes: active }))).toBe(false);
+    beginDrag(store, id('km7-s1'), 'keys');
+    setDragTarget(store, 'agent');
+    expect(dropHosts(store, canvasOf(store, { ...known, nodes: active }))).toBe(false);
     expect(store.getState().refused).toMatchObject({ zone: 'agent', who: 'km7-s1' });
     move(store, 'agent', 'km7-h4');
     expect(store.getState().refused).toBeNull();
   });
 
-  it('chooses all up to a host, and that one alone where the last one stands elsewhere', () => {
-    const store = createTopologyStore(nothingKept);
+  it('selects a range, or a single host when there is no anchor', () => {
+    const store = createTopologyStore(noStorage);
     const order = ['a', 'b', 'c', 'd', 'e'].map((name) => nodeIdSchema.parse(name));
     const [a, b, , d, e] = order;
     if (a === undefined || b === undefined || d === undefined || e === undefined) throw new Error('none');
-    choose(store, d, false);
-    chooseUpTo(store, b, order);
-    expect([...store.getState().chosen].toSorted()).toEqual(['b', 'c', 'd']);
-    chooseUpTo(store, a, order);
-    expect([...store.getState().chosen].toSorted()).toEqual(['a', 'b', 'c', 'd']);
-    store.setState({ chosen: new Set(), at: null });
-    chooseUpTo(store, e, order);
-    expect([...store.getState().chosen]).toEqual(['e']);
+    selectHost(store, d, false);
+    selectRange(store, b, order);
+    expect([...store.getState().selected].toSorted()).toEqual(['b', 'c', 'd']);
+    selectRange(store, a, order);
+    expect([...store.getState().selected].toSorted()).toEqual(['a', 'b', 'c', 'd']);
+    store.setState({ selected: new Set(), at: null });
+    selectRange(store, e, order);
+    expect([...store.getState().selected]).toEqual(['e']);
   });
 
-  it('puts back what is in the hand, and picks up all that are chosen', () => {
-    const store = createTopologyStore(nothingKept);
-    choose(store, id('km7-a1'), false);
-    choose(store, id('km7-a2'), true);
-    pickUp(store, id('km7-a2'), 'mouse');
-    expect(store.getState().hand?.ids).toEqual(new Set([id('km7-a1'), id('km7-a2')]));
-    expect(whoIn(drawn(store), store.getState().hand?.ids ?? new Set())).toBe('2 hosts');
-    putBack(store);
-    expect(store.getState()).toMatchObject({ hand: null, wishes: new Map() });
-    choose(store, id('km7-a2'), true);
-    pickUp(store, id('km7-a3'), 'mouse');
-    expect(store.getState().hand?.ids).toEqual(new Set([id('km7-a3')]));
+  it('drags all selected hosts, and changes nothing when cancelled', () => {
+    const store = createTopologyStore(noStorage);
+    selectHost(store, id('km7-a1'), false);
+    selectHost(store, id('km7-a2'), true);
+    beginDrag(store, id('km7-a2'), 'mouse');
+    expect(store.getState().drag?.ids).toEqual(new Set([id('km7-a1'), id('km7-a2')]));
+    expect(describeHostIds(canvasOf(store), store.getState().drag?.ids ?? new Set())).toBe('2 hosts');
+    cancelDrag(store);
+    expect(store.getState()).toMatchObject({ drag: null, placements: new Map() });
+    selectHost(store, id('km7-a2'), true);
+    beginDrag(store, id('km7-a3'), 'mouse');
+    expect(store.getState().drag?.ids).toEqual(new Set([id('km7-a3')]));
   });
 
-  it('asks the rules what a drop would come to', () => {
-    const { refusal, servers } = outcomeOver(
-      drawn(createTopologyStore(nothingKept)),
+  it('previews a drop with the placement rules', () => {
+    const { refusal, servers } = previewDrop(
+      canvasOf(createTopologyStore(noStorage)),
       new Set([id('km7-h4')]),
       'server',
     );
@@ -202,7 +211,7 @@ describe('editing', () => {
 });
 
 describe('a draft', () => {
-  it('comes back after a reload, and what is no draft does not', () => {
+  it('survives a reload, and is empty when the stored value is invalid', () => {
     let kept = '';
     const write = (text: string) => {
       kept = text;
@@ -210,7 +219,7 @@ describe('a draft', () => {
     const memory = { read: () => kept, write };
     const store = createTopologyStore(memory);
     move(store, 'agent', 'km7-h4');
-    expect(createTopologyStore(memory).getState().wishes).toEqual(store.getState().wishes);
+    expect(createTopologyStore(memory).getState().placements).toEqual(store.getState().placements);
     for (const text of [
       '',
       '{',
@@ -218,19 +227,19 @@ describe('a draft', () => {
       '{"places":[["n",{"role":"king","isInitial":false}]],"hosts":[]}',
     ]) {
       kept = text;
-      expect(createTopologyStore(memory).getState().wishes).toEqual(new Map());
+      expect(createTopologyStore(memory).getState().placements).toEqual(new Map());
     }
   });
 
-  it('that is recorded is none any more', () => {
-    const store = createTopologyStore(nothingKept);
+  it('is empty after it is saved', () => {
+    const store = createTopologyStore(noStorage);
     move(store, 'agent', 'km7-h4');
-    settle(store, nothingDrawn);
-    expect(store.getState()).toMatchObject({ wishes: new Map(), undo: [], redo: [], saved: true });
+    markSaved(store, noChanges);
+    expect(store.getState()).toMatchObject({ placements: new Map(), undo: [], redo: [], saved: true });
   });
 
-  it('is one for each cluster, and stays while the window does', () => {
-    const draftFor = createDrafts(() => nothingKept);
+  it('is kept separately for each cluster', () => {
+    const draftFor = createDrafts(() => noStorage);
     expect(draftFor(km7)).toBe(draftFor(km7));
     expect(draftFor(km7)).not.toBe(draftFor(clusterIdSchema.parse('other')));
   });

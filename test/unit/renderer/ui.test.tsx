@@ -3,10 +3,10 @@ import { join } from 'node:path';
 import { renderToStaticMarkup } from 'react-dom/server';
 import { describe, expect, it } from 'vitest';
 import { hashOf, routeOf } from '../../../src/renderer/app/route.ts';
-import { hostSize } from '../../../src/renderer/ui/host-size.ts';
+import { hostSize } from '../../../src/renderer/ui/hosts/host-size.ts';
 import { Mark, markNames } from '../../../src/renderer/ui/mark.tsx';
-import { Note } from '../../../src/renderer/ui/parts.tsx';
-import { clockSpan, moment, wordSpan } from '../../../src/renderer/ui/time.ts';
+import { Note } from '../../../src/renderer/ui/notes/note.tsx';
+import { clockDuration, formatDuration, formatTime } from '../../../src/renderer/ui/time.ts';
 import { runIdSchema } from '../../../src/shared/model/ids.ts';
 
 const renderer = join(import.meta.dirname, '../../../src/renderer');
@@ -17,7 +17,7 @@ function theme(name: string): Record<string, string> {
   return Object.fromEntries([...block.matchAll(/--(\w+): (#\w{6})/g)].map(([, key, value]) => [key, value]));
 }
 
-/** Relative luminance and contrast as WCAG 2 has them. */
+/** Relative luminance as defined by WCAG 2. */
 function luminance(hex: string): number {
   const [r = 0, g = 0, b = 0] = [1, 3, 5].map((at) => {
     const part = Number.parseInt(hex.slice(at, at + 2), 16) / 255;
@@ -31,15 +31,15 @@ function contrast(a = '#000000', b = '#000000'): number {
   return (light + 0.05) / (dark + 0.05);
 }
 
-describe('what a host has', () => {
-  it('is short, and hides nothing of what the host says', () => {
+describe('hostSize', () => {
+  it('is short and makes control characters visible', () => {
     const facts = { observedAt: '', architecture: 'arm\u202e64', cpus: 8, memoryBytes: 33e9, clockSkewMs: 0 };
     expect(hostSize(facts)).toBe('8c 31G arm[U+202E]64');
-    expect(hostSize(null)).toBe('not looked at yet');
+    expect(hostSize(null)).toBe('not checked yet');
   });
 });
 
-describe('a note that folds', () => {
+describe('a collapsible note', () => {
   const head = (folded: boolean) =>
     /<(\w+)[^>]*class="note-head"[^>]*>/.exec(
       renderToStaticMarkup(
@@ -49,7 +49,7 @@ describe('a note that folds', () => {
       ),
     );
 
-  it('has the same head to press whether it is folded or not, so that the focus stays', () => {
+  it('keeps the same header button when collapsed, so the focus stays', () => {
     expect(head(true)?.[0]).toContain('aria-expanded="false"');
     expect(head(false)?.[0]).toContain('aria-expanded="true"');
     expect([head(true)?.[1], head(false)?.[1]]).toEqual(['button', 'button']);
@@ -62,19 +62,19 @@ describe('tokens', () => {
     ['paper', 4.5],
     ['slate', 4.5],
     ['sun', 7],
-  ])('of %s are readable on every ground (%f:1)', (name, limit) => {
-    const colours = theme(name);
-    expect(Object.keys(colours)).toHaveLength(21);
+  ])('of %s have enough contrast on every background (%f:1)', (name, limit) => {
+    const colors = theme(name);
+    expect(Object.keys(colors)).toHaveLength(21);
     for (const ink of ['ink', 'ink2', 'ink3', 'green', 'blue', 'ochre', 'red', 'plum']) {
       for (const ground of grounds)
-        expect(contrast(colours[ink], colours[ground]), `${ink} on ${ground}`).toBeGreaterThanOrEqual(limit);
+        expect(contrast(colors[ink], colors[ground]), `${ink} on ${ground}`).toBeGreaterThanOrEqual(limit);
     }
     for (const ink of ['green', 'blue', 'ochre', 'red', 'plum']) {
-      expect(contrast(colours[ink], colours[`${ink}w`]), `${ink} on its wash`).toBeGreaterThanOrEqual(limit);
+      expect(contrast(colors[ink], colors[`${ink}w`]), `${ink} on its wash`).toBeGreaterThanOrEqual(limit);
     }
   });
 
-  it('are the only place of colours', () => {
+  it('are the only place where colors are defined', () => {
     const sheets = readdirSync(renderer, { recursive: true, encoding: 'utf8' }).filter(
       (path) => path.endsWith('.css') && !path.endsWith('tokens.css'),
     );
@@ -87,27 +87,27 @@ describe('tokens', () => {
 });
 
 describe('marks', () => {
-  const drawn = (name: (typeof markNames)[number]) => {
+  const render = (name: (typeof markNames)[number]) => {
     const html = renderToStaticMarkup(<Mark name={name} />);
     return {
       silhouette: /<g[^>]*>(.*?)<\/g>/.exec(html)?.[1],
       filled: !html.includes('<g fill="var(--paper)"'),
-      // Some letters are drawn.
+      // Some letters are paths.
       letter: /<text[^>]*>(.*?)<\/text>/.exec(html)?.[1] ?? /<\/g>(.*)<\/svg>/.exec(html)?.[1],
       html,
     };
   };
 
-  it('differ without their colour: by silhouette, or by being filled, or by letter', () => {
+  it('differ without color: by shape, fill or letter', () => {
     const keys = markNames.map((name) => {
-      const { silhouette, filled, letter } = drawn(name);
+      const { silhouette, filled, letter } = render(name);
       return `${silhouette} ${filled} ${letter}`;
     });
-    // The two triangles mean "a person is needed" alike; how badly, the note's words say.
+    // The two triangles both mean that the user must act. The note says how urgent it is.
     expect(new Set(keys).size).toBe(markNames.length - 1);
   });
 
-  it('do not share a silhouette between moving, waiting and resting states', () => {
+  it('use different shapes for running, waiting and finished statuses', () => {
     const silhouettes = [
       'running',
       'installing',
@@ -118,12 +118,12 @@ describe('marks', () => {
       'warns',
       'interrupted',
     ] as const;
-    expect(new Set(silhouettes.map((name) => drawn(name).silhouette)).size).toBe(silhouettes.length);
-    expect(drawn('pending').silhouette).not.toBe(drawn('queued').silhouette);
+    expect(new Set(silhouettes.map((name) => render(name).silhouette)).size).toBe(silhouettes.length);
+    expect(render('pending').silhouette).not.toBe(render('queued').silhouette);
   });
 
-  it('are spoken, unless the words beside them are', () => {
-    expect(drawn('unchanged').html).toContain('aria-label="no change"');
+  it('have an accessible name unless the label is empty', () => {
+    expect(render('unchanged').html).toContain('aria-label="no change"');
     expect(renderToStaticMarkup(<Mark name="unchanged" label="" />)).toContain('aria-hidden="true"');
   });
 });
@@ -135,29 +135,30 @@ describe('time', () => {
     [14_000, '0:14'],
     [724_000, '12:04'],
     [3_729_000, '1:02:09'],
-  ])('%i ms in a cell is %s', (ms, shown) => expect(clockSpan(ms)).toBe(shown));
+  ])('clockDuration formats %i ms as %s', (ms, shown) => expect(clockDuration(ms)).toBe(shown));
 
   it.each([
     [-5, '0 s'],
     [14_000, '14 s'],
     [182_000, '3 min 2 s'],
     [3_840_000, '1 h 4 min'],
-  ])('%i ms in words is %s', (ms, shown) => expect(wordSpan(ms)).toBe(shown));
+  ])('formatDuration formats %i ms as %s', (ms, shown) => expect(formatDuration(ms)).toBe(shown));
 
-  it('names the day of what was not today', () => {
+  it('includes the date unless it is today', () => {
     const at = new Date(2026, 10, 18, 16, 20);
-    expect(moment(at.toISOString(), at.getTime() + 1000)).toBe('16:20');
-    expect(moment(at.toISOString(), at.getTime() + 2 * 86_400_000)).toBe('18 Nov 16:20');
+    expect(formatTime(at.toISOString(), at.getTime() + 1000)).toBe('16:20');
+    expect(formatTime(at.toISOString(), at.getTime() + 2 * 86_400_000)).toBe('18 Nov 16:20');
   });
 });
 
 describe('route', () => {
-  it('comes back from its own address, whatever the id', () => {
+  it('survives a round trip through the URL, with any id', () => {
     const route = { screen: 'run', runId: runIdSchema.parse('run-1/ä%') } as const;
     expect(routeOf(hashOf(route))).toEqual(route);
   });
 
-  it.each(['', '#/', '#/run/', '#token=x', '#/elsewhere', '#/run/%'])('is the fleet for %s', (hash) =>
-    expect(routeOf(hash)).toEqual({ screen: 'fleet' }),
+  it.each(['', '#/', '#/run/', '#token=x', '#/elsewhere', '#/run/%'])(
+    'falls back to the fleet for %s',
+    (hash) => expect(routeOf(hash)).toEqual({ screen: 'fleet' }),
   );
 });

@@ -1,9 +1,8 @@
 import { renderToStaticMarkup } from 'react-dom/server';
 import { expect, it } from 'vitest';
-import { marginOf } from '../../../src/renderer/features/run/margin.ts';
-import { MarginNotes } from '../../../src/renderer/features/run/margin-notes.tsx';
-import { ResumeDialog } from '../../../src/renderer/features/run/resume-dialog.tsx';
-import { hostsToSkip } from '../../../src/renderer/features/run/way-back.ts';
+import { ResumeDialog } from '../../../src/renderer/features/run/dialogs/resume-dialog.tsx';
+import { NoteList, notesOf } from '../../../src/renderer/features/run/note-list.tsx';
+import { hostsToSkip } from '../../../src/renderer/features/run/rollback.ts';
 import { runViewOf } from '../../../src/renderer/stores/projections/run-projection.ts';
 import type { ErrorCode } from '../../../src/shared/model/error.ts';
 import type { RunStatus } from '../../../src/shared/model/run.ts';
@@ -25,25 +24,25 @@ function runWithout(hosts: readonly string[], status: RunStatus, code: ErrorCode
   return run;
 }
 
-function notesOf(status: RunStatus, code?: ErrorCode): string {
+function renderNotes(status: RunStatus, code?: ErrorCode): string {
   const run = runWithout(['km7-s1'], status, code);
   return renderToStaticMarkup(
-    <MarginNotes run={run} margin={marginOf(run)} open={null} onOpen={noop} onFix={noop} />,
+    <NoteList run={run} runNotes={notesOf(run)} open={null} onOpen={noop} onFix={noop} />,
   );
 }
 
 it('a run that stopped at a dead host offers to continue without it', () => {
-  expect(notesOf('stopped')).toContain('Continue without this host…');
-  expect(notesOf('running')).not.toContain('Continue without this host…');
+  expect(renderNotes('stopped')).toContain('Continue without this host…');
+  expect(renderNotes('running')).not.toContain('Continue without this host…');
 });
 
-it('a changed host key can be compared, or its host skipped; a rejected login cannot be skipped', () => {
-  expect(notesOf('stopped', 'host-key-changed')).toMatch(/compare host keys.*Continue without this host…/);
-  expect(notesOf('stopped', 'host-login')).not.toContain('Continue without this host…');
+it('a changed host key can be verified, or its host skipped; a rejected login cannot be skipped', () => {
+  expect(renderNotes('stopped', 'host-key-changed')).toMatch(/Verify host keys.*Continue without this host…/);
+  expect(renderNotes('stopped', 'host-login')).not.toContain('Continue without this host…');
 });
 
 it('creating a cluster that may exist asks for its name', () => {
-  const draw = (createsCluster: boolean) =>
+  const render = (createsCluster: boolean) =>
     renderToStaticMarkup(
       <ResumeDialog
         clusterName="km7"
@@ -57,10 +56,10 @@ it('creating a cluster that may exist asks for its name', () => {
         onClose={noop}
       />,
     );
-  expect(draw(true)).toContain('Continue with km7 as a new cluster');
-  expect(draw(true)).toMatch(/disabled=""[^>]*>Confirm and resume/);
-  expect(draw(false)).toContain('Continue without km7-a1');
-  expect(draw(false)).not.toContain('typed-name');
+  expect(render(true)).toContain('Continue with km7 as a new cluster');
+  expect(render(true)).toMatch(/disabled=""[^>]*>Confirm and resume/);
+  expect(render(false)).toContain('Continue without km7-a1');
+  expect(render(false)).not.toContain('typed-name');
 });
 
 it('a rollback continues without all dead hosts, whichever was chosen', () => {

@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { extractText, getDocumentProxy, getMeta } from 'unpdf';
 import { describe, expect, it } from 'vitest';
-import { families } from '../../../src/main/reports/pdf/faces.ts';
+import { families } from '../../../src/main/reports/pdf/fonts.ts';
 import { createReportRenderer } from '../../../src/main/reports/report-renderer.ts';
 import { asItIs, doneRun, stoppedRun } from './sample-run.ts';
 
@@ -14,8 +14,8 @@ async function read(pdf: Uint8Array): Promise<string> {
   return text.replace(/\s+/g, ' ');
 }
 
-/** Without white space: where a line is broken is a matter of paper. */
-const close = (text: string) => text.replace(/\s+/g, '');
+/** Removes white space, because line breaks depend on the page layout. */
+const squeeze = (text: string) => text.replace(/\s+/g, '');
 
 const entities: Readonly<Record<string, string>> = {
   '&quot;': '"',
@@ -25,21 +25,21 @@ const entities: Readonly<Record<string, string>> = {
   '&amp;': '&',
 };
 
-describe('the report on paper', () => {
-  it('says what the HTML says, each text of it', async () => {
+describe('the PDF report', () => {
+  it('contains every text of the HTML report', async () => {
     const input = stoppedRun();
-    const text = close(await read(await renderer.runPdf(input, asItIs)));
+    const text = squeeze(await read(await renderer.runPdf(input, asItIs)));
     const [, body = ''] = renderer.run(input, asItIs).html.split('<main>');
-    const said = body
+    const texts = body
       .replace(/<span aria-hidden="true">.<\/span>/g, '')
       .split(/<[^>]*>/)
-      .map((part) => close(part.replace(/&(?:quot|#39|lt|gt|amp);/g, (entity) => entities[entity] ?? '')))
+      .map((part) => squeeze(part.replace(/&(?:quot|#39|lt|gt|amp);/g, (entity) => entities[entity] ?? '')))
       .filter((part) => part !== '');
-    expect(said.length).toBeGreaterThan(80);
-    for (const part of said) expect(text).toContain(part);
+    expect(texts.length).toBeGreaterThan(80);
+    for (const part of texts) expect(text).toContain(part);
   });
 
-  it('comes out the same every time, and has a title', async () => {
+  it('is reproducible and has a title', async () => {
     const [one, other] = [await renderer.runPdf(doneRun(), asItIs), await renderer.runPdf(doneRun(), asItIs)];
     expect(Buffer.compare(one, other)).toBe(0);
     expect((await getMeta(await getDocumentProxy(new Uint8Array(one)))).info).toMatchObject({
@@ -58,23 +58,25 @@ describe('the report on paper', () => {
     );
   });
 
-  it('takes secrets out before they are drawn', async () => {
+  it('redacts secrets before drawing', async () => {
     const input = stoppedRun();
     const site = { ...input.site, notes: 'the password is hunter2' };
     const text = await read(
-      await renderer.runPdf({ ...input, site }, (said) => said.replaceAll('hunter2', '[redacted]')),
+      await renderer.runPdf({ ...input, site }, (value) => value.replaceAll('hunter2', '[redacted]')),
     );
     expect(text).toContain('the password is [redacted]');
   });
 
-  it('shows by its number what cannot be seen or drawn, and draws other alphabets', async () => {
+  it('draws other alphabets, and shows invisible or unsupported characters as code points', async () => {
     const input = stoppedRun();
     const notes = 'Łódź Ωμέγα Жук a\u202eb\u0000c\u001b[31m 日本';
     const text = await read(await renderer.runPdf({ ...input, site: { ...input.site, notes } }, asItIs));
-    expect(close(text)).toContain(close('Łódź Ωμέγα Жук a[U+202E]b[U+0000]c[U+001B][31m [U+65E5][U+672C]'));
+    expect(squeeze(text)).toContain(
+      squeeze('Łódź Ωμέγα Жук a[U+202E]b[U+0000]c[U+001B][31m [U+65E5][U+672C]'),
+    );
   });
 
-  it('draws any two letters that a machine prints beside one another', async () => {
+  it('draws every pair of ASCII characters in host output', async () => {
     const input = stoppedRun();
     const letters = Array.from({ length: 95 }, (_, index) => String.fromCharCode(32 + index));
     const pairs = letters.flatMap((one) => letters.map((other) => `${one}${other}`));
@@ -85,13 +87,15 @@ describe('the report on paper', () => {
       retryable: false,
       detail,
     };
-    const text = close(await read(await renderer.runPdf({ ...input, run: { ...input.run, error } }, asItIs)));
-    // The foot of a sheet stands between two lines. Not `toContain`: its two texts would fill the terminal.
-    const body = text.replace(/WrittenbyMuster.*?run-1\.\d\/\d/g, '');
-    expect(body.includes(close(detail))).toBe(true);
+    const text = squeeze(
+      await read(await renderer.runPdf({ ...input, run: { ...input.run, error } }, asItIs)),
+    );
+    // The page footer can fall between two lines. `toContain` would print both long texts on failure.
+    const body = text.replace(/GeneratedbyMuster.*?run-1\.\d\/\d/g, '');
+    expect(body.includes(squeeze(detail))).toBe(true);
   });
 
-  it('keeps of thousands of notes the first, and says how many are left', async () => {
+  it('keeps the first 50 notes, and says how many are omitted', async () => {
     const input = stoppedRun();
     const [step] = input.steps;
     if (step === undefined) throw new Error('the sample has no step');
@@ -109,18 +113,20 @@ describe('the report on paper', () => {
     );
     expect(text).toContain('said 49 of them');
     expect(text).not.toContain('said 50 of them');
-    expect(text).toContain('30 more notes of this kind');
+    expect(text).toContain('30 more entries in this section');
   });
 
-  it('keeps on the sheet what holds together over spaces', async () => {
+  it('wraps text whose spaces do not allow a line break', async () => {
     const input = stoppedRun();
     const detail = Array.from({ length: 200 }, (_, index) => `.file${index}`).join(' ');
     const error = { code: 'node-failed' as const, message: 'It stopped.', retryable: false, detail };
-    const text = close(await read(await renderer.runPdf({ ...input, run: { ...input.run, error } }, asItIs)));
-    expect(text.includes(close(detail))).toBe(true);
+    const text = squeeze(
+      await read(await renderer.runPdf({ ...input, run: { ...input.run, error } }, asItIs)),
+    );
+    expect(text.includes(squeeze(detail))).toBe(true);
   });
 
-  it('keeps a word without end within the sheet', async () => {
+  it('keeps a very long word within the page', async () => {
     const input = stoppedRun();
     const name = 'x'.repeat(253);
     const nodes = input.nodes.map((node) => ({ ...node, hostname: name }));
@@ -135,7 +141,7 @@ describe('the report on paper', () => {
     }
   });
 
-  it('keeps of thousands of rows those that went wrong, and says how many are left', async () => {
+  it('keeps the failed rows of a long table, and says how many rows are omitted', async () => {
     const input = stoppedRun();
     const [step] = input.steps;
     if (step === undefined) throw new Error('the sample has no step');
@@ -152,7 +158,7 @@ describe('the report on paper', () => {
   });
 });
 
-it('the faces of documents are those of the window', async () => {
+it('the PDF fonts are the same as those of the app', async () => {
   const root = join(import.meta.dirname, '../../..');
   const files = Object.values(families).flatMap(({ normal, bold }) => [normal, bold]);
   for (const file of files) {

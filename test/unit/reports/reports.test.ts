@@ -7,12 +7,12 @@ import { asItIs, blocking, doneRun, findings, preflight, stoppedRun } from './sa
 const renderer = createReportRenderer();
 
 describe('secrets', () => {
-  it('are taken out also where a form would write them otherwise', () => {
+  it('are redacted before a format escapes them', () => {
     const secret = 'p<w>&"_*d';
     const redact = (text: string) => text.replaceAll(secret, '[redacted]');
     const input = doneRun();
-    const told = { ...input, site: { ...input.site, notes: `the password is ${secret}.` } };
-    const { html, markdown } = renderer.run(told, redact);
+    const result = { ...input, site: { ...input.site, notes: `the password is ${secret}.` } };
+    const { html, markdown } = renderer.run(result, redact);
     expect(html).toContain('the password is [redacted].');
     expect(markdown).toMatch(/the password is \\?\[redacted\\?\]\./);
   });
@@ -28,12 +28,12 @@ describe('golden files', () => {
     await expect(document.html).toMatchFileSnapshot(`golden/${name}.html`);
   });
 
-  it('come out the same every time', () => {
+  it('are reproducible', () => {
     expect(renderer.run(doneRun(), asItIs)).toEqual(renderer.run(doneRun(), asItIs));
   });
 });
 
-/** Everything a machine, a person or an attacker may have written somewhere. */
+/** Text that a host, a user or an attacker could supply. */
 const hostile = [
   '<script>alert(1)</script>',
   '"><img src=x onerror=alert(1)>',
@@ -85,7 +85,7 @@ function poisoned(text: string): RunReportInput {
   };
 }
 
-/** Tags of an HTML text in order, attributes taken off. */
+/** The tags in order, without attributes. */
 const tags = (html: string) => [...html.matchAll(/<\/?[a-z][^\s>]*/gi)].map(([tag]) => tag);
 
 describe('hostile texts', () => {
@@ -111,14 +111,14 @@ describe('hostile texts', () => {
     );
   });
 
-  it.each(hostile)('give a reader of Markdown the same blocks, and no link, picture or tag: %j', (text) => {
+  it.each(hostile)('parse as the same Markdown blocks, without links, images or tags: %j', (text) => {
     const kinds = (tokens: readonly Token[]): string[] =>
       tokens.flatMap((token) => [token.type, ...('tokens' in token ? kinds(token.tokens ?? []) : [])]);
-    const told = lexer(renderer.run(poisoned(text), asItIs).markdown);
+    const result = lexer(renderer.run(poisoned(text), asItIs).markdown);
     const blocks = (read: readonly Token[]) =>
       read.map(({ type }) => type).filter((type) => type !== 'space');
-    expect(blocks(told)).toEqual(blocks(lexer(renderer.run(poisoned('x'), asItIs).markdown)));
-    expect(kinds(told).filter((kind) => ['link', 'image', 'html'].includes(kind))).toEqual([]);
+    expect(blocks(result)).toEqual(blocks(lexer(renderer.run(poisoned('x'), asItIs).markdown)));
+    expect(kinds(result).filter((kind) => ['link', 'image', 'html'].includes(kind))).toEqual([]);
   });
 
   it('leave no raw tag, link or picture in the Markdown outside of code', () => {
@@ -133,7 +133,7 @@ describe('hostile texts', () => {
     }
   });
 
-  it('are shown where they cannot be seen', () => {
+  it('have invisible characters shown as code points', () => {
     const { html, markdown } = renderer.run(poisoned('a\u202eb\u200bc\u0000d'), asItIs);
     expect(html).toContain('a[U+202E]b[U+200B]c[U+0000]d');
     expect(html + markdown).not.toMatch(/[^\P{Cc}\n]|[\u200b\u202e]/u);
@@ -143,37 +143,39 @@ describe('hostile texts', () => {
 describe('the HTML', () => {
   const { html } = renderer.run(doneRun(), asItIs);
 
-  it('asks nobody for anything', () => {
+  it('loads no external resources', () => {
     expect(html).toContain("default-src 'none'");
     expect(html).not.toMatch(/<script|<link|<img|<iframe|@import|url\(|\bsrc=|\bhref=|@font-face/i);
   });
 
-  it('has the dark ground and the paper of the printer in its own style', () => {
+  it('has dark and print styles', () => {
     expect(html).toContain('prefers-color-scheme:dark');
     expect(html).toContain('@media print');
   });
 });
 
-describe('what to do next', () => {
+describe('the next steps', () => {
   const next = (input: RunReportInput) =>
-    renderer.run(input, asItIs).markdown.split('## What to do next')[1]?.split('##')[0] ?? '';
+    renderer.run(input, asItIs).markdown.split('## Next steps')[1]?.split('##')[0] ?? '';
 
-  it('is to use the cluster after a good run, warnings first', () => {
-    expect(next(doneRun())).toContain('1. Look at 1 warning under Findings.');
+  it('are to review warnings and use the cluster after a successful run', () => {
+    expect(next(doneRun())).toContain('1. Review 1 warning under "Findings".');
     expect(next(doneRun())).toContain('muster kubeconfig');
   });
 
-  it('is to fix and go on after a stopped one', () => {
-    expect(next(stoppedRun())).toContain('1. Do what stands under What went wrong.');
-    expect(next(stoppedRun())).toContain('2. Go on with muster resume');
+  it('are to fix and resume after a failed run', () => {
+    expect(next(stoppedRun())).toContain('1. Fix the problems under "Errors".');
+    expect(next(stoppedRun())).toContain('2. To continue, run \\`muster resume');
   });
 
-  it.each(['interrupted', 'cancelled'] as const)('is to go on after one that was %s', (status) => {
+  it.each(['interrupted', 'cancelled'] as const)('are to resume after a run that was %s', (status) => {
     const input = doneRun();
-    expect(next({ ...input, run: { ...input.run, status } })).toContain('1. Go on with muster resume');
+    expect(next({ ...input, run: { ...input.run, status } })).toContain(
+      '1. To continue, run \\`muster resume',
+    );
   });
 
-  it('is another command after an uninstall', () => {
+  it('differ after an uninstall', () => {
     const input = doneRun();
     const down = (status: 'done' | 'rolled-back') =>
       next({
@@ -194,18 +196,18 @@ describe('the preflight', () => {
   const verdict = (found: Parameters<typeof preflight>[0]) =>
     renderer.preflight(preflight(found), asItIs).markdown.split('\n')[4];
 
-  it('says in its first line whether an install could begin', () => {
+  it('starts with whether the hosts are ready to install', () => {
     const [ok, warn] = findings;
     if (ok === undefined || warn === undefined) throw new Error('the sample lacks findings');
-    expect(verdict([ok, warn, blocking])).toBe('> **An install would not begin**');
-    expect(verdict([ok, warn])).toBe('> **An install can begin; read the warnings first**');
-    expect(verdict([ok])).toBe('> **An install can begin**');
+    expect(verdict([ok, warn, blocking])).toBe('> **Not ready to install**');
+    expect(verdict([ok, warn])).toBe('> **Ready to install, with warnings**');
+    expect(verdict([ok])).toBe('> **Ready to install**');
   });
 
-  it('lists what blocks before what warns, and what held in one table', () => {
+  it('lists blockers before warnings, and passed checks in one table', () => {
     const { markdown } = renderer.preflight(preflight([...findings, blocking]), asItIs);
-    expect(markdown).toContain('1 blocks, 1 warns, 1 held.');
-    expect(markdown.indexOf('F101 blocks')).toBeLessThan(markdown.indexOf('F203 warns'));
-    expect(markdown).toContain('### 1 check held');
+    expect(markdown).toContain('1 blocker, 1 warning, 1 check passed.');
+    expect(markdown.indexOf('F101 blocker')).toBeLessThan(markdown.indexOf('F203 warning'));
+    expect(markdown).toContain('### 1 check passed');
   });
 });

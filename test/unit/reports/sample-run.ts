@@ -68,7 +68,7 @@ export const findings: readonly Finding[] = [
     rule: 'F301',
     severity: 'ok',
     subject: { kind: 'bundle', name: '/media/usb/rke2' },
-    fact: 'RKE2 v1.36.4+rke2r1 for amd64: 3 files are right',
+    fact: 'RKE2 v1.36.4+rke2r1 for amd64: 3 files verified',
     why: 'Every file a node needs is here.',
     fix: [],
   },
@@ -132,7 +132,7 @@ function step(phaseId: string, name: string, change: Partial<RunStep> = {}): Run
   });
 }
 
-/** An install that went well. */
+/** A successful install. */
 export function doneRun(): RunReportInput {
   const times: readonly (readonly [string, number, number])[] = [
     ['connect', 0, 1.5],
@@ -180,7 +180,7 @@ export function doneRun(): RunReportInput {
   };
 }
 
-/** The same install, stopped at its second server. */
+/** The same install, failed on its second server. */
 export function stoppedRun(): RunReportInput {
   const good = doneRun();
   const error = {
@@ -215,5 +215,5 @@ export function preflight(found: readonly Finding[]): PreflightReportInput {
   return { site, cluster, nodes, bundle, findings: found, madeAt };
 }
 
-/** For reports in which there is no secret. */
+/** A redactor for reports without secrets. */
 export const asItIs = (text: string) => text;

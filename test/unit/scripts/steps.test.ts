@@ -54,7 +54,7 @@ describe('a step of the checks', () => {
     expect(crashed).toMatchObject({ passed: 3, failed: 1 });
   });
 
-  it('fails with a sentence when its program is not there', async () => {
+  it('fails with a clear message if its program is missing', async () => {
     const result = await runStep({ name: 'lint', argv: ['no-such-program-here'] });
     expect(result).toMatchObject({ passed: 0, failed: 1 });
     expect(result.output).toContain('no-such-program-here cannot be started');

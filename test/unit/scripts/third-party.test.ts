@@ -19,7 +19,7 @@ describe('packages that are shipped', () => {
       expect(names).not.toContain(tool);
   });
 
-  it('may be passed on', () => {
+  it('have licenses that allow bundling', () => {
     expect(packages.filter(({ licence }) => !isPermissive(licence)).map(({ name }) => name)).toEqual([]);
   });
 
@@ -33,7 +33,7 @@ describe('packages that are shipped', () => {
     expect(isPermissive(licence)).toBe(may);
   });
 
-  it('are listed with their licences as they are now; else run: node scripts/third-party.ts', () => {
+  it('are listed with their current licenses; otherwise run: node scripts/third-party.ts', () => {
     expect(readFileSync(thirdPartyPath, 'utf8')).toBe(thirdPartyText(packages));
   });
 });

@@ -3,7 +3,7 @@ import { generateKeyPairSync } from 'node:crypto';
 import { describe, expect, test } from 'vitest';
 import { createRedactor, REDACTED } from '../../../src/main/secrets/redactor.ts';
 
-/** A secret with everything that some notation writes differently. */
+/** Contains every character that some encoding escapes. */
 const awkward = `p"a's\\s wörd/+&=%$`;
 
 function redactorOf(...secrets: readonly string[]) {
@@ -12,7 +12,7 @@ function redactorOf(...secrets: readonly string[]) {
   return redactor;
 }
 
-describe('taking secrets out', () => {
+describe('redacting secrets', () => {
   test.each([
     ['as it is', awkward],
     ['in JSON', JSON.stringify({ password: awkward })],
@@ -42,42 +42,42 @@ describe('taking secrets out', () => {
     }
   });
 
-  test('a shell that unquotes the quoted form would have seen the secret', () => {
+  test('the shell-quoted test input really unquotes to the secret', () => {
     const quoted = `'${awkward.replaceAll("'", `'\\''`)}'`;
     expect(execFileSync('sh', ['-c', `printf %s ${quoted}`], { encoding: 'utf8' })).toBe(awkward);
     expect(redactorOf(awkward).redact(quoted)).toBe(`'${REDACTED}'`);
   });
 
-  test('every occurrence, the longer secret first', () => {
+  test('replaces every occurrence, longest secret first', () => {
     expect(redactorOf('abcd', 'abcdefgh').redact('abcdefgh abcd xabcdx')).toBe(
       `${REDACTED} ${REDACTED} x${REDACTED}x`,
     );
   });
 
-  test('characters with a meaning in expressions are characters', () => {
+  test('treats regular expression characters literally', () => {
     expect(redactorOf('a.*[c-d]|$').redact('a.*[c-d]|$ abcd')).toBe(`${REDACTED} abcd`);
   });
 
-  test('secrets added later are known from then on', () => {
+  test('redacts secrets that are registered later', () => {
     const redactor = redactorOf('first-secret');
     expect(redactor.redact('first-secret second-secret')).toBe(`${REDACTED} second-secret`);
     redactor.register('second-secret');
     expect(redactor.redact('first-secret second-secret')).toBe(`${REDACTED} ${REDACTED}`);
   });
 
-  test('JSON with a redacted secret is still JSON', () => {
+  test('keeps JSON valid', () => {
     expect(JSON.parse(redactorOf(awkward).redact(JSON.stringify({ awkward, n: 1 })))).toMatchObject({ n: 1 });
   });
 
-  test.each(['', 'a', 'abc', ' ab '])('a value as short as "%s" is left alone', (value) => {
+  test.each(['', 'a', 'abc', ' ab '])('ignores a value as short as "%s"', (value) => {
     expect(redactorOf(value).redact('abc ab a')).toBe('abc ab a');
   });
 
-  test('nothing known, nothing changed', () => {
+  test('changes nothing when no secret is registered', () => {
     expect(createRedactor().redact('text')).toBe('text');
   });
 
-  test('a line end that belongs to the file does not hide the secret', () => {
+  test('redacts a secret that was registered with a trailing newline', () => {
     expect(redactorOf('hunter22\n').redact('got hunter22!')).toBe(`got ${REDACTED}!`);
   });
 });
@@ -88,7 +88,7 @@ describe('keys', () => {
     .toString();
   const lines = key.trim().split('\n').slice(1, -1);
 
-  test('each line of a key, alone or with other line ends; the frame is no secret', () => {
+  test('redacts each line of a key with any line ending, but not the PEM header', () => {
     const redactor = redactorOf(key);
     for (const line of lines) expect(redactor.redact(`log: ${line}`)).toBe(`log: ${REDACTED}`);
     expect(redactor.redact(key.replaceAll('\n', '\r\n'))).not.toContain(lines[2]);
@@ -97,7 +97,7 @@ describe('keys', () => {
     expect(redactor.redact(frame)).toBe(frame);
   });
 
-  test('the password in a join token is a secret by itself', () => {
+  test('redacts the password of a join token when it appears alone', () => {
     const redactor = redactorOf(`K10${'ab'.repeat(32)}::server:swordfish`);
     expect(redactor.redact('token swordfish refused')).toBe(`token ${REDACTED} refused`);
   });
@@ -121,7 +121,7 @@ users:
     client-key-data: ${Buffer.from(pem).toString('base64')}
 `;
 
-  test('lose what is secret in them and keep their words', () => {
+  test('have their secrets redacted and keep their other words', () => {
     const redactor = createRedactor();
     redactor.register(kubeconfig, 'document');
     const text =
@@ -136,10 +136,10 @@ users:
   });
 });
 
-describe('taking secrets out of pieces', () => {
+describe('redacting a stream', () => {
   const whole = `say hunter2hunter2 and hunter2-long, hunt, ${awkward} x xhunter2 abcab abc`;
 
-  test('gives the same wherever the text is cut', () => {
+  test('gives the same result wherever the text is split', () => {
     const redactor = redactorOf('hunter2', 'hunter2-longer', 'xhunter2y', awkward, 'abcab12');
     for (let first = 0; first <= whole.length; first += 1) {
       for (let second = first; second <= whole.length; second += 3) {
@@ -148,16 +148,16 @@ describe('taking secrets out of pieces', () => {
           .map((piece) => pieces.push(piece))
           .join('');
         expect(told + pieces.flush(), `cut at ${first} and ${second}`).toBe(redactor.redact(whole));
-        expect(pieces.holds).toBe(false);
+        expect(pieces.isBuffering).toBe(false);
       }
     }
   });
 
-  test('keeps back no more than may become a secret, and nothing where there is none', () => {
+  test('buffers only text that could be the start of a secret', () => {
     const pieces = redactorOf('hunter2').pieces();
     expect(pieces.push('x'.repeat(1000))).toHaveLength(1000);
     expect(pieces.push('a hunter')).toBe('a ');
-    expect(pieces.holds).toBe(true);
+    expect(pieces.isBuffering).toBe(true);
     expect(pieces.push('s')).toBe('hunters');
     expect(redactorOf().pieces().push('a hunter')).toBe('a hunter');
   });

@@ -47,7 +47,7 @@ afterEach(() => dispose());
 
 const keyFile = () => join(directory, 'vault.key');
 
-/** One start of the app. */
+/** Simulates one start of the app. */
 function start<T>(use: (opened: TestVault) => T, options: Partial<VaultKeyOptions> = {}): T {
   const opened = openTestVault(directory, options);
   try {
@@ -90,7 +90,7 @@ function bytesOnDisk(): Buffer {
   return Buffer.concat(readdirSync(directory).map((name) => readFileSync(join(directory, name))));
 }
 
-describe('a change of what protects the key, killed at any moment', () => {
+describe('a key change that is killed at any point', () => {
   const node = join(import.meta.dirname, '../../../node_modules/.bin/node');
   const script = join(import.meta.dirname, '../../support/changing-key.ts');
   const change = (to: Protection, point: string, unlock: string | null) =>
@@ -131,7 +131,7 @@ describe('a change of what protects the key, killed at any moment', () => {
 });
 
 describe('after the change from the key file to a passphrase', () => {
-  test('nothing on disk opens the secrets: no key file, no old key in the database or its WAL', () => {
+  test('leaves no key file, and no old key in the database or its WAL', () => {
     storeUnder('key-file');
     const stolen = readFileSync(keyFile());
     const database = readFileSync(join(directory, 'muster.db'));
@@ -148,7 +148,7 @@ describe('after the change from the key file to a passphrase', () => {
     expect(bytesOnDisk().includes(old)).toBe(false);
   });
 
-  test('the old key file stays when it cannot be deleted, which the status says', () => {
+  test('reports in the status when the old key file cannot be deleted', () => {
     storeUnder('key-file');
     const elsewhere = join(directory, '..', 'stick.key');
     copyFileSync(keyFile(), elsewhere);
@@ -166,7 +166,7 @@ describe('after the change from the key file to a passphrase', () => {
     expect(opensWith(NEW_PASSPHRASE)).toBe(true);
   });
 
-  test('a key file of another database is not deleted', () => {
+  test('does not delete the key file of another database', () => {
     storeUnder('passphrase');
     const other = `muster-vault-key-1 ${Buffer.alloc(32, 7).toString('base64')}\n`;
     writeFileSync(keyFile(), other, { mode: 0o600 });
@@ -206,7 +206,7 @@ describe('a change that fails', () => {
     expect(opensWith(protection === 'key-file' ? null : OLD_PASSPHRASE)).toBe(true);
   });
 
-  test('because the keychain does not give back what it was given, changes nothing', () => {
+  test('changes nothing when the keychain returns a different key', () => {
     storeUnder('key-file');
     const broken = { ...fakeKeychain(), decrypt: () => 'bm90IHRoZSBrZXk=' };
     const set = () =>
@@ -219,7 +219,7 @@ describe('a change that fails', () => {
     expect(opensWith(null)).toBe(true);
   });
 
-  test('because another process owns the database, changes nothing', () => {
+  test('changes nothing when another process owns the database', () => {
     storeUnder('key-file');
     start(() => expect(thrownBy(() => start(() => undefined))).toMatchObject({ code: 'database-busy' }));
     expect(opensWith(null)).toBe(true);
@@ -233,7 +233,7 @@ describe('the system keychain', () => {
     expect(start(({ vault }) => vault.open(sudo), { keychain: fakeKeychain() })).toBe(SECRET);
   });
 
-  test('that was reset, or is of another computer, is replaced once the recovery passphrase was entered', () => {
+  test('gets the key again after the recovery passphrase is entered, if it was reset or is on another computer', () => {
     storeUnder('keychain+passphrase');
     const other = { keychain: fakeKeychain('another laptop') };
     expect(start(({ key }) => key.status(), other)).toMatchObject({
@@ -244,16 +244,16 @@ describe('the system keychain', () => {
     expect(start(({ vault }) => vault.open(sudo), other)).toBe(SECRET);
   });
 
-  test('that is locked does not make Muster start over with a new key', () => {
+  test('does not cause a new key to be created while it is locked', () => {
     storeUnder('keychain');
     expect(thrownBy(() => start(({ vault }) => vault.seal(token, 'new')))).toMatchObject({
       code: 'secret-sealed',
-      message: 'The stored secrets can only be opened with the system keychain.',
+      message: 'The stored secrets can only be unlocked with the system keychain.',
     });
     expect(start(({ vault }) => vault.open(token), { keychain: fakeKeychain() })).toBe(TOKEN);
   });
 
-  test('does not take over from a key file without being asked, because scripts may use it', () => {
+  test('does not replace a key file automatically, because scripts may use the file', () => {
     storeUnder('key-file');
     start(({ vault }) => vault.seal(sudo, SECRET), { keychain: fakeKeychain() });
     expect(start(({ key }) => key.status().keyStorage)).toEqual(['key-file']);
@@ -306,7 +306,7 @@ describe('a restored backup', () => {
     expect([null, OLD_PASSPHRASE, NEW_PASSPHRASE].map(opensWith)).toEqual([false, false, true]);
   });
 
-  test('stays readable through every later change, each with the passphrase that ended its key file', () => {
+  test('stays readable after later changes, with the passphrase that replaced its key file', () => {
     storeUnder('key-file');
     const first = readFileSync(database());
     start(({ key }) => {
@@ -324,7 +324,7 @@ describe('a restored backup', () => {
 });
 
 describe('the key file', () => {
-  test('of an earlier version opens what was stored then', () => {
+  test('from an earlier version decrypts the secrets that were stored with it', () => {
     const opened = openDatabase({ directory });
     const store = createSealedSecretStore(opened);
     store.putWrappedKey(
@@ -347,7 +347,7 @@ describe('the key file', () => {
     });
   });
 
-  test('is created when first needed, for this user alone', () => {
+  test('is created on first use, readable only by this user', () => {
     start(({ vault }) => vault.open(sudo));
     expect(existsSync(keyFile())).toBe(false);
     start(({ vault }) => vault.seal(sudo, SECRET));
@@ -355,7 +355,7 @@ describe('the key file', () => {
     expect(readdirSync(directory).filter((name) => name.startsWith('vault.key'))).toEqual(['vault.key']);
   });
 
-  test('that others can read is not used', () => {
+  test('is not used when other users can read it', () => {
     storeUnder('key-file');
     chmodSync(keyFile(), 0o644);
     expect(start(({ key }) => key.status().problem)).toMatchObject({
@@ -370,8 +370,8 @@ describe('the key file', () => {
       () => writeFileSync(keyFile(), `muster-vault-key-1 ${Buffer.alloc(32, 7).toString('base64')}\n`),
       /another database/,
     ],
-    ['something else', () => writeFileSync(keyFile(), 'shopping list'), /not a key file/],
-  ])('that is %s is named, and the stored secrets stay', (_what, spoil, expected) => {
+    ['something else', () => writeFileSync(keyFile(), 'shopping list'), /not a Muster key file/],
+  ])('is reported when it is %s, and the stored secrets are kept', (_what, spoil, expected) => {
     storeUnder('key-file');
     const key = readFileSync(keyFile());
     spoil();
@@ -386,7 +386,7 @@ describe('the key file', () => {
   });
 });
 
-test('every protection opens what was stored under it', () => {
+test('decrypts stored secrets with every kind of protection', () => {
   for (const protection of protections) {
     rmSync(directory, { recursive: true });
     storeUnder(protection);

@@ -33,8 +33,8 @@ const vaultKey = () =>
 const vault = (options: Partial<VaultOptions> = {}): SecretVault =>
   createVault({ store, key: vaultKey(), env: {}, ...options });
 
-describe('an answer given beforehand', () => {
-  test('is what an `ask` source comes to, in this process alone, and is kept out of texts', async () => {
+describe('a secret entered in advance', () => {
+  test('answers an `ask` source in this process only, and is redacted', async () => {
     const here = vault();
     expect(here.isAnswered(sudo)).toBe(false);
     here.answer(sudo, SECRET);
@@ -49,13 +49,13 @@ describe('an answer given beforehand', () => {
 });
 
 describe('sealing', () => {
-  test('what was sealed opens again, in another vault over the same rows too', () => {
+  test('decrypts a stored secret, also in another vault on the same database', () => {
     vault().seal(sudo, SECRET);
     expect(vault().open(sudo)).toBe(SECRET);
     expect(vault().open(token)).toBeNull();
   });
 
-  test('asks for its key before it is needed, where anything is sealed, and makes none', async () => {
+  test('requires the key up front only when secrets are stored, and does not create one', async () => {
     await vault().requireKey(ctx);
     expect(statSync(keyPath(), { throwIfNoEntry: false })).toBeUndefined();
     vault().seal(sudo, SECRET);
@@ -64,11 +64,11 @@ describe('sealing', () => {
     await expect(vault().requireKey(ctx)).rejects.toMatchObject({
       code: 'secret-sealed',
       message: `The key file ${keyPath()} is missing.`,
-      fix: [expect.stringContaining('Copy it from the computer this database comes from')],
+      fix: [expect.stringContaining('Copy it from the computer that this database came from')],
     });
   });
 
-  test('nothing of it is on disk in clear: not in the database, its side files, or the key file', () => {
+  test('writes no plaintext to the database, its WAL or the key file', () => {
     vault().seal(sudo, SECRET);
     it.db.sqlite.pragma('wal_checkpoint(TRUNCATE)');
     for (const file of [it.db.path, `${it.db.path}-wal`, keyPath()]) {
@@ -78,7 +78,7 @@ describe('sealing', () => {
     }
   });
 
-  test('the same value sealed twice looks different', () => {
+  test('encrypts the same value differently each time', () => {
     const one = vault();
     one.seal(sudo, SECRET);
     one.seal(token, SECRET);
@@ -88,7 +88,7 @@ describe('sealing', () => {
     expect(one.open(sudo)).toBe('another');
   });
 
-  test('a row moved under another name does not open', () => {
+  test('cannot decrypt a row that was moved to another name', () => {
     vault().seal(sudo, SECRET);
     store.put(token, store.get(sudo) ?? new Uint8Array());
     expect(thrownBy(() => vault().open(token))).toMatchObject({
@@ -100,7 +100,7 @@ describe('sealing', () => {
     expect(vault().has(token)).toBe(false);
   });
 
-  test.each([0, 5, 20, 40])('a row with byte %i changed does not open', (at) => {
+  test.each([0, 5, 20, 40])('cannot decrypt a row when byte %i was changed', (at) => {
     vault().seal(sudo, SECRET);
     const bytes = Buffer.from(store.get(sudo) ?? []);
     bytes[at] = (bytes[at] ?? 0) ^ 1;
@@ -108,14 +108,14 @@ describe('sealing', () => {
     expect(thrownBy(() => vault().open(sudo))).toMatchObject({ code: 'secret-sealed' });
   });
 
-  test('what was forgotten is gone', () => {
+  test('deletes a forgotten secret', () => {
     const one = vault();
     one.seal(sudo, SECRET);
     one.forget(sudo);
     expect(one.open(sudo)).toBeNull();
   });
 
-  test('everything that passes is taken out of texts', async () => {
+  test('redacts every secret that passes through it', async () => {
     const one = vault();
     one.seal(sudo, SECRET);
     expect(one.redact(`sudo: ${SECRET}`)).toBe('sudo: [redacted]');
@@ -126,7 +126,7 @@ describe('sealing', () => {
     expect(two.redact(`${SECRET} from-the-environment`)).toBe('[redacted] [redacted]');
   });
 
-  test('a kubeconfig keeps its words readable in logs', () => {
+  test('keeps the non-secret words of a kubeconfig readable in logs', () => {
     const one = vault();
     one.seal(
       { kind: 'cluster-kubeconfig', id: 'cluster-lab' },
@@ -138,7 +138,7 @@ describe('sealing', () => {
 
 describe('a passphrase', () => {
   const PASSPHRASE = 'four random words here';
-  /** A vault in a new process, with somebody who types. */
+  /** A vault in a new process, with a user who answers prompts. */
   const asking = (...answers: string[]) => {
     const questions: string[] = [];
     const prompt: VaultOptions['prompt'] = async (_ctx, question) => {
@@ -168,7 +168,7 @@ describe('a passphrase', () => {
     await expect(asking().one.requireKey(ctx)).rejects.toMatchObject({ code: 'secret-sealed' });
   });
 
-  test('is required, not worked around, when nobody can answer', async () => {
+  test('is still required when Muster cannot prompt for it', async () => {
     await expect(vault().requireKey(ctx)).rejects.toMatchObject({
       code: 'secret-sealed',
       message: 'The stored secrets are locked with a passphrase.',
@@ -177,17 +177,17 @@ describe('a passphrase', () => {
   });
 });
 
-describe('where secrets come from', () => {
+describe('secret sources', () => {
   const resolve = (source: SecretSource, options: Partial<VaultOptions> = {}, name = sudo) =>
     vault(options).resolve(ctx, source, name);
   const path = () => join(it.directory, 'secret.txt');
 
-  test('the database', async () => {
+  test('reads a secret from the database', async () => {
     vault().seal(sudo, SECRET);
     await expect(resolve({ from: 'stored' })).resolves.toBe(SECRET);
   });
 
-  test('the environment', async () => {
+  test('reads a secret from the environment', async () => {
     await expect(resolve({ from: 'env', name: 'PW' }, { env: { PW: ' as it is ' } })).resolves.toBe(
       ' as it is ',
     );
@@ -198,12 +198,12 @@ describe('where secrets come from', () => {
     ['hunter2\r\n', 'hunter2'],
     ['two lines\nof it', 'two lines\nof it'],
     ['-----BEGIN KEY-----\nabc\n-----END KEY-----\n', '-----BEGIN KEY-----\nabc\n-----END KEY-----\n'],
-  ])('a file: %j', async (content, expected) => {
+  ])('reads a secret from a file with %j', async (content, expected) => {
     writeFileSync(path(), content);
     await expect(resolve({ from: 'file', path: path() })).resolves.toBe(expected);
   });
 
-  test('a person, asked once however many hosts need it', async () => {
+  test('prompts once, however many hosts need the secret', async () => {
     const questions: string[] = [];
     const one = vault({
       prompt: async (_ctx, question) => {
@@ -213,11 +213,11 @@ describe('where secrets come from', () => {
     });
     const answers = await Promise.all([1, 2, 3].map(() => one.resolve(ctx, { from: 'ask' }, sudo)));
     expect(answers).toEqual(['typed', 'typed', 'typed']);
-    expect(questions).toEqual(['The sudo password of credential "ops": ']);
+    expect(questions).toEqual(['The sudo password of login "ops": ']);
     expect(one.redact('typed')).toBe('[redacted]');
   });
 
-  test('a person who was interrupted is asked again', async () => {
+  test('prompts again after an interrupted prompt', async () => {
     let asked = 0;
     const one = vault({
       prompt: async () => {
@@ -231,25 +231,23 @@ describe('where secrets come from', () => {
   });
 
   test.each<[string, SecretSource, Partial<VaultOptions>, RegExp]>([
-    ['not stored', { from: 'stored' }, {}, /not been stored/],
+    ['not stored', { from: 'stored' }, {}, /not stored in the database/],
     ['not set', { from: 'env', name: 'PW' }, {}, /PW is not set/],
     ['set to nothing', { from: 'env', name: 'PW' }, { env: { PW: '' } }, /PW is empty/],
-    ['no file', { from: 'file', path: '/nowhere/at-all' }, {}, /\/nowhere\/at-all is not there/],
+    ['no file', { from: 'file', path: '/nowhere/at-all' }, {}, /\/nowhere\/at-all does not exist/],
     ['a directory', { from: 'file', path: '/' }, {}, /cannot be read \(EISDIR\)/],
-    ['nobody to ask', { from: 'ask' }, {}, /nobody to ask/],
-    ['nothing typed', { from: 'ask' }, { prompt: async () => '' }, /nothing was typed/],
-  ])('what is missing is named, and whose it is: %s', async (_what, source, options, expected) => {
+    ['no prompt', { from: 'ask' }, {}, /cannot prompt/],
+    ['nothing typed', { from: 'ask' }, { prompt: async () => '' }, /nothing was entered/],
+  ])('reports which secret is missing and for which login: %s', async (_what, source, options, expected) => {
     await expect(resolve(source, options)).rejects.toMatchObject({
       code: 'not-found',
       message: expect.stringMatching(expected),
       fix: [expect.any(String)],
     });
-    await expect(resolve(source, options)).rejects.toThrow(
-      /^The sudo password of credential "ops" is missing/,
-    );
+    await expect(resolve(source, options)).rejects.toThrow(/^The sudo password of login "ops" is missing/);
   });
 
-  test('reading a file stops when the work is stopped', async () => {
+  test('stops reading a file when the call is cancelled', async () => {
     writeFileSync(path(), 'x');
     const stopped = rootContext({ signal: AbortSignal.abort(new Error('stopped')) });
     await expect(vault().resolve(stopped, { from: 'file', path: path() }, sudo)).rejects.toThrow('stopped');

@@ -4,21 +4,21 @@ import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { z } from 'zod';
-import { createServeFace, type ServeFace } from '../../../src/main/serve/create-serve-face.ts';
+import { createWebServer, type WebServer } from '../../../src/main/serve/web-server.ts';
 import { contract, type EntryName } from '../../../src/shared/contract/contract.ts';
 import {
   clientMessageSchema,
   MISUNDERSTOOD_CODE,
   serverMessageSchema,
 } from '../../../src/shared/contract/wire.ts';
-import { linkKeyOf, openPage } from '../../support/face/greet-serve.ts';
-import { scriptedApp } from '../../support/face/scripted-app.ts';
+import { linkKeyOf, openPage } from '../../support/app/greet-serve.ts';
+import { scriptedApp } from '../../support/app/scripted-app.ts';
 
-/** Fixed, so that a failure is the same one everywhere; each entry has this many inputs. */
+/** The seed is fixed, so that failures are reproducible. Each contract entry gets `numRuns` inputs. */
 const manner = { seed: 20261121, numRuns: 60 };
 
 let directory: string;
-let face: ServeFace;
+let server: WebServer;
 let sessionKey: string;
 const unhandled: unknown[] = [];
 const onUnhandled = (reason: unknown) => void unhandled.push(reason);
@@ -28,27 +28,27 @@ beforeAll(async () => {
   directory = await mkdtemp(join(tmpdir(), 'muster-fuzz-'));
   await mkdir(join(directory, 'assets'));
   await writeFile(join(directory, 'index.html'), '<!doctype html><title>Muster</title>');
-  face = await createServeFace({
+  server = await createWebServer({
     handlers: scriptedApp({ pace: 1 }).handlers,
     rendererDirectory: directory,
     port: 0,
   });
-  const first = await openPage(face.host, 'link', linkKeyOf(face.url));
+  const first = await openPage(server.host, 'link', linkKeyOf(server.url));
   sessionKey = first.sessionKey;
   first.socket.terminate();
 });
 
 afterAll(async () => {
   process.off('unhandledRejection', onUnhandled);
-  await face.close();
+  await server.close();
   await rm(directory, { recursive: true });
 });
 
 afterEach(() => expect(unhandled).toEqual([]));
 
-/** A window that says what it likes. */
+/** A client that can send any message. */
 async function connect() {
-  const { socket } = await openPage(face.host, 'session', sessionKey);
+  const { socket } = await openPage(server.host, 'session', sessionKey);
   const waiting = new Map<number, (answer: z.infer<typeof serverMessageSchema>) => void>();
   const closed = new Promise<number>((resolve) => socket.once('close', resolve));
   socket.on('message', (data: Buffer) => {
@@ -59,7 +59,7 @@ async function connect() {
   return {
     socket,
     closed,
-    /** The first answer. A stream is closed then. */
+    /** The first reply. A stream is closed after it. */
     ask: (name: string, kind: 'call' | 'open', input: unknown) => {
       const id = nextId++;
       return new Promise<z.infer<typeof serverMessageSchema>>((resolve) => {
@@ -94,7 +94,7 @@ const hostile = fc.oneof(
 );
 const anything = fc.oneof(hostile, fc.jsonValue({ maxDepth: 3 }));
 
-/** Objects with the names that an entry knows and values it does not expect, and whatever else JSON can say. */
+/** Objects with known keys and unexpected values, and arbitrary JSON. */
 function malformed(name: EntryName): fc.Arbitrary<unknown> {
   const { properties = {} } = z.toJSONSchema(contract[name].input, { unrepresentable: 'any', io: 'input' });
   const fields = Object.fromEntries(Object.keys(properties).map((key) => [key, anything]));
@@ -105,17 +105,17 @@ function malformed(name: EntryName): fc.Arbitrary<unknown> {
   );
 }
 
-describe('a window that says what is outside the contract', () => {
+describe('a client that violates the contract', () => {
   const entries = Object.keys(contract) as EntryName[];
 
-  it.each(entries)('is refused by the schema of %s, and the app lives', async (name) => {
+  it.each(entries)('is refused by the schema of %s without crashing the app', async (name) => {
     const window = await connect();
     const { input, kind } = contract[name];
     const how = kind === 'stream' ? 'open' : 'call';
     let refused = 0;
     await fc.assert(
       fc.asyncProperty(malformed(name), async (value) => {
-        // What crosses the wire is JSON: nothing of a value that JSON does not say arrives.
+        // Only the parts of a value that JSON can represent cross the wire.
         const arrives: unknown = value === undefined ? undefined : JSON.parse(JSON.stringify(value));
         if (input.safeParse(arrives).success) return;
         expect(await window.ask(name, how, value)).toMatchObject({
@@ -127,14 +127,14 @@ describe('a window that says what is outside the contract', () => {
       manner,
     );
     expect(refused).toBeGreaterThan(5);
-    // Asked the other way round it is refused as well.
+    // It is also refused if a call is sent as a stream, or a stream as a call.
     const other = how === 'open' ? 'call' : 'open';
     expect(await window.ask(name, other, {})).toMatchObject({ type: 'error', error: { code: 'bad-input' } });
     window.socket.terminate();
     await lives();
   });
 
-  it('is refused for a name that is no entry', async () => {
+  it('is refused if it names an unknown entry', async () => {
     const window = await connect();
     for (const name of ['', 'toString', '__proto__', 'runs', 'runs.start ', 'RUNS.START'])
       expect(await window.ask(name, 'call', {})).toMatchObject({
@@ -144,7 +144,7 @@ describe('a window that says what is outside the contract', () => {
     window.socket.terminate();
   });
 
-  it('loses its connection where nothing can be answered, and only its own', async () => {
+  it('is disconnected for a message that cannot be answered, and other clients are not', async () => {
     const beside = await connect();
     const outside = fc
       .oneof(
@@ -168,7 +168,7 @@ describe('a window that says what is outside the contract', () => {
     beside.socket.terminate();
   });
 
-  it('loses its connection for bytes and for what is too long', async () => {
+  it('is disconnected for binary or oversized messages', async () => {
     const bytes = await connect();
     bytes.socket.send(Buffer.from([0, 255, 1]));
     expect(await bytes.closed).toBe(MISUNDERSTOOD_CODE);

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { SiteDescription } from '../../../src/main/ports/stores.ts';
 import { checkDescription } from '../../../src/main/site-file/convert.ts';
-import { renderSiteFile } from '../../../src/main/site-file/render-site-file.ts';
+import { renderSiteFile } from '../../../src/main/site-file/site-file-codec.ts';
 import type { Node, Variables } from '../../../src/shared/model/node.ts';
 import { descriptionOf, goodText, now, problemsOf, read } from './sample-file.ts';
 

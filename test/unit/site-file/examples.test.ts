@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { renderSiteFile } from '../../../src/main/site-file/render-site-file.ts';
-import { siteFileJsonSchema } from '../../../src/main/site-file/schema/json-schema.ts';
-import { judgeTopology } from '../../../src/shared/rules/preflight/judge.ts';
+import { siteFileJsonSchema } from '../../../src/main/site-file/schema/site-file-schema.ts';
+import { renderSiteFile } from '../../../src/main/site-file/site-file-codec.ts';
+import { checkTopology } from '../../../src/shared/rules/preflight/preflight.ts';
 import { descriptionOf } from './sample-file.ts';
 
 const folder = new URL('../../../resources/examples/', import.meta.url);
@@ -13,7 +13,7 @@ function withoutComments(text: string): string {
 }
 
 describe('the examples', () => {
-  it('are all there', () => {
+  it('all exist', () => {
     expect(names).toEqual([
       'jump-host.yaml',
       'raspberry-k3s.yaml',
@@ -22,18 +22,18 @@ describe('the examples', () => {
     ]);
   });
 
-  it.each(names)('%s comes back byte for byte but for comments', (name) => {
+  it.each(names)('%s survives a round trip byte for byte, except for comments', (name) => {
     const text = readFileSync(new URL(name, folder), 'utf8');
     expect(renderSiteFile(descriptionOf(text))).toBe(withoutComments(text));
   });
 
-  it.each(names)('%s points editors to the schema and describes a cluster without faults', (name) => {
+  it.each(names)('%s refers to the schema and describes a cluster without problems', (name) => {
     const text = readFileSync(new URL(name, folder), 'utf8');
     expect(text.split('\n', 1)[0]).toBe('# yaml-language-server: $schema=../schema/site-v1.schema.json');
     const { clusters, nodes } = descriptionOf(text);
     for (const cluster of clusters) {
       const own = nodes.filter(({ clusterId }) => clusterId === cluster.id);
-      expect(judgeTopology(cluster, own).filter(({ severity }) => severity !== 'ok')).toEqual([]);
+      expect(checkTopology(cluster, own).filter(({ severity }) => severity !== 'ok')).toEqual([]);
     }
   });
 });
@@ -44,28 +44,28 @@ describe('the published schema', () => {
     'utf8',
   );
 
-  it('is the present one (node scripts/publish-site-schema.ts)', () => {
+  it('is up to date (node scripts/publish-site-schema.ts)', () => {
     expect(published).toBe(siteFileJsonSchema());
   });
 
   it('refuses unknown keys at every level', () => {
     const open: string[] = [];
-    const look = (value: unknown, path: string) => {
+    const visit = (value: unknown, path: string) => {
       if (value === null || typeof value !== 'object') return;
       if ('properties' in value && !('additionalProperties' in value)) open.push(path);
-      for (const [key, inner] of Object.entries(value)) look(inner, `${path}/${key}`);
+      for (const [key, inner] of Object.entries(value)) visit(inner, `${path}/${key}`);
     };
-    look(JSON.parse(published), '');
+    visit(JSON.parse(published), '');
     expect(open).toEqual([]);
   });
 
-  it('in the README is one that works', () => {
+  it('accepts the site file in the README', () => {
     const readme = readFileSync(new URL('../../../README.md', import.meta.url), 'utf8');
     const [, text = ''] = /```yaml\n([\s\S]*?)```/.exec(readme) ?? [];
     const { clusters, nodes } = descriptionOf(text);
     expect(clusters.map(({ name }) => name)).toEqual(['harbour']);
     const [cluster] = clusters;
-    const findings = cluster === undefined ? [] : judgeTopology(cluster, nodes);
+    const findings = cluster === undefined ? [] : checkTopology(cluster, nodes);
     expect(findings.filter(({ severity }) => severity === 'block')).toEqual([]);
   });
 });

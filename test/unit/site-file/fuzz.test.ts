@@ -1,12 +1,12 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import type { SiteFileProblem } from '../../../src/main/ports/site-file.ts';
-import { renderSiteFile } from '../../../src/main/site-file/render-site-file.ts';
+import { renderSiteFile } from '../../../src/main/site-file/site-file-codec.ts';
 import { read } from './sample-file.ts';
 
 const mutations = 2000;
 
-/** A small generator of numbers that gives the same ones each time (mulberry32). */
+/** A seeded random number generator (mulberry32). */
 function numbers(seed: number): () => number {
   let state = seed;
   return () => {
@@ -143,7 +143,7 @@ function mutate(seed: number): string {
 const sentence = /^.{5,700}\.$/;
 const machineWords = /undefined|\[object|\.ts:\d|TypeError|at \w+ \(/;
 
-/** What is wrong with one problem, or null. */
+/** Returns what is wrong with a reported problem, or null. */
 function problemFault(problem: SiteFileProblem, lines: number): string | null {
   const { line, column, message, fix } = problem;
   if (line < 1 || line > lines + 1 || column < 1) return `no such place: ${line}:${column}`;
@@ -151,7 +151,7 @@ function problemFault(problem: SiteFileProblem, lines: number): string | null {
   return machineWords.test(`${message}${fix}`) ? `machine words: ${message} / ${fix}` : null;
 }
 
-/** What is wrong with the answer to a text, or how it was answered. */
+/** Parses a text and returns the outcome, or what is wrong with the result. */
 function answer(text: string): { readonly kind: 'accepted' | 'refused'; readonly fault: string | null } {
   const reading = read(text);
   if (reading.ok) {
@@ -168,7 +168,7 @@ function answer(text: string): { readonly kind: 'accepted' | 'refused'; readonly
 }
 
 describe(`${mutations} mutations of the examples`, () => {
-  it('each give a site that can be written again, or problems with their places', {
+  it('each give a site that can be exported, or problems with positions', {
     timeout: 120_000,
   }, () => {
     const outcomes = { accepted: 0, refused: 0 };
@@ -179,7 +179,7 @@ describe(`${mutations} mutations of the examples`, () => {
       expect(fault, `mutation ${seed}`).toBeNull();
       outcomes[kind] += 1;
     }
-    // Processor time, so that a busy machine does not count.
+    // CPU time, so that a busy machine does not fail the test.
     expect(process.cpuUsage(start).user / 1e6).toBeLessThan(20);
     expect(outcomes.accepted).toBeGreaterThan(mutations / 50);
     expect(outcomes.refused).toBeGreaterThan(mutations / 2);

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { renderSiteFile } from '../../../src/main/site-file/render-site-file.ts';
+import { renderSiteFile } from '../../../src/main/site-file/site-file-codec.ts';
 import { changed, descriptionOf, goodText, read } from './sample-file.ts';
 
 const hostile = [
@@ -29,7 +29,7 @@ const hostile = [
   'x'.repeat(10_000),
 ];
 
-/** A text as a YAML scalar, as JSON writes it: YAML reads JSON strings. */
+/** JSON strings are valid YAML scalars. */
 function scalar(text: string): string {
   return JSON.stringify(text);
 }
@@ -39,8 +39,8 @@ function reason(text: string): string | null {
   return reading.ok ? null : (reading.problems[0]?.message ?? '');
 }
 
-describe('hostile texts', () => {
-  it.each(hostile)('%j is refused as a name, with a sentence', (text) => {
+describe('hostile strings', () => {
+  it.each(hostile)('refuses %j as a name, with a readable message', (text) => {
     const key = `? ${scalar(text)}\n  :`;
     const places = [
       changed('  server-1:', `  ${key}`),
@@ -80,7 +80,7 @@ describe('hostile texts', () => {
     }
   });
 
-  it.each(hostile)('%j as a variable is carried as data, or refused', (text) => {
+  it.each(hostile)('keeps %j in a variable as plain data, or refuses it', (text) => {
     const place = changed(
       '    credential: field',
       `    credential: field\n    variables: { motd: ${scalar(text)} }`,
@@ -96,7 +96,7 @@ describe('hostile texts', () => {
   });
 });
 
-describe('files meant to hurt', () => {
+describe('malicious files', () => {
   it.each<[string, string]>([
     ['a billion laughs', `a: &a [x,x]\nb: &b [*a,*a]\nc: &c [*b,*b]\nd: [*c,*c]\n${goodText}`],
     ['a deep flow list', `${'['.repeat(5000)}${']'.repeat(5000)}`],
@@ -117,7 +117,7 @@ describe('files meant to hurt', () => {
     ['many tags', '!a '.repeat(50_000)],
     ['a wall of text', 'x\n'.repeat(200_000)],
     ['binary', Array.from({ length: 4096 }, (_, index) => String.fromCharCode(index % 256)).join('')],
-  ])('%s is answered quickly', (_what, text) => {
+  ])('refuses %s quickly', (_what, text) => {
     const start = process.cpuUsage();
     const reading = read(text);
     expect(reading.ok).toBe(false);

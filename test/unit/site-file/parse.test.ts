@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { changed, descriptionOf, goodText, now, read } from './sample-file.ts';
 
-describe('a good file', () => {
-  it('becomes rows', () => {
+describe('a valid file', () => {
+  it('is converted to a site description', () => {
     const { site, credentials, clusters, nodes, hostKeys } = descriptionOf(goodText);
     expect(site).toMatchObject({ name: 'Mill', notes: '' });
     expect(credentials).toMatchObject([
@@ -45,17 +45,17 @@ describe('a good file', () => {
     expect(hostKeys).toEqual([]);
   });
 
-  it('refers to its own rows', () => {
+  it('has references that match its own ids', () => {
     const { site, credentials, clusters, nodes } = descriptionOf(goodText);
     expect(clusters[0]?.credentialId).toBe(credentials[0]?.id);
     expect(nodes.every((node) => node.siteId === site.id && node.clusterId === clusters[0]?.id)).toBe(true);
   });
 
-  it('reads the same twice', () => {
+  it('gives the same result when it is parsed twice', () => {
     expect(read(goodText)).toEqual(read(goodText));
   });
 
-  it('gives another site other ids', () => {
+  it('has different ids for a different site name', () => {
     const other = descriptionOf(changed('Mill', 'Dam'));
     expect(other.nodes[0]?.id).not.toBe(descriptionOf(goodText).nodes[0]?.id);
   });
@@ -95,7 +95,7 @@ describe('settings', () => {
     expect(descriptionOf(text).credentials[0]?.auth).toEqual(auth);
   });
 
-  it('takes addresses in any spelling and keeps one', () => {
+  it('normalizes IP addresses', () => {
     const text = changed(
       'address: 10.0.0.1',
       'address: FD00:0:0::1\n    externalAddress: 203.0.113.7\n    useExternalAddress: true\n    port: 2222',
@@ -108,7 +108,7 @@ describe('settings', () => {
     });
   });
 
-  it('takes labels that look like other things as the texts they are', () => {
+  it('reads label values as strings', () => {
     const text = changed(
       'address: 10.0.0.1',
       'address: 10.0.0.1\n    labels: { a: true, b: 1, c: 1.10, d: "x", e: null, f: 0x1F }',
@@ -136,7 +136,7 @@ describe('settings', () => {
     });
   });
 
-  it('reads hosts that no cluster has, with the way through them', () => {
+  it('reads spare hosts and uses them as jump hosts', () => {
     const gate = 'hosts:\n  gate:\n    address: 10.0.0.9\n    credential: field\n  server-1:\n    jump: gate';
     const { nodes } = descriptionOf(changed('hosts:\n  server-1:', gate));
     expect(nodes[0]).toMatchObject({ hostname: 'gate', role: null, clusterId: null });
@@ -149,7 +149,7 @@ describe('settings', () => {
     expect(descriptionOf(text)).toMatchObject({ clusters: [], nodes: [{ hostname: 'a' }] });
   });
 
-  it('is not confused by names that every object has', () => {
+  it('accepts names such as "constructor" and "valueOf"', () => {
     const text = goodText.replaceAll('server-1', 'constructor').replaceAll('field', 'valueOf');
     expect(descriptionOf(text).nodes[0]?.hostname).toBe('constructor');
   });
@@ -190,14 +190,14 @@ describe('host keys', () => {
     expect(keysWith(`\n      - ssh-ed25519 ${key}\n      - ${fingerprint}`)).toHaveLength(2);
   });
 
-  it('belong to the way through the jump host', () => {
+  it('are pinned to the route through the jump host', () => {
     const hosts = `hosts:\n  gate:\n    address: 10.0.0.9\n    port: 2222\n    credential: field\n  server-1:\n    jump: gate\n    hostKey: ${fingerprint}`;
     const { hostKeys } = descriptionOf(changed('hosts:\n  server-1:', hosts));
     expect(hostKeys[0]?.endpoint).toBe('10.0.0.1:22 via 10.0.0.9:2222');
   });
 });
 
-describe('older words', () => {
+describe('old terms', () => {
   it.each([
     ['servers:', 'masters:'],
     ['servers:', 'control-plane:'],
@@ -217,11 +217,11 @@ describe('older words', () => {
     expect(reading.notes[0]).toMatchObject({
       file: 'site.yaml',
       line,
-      fix: `Write ${word.split(':')[0]}.`,
+      fix: `Use ${word.split(':')[0]}.`,
     });
   });
 
-  it('do not hide the present ones', () => {
+  it('are refused when the current term is present too', () => {
     const reading = read(changed('    agents:', '    masters: {}\n    agents:'));
     expect(reading.ok).toBe(false);
   });

@@ -1,55 +1,55 @@
 import { describe, expect, it } from 'vitest';
 import { changed, goodText, problemsOf } from './sample-file.ts';
 
-/** line, column, message, fix of the only problem */
-type Row = readonly [what: string, text: string, place: string, message: RegExp, fix: RegExp];
+/** The position (line:column), message and fix of the first problem. */
+type Row = readonly [what: string, text: string, position: string, message: RegExp, fix: RegExp];
 
 const spare = '  agent-1:\n    address: 10.0.0.2';
 
 const rows: readonly Row[] = [
-  // the form
+  // schema
   [
     'no version',
     changed('muster: 1\n', ''),
     '1:1',
     /^muster is missing in the file\.$/,
-    /^Add muster: 1, the version of this form\.$/,
+    /^Add muster: 1, the version of the file format\.$/,
   ],
-  ['another version', changed('muster: 1', 'muster: 2'), '1:9', /^muster is 2/, /^Write 1, the version/],
+  ['another version', changed('muster: 1', 'muster: 2'), '1:9', /^muster is 2/, /^Use 1, the version/],
   [
     'an unknown key at the top',
     changed('hosts:', 'host:'),
     '11:1',
-    /^"host" is not known at the top of the file\.$/,
-    /^Write hosts instead\.$/,
+    /^"host" is an unknown key at the top level\.$/,
+    /^Use hosts instead\.$/,
   ],
   [
     'an unknown key',
     changed('distribution: rke2', 'distribution: rke2\n    tls-san: [a]'),
     '20:5',
-    /^"tls-san" is not known in clusters\.mill\.$/,
-    /^Write tlsSans instead\.$/,
+    /^"tls-san" is an unknown key in clusters\.mill\.$/,
+    /^Use tlsSans instead\.$/,
   ],
   [
     'a key far from all known ones',
     changed('user: muster', 'user: muster\n    zzzzzz: 1'),
     '8:5',
-    /^"zzzzzz" is not known/,
-    /^Remove it; known are user, key,/,
+    /^"zzzzzz" is an unknown key/,
+    /^Remove it\. Valid keys: user, key,/,
   ],
   [
-    'a misspelt value',
+    'a misspelled value',
     changed('distribution: rke2', 'distribution: rke'),
     '19:19',
     /^clusters\.mill\.distribution is "rke", which/,
-    /^Write rke2 \(rke2 or k3s\)\.$/,
+    /^Use rke2 \(rke2 or k3s\)\.$/,
   ],
   [
-    'a misspelt network',
+    'a misspelled network',
     changed('    credential: field', '    credential: field\n    cni: cillium'),
     '22:10',
     /cni is "cillium"/,
-    /^Write cilium \(one of canal/,
+    /^Use cilium \(one of canal/,
   ],
   [
     'a missing value',
@@ -63,28 +63,28 @@ const rows: readonly Row[] = [
     changed('address: 10.0.0.1', 'address:'),
     '13:5',
     /^hosts\.server-1\.address is nothing, which/,
-    /^Write an IPv4 or IPv6 address/,
+    /^Use an IPv4 or IPv6 address/,
   ],
   [
     'an empty map',
     changed('site:\n  name: Mill', 'site:'),
     '2:1',
     /^site is nothing/,
-    /^Write a map with name\.$/,
+    /^Use a map with name\.$/,
   ],
   [
-    'a number for a text',
+    'a number instead of a string',
     changed('version: v1.36.4+rke2r1', 'version: 1.36'),
     '20:14',
     /version is 1\.36, which/,
-    /^Write a version such as/,
+    /^Use a version such as/,
   ],
   [
-    'a text for a number',
+    'a string instead of a number',
     changed('address: 10.0.0.1', 'address: 10.0.0.1\n    port: ssh'),
     '14:11',
     /port is "ssh"/,
-    /^Write a port from 1 to 65535\.$/,
+    /^Use a port from 1 to 65535\.$/,
   ],
   [
     'a port out of range',
@@ -94,31 +94,31 @@ const rows: readonly Row[] = [
     /from 1 to 65535/,
   ],
   [
-    'a word for a flag',
+    'a word instead of a boolean',
     changed('initial: true', 'initial: yes'),
     '24:18',
     /initial is "yes"/,
-    /^Write true or false\.$/,
+    /^Use true or false\.$/,
   ],
   [
-    'no address',
+    'an invalid address',
     changed('address: 10.0.0.1', 'address: 10.0.0.300'),
     '13:14',
-    /^hosts\.server-1\.address is "10\.0\.0\.300": it is no IP address\.$/,
-    /^Write an IPv4/,
+    /^hosts\.server-1\.address is "10\.0\.0\.300": it is not an IP address\.$/,
+    /^Use an IPv4/,
   ],
   [
-    'a list for a map',
+    'a list instead of a map',
     changed('servers:\n      server-1:\n        initial: true', 'servers: []'),
     '22:14',
     /servers is an empty list/,
-    /^Write a map of servers/,
+    /^Use a map of servers/,
   ],
   [
     'a relative data directory',
     changed('    credential: field', '    credential: field\n    dataDir: rke2'),
     '22:14',
-    /it does not begin with "\/"/,
+    /it does not start with "\/"/,
     /absolute path/,
   ],
   [
@@ -143,18 +143,18 @@ const rows: readonly Row[] = [
     /absolute path/,
   ],
   [
-    'a data directory that uninstalling would take other things away with',
+    'a data directory that the system also uses',
     changed('    credential: field', '    credential: field\n    dataDir: /var/lib'),
     '22:14',
-    /the system keeps other things in it/,
-    /a directory of its own/,
+    /it is a shared system directory/,
+    /a dedicated directory/,
   ],
   [
     'a data directory at the top',
     changed('    credential: field', '    credential: field\n    dataDir: /data'),
     '22:14',
-    /it lies directly below "\/"/,
-    /a directory of its own/,
+    /it is a top-level directory/,
+    /a dedicated directory/,
   ],
   [
     'a registry with a scheme',
@@ -163,18 +163,18 @@ const rows: readonly Row[] = [
       '    credential: field\n    registry: { systemDefault: "https://r:5000" }',
     ),
     '22:32',
-    /it has a scheme in front/,
-    /^Write a registry such as/,
+    /it has a URL scheme/,
+    /^Use a registry such as/,
   ],
   [
     'an API address with a port',
     changed('    credential: field', '    credential: field\n    apiAddress: k8s.site:6443'),
     '22:17',
-    /it has a port, and the port is fixed/,
+    /it has a port, which cannot be changed/,
     /IP address or a DNS name/,
   ],
   [
-    'a batch of none',
+    'a batch size of 0',
     changed('    credential: field', '    credential: field\n    agentBatchSize: 0'),
     '22:21',
     /agentBatchSize is 0/,
@@ -186,71 +186,71 @@ const rows: readonly Row[] = [
     'capital letters',
     goodText.replaceAll('server-1', 'Server-1'),
     '12:3',
-    /^"Server-1" cannot be a key in hosts: it has capital letters\.$/,
+    /^"Server-1" is not a valid key in hosts: it contains uppercase letters\.$/,
     /another name/,
   ],
-  ['an underscore', goodText.replaceAll('server-1', 'server_1'), '12:3', /it has "_"/, /another name/],
+  ['an underscore', goodText.replaceAll('server-1', 'server_1'), '12:3', /it contains "_"/, /another name/],
   [
-    'a word of inventories',
+    'a name that is reserved in inventories',
     goodText.replaceAll('server-1', 'servers'),
     '12:3',
-    /^"servers" cannot be a key in hosts: it has a meaning of its own in inventories\.$/,
+    /^"servers" is not a valid key in hosts: it is reserved in Ansible inventories\.$/,
     /another name/,
   ],
   [
-    'a variable that no configuration knows',
+    'an invalid variable name',
     changed('address: 10.0.0.1', 'address: 10.0.0.1\n    variables: { kubelet_arg: a }'),
     '14:18',
-    /"kubelet_arg" cannot be a key in hosts\.server-1\.variables: a key of the configuration starts with/,
+    /"kubelet_arg" is not a valid key in hosts\.server-1\.variables: a configuration key must start with/,
     /another name/,
   ],
   [
     'an image that cannot be replaced',
     changed('    credential: field', '    credential: field\n    imageOverrides: { coredns: r/dns:1 }'),
     '22:23',
-    /"coredns" cannot be a key in clusters\.[a-z]+\.imageOverrides: it is none of .*pause-image/,
+    /"coredns" is not a valid key in clusters\.[a-z]+\.imageOverrides: it is not one of .*pause-image/,
     /another name/,
   ],
   [
     'a variable that Muster sets',
     changed('address: 10.0.0.1', 'address: 10.0.0.1\n    variables: { node-ip: 1.2.3.4 }'),
     '14:18',
-    /"node-ip" cannot be a key in hosts\.server-1\.variables: it is set by Muster itself, from address/,
+    /"node-ip" is not a valid key in hosts\.server-1\.variables: Muster sets it from address/,
     /remove it/,
   ],
   [
     'a bad label key',
     changed('address: 10.0.0.1', 'address: 10.0.0.1\n    labels: { "a b": c }'),
     '14:15',
-    /"a b" cannot be a key in hosts\.server-1\.labels/,
+    /"a b" is not a valid key in hosts\.server-1\.labels/,
     /another name/,
   ],
   [
     'a bad label value',
     changed('address: 10.0.0.1', 'address: 10.0.0.1\n    labels: { a: "b c" }'),
     '14:18',
-    /it may only have letters/,
-    /^Write a label value\.$/,
+    /it may only contain letters/,
+    /^Use a label value\.$/,
   ],
   [
     'a bad taint',
     changed('address: 10.0.0.1', 'address: 10.0.0.1\n    taints: [a=b:Never]'),
     '14:14',
-    /its effect is none of/,
+    /its effect must be one of/,
     /dedicated=db:NoSchedule/,
   ],
   [
     'half a host key',
     changed('address: 10.0.0.1', 'address: 10.0.0.1\n    hostKey: ssh-ed25519 AAAAC3Nz'),
     '14:14',
-    /its key is cut off/,
+    /the key is truncated/,
     /ssh_host_ed25519_key\.pub/,
   ],
   [
     'an MD5 fingerprint',
     changed('address: 10.0.0.1', 'address: 10.0.0.1\n    hostKey: "MD5:aa:bb"'),
     '14:14',
-    /MD5 fingerprint proves too little/,
+    /MD5 fingerprints are not secure/,
     /Copy the line/,
   ],
 
@@ -259,43 +259,43 @@ const rows: readonly Row[] = [
     'an unknown server',
     changed('      server-1:\n', '      server-2:\n'),
     '23:7',
-    /servers\.server-2 names "server-2", which is not under hosts\.$/,
-    /^Write server-1, or describe/,
+    /servers\.server-2 refers to "server-2", which is not defined under hosts\.$/,
+    /^Use server-1, or add/,
   ],
   [
     'an unknown agent',
     changed('- agent-1', '- agnet-1'),
     '26:9',
-    /^clusters\.mill\.agents\[0\] names "agnet-1"/,
-    /^Write agent-1,/,
+    /^clusters\.mill\.agents\[0\] refers to "agnet-1"/,
+    /^Use agent-1,/,
   ],
   [
     'an unknown credential',
     changed('credential: field', 'credential: fields'),
     '21:17',
-    /names "fields", which is not under credentials/,
-    /^Write field,/,
+    /refers to "fields", which is not defined under credentials/,
+    /^Use field,/,
   ],
   [
     'an unknown jump host',
     changed('address: 10.0.0.1', 'address: 10.0.0.1\n    jump: gate'),
     '14:11',
-    /jump names "gate"/,
-    /Describe it under hosts/,
+    /jump refers to "gate"/,
+    /Add it under hosts/,
   ],
   [
-    'two places',
+    'an agent that is listed twice',
     changed('- agent-1', '- agent-1\n      - agent-1'),
     '27:9',
-    /^agent-1 has a place already: clusters\.mill\.agents\[0\]\.$/,
-    /remove one/,
+    /^agent-1 is already listed at clusters\.mill\.agents\[0\]\.$/,
+    /Remove one/,
   ],
   [
     'server and agent at once',
     changed('- agent-1', '- agent-1\n      - server-1'),
     '27:9',
-    /^server-1 has a place already: clusters\.mill\.servers\.server-1\.$/,
-    /remove one/,
+    /^server-1 is already listed at clusters\.mill\.servers\.server-1\.$/,
+    /Remove one/,
   ],
   [
     'no initial server',
@@ -318,54 +318,54 @@ const rows: readonly Row[] = [
     /^agent-1 and server-1 both have the address 10\.0\.0\.1\.$/,
     /its own address/,
   ],
-  [
-    'no login',
-    changed('    credential: field\n', ''),
-    '12:3',
-    /^Nothing says how to log in to server-1\.$/,
-    /credential/,
-  ],
+  ['no login', changed('    credential: field\n', ''), '12:3', /^server-1 has no login\.$/, /credential/],
   [
     'itself as jump host',
     changed('address: 10.0.0.1', 'address: 10.0.0.1\n    jump: server-1'),
     '14:11',
-    /circle: server-1 → server-1\.$/,
-    /Remove one jump/,
+    /form a loop: server-1 → server-1\.$/,
+    /Remove "jump"/,
   ],
   [
-    'a version of the other product',
+    'a version of the other distribution',
     changed('v1.36.4+rke2r1', 'v1.36.4+k3s1'),
     '20:14',
-    /it is a version of K3s, not of RKE2/,
+    /it is a version of K3s, not RKE2/,
     /v1\.36\.4\+rke2r1/,
   ],
-  ['a version without v', changed('v1.36.4+rke2r1', '1.36.4+rke2r1'), '20:14', /it lacks the "v"/, /such as/],
   [
-    'a network of the other product',
+    'a version without v',
+    changed('v1.36.4+rke2r1', '1.36.4+rke2r1'),
+    '20:14',
+    /it must start with "v"/,
+    /such as/,
+  ],
+  [
+    'a network of the other distribution',
     changed(
       'distribution: rke2\n    version: v1.36.4+rke2r1',
       'distribution: k3s\n    version: v1.36.4+k3s1\n    cni: canal',
     ),
     '21:10',
-    /which K3s does not bring along/,
+    /which K3s does not include/,
     /flannel, none/,
   ],
   [
-    'no way to log in',
+    'no login method',
     changed('    key:\n      file: ~/.ssh/id_ed25519\n', ''),
     '6:3',
-    /^credentials\.field has no way to log in\.$/,
+    /^credentials\.field has no login method\.$/,
     /exactly one of key/,
   ],
   [
-    'two ways to log in',
+    'two login methods',
     changed('    user: muster', '    user: muster\n    agent: true'),
     '6:3',
-    /has 2 ways to log in: key, agent/,
+    /has 2 login methods: key, agent/,
     /exactly one/,
   ],
   [
-    'an outside address that is not there',
+    'a missing external address',
     changed('address: 10.0.0.1', 'address: 10.0.0.1\n    useExternalAddress: true'),
     '14:25',
     /has no externalAddress/,
@@ -373,8 +373,8 @@ const rows: readonly Row[] = [
   ],
 
   // YAML
-  ['a tab', changed('    address: 10.0.0.1', '\taddress: 10.0.0.1'), '13:1', /tab/, /blanks/],
-  ['a key twice', changed(spare, `${spare}\n${spare}`), '16:3', /second time/, /Remove one/],
+  ['a tab', changed('    address: 10.0.0.1', '\taddress: 10.0.0.1'), '13:1', /tab/, /spaces/],
+  ['a key twice', changed(spare, `${spare}\n${spare}`), '16:3', /duplicate/, /Remove one/],
   ['a second document', `${goodText}---\nmuster: 1\n`, '27:1', /second document/, /one document/],
   ['a reference', changed('address: 10.0.0.2', 'address: &a 10.0.0.2'), '15:17', /anchor/, /Remove it/],
   ['a tag', changed('name: Mill', 'name: !!str Mill'), '3:15', /tag/, /quotes/],
@@ -392,26 +392,26 @@ const rows: readonly Row[] = [
     'not a number',
     changed('    credential: field', '    credential: field\n    variables: { n: .nan }'),
     '22:21',
-    /NaN is no number/,
+    /NaN is not a supported number/,
     /quotes/,
   ],
-  ['a list at the top', '- muster\n', '1:1', /not a map/, /Begin with/],
-  ['only a word', 'hello', '1:1', /not a map/, /Begin with/],
-  ['nothing', '', '1:1', /empty/, /Begin with/],
-  ['only a comment', '# nothing\n', '1:1', /not a map/, /Begin with/],
+  ['a list at the top', '- muster\n', '1:1', /not a map/, /Start with/],
+  ['only a word', 'hello', '1:1', /not a map/, /Start with/],
+  ['an empty file', '', '1:1', /empty/, /Start with/],
+  ['only a comment', '# nothing\n', '1:1', /not a map/, /Start with/],
   ['NUL', `${goodText}\u0000`, '1:1', /NUL/, /UTF-8/],
   [
     'a merge key',
     changed('address: 10.0.0.2', 'address: 10.0.0.2\n    <<: { port: 23 }'),
     '16:5',
-    /"<<" is no key/,
+    /"<<" is not allowed as a key/,
     /Remove/,
   ],
   [
     '__proto__',
     changed('address: 10.0.0.2', 'address: 10.0.0.2\n    __proto__: { port: 23 }'),
     '16:5',
-    /"__proto__" is no key/,
+    /"__proto__" is not allowed as a key/,
     /Remove/,
   ],
   [
@@ -419,14 +419,14 @@ const rows: readonly Row[] = [
     changed('name: Mill', 'name: Mi\u202ell'),
     '3:9',
     /invisible character \(U\+202E\) in "Mi\\u202ell"/,
-    /Type the text anew/,
+    /Retype the text/,
   ],
   [
     'a NUL written as an escape',
     changed('name: Mill', 'name: "Mi\\0ll"'),
     '3:9',
     /invisible character \(U\+0000\)/,
-    /anew/,
+    /Retype/,
   ],
   [
     'a text in another encoding',
@@ -437,19 +437,19 @@ const rows: readonly Row[] = [
   ],
 ];
 
-describe('one problem', () => {
-  it.each(rows)('%s', (...[_what, text, place, message, fix]) => {
+describe('reports the position, message and fix for', () => {
+  it.each(rows)('%s', (...[_what, text, position, message, fix]) => {
     const problems = problemsOf(text);
     const [problem] = problems;
     expect(problem?.message).toMatch(message);
     expect(problem?.fix).toMatch(fix);
-    expect(`${problem?.line}:${problem?.column}`).toBe(place);
+    expect(`${problem?.line}:${problem?.column}`).toBe(position);
     expect(problem?.file).toBe('site.yaml');
   });
 });
 
 describe('hosts without colons', () => {
-  it('in hosts', () => {
+  it('are reported under hosts', () => {
     const [problem] = problemsOf(
       changed(
         '  server-1:\n    address: 10.0.0.1\n  agent-1:\n    address: 10.0.0.2',
@@ -458,32 +458,32 @@ describe('hosts without colons', () => {
     );
     expect(problem).toMatchObject({ line: 12, column: 3 });
     expect(problem?.message).toBe(
-      'hosts has names without a colon, which YAML reads as one text, "server-1 agent-1".',
+      'hosts has names without a colon, which YAML reads as one string, "server-1 agent-1".',
     );
     expect(problem?.fix).toContain('"server-1:"');
   });
 
-  it('in servers', () => {
+  it('are reported under servers', () => {
     const [problem] = problemsOf(changed('server-1:\n        initial: true', 'server-1\n      server-2'));
     expect(problem?.message).toContain('clusters.mill.servers has names without a colon');
   });
 
-  it('as a list', () => {
+  it('are reported when they are a list', () => {
     const [problem] = problemsOf(
       changed('servers:\n      server-1:\n        initial: true', 'servers: [server-1]'),
     );
     expect(problem?.message).toContain('reads as a list');
   });
 
-  it('before one with a colon', () => {
+  it('are reported when the next name has a colon', () => {
     const [problem] = problemsOf(changed('  server-1:\n    address: 10.0.0.1\n', '  server-1\n'));
-    expect(problem?.message).toBe('A name without a colon runs into the next line.');
+    expect(problem?.message).toBe('A name is missing its colon.');
     expect(problem?.fix).toContain('"server-1:"');
   });
 });
 
 describe('several problems', () => {
-  it('are all said, in the order of the file', () => {
+  it('are all reported, in file order', () => {
     const text = goodText
       .replace('address: 10.0.0.1', 'address: 10.0.0.300')
       .replace('address: 10.0.0.2', 'adress: 10.0.0.2')
@@ -492,14 +492,14 @@ describe('several problems', () => {
     expect(problemsOf(text).map(({ line }) => line)).toEqual([3, 13, 15, 19]);
   });
 
-  it('end at twenty', () => {
+  it('are limited to twenty', () => {
     const keys = Array.from({ length: 40 }, (_, index) => `wrong${index}: 1\n`).join('');
     expect(problemsOf(goodText + keys)).toHaveLength(20);
     const tags = Array.from({ length: 40 }, (_, index) => `wrong${index}: !x 1\n`).join('');
     expect(problemsOf(goodText + tags)).toHaveLength(20);
   });
 
-  it('has whole sentences everywhere', () => {
+  it('are all full sentences', () => {
     for (const [, text] of rows) {
       for (const { message, fix } of problemsOf(text)) {
         expect(message).toMatch(/^.+\.$/s);

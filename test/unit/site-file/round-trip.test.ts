@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { afterEach, describe, expect, it } from 'vitest';
 import type { SiteDescription } from '../../../src/main/ports/stores.ts';
-import { renderSiteFile } from '../../../src/main/site-file/render-site-file.ts';
+import { renderSiteFile } from '../../../src/main/site-file/site-file-codec.ts';
 import { type TestDatabase, testDatabase } from '../../support/database.ts';
 import { descriptionOf, goodText } from './sample-file.ts';
 
@@ -13,11 +13,11 @@ function exampleText(name: string): string {
   return readFileSync(new URL(name, folder), 'utf8').replace(/^#.*\n/gm, '');
 }
 
-describe('file, database, file', () => {
+describe('importing and exporting a site file', () => {
   let database: TestDatabase | null = null;
   afterEach(() => database?.dispose());
 
-  it.each(examples)('%s comes back byte for byte', (name) => {
+  it.each(examples)('gives %s back byte for byte', (name) => {
     database = testDatabase();
     const text = exampleText(name);
     const stored = database.stores.descriptions.apply(descriptionOf(text));
@@ -26,7 +26,7 @@ describe('file, database, file', () => {
     expect(loaded === null ? null : renderSiteFile(loaded)).toBe(text);
   });
 
-  it('all examples live in one database, and reading them again changes nothing', () => {
+  it('saves all examples in one database, and changes nothing on a second import', () => {
     database = testDatabase();
     const { descriptions } = database.stores;
     const first = examples.map((name) => descriptions.apply(descriptionOf(exampleText(name))));
@@ -36,7 +36,7 @@ describe('file, database, file', () => {
   });
 });
 
-/** The good description with other free parts. */
+/** The sample description with different free-form values. */
 function withFree(free: {
   notes?: string;
   label?: string;
@@ -66,7 +66,7 @@ const noControl = fc
   .string({ unit: 'grapheme', maxLength: 60 })
   .filter((text) => !/(?![\t\n\r])[\p{Cc}\p{Cs}\p{Bidi_Control}\ufeff\ufffd]/u.test(text));
 
-describe('whatever is written is read again', () => {
+describe('a round trip preserves', () => {
   it.each([
     'yes',
     'no',
@@ -127,7 +127,7 @@ describe('whatever is written is read again', () => {
     survives(withFree({ notes: text, variables: { a: text, list: [text, [text]], map: { deep: text } } }));
   });
 
-  it('any text', () => {
+  it('any string', () => {
     fc.assert(
       fc.property(noControl, noControl, (notes, value) => {
         survives(withFree({ notes, variables: { a: value, b: [value, { c: value }] } }));

@@ -1,8 +1,8 @@
 import type { SiteFileProblem } from '../../../src/main/ports/site-file.ts';
 import type { SiteDescription } from '../../../src/main/ports/stores.ts';
-import { parseSiteFile } from '../../../src/main/site-file/parse-site-file.ts';
+import { parseSiteFile } from '../../../src/main/site-file/site-file-codec.ts';
 
-/** A whole site in the canonical form; tests change a line of it. */
+/** A complete site in canonical form. Tests change single lines. */
 export const goodText = `muster: 1
 site:
   name: Mill
@@ -37,21 +37,21 @@ export function read(text: string) {
   return parseSiteFile({ text, fileName: 'site.yaml', now });
 }
 
-/** The problems of a text that must have some. */
+/** Throws if the text is valid. */
 export function problemsOf(text: string): readonly SiteFileProblem[] {
   const reading = read(text);
   if (reading.ok) throw new Error('the file was accepted');
   return reading.problems;
 }
 
-/** The description of a text that must be right. */
+/** Throws if the text is invalid. */
 export function descriptionOf(text: string): SiteDescription {
   const reading = read(text);
   if (reading.ok) return reading.description;
   throw new Error(reading.problems.map(({ line, message }) => `${line}: ${message}`).join('\n'));
 }
 
-/** The good text with one part replaced; the part must be there. */
+/** Replaces one part of the sample. Throws if the part does not exist. */
 export function changed(part: string, replacement: string, text: string = goodText): string {
   if (!text.includes(part)) throw new Error(`no ${JSON.stringify(part)} in the text`);
   return text.replace(part, () => replacement);

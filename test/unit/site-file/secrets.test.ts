@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { renderSiteFile } from '../../../src/main/site-file/render-site-file.ts';
+import { renderSiteFile } from '../../../src/main/site-file/site-file-codec.ts';
 import { changed, descriptionOf, goodText, problemsOf } from './sample-file.ts';
 
 const secret = 'hunter2-correct-horse';
@@ -42,23 +42,23 @@ describe('a secret in the file', () => {
         `    credential: field\n    registry: { configs: { "r:5000": { password: ${secret} } } }`,
       ),
     ],
-  ])('%s is refused and not repeated', (_what, text) => {
+  ])('refuses %s without quoting it', (_what, text) => {
     const problems = problemsOf(text);
     expect(problems.length).toBeGreaterThan(0);
     expect(JSON.stringify(problems)).not.toContain(secret);
     expect(JSON.stringify(problems)).not.toContain('123456');
   });
 
-  it('is explained', () => {
+  it('is reported with the valid secret sources', () => {
     const [problem] = problemsOf(changed(login, `password: ${secret}`));
     expect(problem?.message).toBe(
-      'credentials.field.password does not say where the secret comes from, or is the secret itself.',
+      'credentials.field.password is not a valid secret source. It may be the secret itself.',
     );
     expect(problem?.fix).toContain('{ env: NAME }');
     expect(problem).toMatchObject({ line: 8, column: 15 });
   });
 
-  it('is not repeated when the line around it is broken', () => {
+  it('is not quoted when its line has a syntax error', () => {
     for (const broken of [
       `password: "${secret}`,
       `password: ${secret}: x`,
@@ -71,8 +71,8 @@ describe('a secret in the file', () => {
   });
 });
 
-describe('a written file', () => {
-  it('has sources of secrets only', () => {
+describe('an exported file', () => {
+  it('contains only the sources of secrets', () => {
     const text = renderSiteFile(descriptionOf(goodText));
     expect(text).toBe(goodText);
     expect(text).toContain('key:\n      file: ~/.ssh/id_ed25519');

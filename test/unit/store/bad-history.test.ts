@@ -4,6 +4,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { createJournal } from '../../../src/main/store/journal/create-journal.ts';
 import { currentHolder } from '../../../src/main/store/lock.ts';
 import { openDatabase } from '../../../src/main/store/open-database.ts';
+import { loadRun } from '../../../src/main/use-cases/runs/run-history.ts';
 import { type TestDatabase, testDatabase, testDirectory } from '../../support/database.ts';
 import { musterHere, type Told } from '../../support/muster-here.ts';
 import { sampleDescription, sampleRun, sampleRunId, sampleStepId } from '../../support/site-samples.ts';
@@ -18,7 +19,7 @@ afterEach(() => database.dispose());
 const muster = (...words: string[]): Promise<Told> => musterHere(database.directory, words);
 const second = sampleRunId('run-2');
 
-/** Two runs that came to their end; the second has a failed step. */
+/** Two finished runs; the second has a failed step. */
 function twoRuns() {
   const { journal } = database;
   journal.begin(sampleRun('run-1', { owner: currentHolder() }));
@@ -34,7 +35,7 @@ function twoRuns() {
   journal.finishRun(second, 'stopped', error);
 }
 
-/** Another that was stopped, and may go on. */
+/** A stopped run that can be resumed. */
 function third() {
   const id = sampleRunId('run-3');
   database.journal.begin(sampleRun('run-3', { owner: currentHolder() }));
@@ -42,7 +43,7 @@ function third() {
   return id;
 }
 
-/** Damages a row as a bad disk or a hand in the file would: past every check. */
+/** Damages a row as a bad disk or a manual edit would, bypassing all checks. */
 function damage(sql: string) {
   database.db.sqlite.pragma('ignore_check_constraints = ON');
   database.db.sqlite.exec(sql);
@@ -54,7 +55,7 @@ const count = (tableName: string) =>
 describe('a damaged row of the journal', () => {
   beforeEach(twoRuns);
 
-  it('of a run at rest is not read to find those whose process is gone', () => {
+  it('is not read for a finished run when dead runs are reaped', () => {
     damage(`UPDATE runs SET plan = '{' WHERE id = 'run-2'`);
     database.journal.claim(third(), 'running', currentHolder());
     const reaped = database.journal.reap(() => false);
@@ -65,18 +66,18 @@ describe('a damaged row of the journal', () => {
   it.each([
     ['no JSON', `'{"phases":[{'`],
     ['another shape', `'{"version":99,"stages":{}}'`],
-  ])('the plan of a run, %s: the run is shown as unreadable and does not vanish', async (_what, plan) => {
+  ])('with a bad plan (%s) shows the run as unreadable instead of hiding it', async (_what, plan) => {
     const before = count('run_steps');
     damage(`UPDATE runs SET plan = ${plan} WHERE id = 'run-2'`);
     const runs = await muster('runs');
     expect(runs.code).toBe(0);
-    expect(runs.out).toMatch(/run-2 +lab +install +failed .*cannot be read: /);
+    expect(runs.out).toMatch(/run-2 +lab +install +failed .*unreadable: /);
     expect(runs.out).toMatch(/run-1 +lab +install +done/);
     const show = await muster('show', 'run-2');
     expect(show.out).toMatch(/1\. prepare +failed/);
     expect(show.out).toMatch(/server-1 +failed .*It broke\./);
-    expect(show.out).toMatch(/the run itself: [\s\S]*-> muster db verify/);
-    expect((await muster('show', 'run-1')).out).not.toContain('Cannot be read');
+    expect(show.out).toMatch(/run: plan[\s\S]*-> .*`muster db verify`/);
+    expect((await muster('show', 'run-1')).out).not.toContain('cannot be read');
     expect((await muster('logs', 'run-2')).out).toContain('step failed: It broke.');
     expect((await muster('status')).out).toContain('last run: install failed');
     const verify = await muster('db', 'verify');
@@ -85,17 +86,17 @@ describe('a damaged row of the journal', () => {
     expect(count('run_steps')).toBe(before);
   });
 
-  it('the error of a step: the others are shown, and it is named', async () => {
+  it('with a bad step error is named, and the other steps are shown', async () => {
     damage(`UPDATE run_steps SET error = '{"code":' WHERE run_id = 'run-2' AND step_id = 'prepare/server-1'`);
     const { out } = await muster('show');
     expect(out).toMatch(/server-2 +done/);
-    expect(out).toMatch(/Cannot be read[\s\S]*step prepare\/server-1: error: [\s\S]*muster db verify/);
+    expect(out).toMatch(/cannot be read[\s\S]*step prepare\/server-1: error: [\s\S]*muster db verify/);
     expect((await muster('runs')).code).toBe(0);
     expect((await muster('db', 'verify')).out).toContain('run_steps run-2 prepare/server-1');
     expect(count('run_steps')).toBe(6);
   });
 
-  it('an event: its place is kept and says so, the others are told', async () => {
+  it('with a bad event is replaced by a notice, and the other events are shown', async () => {
     const total = Number(count('run_events'));
     damage(`DROP TRIGGER run_events_append_only;
       UPDATE run_events SET body = '{"type":"st' WHERE run_id = 'run-2' AND sequence = 3`);
@@ -108,18 +109,21 @@ describe('a damaged row of the journal', () => {
     expect(count('run_events')).toBe(total);
   });
 
-  it('who had a run that is under way: nobody is kept from opening the database, and the run is interrupted', async () => {
+  it('with a bad owner does not block the database, and the run is interrupted', async () => {
     database.journal.begin(sampleRun('run-3', { owner: currentHolder() }));
     damage(`UPDATE runs SET owner = '{"pid":' WHERE id = 'run-3'`);
-    expect((await muster('runs')).out).toMatch(/run-3 .*interrupted, its process is gone/);
+    expect((await muster('runs')).out).toMatch(/run-3 .*interrupted, its process has exited/);
     expect(database.journal.reap(() => true)).toEqual([]);
-    expect(database.journal.standing(sampleRunId('run-3'))).toEqual({ status: 'interrupted', owner: null });
-    expect((await muster('runs')).out).toMatch(/run-3 +lab +install +interrupted .*cannot be read: owner/);
+    expect(database.journal.headers({ runId: sampleRunId('run-3') })).toMatchObject([
+      { status: 'interrupted', owner: null },
+    ]);
+    expect((await muster('runs')).out).toMatch(/run-3 +lab +install +interrupted .*unreadable: owner/);
   });
 
-  it('is copied aside by whoever may write', () => {
+  it('is copied aside if the database is writable', () => {
     damage(`UPDATE runs SET plan = '{' WHERE id = 'run-2'`);
-    expect(database.journal.history(null).map(({ id, run }) => [id, run === null])).toEqual([
+    const runs = database.journal.headers().map((header) => loadRun(database, header));
+    expect(runs.map(({ id, run }) => [id, run === null])).toEqual([
       ['run-2', true],
       ['run-1', false],
     ]);
@@ -127,7 +131,7 @@ describe('a damaged row of the journal', () => {
   });
 });
 
-it('a run of a plan version that this program does not know is shown like any other', async () => {
+it('a run with an unknown plan version is shown like any other', async () => {
   twoRuns();
   damage(`UPDATE runs SET plan = json_set(plan, '$.version', 99) WHERE id = 'run-2'`);
   expect((await muster('runs')).out).toMatch(/run-2 .*failed .*Do prepare: It broke/);
@@ -135,7 +139,7 @@ it('a run of a plan version that this program does not know is shown like any ot
   expect((await muster('logs', 'run-2')).out).toContain('run failed');
 });
 
-it('a clock that goes back takes no order and no time away', async () => {
+it('setting the clock back does not reorder runs or make durations negative', async () => {
   const { journal, clock } = database;
   const at = () => new Date(clock.now()).toISOString();
   journal.begin(sampleRun('run-b', { startedAt: at(), owner: currentHolder() }));
@@ -145,11 +149,11 @@ it('a clock that goes back takes no order and no time away', async () => {
   journal.finishRun(sampleRunId('run-b'), 'done', null);
   journal.begin(sampleRun('run-a', { startedAt: at(), owner: currentHolder() }));
   expect(journal.runsOf(null).map(({ id }) => id)).toEqual(['run-a', 'run-b']);
-  expect(journal.history(null).map(({ id }) => id)).toEqual(['run-a', 'run-b']);
+  expect(journal.headers().map(({ id }) => id)).toEqual(['run-a', 'run-b']);
   expect((await muster('status')).out).toContain('last run: install running');
   const { out } = await muster('show', 'run-b');
   expect(out).not.toMatch(/-\d+(?:\.\d)? (?:s|min|h)\b/);
-  expect(out).toContain("took 0.0 s (the laptop's clock went back meanwhile)");
+  expect(out).toContain("took 0.0 s (the laptop's clock was set back during the run)");
   const logs = (await muster('logs', 'run-b')).out.trimEnd().split('\n');
   expect(logs.map((line) => line.split('  ').at(-1))).toEqual([
     'run running',
@@ -157,11 +161,11 @@ it('a clock that goes back takes no order and no time away', async () => {
     'phase done',
     'run done',
   ]);
-  expect((await muster('db', 'verify')).out).toContain('sound');
+  expect((await muster('db', 'verify')).out).toContain('No problems found');
 });
 
 describe('a database copied while in use', () => {
-  it('with a torn side file opens with what was whole, and is sound', async () => {
+  it('with a torn WAL opens with the complete transactions, and passes verification', async () => {
     twoRuns();
     const copy = testDirectory();
     try {
@@ -179,7 +183,7 @@ describe('a database copied while in use', () => {
     }
   });
 
-  it('with pages of two moments is named as damaged, with the way to make a whole copy', async () => {
+  it('with inconsistent pages is reported as damaged, with a fix for making a valid copy', async () => {
     twoRuns();
     database.db.sqlite.pragma('wal_checkpoint(TRUNCATE)');
     const early = readFileSync(database.db.path);

@@ -33,8 +33,8 @@ const file = () => join(directory.path, 'muster.db');
 const sum = () => createHash('sha256').update(readFileSync(file())).digest('hex');
 const shape = { servers: 3, agents: 2 };
 
-describe('a copy of the database in memory', () => {
-  test('has what the database has, also what is only in its log yet, while another process has it', () => {
+describe('an in-memory copy of the database', () => {
+  test('includes changes in the WAL while another process has the database open', () => {
     const { site } = createStores(opened()).descriptions.apply(siteWith(shape));
     const copy = createStores(opened({ copy: true }));
     expect(copy.nodes.ofSite(site.id).map(({ hostname }) => hostname)).toEqual([
@@ -46,7 +46,7 @@ describe('a copy of the database in memory', () => {
     ]);
   });
 
-  test('takes writes that the file never sees', () => {
+  test('accepts writes without changing the file', () => {
     const own = opened();
     const { clusters } = createStores(own).descriptions.apply(siteWith(shape));
     own.close();
@@ -61,13 +61,13 @@ describe('a copy of the database in memory', () => {
     expect(createStores(opened()).nodes.ofCluster(cluster.id)).toHaveLength(5);
   });
 
-  test('of nothing is empty, works, and leaves nothing', () => {
+  test('starts empty and creates no files when there is no database', () => {
     const { nodes } = createStores(opened({ copy: true })).descriptions.apply(siteWith(shape));
     expect(nodes).toHaveLength(5);
     expect(readdirSync(directory.path)).toEqual([]);
   });
 
-  test('of an older database is brought up to date without a word on the disk', () => {
+  test('migrates an older database without writing to disk', () => {
     const old = new Database(file());
     old.pragma('journal_mode = WAL');
     old.pragma('application_id = 0x4d555354');
@@ -79,7 +79,7 @@ describe('a copy of the database in memory', () => {
     expect(readdirSync(directory.path).filter((name) => name.includes('before'))).toEqual([]);
   });
 
-  test('of a database that is not ours is refused', () => {
+  test('refuses a database of another program', () => {
     const foreign = new Database(file());
     foreign.exec('CREATE TABLE theirs (x)');
     foreign.close();

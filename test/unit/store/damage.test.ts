@@ -28,13 +28,13 @@ const exec = (sql: string) => it.db.sqlite.exec(sql);
 const hostnames = () =>
   it.stores.nodes.ofCluster(onlyClusterId(sampleDescription())).map(({ hostname }) => hostname);
 
-describe('a row that cannot be read', () => {
+describe('an invalid row', () => {
   const labels = '["not","a","map"]';
   beforeEach(() => {
     exec(`UPDATE nodes SET labels = '${labels}' WHERE hostname = 'server-2'`);
   });
 
-  test('does not keep the others from being listed, is reported and kept', () => {
+  test('is reported and kept, and the other rows are still listed', () => {
     expect(hostnames()).toEqual(['server-1', 'agent-1']);
     expect(it.notices).toContainEqual(
       expect.objectContaining({
@@ -52,14 +52,14 @@ describe('a row that cannot be read', () => {
     expect(it.db.sqlite.prepare('SELECT count(*) FROM parked_rows').pluck().get()).toBe(1);
   });
 
-  test('is named when it is asked for, instead of "not found"', () => {
+  test('causes an error that identifies it, instead of "not found"', () => {
     expect(thrownBy(() => it.stores.nodes.byId(nodeIdSchema.parse('node-server-2')))).toMatchObject({
       code: 'database-corrupt',
       message: expect.stringContaining('node-server-2'),
     });
   });
 
-  test('is mended by reading the file again; what it held before is parked', () => {
+  test('is repaired by importing the site again, and its old content is parked', () => {
     hostnames();
     it.stores.descriptions.apply(sampleDescription());
     expect(hostnames()).toEqual(['server-1', 'server-2', 'agent-1']);
@@ -67,7 +67,7 @@ describe('a row that cannot be read', () => {
     expect(verifyDatabase(it.db)).toEqual([]);
   });
 
-  test('is skipped by a reader too, who cannot write', () => {
+  test('is also skipped in read-only mode', () => {
     const reader = openDatabase({ directory: it.directory, readOnly: true });
     expect(verifyDatabase(reader)).toHaveLength(1);
     reader.close();
@@ -92,7 +92,7 @@ describe('verifying', () => {
     text,
   });
 
-  test('finds nothing in a sound database', () => {
+  test('finds no problems in a healthy database', () => {
     expect(verifyDatabase(it.db)).toEqual([]);
   });
 
@@ -112,7 +112,7 @@ describe('verifying', () => {
     expect(verifyDatabase(it.db)).toEqual([{ kind: 'row', where, what: expect.any(String) }]);
   });
 
-  test('finds text that is no JSON at all', () => {
+  test('finds invalid JSON', () => {
     it.db.sqlite.pragma('ignore_check_constraints = ON');
     exec(
       `UPDATE nodes SET taints = '[{' WHERE hostname = 'agent-1'; INSERT INTO settings VALUES ('theme', 'dark')`,
@@ -122,7 +122,7 @@ describe('verifying', () => {
     );
   });
 
-  test('finds an event that cannot be read, and followers see its place', () => {
+  test('finds an invalid event, and subscribers get a placeholder for it', () => {
     exec(
       `DROP TRIGGER run_events_append_only; UPDATE run_events SET body = '{"type":"gone"}' WHERE sequence = 2`,
     );
@@ -137,7 +137,7 @@ describe('verifying', () => {
     expect(verifyDatabase(it.db)).toMatchObject([{ kind: 'sequence', where: 'run_events of run-1' }]);
   });
 
-  test('finds a reference into nothing', () => {
+  test('finds a broken foreign key', () => {
     it.db.sqlite.pragma('foreign_keys = OFF');
     exec(`DELETE FROM credentials`);
     expect(verifyDatabase(it.db)).toContainEqual(
@@ -167,7 +167,7 @@ describe('verifying', () => {
 describe('a backup', () => {
   const target = () => join(it.directory, 'copy.db');
 
-  test('is the whole database, private, made while it is in use', async () => {
+  test('is complete and private when the database is in use', async () => {
     await backupDatabase(rootContext(), it.db, target());
     expect((statSync(target()).mode & 0o777).toString(8)).toBe('600');
     const copy = new Database(target(), { readonly: true });
@@ -181,18 +181,18 @@ describe('a backup', () => {
     copy.close();
   });
 
-  test('overwrites nothing', async () => {
+  test('never overwrites a file', async () => {
     writeFileSync(target(), 'precious');
     await expect(backupDatabase(rootContext(), it.db, target())).rejects.toMatchObject({ code: 'bad-input' });
     expect(readFileSync(target(), 'utf8')).toBe('precious');
   });
 
-  test('names a directory that is not there', async () => {
+  test('reports a missing directory', async () => {
     const nowhere = join(it.directory, 'no', 'copy.db');
     await expect(backupDatabase(rootContext(), it.db, nowhere)).rejects.toMatchObject({ code: 'bad-input' });
   });
 
-  test('that is stopped leaves nothing behind', async () => {
+  test('leaves no file behind when it is cancelled', async () => {
     const stop = new Error('stopped');
     const ctx = rootContext({ signal: AbortSignal.abort(stop) });
     await expect(backupDatabase(ctx, it.db, target())).rejects.toBe(stop);

@@ -28,7 +28,7 @@ const named = (description: SiteDescription, hostname: string): Node => {
   if (node === undefined) throw new Error(`no ${hostname}`);
   return node;
 };
-/** The description with other ids for everything, as a second reading of the same file has. */
+/** Returns the same description with different ids. */
 const reread = (description = sampleDescription()): SiteDescription =>
   JSON.parse(
     JSON.stringify(description).replaceAll(/"(site|cluster|credential|node)-([\w-]+)"/g, '"$1-again-$2"'),
@@ -50,7 +50,7 @@ const withCluster = (changes: Partial<Cluster>): SiteDescription =>
 const move = (hostname: string, ...statuses: readonly NodeStatus[]) => {
   const node = named(loaded(), hostname);
   for (const status of statuses) {
-    it.stores.nodes.moveStatus(node.id, { status, startedAt: '2026-03-01T09:00:00.000Z', error: null });
+    it.stores.nodes.setStatus(node.id, { status, startedAt: '2026-03-01T09:00:00.000Z', error: null });
   }
 };
 const loaded = (): SiteDescription => {
@@ -61,19 +61,19 @@ const loaded = (): SiteDescription => {
 };
 const rows = (sql: string) => it.db.sqlite.prepare(sql).pluck().all();
 
-describe('writing a description', () => {
-  test('gives back what was described, in the same order, whatever the references look like', () => {
+describe('saving a site description', () => {
+  test('loads the same description in the same order, whatever ids it used', () => {
     expect(apply(sampleDescription())).toEqual(sampleDescription());
     expect(loaded()).toEqual(sampleDescription());
   });
 
-  test('keeps the ids of what is there, by name, in references too', () => {
+  test('keeps the ids of existing rows with the same name, also in references', () => {
     apply(sampleDescription());
     expect(apply(reread())).toEqual(sampleDescription());
     expect(rows('SELECT count(*) FROM nodes')).toEqual([4]);
   });
 
-  test('two sites with the same names and ids stand beside one another', () => {
+  test('keeps two sites apart when their entries have the same names and ids', () => {
     apply(sampleDescription());
     const south = apply({ ...sampleDescription(), site: { ...sampleDescription().site, name: 'south' } });
     expect(south.nodes.map(({ hostname }) => hostname)).toEqual(['server-1', 'server-2', 'agent-1', 'jump']);
@@ -84,7 +84,7 @@ describe('writing a description', () => {
     expect(rows('SELECT count(*) FROM nodes')).toEqual([8]);
   });
 
-  test('changes what is described and leaves what is the life of a node', () => {
+  test('updates settings and keeps the status and facts of nodes', () => {
     apply(sampleDescription());
     const { id } = named(loaded(), 'server-1');
     it.stores.nodes.setFacts(id, sampleFacts());
@@ -104,7 +104,7 @@ describe('writing a description', () => {
     expect(again.clusters).toMatchObject([{ agentBatchSize: 9, installStage: 'completed' }]);
   });
 
-  test('two hosts may swap addresses, and the initial mark may wander before the install', () => {
+  test('lets two hosts swap addresses, and the initial server change before the install', () => {
     apply(sampleDescription());
     const swapped = changed(
       'server-1',
@@ -118,7 +118,7 @@ describe('writing a description', () => {
     ]);
   });
 
-  test('writes what has changed and leaves the rows of other hosts alone', () => {
+  test('writes only the hosts that changed', () => {
     const before = sampleDescription();
     const [first] = before.nodes;
     if (first === undefined) throw new Error('a sample without hosts');
@@ -141,7 +141,7 @@ describe('writing a description', () => {
     expect(rowsWritten() - start).toBeLessThan(15);
   });
 
-  test('takes everything back when one row is refused', () => {
+  test('rolls back everything when one row is rejected', () => {
     apply(sampleDescription());
     const twice = changed('server-2', { internalIp: '10.0.0.1' });
     const error = thrownBy(() => apply({ ...twice, site: { ...twice.site, notes: 'changed' } }));
@@ -153,8 +153,8 @@ describe('writing a description', () => {
   });
 });
 
-describe('leaving the file', () => {
-  test('a host that was never installed is gone', () => {
+describe('removing an entry from the site', () => {
+  test('deletes a host that was never installed', () => {
     apply(sampleDescription());
     expect(apply(without('agent-1')).nodes.map(({ hostname }) => hostname)).toEqual([
       'server-1',
@@ -164,7 +164,7 @@ describe('leaving the file', () => {
     expect(rows('SELECT count(*) FROM nodes')).toEqual([3]);
   });
 
-  test('a host with something on it stays, and so does the way to it', () => {
+  test('keeps an installed host and its jump hosts', () => {
     apply(sampleDescription());
     move('agent-1', 'installing', 'active');
     const stored = apply(without('jump', without('agent-1', changed('server-2', { jumpHostId: null }))));
@@ -176,7 +176,7 @@ describe('leaving the file', () => {
     ]);
   });
 
-  test('a removed host is kept as history, does not block its name, and starts anew in its row when described again', () => {
+  test('keeps a removed host as history, and reuses its row when it is added again', () => {
     apply(sampleDescription());
     const { id } = named(loaded(), 'agent-1');
     move('agent-1', 'installing', 'active', 'draining', 'removed');
@@ -190,7 +190,7 @@ describe('leaving the file', () => {
     expect(rows(`SELECT status FROM nodes WHERE hostname = 'agent-1'`)).toEqual(['removed']);
   });
 
-  test('a cluster nothing came of is gone; one with a run is history', () => {
+  test('deletes an unused cluster, but keeps one that has a run', () => {
     apply(sampleDescription());
     const second = sampleCluster({ id: clusterIdSchema.parse('cluster-second'), name: 'second' });
     apply(sampleDescription({ clusters: [sampleCluster(), second] }));
@@ -204,7 +204,7 @@ describe('leaving the file', () => {
     ).toEqual(['lab', 'second']);
   });
 
-  test('a credential nobody uses is gone with its sealed secrets', () => {
+  test('deletes an unused login and its stored secrets', () => {
     const spare = sampleCredential({ id: credentialIdSchema.parse('credential-spare'), name: 'spare' });
     apply(sampleDescription({ credentials: [sampleCredential(), spare] }));
     it.db.sqlite.exec(`INSERT INTO sealed_secrets (kind, id, sealed) VALUES ('credential-password', 'credential-spare', x'00'),
@@ -214,7 +214,7 @@ describe('leaving the file', () => {
   });
 });
 
-describe('what an edit cannot do', () => {
+describe('edits that are refused', () => {
   beforeEach(() => {
     apply(sampleDescription());
     move('server-1', 'installing', 'active');
@@ -249,15 +249,15 @@ describe('what an edit cannot do', () => {
     expect(loaded()).toEqual(before);
   });
 
-  test('but a removed initial server may have a successor', () => {
+  test('allows a new initial server after the old one was removed', () => {
     move('server-1', 'draining', 'removed');
     const stored = apply(without('server-1', changed('server-2', { isInitial: true })));
     expect(named(stored, 'server-2').isInitial).toBe(true);
   });
 });
 
-describe('host keys of the file', () => {
-  test('replace a pinned one; keys pinned on first contact are not the file’s', () => {
+describe('host keys in the site file', () => {
+  test('replace a pinned key, and do not include keys that were confirmed when connecting', () => {
     it.stores.hostKeys.pin(sampleHostKey({ key: 'OLD', fingerprint: 'SHA256:old' }));
     it.stores.hostKeys.pin(sampleHostKey({ endpoint: '10.0.0.9:22' }));
     expect(apply(sampleDescription()).hostKeys).toEqual([sampleHostKey()]);
@@ -265,7 +265,7 @@ describe('host keys of the file', () => {
     expect(it.stores.hostKeys.all()).toHaveLength(2);
   });
 
-  test('replace every key of their host, of whatever kind, and may be several fingerprints', () => {
+  test('replace all keys of their host, of any algorithm, and can be several fingerprints', () => {
     it.stores.hostKeys.pin(sampleHostKey({ algorithm: 'ssh-rsa', key: 'OLD', fingerprint: 'SHA256:old' }));
     const bare = ['SHA256:one', 'SHA256:two'].map((fingerprint) =>
       sampleHostKey({ algorithm: fingerprint, key: '', fingerprint }),
@@ -274,7 +274,7 @@ describe('host keys of the file', () => {
     expect(it.stores.hostKeys.byEndpoint('10.0.0.1:22')).toEqual(bare);
   });
 
-  test('keep when they were first seen, and stay pinned when they leave the file', () => {
+  test('keep their first-seen time, and stay pinned when they are removed from the file', () => {
     apply(sampleDescription());
     const later = sampleHostKey({
       firstSeenAt: '2027-01-01T00:00:00.000Z',
@@ -286,7 +286,7 @@ describe('host keys of the file', () => {
   });
 });
 
-test('hostile texts are data', () => {
+test('saves hostile strings as plain data', () => {
   const hostile = `'; DROP TABLE nodes; -- "\\ \u202e {{ x }} $(id)`;
   const stored = apply(
     sampleDescription({

@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+import { listRuns } from '../../../src/main/api/run-snapshot.ts';
 import { createJournal } from '../../../src/main/store/journal/create-journal.ts';
 import { verifyDatabase } from '../../../src/main/store/verify.ts';
 import type { WireError } from '../../../src/shared/model/error.ts';
@@ -36,7 +37,7 @@ const log = (text: string) => ({
 const stepRow = (stepId = step) => it.journal.steps(runId).find((row) => row.stepId === stepId);
 
 describe('a run', () => {
-  test('begins with everything still to be done, in order', () => {
+  test('starts with all phases and steps pending, in order', () => {
     it.journal.begin(sampleRun());
     expect(it.journal.run(runId)).toEqual(sampleRun());
     expect(it.journal.phases(runId).map(({ phaseId, status }) => [phaseId, status])).toEqual([
@@ -50,7 +51,7 @@ describe('a run', () => {
     ]);
   });
 
-  test('is told from beginning to end, and the rows say the same', () => {
+  test('has events from start to end that match its rows', () => {
     const { journal, clock } = it;
     journal.begin(sampleRun());
     journal.setPhase(runId, 'prepare', 'running');
@@ -92,7 +93,7 @@ describe('a run', () => {
     expect(verifyDatabase(it.db)).toEqual([]);
   });
 
-  test('keeps the error of a step, without secrets, and forgets it when the step starts again', () => {
+  test('keeps the error of a step without secrets, and clears it when the step starts again', () => {
     it.journal.begin(sampleRun());
     it.journal.setStep(runId, step, { status: 'running' });
     it.journal.setStep(runId, step, {
@@ -119,7 +120,7 @@ describe('a run', () => {
     });
   });
 
-  test('newest first', () => {
+  test('are listed newest first', () => {
     it.journal.begin(sampleRun('run-1'));
     it.journal.finishRun(sampleRunId('run-1'), 'stopped', error);
     it.journal.begin(sampleRun('run-2', { startedAt: '2026-03-02T08:00:00.000Z' }));
@@ -128,33 +129,33 @@ describe('a run', () => {
     expect(it.journal.run(sampleRunId('run-9'))).toBeNull();
   });
 
-  test('are listed without their plans being read', () => {
+  test('are listed without reading their plans', () => {
     const { journal } = it;
     journal.begin(sampleRun('run-1'));
     journal.finishRun(sampleRunId('run-1'), 'stopped', error);
     journal.begin(sampleRun('run-2'));
     const { plan, owner: _owner, ...second } = sampleRun('run-2');
     it.db.sqlite.exec("UPDATE runs SET plan = '{}'");
-    const [newest, older, ...others] = journal.listed(null, 9).runs;
+    const [newest, older, ...others] = journal.headers().map(({ parsed }) => parsed);
     expect(newest).toEqual({ ...second, clusterName: plan.clusterName });
     expect(older).toMatchObject({ id: 'run-1', status: 'stopped' });
     expect(older?.error?.message).toBe('sudo refused [redacted]');
     expect(others).toEqual([]);
     it.db.sqlite.exec(`UPDATE runs SET error = '{"code":"levitate"}' WHERE id = 'run-2'`);
-    expect(journal.listed(null, 9).runs.map(({ id }) => id)).toEqual(['run-1']);
+    expect(journal.headers().map(({ parsed }) => parsed?.id)).toEqual([undefined, 'run-1']);
     expect(it.notices).toContainEqual(
       expect.objectContaining({ kind: 'parked', table: 'runs', key: 'run-2' }),
     );
   });
 
-  test('are listed up to a number, with word of older ones', () => {
+  test('are listed up to a limit, with a flag for older ones', () => {
     const { journal } = it;
     for (const id of ['run-1', 'run-2', 'run-3']) {
       journal.begin(sampleRun(id));
       journal.finishRun(sampleRunId(id), 'done', null);
     }
     const listed = (limit: number) => {
-      const { runs, more } = journal.listed(sampleRun().clusterId, limit);
+      const { runs, more } = listRuns({ journal }, sampleRun().clusterId, limit);
       return { ids: runs.map(({ id }) => id), more };
     };
     expect(listed(2)).toEqual({ ids: ['run-3', 'run-2'], more: true });
@@ -163,7 +164,7 @@ describe('a run', () => {
     expect(listed(2)).toEqual({ ids: ['run-2'], more: true });
   });
 
-  test('tell their times without their plans being read', () => {
+  test('report their timestamps without reading their plans', () => {
     const { journal, clock } = it;
     const { clusterId } = sampleRun();
     const request = { operation: 'install', clusterIds: [clusterId], limit: 1 } as const;
@@ -184,7 +185,7 @@ describe('a run', () => {
     expect(more).toEqual([]);
     expect(past?.run.startedAt).toBe('2026-03-01T08:00:05.000Z');
     expect(past?.phases[0]).toMatchObject({ phaseId: 'prepare', finishedAt: '2026-03-01T08:00:10.000Z' });
-    // Two hosts that went alike.
+    // Two hosts with identical steps.
     expect(past?.steps).toEqual([
       { phaseId: 'prepare', status: 'done', attempt: 1 },
       { phaseId: 'report', status: 'pending', attempt: 0 },
@@ -194,7 +195,7 @@ describe('a run', () => {
     expect(journal.pastRuns({ ...request, clusterIds: [] })).toEqual([]);
   });
 
-  test('of a cluster the one under way before a newer one, and the newest that can be read', () => {
+  test('the current run is the one in progress, or else the newest readable one', () => {
     const current = () => it.journal.currentRun(sampleRun().clusterId)?.id ?? null;
     expect(current()).toBeNull();
     it.journal.begin(sampleRun('run-1'));
@@ -210,19 +211,21 @@ describe('a run', () => {
   });
 });
 
-describe('what is refused', () => {
-  test('a second run of the cluster, naming the first; nothing of it is written', () => {
+describe('the journal refuses', () => {
+  test('a second run on a cluster, names the first, and saves nothing', () => {
     it.journal.begin(sampleRun('run-1'));
     expect(thrownBy(() => it.journal.begin(sampleRun('run-2')))).toMatchObject({
       code: 'run-locked',
-      message: expect.stringMatching(/run-1 .*cluster lab since 2026-03-01.*process 4242 on laptop/),
+      message: expect.stringMatching(
+        /^Cluster lab is locked by run run-1 .*since 2026-03-01.*process 4242 on laptop/,
+      ),
     });
     expect(it.journal.run(sampleRunId('run-2'))).toBeNull();
     it.journal.finishRun(runId, 'cancelled', null);
     expect(() => it.journal.begin(sampleRun('run-2'))).not.toThrow();
   });
 
-  test('a step or phase the plan does not have', () => {
+  test('a step or phase that is not in the plan', () => {
     it.journal.begin(sampleRun());
     const unknown = sampleStepId('prepare', 'server-7');
     for (const call of [
@@ -235,7 +238,7 @@ describe('what is refused', () => {
     expect(it.journal.lastSequence(runId)).toBe(1);
   });
 
-  test('writing to a run that ended, but for late log lines', () => {
+  test('writes to a finished run, except late log lines', () => {
     it.journal.begin(sampleRun());
     it.journal.finishRun(runId, 'stopped', error);
     expect(thrownBy(() => it.journal.setStep(runId, step, { status: 'running' }))).toMatchObject({
@@ -247,7 +250,7 @@ describe('what is refused', () => {
     expect(it.journal.lastSequence(runId)).toBe(3);
   });
 
-  test('a run that is not there', () => {
+  test('a run that does not exist', () => {
     expect(thrownBy(() => it.journal.setStep(runId, step, { status: 'running' }))).toMatchObject({
       code: 'not-found',
     });
@@ -257,7 +260,7 @@ describe('what is refused', () => {
 describe('events', () => {
   beforeEach(() => it.journal.begin(sampleRun()));
 
-  test('count from 1 without gaps, across groups, and are read on from any of them', () => {
+  test('are numbered from 1 without gaps across transactions, and can be read from any number', () => {
     it.journal.append(runId, [log('a'), log('b')]);
     it.journal.append(runId, []);
     it.journal.append(runId, [log('c')]);
@@ -268,7 +271,7 @@ describe('events', () => {
     expect(it.journal.lastSequence(sampleRunId('run-9'))).toBe(0);
   });
 
-  test('are told after the commit: a listener finds the rows', () => {
+  test('are emitted after the commit, so a listener finds the rows', () => {
     const seen: unknown[] = [];
     const stop = it.journal.onDidAppend(([event]) => {
       seen.push([
@@ -283,13 +286,13 @@ describe('events', () => {
     expect(seen).toEqual([['running', true, false]]);
   });
 
-  test('are not told when the change was taken back', () => {
+  test('are not emitted if the transaction is rolled back', () => {
     heard = [];
     thrownBy(() => it.journal.setPhase(runId, 'polish', 'running'));
     expect(heard).toEqual([]);
   });
 
-  test('a listener that throws harms nobody, and is not silent', () => {
+  test('a listener that throws is reported and does not affect others', () => {
     const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => undefined);
     const after: number[] = [];
     it.journal.onDidAppend(() => {
@@ -302,7 +305,7 @@ describe('events', () => {
     warn.mockRestore();
   });
 
-  test('lose their secrets before they are kept or told', () => {
+  test('are redacted before they are saved or emitted', () => {
     const cluster = sampleRun().clusterId;
     it.journal.append(runId, [
       log('got hunter2'),
@@ -326,7 +329,7 @@ describe('events', () => {
     expect(raw + JSON.stringify(heard)).not.toContain('hunter2');
   });
 
-  test('a thousand at once take one transaction', () => {
+  test('are saved in one transaction, even a thousand at once', () => {
     const transactions = vi.spyOn(it.db.sqlite, 'transaction');
     it.journal.append(
       runId,
@@ -337,7 +340,7 @@ describe('events', () => {
   });
 });
 
-describe('after a death', () => {
+describe('after a process dies', () => {
   beforeEach(() => {
     it.journal.begin(sampleRun());
     it.journal.setPhase(runId, 'prepare', 'running');
@@ -347,12 +350,12 @@ describe('after a death', () => {
     it.clock.advance(3_600_000);
   });
 
-  test('a run whose owner lives is left alone', () => {
+  test('a run whose owner is alive is left alone', () => {
     expect(it.journal.reap(() => true)).toEqual([]);
     expect(it.journal.run(runId)?.status).toBe('running');
   });
 
-  test('a run whose owner is dead is interrupted, with what was under way; it ended when last heard of', () => {
+  test('a run whose owner is dead is interrupted with its active steps, at the time of its last event', () => {
     const asked: number[] = [];
     const reaped = it.journal.reap((owner) => {
       asked.push(owner.pid);
@@ -370,7 +373,10 @@ describe('after a death', () => {
     expect(stepRow(other)).toMatchObject({
       waitingFor: null,
       lastReason: 'booting',
-      error: { retryable: true, fix: [expect.stringContaining('muster resume run-1')] },
+      error: {
+        retryable: true,
+        fix: [{ action: 'resume', target: 'run-1' }, expect.stringContaining('checks the hosts first')],
+      },
     });
     expect(it.journal.phases(runId).map(({ status }) => status)).toEqual(['failed', 'pending']);
     expect(it.journal.reap(() => false)).toEqual([]);
@@ -378,13 +384,13 @@ describe('after a death', () => {
     expect(verifyDatabase(it.db)).toEqual([]);
   });
 
-  test('a run whose row is damaged does not lock its cluster for ever', () => {
+  test('a run with a damaged row does not lock its cluster forever', () => {
     it.db.sqlite.exec(`UPDATE runs SET owner = '{"pid":"many"}'`);
     expect(it.journal.reap(() => true)).toEqual([]);
     expect(it.db.sqlite.prepare('SELECT status FROM runs').pluck().get()).toBe('interrupted');
   });
 
-  test('an interrupted run can be taken over, one that came to its end cannot', () => {
+  test('an interrupted run can be resumed, but a completed one cannot', () => {
     const owner = { pid: 7, startedAt: 't', host: 'laptop' };
     expect(thrownBy(() => it.journal.claim(runId, 'running', owner))).toMatchObject({ code: 'run-locked' });
     it.journal.reap(() => false);
@@ -396,7 +402,7 @@ describe('after a death', () => {
     expect(thrownBy(() => it.journal.claim(runId, 'running', owner))).toMatchObject({ code: 'run-mismatch' });
   });
 
-  test('it cannot be taken over while another run has the cluster', () => {
+  test('a run cannot be resumed while another run locks the cluster', () => {
     it.journal.reap(() => false);
     it.journal.begin(sampleRun('run-2'));
     const adopt = () => it.journal.claim(runId, 'running', sampleRun().owner);
@@ -404,7 +410,7 @@ describe('after a death', () => {
   });
 });
 
-test('two journals over one database number on from one another', () => {
+test('two journals on one database share the event sequence', () => {
   const second = createJournal(it.db, it.clock);
   it.journal.begin(sampleRun());
   second.append(runId, [log('from the second')]);

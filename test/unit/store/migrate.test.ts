@@ -43,7 +43,7 @@ const run = (...list: Migration[]) =>
   migrate(sqlite, { path, migrations: list, now, onBackup: (backup) => void backups.push(backup) });
 
 describe('migrating', () => {
-  test('applies what is missing, once', () => {
+  test('applies each pending migration once', () => {
     run(first);
     sqlite.exec(`INSERT INTO boats VALUES ('b')`);
     run(first);
@@ -53,7 +53,7 @@ describe('migrating', () => {
     expect(sqlite.prepare('SELECT * FROM boats').all()).toEqual([{ id: 'b', name: null }]);
   });
 
-  test('copies a database that has seen migrations before the next one, readable by its owner only', () => {
+  test('makes a private backup of an existing database before each migration', () => {
     run(first);
     expect(backups).toEqual([]);
     sqlite.exec(`INSERT INTO boats VALUES ('b')`);
@@ -67,7 +67,7 @@ describe('migrating', () => {
     copy.close();
   });
 
-  test('never overwrites an older copy', () => {
+  test('never overwrites an older backup', () => {
     run(first);
     const broken: Migration = { number: 2, name: 'broken', statements: ['nonsense'] };
     thrownBy(() => run(first, broken));
@@ -76,7 +76,7 @@ describe('migrating', () => {
     expect(backups.every((backup) => existsSync(backup))).toBe(true);
   });
 
-  test('one that fails leaves nothing of itself', () => {
+  test('rolls back a migration that fails', () => {
     run(first);
     const half: Migration = {
       number: 2,
@@ -90,11 +90,11 @@ describe('migrating', () => {
     );
   });
 
-  test('one that would break references is taken back', () => {
+  test('rolls back a migration that would break foreign keys', () => {
     run(first);
     sqlite.exec(`INSERT INTO boats VALUES ('b'); INSERT INTO crew VALUES ('b')`);
     const cruel: Migration = { number: 2, name: 'cruel', statements: ['DELETE FROM boats'] };
-    expect(() => run(first, cruel)).toThrow(/references in crew/);
+    expect(() => run(first, cruel)).toThrow(/foreign keys in crew/);
     expect(sqlite.prepare('SELECT count(*) FROM boats').pluck().get()).toBe(1);
   });
 
@@ -107,8 +107,8 @@ describe('migrating', () => {
   });
 });
 
-describe('a database from the future', () => {
-  test('is refused naming both numbers, and stays as it is', () => {
+describe('the schema version', () => {
+  test('refuses a newer database with both version numbers, and leaves it unchanged', () => {
     openDatabase({ directory: directory.path }).close();
     const file = join(directory.path, 'muster.db');
     const future = new Database(file);
@@ -118,14 +118,14 @@ describe('a database from the future', () => {
     for (const readOnly of [false, true]) {
       const error = thrownBy(() => openDatabase({ directory: directory.path, readOnly }));
       expect(error).toMatchObject({ code: 'database-from-future' });
-      expect(String(error)).toContain('schema 42');
+      expect(String(error)).toContain('schema version 42');
       expect(String(error)).toContain(`up to ${migrations.length}`);
     }
     expect(readFileSync(file).equals(before)).toBe(true);
     expect(readdirSync(directory.path).filter((name) => name.includes('before'))).toEqual([]);
   });
 
-  test('an older one is not read as if it were current', () => {
+  test('refuses to read an older database without migrating it', () => {
     run(first);
     expect(thrownBy(() => checkVersion(sqlite, path, [first, second], 'must-be-current'))).toMatchObject({
       code: 'unsupported',

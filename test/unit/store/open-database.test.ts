@@ -43,7 +43,7 @@ function opened(options: { readonly readOnly?: boolean } = {}): MusterDatabase {
 const file = () => join(directory.path, 'muster.db');
 const mode = (path: string) => (statSync(path).mode & 0o777).toString(8);
 
-test('closed, it is whole in its one file, also while somebody reads beside', () => {
+test('leaves a complete database file on close, even while another connection reads', () => {
   const db = opened();
   db.sqlite.exec(`INSERT INTO sites (id, name, notes) VALUES ('s', 's', '')`);
   const reader = opened({ readOnly: true });
@@ -58,7 +58,7 @@ test('closed, it is whole in its one file, also while somebody reads beside', ()
 });
 
 describe('a new database', () => {
-  test('is private, with all its side files', () => {
+  test('is private, including its WAL and lock files', () => {
     const db = opened();
     db.sqlite.exec(`INSERT INTO sites (id, name, notes) VALUES ('s', 's', '')`);
     expect(mode(directory.path)).toBe('700');
@@ -73,7 +73,7 @@ describe('a new database', () => {
     }
   });
 
-  test('narrows a directory and a file that were open to others', () => {
+  test('restricts a directory and a file that other users could read', () => {
     opened().close();
     chmodSync(directory.path, 0o755);
     chmodSync(file(), 0o644);
@@ -82,7 +82,7 @@ describe('a new database', () => {
     expect(mode(file())).toBe('600');
   });
 
-  test('has the settings that keep it whole', () => {
+  test('has the pragmas for durability and integrity', () => {
     const { sqlite } = opened();
     const pragma = (name: string) => sqlite.pragma(name, { simple: true });
     expect(pragma('journal_mode')).toBe('wal');
@@ -100,41 +100,41 @@ describe('a new database', () => {
   });
 });
 
-describe('what is not ours', () => {
-  test('a file that is no database is refused and left as it is', () => {
+describe('a file that is not a Muster database', () => {
+  test('is refused and left unchanged when it is not a database', () => {
     writeFileSync(file(), 'this is a letter, not a database. '.repeat(100));
     expect(thrownBy(() => opened())).toMatchObject({ code: 'database-corrupt' });
     expect(readFileSync(file(), 'utf8')).toContain('this is a letter');
   });
 
-  test("somebody else's database is refused and left as it is", () => {
+  test('is refused and left unchanged when it belongs to another program', () => {
     const other = new Database(file());
     other.exec('CREATE TABLE recipes (name TEXT)');
     other.close();
     expect(thrownBy(() => opened())).toMatchObject({
       code: 'database-corrupt',
-      message: expect.stringContaining('not one of Muster'),
+      message: expect.stringContaining('not a Muster database'),
     });
     const again = new Database(file());
     expect(again.prepare('SELECT name FROM sqlite_schema').pluck().all()).toEqual(['recipes']);
     again.close();
   });
 
-  test('a refused database is not kept locked', () => {
+  test('is not left locked', () => {
     writeFileSync(file(), 'x'.repeat(4096));
     thrownBy(() => opened());
     expect(thrownBy(() => opened())).toMatchObject({ code: 'database-corrupt' });
   });
 });
 
-describe('a disk that is full', () => {
-  test('is named, and nothing is kept locked', () => {
+describe('a full disk', () => {
+  test('is reported, and the database is not left locked', () => {
     opened().close();
-    // Every write to /dev/full fails as one to a full disk does.
+    // Every write to /dev/full fails with ENOSPC.
     symlinkSync('/dev/full', join(directory.path, 'muster.db.holder.new'));
     expect(thrownBy(() => opened())).toMatchObject({
       code: 'disk-full',
-      message: `The laptop's disk is full: nothing more can be written to ${file()}.`,
+      message: `Cannot write to ${file()}: the disk is full.`,
       fix: [expect.stringContaining('Free some space'), { action: 'resume' }],
     });
     rmSync(join(directory.path, 'muster.db.holder.new'));
@@ -142,8 +142,8 @@ describe('a disk that is full', () => {
   });
 });
 
-describe('reading beside the owner', () => {
-  test('needs a database', () => {
+describe('read-only mode', () => {
+  test('fails when there is no database', () => {
     expect(thrownBy(() => opened({ readOnly: true }))).toMatchObject({ code: 'not-found' });
   });
 
@@ -164,7 +164,7 @@ describe('reading beside the owner', () => {
 });
 
 describe('two processes', () => {
-  /** Opens the same directory in a process of its own and says how that went. */
+  /** Opens the same directory in a separate process and returns the result. */
   const child = (script: string) => {
     const store = new URL('../../../src/main/store/open-database.ts', import.meta.url).href;
     const code = `import { openDatabase } from ${JSON.stringify(store)};
@@ -179,7 +179,7 @@ describe('two processes', () => {
   const firstLine = async (process: ReturnType<typeof child>) =>
     String((await once(process.stdout, 'data'))[0]).trim();
 
-  test('the second is told who has it and since when', async () => {
+  test('tells the second process who has the database and since when', async () => {
     opened();
     const second = child(`
       try { openDatabase({ directory }); console.log('opened'); }
@@ -190,7 +190,7 @@ describe('two processes', () => {
     expect(answer.message).toMatch(/since \d{4}-\d\d-\d\dT/);
   });
 
-  test('an attempt of the owner to open it twice does not let another in', async () => {
+  test('keeps the lock when the owner tries to open the database twice', async () => {
     opened();
     expect(thrownBy(() => opened())).toMatchObject({ code: 'database-busy' });
     const second = child(`
@@ -198,7 +198,7 @@ describe('two processes', () => {
     expect(await firstLine(second)).toBe('database-busy');
   });
 
-  test('the second may read', async () => {
+  test('lets the second process read', async () => {
     opened().sqlite.exec(`INSERT INTO sites (id, name, notes) VALUES ('s', 'north', '')`);
     const second = child(`
       const db = openDatabase({ directory, readOnly: true });
@@ -206,7 +206,7 @@ describe('two processes', () => {
     expect(await firstLine(second)).toBe('north');
   });
 
-  test('an owner that is killed leaves no lock behind, and what it committed is there', async () => {
+  test('releases the lock and keeps committed data when the owner is killed', async () => {
     const owner = child(`
       const db = openDatabase({ directory });
       db.sqlite.exec("INSERT INTO sites (id, name, notes) VALUES ('s', 'kept', '')");

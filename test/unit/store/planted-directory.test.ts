@@ -6,14 +6,14 @@ import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { createApp } from '../../../src/main/app.ts';
 import { rootContext } from '../../../src/main/platform/call-context.ts';
 import { requireOwnDirectory } from '../../../src/main/platform/own-directory.ts';
-import { writeReportFile } from '../../../src/main/use-cases/reports.ts';
+import { writeReportFile } from '../../../src/main/use-cases/runs/reports.ts';
 
 const isRoot = process.getuid?.() === 0;
-/** The user `nobody`: on every Linux, and without rights anywhere. */
+/** The user `nobody`, which exists on every Linux system and has no privileges. */
 const ATTACKER = 65534;
 
 let directory: string;
-/** Where every user may create files, as in /tmp. */
+/** A directory in which every user can create files, like /tmp. */
 let shared: string;
 let attackers: ChildProcess[];
 beforeEach(async () => {
@@ -31,7 +31,7 @@ afterEach(async () => {
   await rm(directory, { recursive: true, force: true });
 });
 
-/** Runs Python as a user without rights; resolves when it prints a line. @returns everything it prints. */
+/** Runs Python as an unprivileged user, and resolves when it prints a line. @returns everything it prints. */
 async function attack(script: string, ...args: readonly string[]): Promise<() => string> {
   const words = ['--reuid', `${ATTACKER}`, '--regid', `${ATTACKER}`, '--clear-groups', '/usr/bin/python3'];
   const attacker = spawn('setpriv', [...words, '-c', script, ...args], {
@@ -46,7 +46,7 @@ async function attack(script: string, ...args: readonly string[]): Promise<() =>
   return () => printed;
 }
 
-/** A file for a backup that everybody can read, and a directory in the place of a report. */
+/** Creates a world-readable file for the backup, and a directory at the path of the report. */
 const plantFiles = `
 import os, sys
 os.umask(0)
@@ -61,7 +61,7 @@ function open(home: string, kind: { readonly readOnly?: boolean; readonly copy?:
 }
 
 describe.skipIf(!isRoot)('another local user (skipped without root: it takes a second user)', () => {
-  test('can neither read nor stop what is written to a shared directory', async () => {
+  test('cannot read or block files that are written to a shared directory', async () => {
     const backup = join(shared, 'backup.db');
     const report = join(shared, 'report.md');
     await attack(plantFiles, `${backup}.partial`, `${report}.partial`);
@@ -90,7 +90,7 @@ describe.skipIf(!isRoot)('another local user (skipped without root: it takes a s
   });
 });
 
-test('a data directory that others can write to is refused', async () => {
+test('refuses a data directory that other users can write to', async () => {
   await chmod(shared, 0o777);
   await expect(open(shared)).rejects.toThrow(`Other users can write to the data directory ${shared}.`);
 });

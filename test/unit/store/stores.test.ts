@@ -24,7 +24,7 @@ afterEach(() => it.dispose());
 const serverOne = nodeIdSchema.parse('node-server-1');
 
 describe('reading by name and id', () => {
-  test('finds what is there and nothing else', () => {
+  test('finds existing rows only', () => {
     const { sites, clusters, credentials, nodes } = it.stores;
     const { site, clusters: described, credentials: keys } = sampleDescription();
     expect(sites.list()).toEqual([site]);
@@ -40,7 +40,7 @@ describe('reading by name and id', () => {
     expect(nodes.ofSite(site.id)).toHaveLength(4);
   });
 
-  test('nodes of a cluster: initial server, servers, agents, by name; without the removed', () => {
+  test('lists the initial server, servers, then agents by name, without removed nodes', () => {
     const base = sampleDescription();
     const more = [
       sampleNode('server-0', '10.0.0.5'),
@@ -48,7 +48,7 @@ describe('reading by name and id', () => {
       sampleNode('server-9', '10.0.0.9'),
     ];
     const { clusters } = it.stores.descriptions.apply({ ...base, nodes: [...more, ...base.nodes] });
-    it.stores.nodes.moveStatus(nodeIdSchema.parse('node-server-9'), { status: 'removed' });
+    it.stores.nodes.setStatus(nodeIdSchema.parse('node-server-9'), { status: 'removed' });
     expect(
       it.stores.nodes.ofCluster(onlyClusterId({ ...base, clusters })).map(({ hostname }) => hostname),
     ).toEqual(['server-1', 'server-0', 'server-2', 'agent-0', 'agent-1']);
@@ -56,12 +56,12 @@ describe('reading by name and id', () => {
 });
 
 describe('nodes', () => {
-  test('keep their facts whole', () => {
+  test('keep all their facts', () => {
     it.stores.nodes.setFacts(serverOne, sampleFacts({ cpus: 64 }));
     expect(it.stores.nodes.byId(serverOne)?.facts).toEqual(sampleFacts({ cpus: 64 }));
   });
 
-  test('keep the facts of all, or of none where one is not there', () => {
+  test('save no facts when one node of the batch does not exist', () => {
     const { nodes } = it.stores;
     const stranger = nodeIdSchema.parse('node-nobody');
     const both = new Map([
@@ -75,10 +75,10 @@ describe('nodes', () => {
     expect(nodes.byId(serverOne)?.facts?.cpus).toBe(32);
   });
 
-  test('keep start, end and error; a new start forgets the old end', () => {
+  test('keep start time, finish time and error, and clear the finish time on a new start', () => {
     const { nodes } = it.stores;
-    nodes.moveStatus(serverOne, { status: 'installing', startedAt: 't1' });
-    nodes.moveStatus(serverOne, {
+    nodes.setStatus(serverOne, { status: 'installing', startedAt: 't1' });
+    nodes.setStatus(serverOne, {
       status: 'failed',
       finishedAt: 't2',
       error: 'the password hunter2 is wrong',
@@ -89,7 +89,7 @@ describe('nodes', () => {
       installationFinishedAt: 't2',
       installationError: 'the password [redacted] is wrong',
     });
-    nodes.moveStatus(serverOne, { status: 'installing', startedAt: 't3', error: null });
+    nodes.setStatus(serverOne, { status: 'installing', startedAt: 't3', error: null });
     expect(nodes.byId(serverOne)).toMatchObject({
       installationStartedAt: 't3',
       installationFinishedAt: null,
@@ -97,8 +97,8 @@ describe('nodes', () => {
     });
   });
 
-  test('refuse a move their life does not allow, and stay as they are', () => {
-    const move = () => it.stores.nodes.moveStatus(serverOne, { status: 'active' });
+  test('refuse an invalid status change and stay unchanged', () => {
+    const move = () => it.stores.nodes.setStatus(serverOne, { status: 'active' });
     expect(thrownBy(move)).toMatchObject({
       code: 'internal',
       message: 'server-1 is pending and cannot become active.',
@@ -106,10 +106,10 @@ describe('nodes', () => {
     expect(it.stores.nodes.byId(serverOne)?.status).toBe('pending');
   });
 
-  test('that are not there are named', () => {
+  test('are reported when they do not exist', () => {
     const id = nodeIdSchema.parse('node-gone');
     expect(thrownBy(() => it.stores.nodes.setFacts(id, sampleFacts()))).toMatchObject({ code: 'not-found' });
-    expect(thrownBy(() => it.stores.nodes.moveStatus(id, { status: 'installing' }))).toMatchObject({
+    expect(thrownBy(() => it.stores.nodes.setStatus(id, { status: 'installing' }))).toMatchObject({
       code: 'not-found',
     });
     const cluster = clusterIdSchema.parse('gone');
@@ -120,7 +120,7 @@ describe('nodes', () => {
 });
 
 describe('bundles', () => {
-  test('come back whole, and a directory has one', () => {
+  test('are loaded as they were saved, one per directory', () => {
     const { bundles } = it.stores;
     bundles.save(sampleBundle());
     expect(bundles.byPath('/srv/bundle')).toEqual(sampleBundle());
@@ -135,7 +135,7 @@ describe('bundles', () => {
     expect(it.db.sqlite.prepare('SELECT count(*) FROM bundle_files').pluck().get()).toBe(0);
   });
 
-  test('with a file that cannot be read are not taken for complete', () => {
+  test('fail to load when the row of one file is invalid', () => {
     it.stores.bundles.save(sampleBundle());
     it.db.sqlite.exec(`UPDATE bundle_files SET sha256 = '${'Z'.repeat(64)}' WHERE name = 'install.sh'`);
     expect(thrownBy(() => it.stores.bundles.byPath('/srv/bundle'))).toMatchObject({
@@ -144,7 +144,7 @@ describe('bundles', () => {
   });
 });
 
-test('findings of a run replace earlier ones, in order, without secrets', () => {
+test('replaces the findings of a run, keeps their order and redacts secrets', () => {
   it.journal.begin(sampleRun());
   const { id } = sampleRun();
   const finding = (rule: string): Finding => ({
@@ -164,7 +164,7 @@ test('findings of a run replace earlier ones, in order, without secrets', () => 
   });
 });
 
-test('host keys: one per endpoint and algorithm', () => {
+test('keeps one host key per endpoint and algorithm', () => {
   const { hostKeys } = it.stores;
   hostKeys.pin(sampleHostKey({ endpoint: 'x:22' }));
   hostKeys.pin(sampleHostKey({ endpoint: 'x:22', algorithm: 'ecdsa-sha2-nistp256' }));
@@ -176,12 +176,12 @@ test('host keys: one per endpoint and algorithm', () => {
   expect(hostKeys.byEndpoint('y:22')).toEqual([]);
 });
 
-describe('the audit trail', () => {
+describe('the audit log', () => {
   const entry = { at: '2026-12-20T10:00:00.000Z', what: 'save topology', subject: 'edge' };
 
-  test('adds who it was, and keeps the result', () => {
-    it.stores.audit.record(entry);
-    it.stores.audit.record({
+  test('saves the user and the result', () => {
+    it.stores.audit.append(entry);
+    it.stores.audit.append({
       ...entry,
       what: 'open terminal',
       result: 'failed',
@@ -201,10 +201,10 @@ describe('the audit trail', () => {
     expect(it.stores.audit.list(1)).toHaveLength(1);
   });
 
-  test('holds no secret, whichever text it came in', () => {
+  test('redacts secrets in every field', () => {
     const stores = createStores(it.db, { redact: (text) => text.replaceAll('hunter2', '***') });
     const text = 'the password hunter2';
-    stores.audit.record({ ...entry, what: text, subject: text, detail: text });
+    stores.audit.append({ ...entry, what: text, subject: text, detail: text });
     expect(JSON.stringify(it.db.sqlite.prepare('SELECT * FROM audit').all())).not.toContain('hunter2');
   });
 
@@ -221,8 +221,8 @@ describe('the audit trail', () => {
     ['two conditions', { name: 'edge', result: 'done' as const }, ['a']],
   ])('can be filtered by %s', (_what, filter, found) => {
     const { audit } = it.stores;
-    audit.record({ ...entry, what: 'a' });
-    audit.record({
+    audit.append({ ...entry, what: 'a' });
+    audit.append({
       ...entry,
       at: '2026-12-20T11:00:00.000Z',
       what: 'b',
@@ -230,7 +230,7 @@ describe('the audit trail', () => {
       names: ['s1', 's12'],
     });
     const later = { ...entry, at: '2026-12-20T12:00:00.000Z' };
-    audit.record({ ...later, what: 'c', result: 'failed', detail: 'password rejected' });
+    audit.append({ ...later, what: 'c', result: 'failed', detail: 'password rejected' });
     expect(audit.list(9, filter).map(({ what }) => what)).toEqual(found);
   });
 });

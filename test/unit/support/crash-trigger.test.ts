@@ -3,7 +3,7 @@ import { crashTrigger } from '../../support/crash-trigger.ts';
 
 const step = { phaseId: 'join-servers', stepId: 'join-servers/server-2' };
 
-describe('a place to crash at', () => {
+describe('a crash trigger', () => {
   test.each([
     ['step-applied', true],
     ['step-applied@join-servers', true],
@@ -15,7 +15,7 @@ describe('a place to crash at', () => {
     expect(crashTrigger(text)('step-applied', step)).toBe(fires);
   });
 
-  test('fires at the passing that is asked for, and not again', () => {
+  test('fires only at the requested occurrence', () => {
     const fires = crashTrigger('step-applied@join-servers#2');
     const passed = [1, 2, 3].map(() => fires('step-applied', step));
     expect(passed).toEqual([false, true, false]);

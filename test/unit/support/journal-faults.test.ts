@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { RunEvent } from '../../../src/shared/model/event.ts';
 import type { RunStep, StepStatus } from '../../../src/shared/model/run.ts';
-import { journalFaults, type KeptRun } from '../../support/journal-faults.ts';
+import { journalFaults, type SavedRun } from '../../support/journal-faults.ts';
 import { sampleRun, sampleRunId, sampleStepId } from '../../support/site-samples.ts';
 
 const stepId = sampleStepId('prepare', 'server-1');
@@ -12,11 +12,11 @@ if (phase === undefined || planned === undefined) throw new Error('the sample ha
 const { nodeId } = planned;
 const only = { ...run, plan: { ...run.plan, phases: [{ ...phase, batches: [[planned]] }] } };
 
-/** A run of one step that went through these; a text stands for what Ansible did. */
+/** A run with one step that has these statuses. Other text stands for an Ansible log line. */
 function kept(
   course: readonly (StepStatus | { readonly did: string })[],
   row: Partial<RunStep> = {},
-): KeptRun {
+): SavedRun {
   const at = '2026-03-01T08:00:00.000Z';
   const statuses = course.filter((one) => typeof one === 'string');
   const events = course.map((one, index): RunEvent => {
@@ -77,20 +77,20 @@ describe('the journal of a run', () => {
     },
     { course: ['failed', 'running', did, 'done', 'rollback-failed', 'unchanged'] },
     { course: ['unchanged'] },
-  ])('fits together: $course', ({ course }) => {
+  ])('is consistent: $course', ({ course }) => {
     expect(journalFaults(kept(course))).toEqual([]);
   });
 
-  test.each<{ readonly why: string; readonly found: KeptRun; readonly fault: RegExp }>([
+  test.each<{ readonly why: string; readonly found: SavedRun; readonly fault: RegExp }>([
     {
       why: 'an effect before its row',
       found: kept([did, 'running', 'done']),
-      fault: /^event 1: changed: .*nothing is under way$/,
+      fault: /^event 1: changed: .*no step is in progress$/,
     },
     {
       why: 'an effect after its outcome',
       found: kept(['running', 'done', did]),
-      fault: /^event 3: .*nothing is under way$/,
+      fault: /^event 3: .*no step is in progress$/,
     },
     {
       why: 'a way that is none',
@@ -122,7 +122,7 @@ describe('the journal of a run', () => {
       },
       fault: /^event 1 has number 2$/,
     },
-  ])('is at fault with $why', ({ found, fault }) => {
+  ])('is inconsistent with $why', ({ found, fault }) => {
     expect(journalFaults(found)).toEqual([expect.stringMatching(fault)]);
   });
 });

@@ -1,10 +1,10 @@
 import type { RemoteShell, ShellEnd, ShellSize } from '../../../src/main/ports/hosts.ts';
 
-/** A shell without a host: what a test prints comes out, what is typed is kept. */
+/** Emits what a test prints, and records what is typed. */
 export interface FakeShell extends RemoteShell {
   readonly typed: string[];
   readonly sizes: ShellSize[];
-  readonly isHeld: boolean;
+  readonly isPaused: boolean;
   print(text: string): void;
   end(end: ShellEnd): void;
 }
@@ -13,25 +13,25 @@ export function fakeShell(): FakeShell {
   const { promise: ended, resolve } = Promise.withResolvers<ShellEnd>();
   const typed: string[] = [];
   const sizes: ShellSize[] = [];
-  let held = false;
+  let isPaused = false;
   let listener: (chunk: Buffer) => void = () => undefined;
   return {
     typed,
     sizes,
     ended,
     end: resolve,
-    get isHeld() {
-      return held;
+    get isPaused() {
+      return isPaused;
     },
     print: (text) => listener(Buffer.from(text)),
     onOutput: (next) => {
       listener = next;
     },
     pause: () => {
-      held = true;
+      isPaused = true;
     },
     resume: () => {
-      held = false;
+      isPaused = false;
     },
     write: async (data) => void typed.push(data.toString()),
     resize: (size) => void sizes.push(size),

@@ -2,8 +2,8 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { OutputLog } from '../../../src/main/terminals/output-log.ts';
 
-describe('what a terminal printed', () => {
-  it('is what was appended, but for what is kept no longer', () => {
+describe('OutputLog', () => {
+  it('keeps the latest bytes up to its capacity', () => {
     fc.assert(
       fc.property(
         fc.integer({ min: 1, max: 64 }),
@@ -28,7 +28,7 @@ describe('what a terminal printed', () => {
     expect(log.read(log.end - 7_780, 10_000).toString()).toBe(`39\n${'x'.repeat(7_777)}`);
   });
 
-  it('gives a part, and nothing behind the end', () => {
+  it('clamps a read to the bytes it has', () => {
     const log = new OutputLog(10);
     log.append(Buffer.from('0123456789ab'));
     expect(log.read(4, 3).toString()).toBe('456');
@@ -36,7 +36,7 @@ describe('what a terminal printed', () => {
     expect(log.read(99, 3).toString()).toBe('');
   });
 
-  it('begins for a newcomer with a whole line, and with the first byte while nothing is lost', () => {
+  it('starts a new reader at the first byte, or at a complete line once output was dropped', () => {
     const log = new OutputLog(16);
     log.append(Buffer.from('half'));
     expect(log.firstLine).toBe(0);
@@ -44,7 +44,7 @@ describe('what a terminal printed', () => {
     expect(log.read(log.firstLine, 99).toString()).toBe('whole\nmore');
   });
 
-  it('does not keep the buffers of a connection', () => {
+  it('copies the chunks it is given', () => {
     const log = new OutputLog(16);
     const chunk = Buffer.from('echo');
     log.append(chunk);

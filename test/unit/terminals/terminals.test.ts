@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
 import { rootContext } from '../../../src/main/platform/call-context.ts';
 import { silentLogger } from '../../../src/main/platform/log.ts';
-import type { IncomingFile } from '../../../src/main/ports/hosts.ts';
+import type { FileUpload } from '../../../src/main/ports/hosts.ts';
 import { createRedactor, REDACTED } from '../../../src/main/secrets/redactor.ts';
 import { createTerminals, type Terminals } from '../../../src/main/terminals/terminals.ts';
 import type { TerminalItem } from '../../../src/shared/contract/terminals.ts';
@@ -26,13 +26,13 @@ afterEach(async () => {
 interface World {
   readonly terminals: Terminals;
   readonly shells: FakeShell[];
-  /** Waits that were begun, each with how to end it. */
+  /** The sleeps started so far, each with a function that ends it. */
   readonly waits: { readonly ms: number; readonly end: () => void }[];
-  /** What the next login ends with. */
+  /** If set, the next login fails with this error. */
   refusal: MusterError | null;
 }
 
-function world(received: Partial<IncomingFile> = {}): World {
+function world(received: Partial<FileUpload> = {}): World {
   const shells: FakeShell[] = [];
   const waits: World['waits'] = [];
   const redactor = createRedactor();
@@ -50,7 +50,7 @@ function world(received: Partial<IncomingFile> = {}): World {
         shells.push(shell);
         return shell;
       },
-      receive: async (_ctx, _target, { name }) => ({
+      startUpload: async (_ctx, _target, { name }) => ({
         path: `/home/ops/${name}`,
         write: async () => undefined,
         finish: async () => undefined,
@@ -60,7 +60,7 @@ function world(received: Partial<IncomingFile> = {}): World {
     },
     clock: {
       now: () => Date.UTC(2024, 10, 18, 14, 23, 41) + waits.length,
-      // The pause that puts output together is real; the others are the test's.
+      // The short sleep that coalesces output ends immediately. The test controls all others.
       sleep: (ms, signal) =>
         ms <= 5
           ? Promise.resolve()
@@ -70,7 +70,7 @@ function world(received: Partial<IncomingFile> = {}): World {
             }),
     },
     log: silentLogger,
-    redactPieces: () => redactor.pieces(),
+    createRedactor: () => redactor.pieces(),
     targetOf: () => target,
     recordingDirectory: () => directory,
   });
@@ -78,7 +78,7 @@ function world(received: Partial<IncomingFile> = {}): World {
   return Object.assign(made, { terminals });
 }
 
-/** Reads a terminal as a window would, until it is told to stop. */
+/** Reads a terminal as the app would, until `stop` is called. */
 function reader(terminals: Terminals, id: TerminalId) {
   const stop = new AbortController();
   const items: TerminalItem[] = [];
@@ -99,8 +99,8 @@ function reader(terminals: Terminals, id: TerminalId) {
   };
 }
 
-async function until(holds: () => boolean): Promise<void> {
-  while (!holds()) await new Promise((resolve) => setImmediate(resolve));
+async function until(condition: () => boolean): Promise<void> {
+  while (!condition()) await new Promise((resolve) => setImmediate(resolve));
 }
 
 async function opened(made = world()) {
@@ -112,7 +112,7 @@ async function opened(made = world()) {
 }
 
 describe('a terminal', () => {
-  it('gives what is printed, marked as replayed to one who comes later', async () => {
+  it('marks earlier output as replayed for a new reader', async () => {
     const { terminals, id, shell } = await opened();
     shell.print('before ');
     const window = reader(terminals, id);
@@ -126,7 +126,7 @@ describe('a terminal', () => {
     expect(window.states()).toEqual(['open']);
   });
 
-  it('keeps bytes as they are, also where a character is cut in two', async () => {
+  it('passes bytes unchanged, even an incomplete character', async () => {
     const { terminals, id, shell } = await opened();
     const bytes = Buffer.from([0xc3, 0xff, 0x00, 0x1b]);
     const window = reader(terminals, id);
@@ -135,19 +135,19 @@ describe('a terminal', () => {
     expect(window.text()).toBe(bytes.toString('latin1'));
   });
 
-  it('holds the host back while a window takes nothing, and bounds what is kept', async () => {
+  it('pauses the host and bounds memory while a reader is stalled', async () => {
     const { terminals, id, shell } = await opened();
     const stop = new AbortController();
     const slow = terminals.output(id, stop.signal)[Symbol.asyncIterator]();
     await slow.next();
     let printed = 0;
-    while (!shell.isHeld) {
+    while (!shell.isPaused) {
       shell.print('y\n'.repeat(4096));
       printed += 8192;
     }
     expect(printed).toBeLessThanOrEqual(512 * 1024 + 8192);
     let taken = 0;
-    while (shell.isHeld) {
+    while (shell.isPaused) {
       const { value } = await slow.next();
       if (value.type === 'output') taken += Buffer.from(value.data, 'base64').length;
     }
@@ -155,11 +155,11 @@ describe('a terminal', () => {
     stop.abort();
   });
 
-  it('says how much a newcomer has missed, and begins with a whole line', async () => {
+  it('tells a new reader how much it missed, and starts at a complete line', async () => {
     const { terminals, id, shell } = await opened();
     for (let n = 0; n < 40; n += 1) {
       shell.print(`${'x'.repeat(64 * 1024)}\n`);
-      if (shell.isHeld) shell.resume();
+      if (shell.isPaused) shell.resume();
     }
     const window = reader(terminals, id);
     await until(() => window.text().length > 15 * 64 * 1024);
@@ -168,7 +168,7 @@ describe('a terminal', () => {
     expect((first?.missing ?? 0) % (64 * 1024 + 1)).toBe(0);
   });
 
-  it('ends with its shell, and the stream with it', async () => {
+  it('ends its output stream when the shell exits', async () => {
     const { terminals, id, shell } = await opened();
     const window = reader(terminals, id);
     shell.print('bye');
@@ -181,7 +181,7 @@ describe('a terminal', () => {
     expect(terminals.list()).toEqual([]);
   });
 
-  it('connects again after a loss, below what it had printed, and refuses keys meanwhile', async () => {
+  it('reconnects after a loss, keeps its output, and refuses input in the meantime', async () => {
     const { terminals, id, shell, shells, waits } = await opened();
     const window = reader(terminals, id);
     shell.print('\u001b[?1049h');
@@ -200,7 +200,7 @@ describe('a terminal', () => {
     await until(() => window.states().join() === 'open,lost,opening,open');
   });
 
-  it('tries again by itself only where that may help, and at once when asked', async () => {
+  it('waits for a manual reconnect after an error that is not retryable', async () => {
     const made = world();
     made.refusal = new MusterError('host-key-changed', 'another key', { fix: 'look' });
     const { id } = made.terminals.open(node, size);
@@ -214,7 +214,7 @@ describe('a terminal', () => {
     expect(made.shells).toHaveLength(1);
   });
 
-  it('waits longer from try to try', async () => {
+  it('increases the delay between attempts', async () => {
     const made = world();
     made.refusal = new MusterError('host-unreachable', 'gone', { retryable: true });
     made.terminals.open(node, size);
@@ -225,15 +225,15 @@ describe('a terminal', () => {
     expect(made.waits.slice(0, 8).map(({ ms }) => ms / 1000)).toEqual([1, 2, 5, 10, 15, 30, 30, 30]);
   });
 
-  it('is one of eight to a host', async () => {
+  it('is refused if eight are open to the host', async () => {
     const { terminals } = world();
     for (let n = 0; n < 8; n += 1) terminals.open(node, size);
     expect(() => terminals.open(node, size)).toThrow(/8 terminals to km7/);
   });
 });
 
-describe('keys', () => {
-  it('go to each of several, and those that cannot take them are named', async () => {
+describe('input', () => {
+  it('is broadcast to several terminals, and those that cannot accept it are returned', async () => {
     const { terminals, id, shell, shells } = await opened();
     const { id: second } = terminals.open(node, size);
     await until(() => shells.length === 2);
@@ -247,7 +247,7 @@ describe('keys', () => {
 });
 
 describe('a recording', () => {
-  it('is what was printed since, for this user alone, without known secrets', async () => {
+  it('contains the output since it started, with secrets redacted, in a private file', async () => {
     const { terminals, id, shell } = await opened();
     shell.print('before');
     const { recording } = await terminals.record(id, true);
@@ -274,7 +274,7 @@ describe('a recording', () => {
   });
 });
 
-describe('a secret that is printed in pieces', () => {
+describe('a secret that is printed in several chunks', () => {
   const recorded = (path: string) =>
     readFileSync(path, 'utf8')
       .trimEnd()
@@ -283,7 +283,7 @@ describe('a secret that is printed in pieces', () => {
       .map((line) => JSON.parse(line)[2])
       .join('');
 
-  it('is not in a recording, however long the rest takes to come', async () => {
+  it('is redacted from a recording', async () => {
     const { terminals, id, shell, waits } = await opened();
     const { recording } = await terminals.record(id, true);
     const path = recording?.path ?? '';
@@ -295,7 +295,7 @@ describe('a secret that is printed in pieces', () => {
     expect(recorded(path)).toBe(`a ${REDACTED} b`);
   });
 
-  it('is waited for only so long: what only looks like its beginning is recorded', async () => {
+  it('is awaited only briefly, so text that merely starts like it is recorded', async () => {
     const { terminals, id, shell, waits } = await opened();
     const { recording } = await terminals.record(id, true);
     const path = recording?.path ?? '';
@@ -310,10 +310,10 @@ describe('a secret that is printed in pieces', () => {
   });
 });
 
-describe('a file that is sent', () => {
+describe('an upload', () => {
   const file = { directory: '', name: 'a.tar', sizeBytes: 4, replace: false };
 
-  it('gets its name when it is there whole', async () => {
+  it('is finished after all chunks are written in order', async () => {
     const done: string[] = [];
     const { terminals, id } = await opened(
       world({
@@ -324,21 +324,18 @@ describe('a file that is sent', () => {
     const { sendingId, path } = await terminals.send(rootContext(), id, file);
     expect(path).toBe('/home/ops/a.tar');
     await Promise.all([
-      terminals.sendPiece(sendingId, 0, Buffer.from('ab')),
-      terminals.sendPiece(sendingId, 2, Buffer.from('cd')),
+      terminals.sendChunk(sendingId, 0, Buffer.from('ab')),
+      terminals.sendChunk(sendingId, 2, Buffer.from('cd')),
     ]);
     await terminals.sendEnd(sendingId);
     expect(done).toEqual(['ab', 'cd', 'end']);
   });
 
   it.each([
-    ['its end comes early', (t: Terminals, id: never) => t.sendEnd(id)],
-    ['a piece is missing', (t: Terminals, id: never) => t.sendPiece(id, 2, Buffer.from('cd'))],
-    [
-      'there is more of it than was said',
-      (t: Terminals, id: never) => t.sendPiece(id, 0, Buffer.from('abcde')),
-    ],
-  ])('is taken away when %s', async (_what, act) => {
+    ['it ends early', (t: Terminals, id: never) => t.sendEnd(id)],
+    ['a chunk is missing', (t: Terminals, id: never) => t.sendChunk(id, 2, Buffer.from('cd'))],
+    ['it is larger than announced', (t: Terminals, id: never) => t.sendChunk(id, 0, Buffer.from('abcde'))],
+  ])('is discarded when %s', async (_what, act) => {
     const done: string[] = [];
     const { terminals, id } = await opened(
       world({ finish: async () => void done.push('end'), discard: async () => void done.push('discard') }),
@@ -346,12 +343,12 @@ describe('a file that is sent', () => {
     const { sendingId } = await terminals.send(rootContext(), id, file);
     await expect(act(terminals, sendingId as never)).rejects.toMatchObject({ code: 'bad-input' });
     expect(done).toEqual(['discard']);
-    await expect(terminals.sendPiece(sendingId, 0, Buffer.from('ab'))).rejects.toMatchObject({
+    await expect(terminals.sendChunk(sendingId, 0, Buffer.from('ab'))).rejects.toMatchObject({
       code: 'not-found',
     });
   });
 
-  it('is taken away when it is called off, and when the app ends', async () => {
+  it('is discarded when it is cancelled or the app exits', async () => {
     const done: string[] = [];
     const { terminals, id } = await opened(world({ discard: async () => void done.push('discard') }));
     const first = await terminals.send(rootContext(), id, file);

@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { siteFileCodec } from '../../../src/main/site-file/site-file-codec.ts';
-import { addCluster, addHosts, loginChoices } from '../../../src/main/use-cases/add-hosts.ts';
-import { saveTopology } from '../../../src/main/use-cases/edit-site.ts';
-import { exportSite } from '../../../src/main/use-cases/sites.ts';
+import { addCluster, addHosts, loginChoices } from '../../../src/main/use-cases/hosts/add-hosts.ts';
+import { saveTopology } from '../../../src/main/use-cases/sites/edit-site.ts';
+import { exportSite } from '../../../src/main/use-cases/sites/sites.ts';
 import type { AddHosts, NewCluster } from '../../../src/shared/contract/hosts.ts';
 import type { SiteId } from '../../../src/shared/model/ids.ts';
 import { importAccepted } from '../../support/accepted-site.ts';
@@ -25,7 +25,7 @@ const host = (hostname: string, address: string, jump: string | null = null) => 
 
 const request: AddHosts = {
   site: { newSite: 'Mill' },
-  login: { newCredential: 'field', user: 'muster', login: { method: 'password' }, sudoAsks: true },
+  login: { newCredential: 'field', user: 'muster', login: { method: 'password' }, sudoNeedsPassword: true },
   hosts: [host('node1', '10.0.0.11', 'gate'), { ...host('gate', '10.0.0.1'), port: 2222 }],
 };
 
@@ -60,15 +60,15 @@ hosts:
     credential: field
 `;
 
-describe('hosts that are added', () => {
-  it('stand at a new site, without a role, as its site file says', () => {
+describe('added hosts', () => {
+  it('become spare hosts of a new site, and appear in its site file', () => {
     const siteId = addHosts(deps(), request);
     expect(exportSite(deps(), siteId)).toBe(written);
     expect(loginChoices(database, siteId)).toEqual([{ name: 'field', user: 'muster', method: 'password' }]);
     expect(database.stores.audit.list(1)).toMatchObject([{ what: 'add 2 hosts', subject: 'Mill' }]);
   });
 
-  it('join those that are there, with a login that is there', () => {
+  it('join an existing site with an existing login', () => {
     const siteId = addHosts(deps(), request);
     addHosts(deps(), {
       site: { siteId },
@@ -81,32 +81,32 @@ describe('hosts that are added', () => {
   });
 
   it.each([
-    ['a name that is taken', { hosts: [host('node1', '10.0.0.99')] }, 'Mill has a host node1 already.'],
+    ['a name that is taken', { hosts: [host('node1', '10.0.0.99')] }, 'Mill already has a host named node1.'],
     [
       'a name twice',
       { hosts: [host('n', '10.0.0.98'), host('n', '10.0.0.99')] },
-      'Mill has a host n already.',
+      'Mill already has a host named n.',
     ],
     [
       'a jump host that is not there',
       { hosts: [host('n', '10.0.0.99', 'gone')] },
-      'n goes through gone, which is no host of this site.',
+      'The jump host of n, gone, is not in this site.',
     ],
     [
       'jump hosts in a circle',
       { hosts: [host('n', '10.0.0.98', 'm'), host('m', '10.0.0.99', 'n')] },
-      'The way to n is a circle: n → m → n.',
+      'The jump hosts for n form a loop: n → m → n.',
     ],
     ['no address', { hosts: [host('n', 'somewhere')] }, 'somewhere'],
     [
       'a login that is not there',
       { login: { credential: 'other' }, hosts: [host('n', '10.0.0.99')] },
-      'There is no credential "other" at this site.',
+      'This site has no login named "other".',
     ],
     [
       'a new login of a taken name',
       { hosts: [host('n', '10.0.0.99')] },
-      'There is a credential "field" already.',
+      'A login named "field" already exists.',
     ],
     [
       'a key beside nothing',
@@ -115,13 +115,13 @@ describe('hosts that are added', () => {
           newCredential: 'b',
           user: 'b',
           login: { method: 'key-file', path: 'id_rsa' },
-          sudoAsks: false,
+          sudoNeedsPassword: false,
         },
         hosts: [host('n', '10.0.0.99')],
       },
       '"id_rsa" is not an absolute path.',
     ],
-  ] as const)('are refused with %s, and nothing is recorded', (_what, changes, message) => {
+  ] as const)('are refused with %s, and nothing is saved', (_what, changes, message) => {
     const siteId = addHosts(deps(), request);
     const login =
       'login' in changes || _what.startsWith('a new login') ? {} : { login: { credential: 'field' } };
@@ -131,17 +131,17 @@ describe('hosts that are added', () => {
     expect(exportSite(deps(), siteId)).toBe(written);
   });
 
-  it('do not take over a site that is there', () => {
+  it('are refused if the new site has the name of an existing one', () => {
     addHosts(deps(), request);
     expect(thrownBy(() => addHosts(deps(), request))).toMatchObject({
       code: 'bad-input',
-      message: 'There is a site "Mill" already.',
+      message: 'A site named "Mill" already exists.',
     });
   });
 });
 
-describe('a cluster that is added', () => {
-  it('has no hosts, the defaults of its distribution, and comes back from its site file', () => {
+describe('an added cluster', () => {
+  it('has no hosts and the defaults of its distribution, and survives an export and import', () => {
     const siteId = addHosts(deps(), request);
     const { clusterId } = addCluster(deps(), cluster(siteId));
     const text = exportSite(deps(), siteId);
@@ -153,7 +153,7 @@ describe('a cluster that is added', () => {
     expect(database.stores.clusters.byId(clusterId)).toMatchObject({ cni: 'flannel', installStage: 'none' });
   });
 
-  it('gets its hosts in its topology', () => {
+  it('gets hosts when its topology is saved', () => {
     const siteId = addHosts(deps(), request);
     const { clusterId } = addCluster(deps(), cluster(siteId));
     const [node] = database.stores.nodes.ofSite(siteId);
@@ -162,12 +162,12 @@ describe('a cluster that is added', () => {
     saveTopology(deps(), {
       clusterId,
       revision,
-      changes: [{ nodeId: node.id, wanted: { role: 'server', isInitial: true } }],
+      changes: [{ nodeId: node.id, desired: { role: 'server', isInitial: true } }],
     });
     expect(exportSite(deps(), siteId)).toContain('    servers:\n      node1:\n        initial: true\n');
   });
 
-  it('may be the first thing of a site', () => {
+  it('can create a new site', () => {
     const { siteId } = addCluster(deps(), {
       ...cluster('' as SiteId),
       site: { newSite: 'Mast' },
@@ -178,11 +178,11 @@ describe('a cluster that is added', () => {
   });
 
   it.each([
-    ['a taken name', {}, 'Mill has a cluster mill already.'],
+    ['a taken name', {}, 'Mill already has a cluster named mill.'],
     ['a version of the other distribution', { name: 'b', version: 'v1.36.4+rke2r1' }, 'v1.36.4+rke2r1'],
     ['a bundle beside nothing', { name: 'b', bundle: 'k3s' }, '"k3s" is not an absolute path.'],
-    ['a login that is not there', { name: 'b', credential: 'x' }, 'There is no credential "x" at Mill.'],
-    ['a name that is none', { name: '../b' }, '"../b" cannot be a key'],
+    ['a login that is not there', { name: 'b', credential: 'x' }, 'Mill has no login named "x".'],
+    ['a name that is none', { name: '../b' }, '"../b" is not a valid key'],
   ])('is refused with %s', (_what, changes, message) => {
     const siteId = addHosts(deps(), request);
     addCluster(deps(), cluster(siteId));

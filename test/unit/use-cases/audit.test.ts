@@ -29,11 +29,11 @@ describe('terminals in the audit trail', () => {
       { name: node.hostname, address: '10.0.0.1', port: 22 },
       credentialOf({ user: 'ops', auth: byKey }),
     );
-    const hosts = auditedShells(database, { shell, receive: () => Promise.reject(new Error('unused')) });
+    const hosts = auditedShells(database, { shell, startUpload: () => Promise.reject(new Error('unused')) });
     await hosts.shell(rootContext(), { ...way, nodeId: node.id }, size).catch(() => undefined);
   };
 
-  it('are there with the host, its cluster and the login', async () => {
+  it('are listed with the host, its cluster and the login', async () => {
     await open(async () => fakeShell());
     const opened = ['open terminal', 'server-1', 'done', 'as ops'];
     expect(entries()).toEqual([opened]);
@@ -41,7 +41,7 @@ describe('terminals in the audit trail', () => {
     expect(entries('lab')).toEqual([opened]);
   });
 
-  it('are there when the login was refused, but not for each attempt to reach a host that is down', async () => {
+  it('are listed when the login is refused, but not for each attempt to reach a host that is down', async () => {
     await open(() => Promise.reject(new MusterError('host-unreachable', 'no answer', { retryable: true })));
     await open(() => Promise.reject(new MusterError('host-login', 'Password rejected.')));
     expect(entries()).toEqual([['open terminal', 'server-1', 'failed', 'Password rejected.']]);
@@ -54,7 +54,7 @@ describe('terminals in the audit trail', () => {
     const stores = { ...database.stores, audit: { ...database.stores.audit, record } };
     const shell = fakeShell();
     const unused = () => Promise.reject(new Error('unused'));
-    const hosts = auditedShells({ ...database, stores }, { shell: async () => shell, receive: unused });
+    const hosts = auditedShells({ ...database, stores }, { shell: async () => shell, startUpload: unused });
     const way = wayTo(
       { name: 'km7', address: '10.0.0.1', port: 22 },
       credentialOf({ user: 'ops', auth: byKey }),
@@ -64,7 +64,7 @@ describe('terminals in the audit trail', () => {
 });
 
 describe('runs in the audit trail', () => {
-  it('are there with their start, their end and their hosts', () => {
+  it('are listed with their start, their end and their hosts', () => {
     const { journal } = database;
     journal.begin(sampleRun('run-1'));
     const error = { code: 'node-failed', message: 'server-2 broke', retryable: false } as const;
@@ -80,14 +80,14 @@ describe('runs in the audit trail', () => {
     for (const name of ['lab', 'server-2', 'run-1']) expect(entries(name), name).toEqual(all);
   });
 
-  it('are there when their process died', () => {
+  it('are listed when their process died', () => {
     database.journal.begin(sampleRun('run-1'));
     database.journal.reap(() => false);
     expect(entries()[0]).toEqual([
       'install cluster',
       'lab',
       'failed',
-      'The process that did this ended before the outcome was known.',
+      'Muster exited before the outcome was known.',
     ]);
   });
 });

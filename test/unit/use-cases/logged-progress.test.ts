@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
 import { rootContext, withFields } from '../../../src/main/platform/call-context.ts';
 import { createLogger, type LogRecord } from '../../../src/main/platform/log.ts';
-import { loggedProgress } from '../../../src/main/use-cases/logged-progress.ts';
+import { loggedProgress } from '../../../src/main/use-cases/runs/run-log.ts';
 import { steppingClock } from '../../support/database.ts';
 
-it('puts progress into the log now and then, with what it is about, and all of it on the screen', () => {
+it('logs progress at intervals with its subject, and reports every update to the screen', () => {
   const clock = steppingClock();
   const records: LogRecord[] = [];
   const drawn: unknown[] = [];

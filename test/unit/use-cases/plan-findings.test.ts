@@ -3,13 +3,13 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { rootContext } from '../../../src/main/platform/call-context.ts';
 import { importAccepted } from '../../support/accepted-site.ts';
-import { openAppOnHome } from '../../support/face/app-on-home.ts';
+import { openAppOnHome } from '../../support/app/app-on-home.ts';
 import { siteText } from '../../support/site-text.ts';
 
 const site = (...settings: readonly string[]) =>
   siteText({ hosts: { h1: ['address: 10.0.0.1'] }, settings, servers: ['h1'] });
 
-it('blocks the plan of an install that names no bundle, before any host is looked at, and not its removal', async () => {
+it('blocks an install without a bundle before any host is checked, but not an uninstall', async () => {
   const at = await openAppOnHome();
   try {
     const { deps, handlers } = at.app;
@@ -21,11 +21,11 @@ it('blocks the plan of an install that names no bundle, before any host is looke
       (
         await handlers['runs.plan']({
           ctx: rootContext(),
-          input: { clusterId: cluster.id, operation, wishes },
+          input: { clusterId: cluster.id, operation, options: wishes },
         })
       ).findings;
     expect(await planned('install')).toMatchObject([
-      { rule: 'F350', severity: 'block', fact: 'no bundle is named' },
+      { rule: 'F350', severity: 'block', fact: 'no bundle is set' },
     ]);
     expect(await planned('uninstall')).toEqual([]);
     mkdirSync(join(at.home, 'artifacts'));

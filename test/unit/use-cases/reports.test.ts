@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { systemClock } from '../../../src/main/platform/clock.ts';
 import { createReportRenderer } from '../../../src/main/reports/report-renderer.ts';
-import { runReport, writeDocument } from '../../../src/main/use-cases/reports.ts';
+import { runReport, writeDocument } from '../../../src/main/use-cases/runs/reports.ts';
 import { type TestDatabase, testDatabase } from '../../support/database.ts';
 import { type EngineWorld, engineWorld } from '../../support/engine-world.ts';
 import { toyPhase } from '../../support/toy-phase.ts';
@@ -15,7 +15,7 @@ describe('the report of a run', () => {
   });
   afterEach(() => world.close());
 
-  it('names the hosts also after they have left the cluster', async () => {
+  it('names the hosts even after they have left the cluster', async () => {
     const toys = { done: new Set<string>(), log: [] };
     const gone = { during: 'draining', after: 'removed' } as const;
     const { run } = await world.run({ phases: [toyPhase(toys, { nodeStatus: gone })] });
@@ -41,7 +41,7 @@ describe('the report of a run', () => {
           requireKey: never,
           resolve: never,
           redact: (text) => text,
-          redactPieces: never,
+          createStreamRedactor: never,
         },
       },
       run.id,
@@ -61,7 +61,7 @@ describe('a document', () => {
   const redact = (text: string) => text.replaceAll('hunter2', '[redacted]');
   const document = { markdown: 'pw hunter2', html: '<p>hunter2' };
 
-  it('is written in both forms without secrets, for this user alone', async () => {
+  it('is written as Markdown and HTML without secrets, readable only by the user', async () => {
     const path = join(database.directory, 'reports', 'one');
     await writeDocument({ vault: { redact } }, path, document);
     expect(await readFile(`${path}.md`, 'utf8')).toBe('pw [redacted]');
@@ -72,7 +72,7 @@ describe('a document', () => {
     expect((await readdir(dirname(path))).sort()).toEqual(['one.html', 'one.md']);
   });
 
-  it('says where it cannot be written', async () => {
+  it('names the path if it cannot be written', async () => {
     await expect(writeDocument({ vault: { redact } }, '/dev/null/there/one', document)).rejects.toMatchObject(
       {
         code: 'bad-input',

@@ -7,17 +7,17 @@ import { rootContext } from '../../../src/main/platform/call-context.ts';
 import { isoNow } from '../../../src/main/platform/clock.ts';
 import { newId } from '../../../src/main/platform/ids.ts';
 import type { ReadRunner } from '../../../src/main/ports/hosts.ts';
-import { createClusterLocks } from '../../../src/main/remote/lease/cluster-locks.ts';
+import { createClusterLocks } from '../../../src/main/remote/lock/cluster-locks.ts';
 import { createReportRenderer } from '../../../src/main/reports/report-renderer.ts';
-import { createActiveRuns } from '../../../src/main/use-cases/active-runs.ts';
+import { readDesired } from '../../../src/main/use-cases/clusters/desired.ts';
 import type { AppDeps } from '../../../src/main/use-cases/deps.ts';
-import { readDesired } from '../../../src/main/use-cases/desired.ts';
-import { collectEvidence, evidenceDirectory } from '../../../src/main/use-cases/evidence.ts';
-import { readRollback, startRollback } from '../../../src/main/use-cases/rollback.ts';
+import { createActiveRuns } from '../../../src/main/use-cases/runs/active-runs.ts';
+import { collectEvidence, evidenceDirectory } from '../../../src/main/use-cases/runs/evidence.ts';
+import { readRollback, startRollback } from '../../../src/main/use-cases/runs/rollback.ts';
 import { MusterError } from '../../../src/shared/model/error.ts';
 import { type RunId, runIdSchema } from '../../../src/shared/model/ids.ts';
 import { stepsToUndo } from '../../../src/shared/model/rollback.ts';
-import type { RestingRunStatus, StepStatus } from '../../../src/shared/model/run.ts';
+import type { IdleRunStatus, StepStatus } from '../../../src/shared/model/run.ts';
 import type { OperationId } from '../../../src/shared/operations/index.ts';
 import { type TestDatabase, testDatabase } from '../../support/database.ts';
 import { nodeRow, siteWith } from '../../support/descriptions.ts';
@@ -33,7 +33,7 @@ afterEach(() => database.dispose());
 const owner = { pid: process.pid, startedAt: '2026-03-01T08:00:00.000Z', host: 'test' };
 const away = () => Promise.reject(new MusterError('host-unreachable', 's1 does not answer.'));
 
-/** Everything real but what reaches beyond this process. */
+/** Real dependencies, except for those outside this process. */
 function depsWith(given: Partial<AppDeps> = {}): AppDeps {
   const playbooks: Pick<AppDeps['playbooks'], 'check' | 'cleanUp'> = {
     check: async () => undefined,
@@ -48,7 +48,7 @@ function depsWith(given: Partial<AppDeps> = {}): AppDeps {
     owner,
     playbooks,
     locks: createClusterLocks({ hosts: { writer: away } }),
-    clusterAccess: { through: away },
+    clusterAccess: { connect: away },
     logSink: () => undefined,
     crash: () => undefined,
     vault: { redact: (text: string) => text.replaceAll('K10known', '***') },
@@ -58,7 +58,7 @@ function depsWith(given: Partial<AppDeps> = {}): AppDeps {
     {},
     { get: (_, name) => () => Promise.reject(new Error(`reached for ${String(name)}`)) },
   );
-  // What a test does not give answers every call with an error that names it.
+  // A dependency that the test does not provide throws an error with its name on every call.
   return new Proxy(known, { get: (target, name) => Reflect.get(target, name) ?? trap }) as unknown as AppDeps;
 }
 
@@ -68,10 +68,10 @@ async function desired() {
   return (await readDesired(rootContext(), depsWith(), cluster.id, { withoutBundle: true })).desired;
 }
 
-/** A run as the journal has it after the steps named came to what is said of them. */
+/** A saved run whose steps have the given outcomes. */
 async function past(
   steps: Readonly<Record<string, Extract<StepStatus, 'done' | 'unchanged' | 'failed'>>>,
-  status: RestingRunStatus = 'done',
+  status: IdleRunStatus = 'done',
   operation: OperationId = 'install',
 ): Promise<RunId> {
   const { journal, clock } = database;
@@ -107,7 +107,7 @@ async function past(
   return id;
 }
 
-/** What the phases find on a host that nobody has used yet. */
+/** What the phases find on an unused host. */
 const bareHost = { staged: false, prepared: false, names: [], installed: false, sealed: false };
 const all = { kind: 'all' } as const;
 const installed = { 'install-initial-server/s1': 'done' } as const;
@@ -115,57 +115,57 @@ const prepared = { 'prepare-hosts/s1': 'done', 'prepare-hosts/a1': 'done' } as c
 
 const undoneBy = ({ plan }: ReturnType<typeof readRollback>) => stepsToUndo(plan).map(({ stepId }) => stepId);
 
-describe('the run that is rolled back', () => {
+describe('the run to roll back', () => {
   it('is the newest of the cluster, or the one that is named', async () => {
     await past(prepared);
     const second = await past({ 'prepare-hosts/s1': 'unchanged', 'prepare-hosts/a1': 'done' });
-    for (const what of [null, 'edge', second]) {
-      const offer = readRollback(depsWith(), { what, limit: all });
+    for (const target of [null, 'edge', second]) {
+      const offer = readRollback(depsWith(), { target, limit: all });
       expect(offer).toMatchObject({ run: { id: second }, touchesHosts: true, isOpen: true });
       expect(undoneBy(offer)).toEqual(['prepare-hosts/a1']);
     }
   });
 
-  it('is never an older one by itself: after a run that changed nothing there is nothing to roll back', async () => {
+  it('is never an older run, even if the newest one changed nothing', async () => {
     const first = await past(installed);
     const second = await past({ 'install-initial-server/s1': 'unchanged' }, 'unchanged');
-    const offer = readRollback(depsWith(), { what: 'edge', limit: all });
+    const offer = readRollback(depsWith(), { target: 'edge', limit: all });
     expect(offer).toMatchObject({ run: { id: second }, isOpen: false, touchesHosts: false });
     expect(undoneBy(offer)).toEqual([]);
-    expect(readRollback(depsWith(), { what: first, limit: all }).plan.removesCluster).toBe(true);
+    expect(readRollback(depsWith(), { target: first, limit: all }).plan.removesCluster).toBe(true);
   });
 
-  it('is not the one before where the newest is rolled back already', async () => {
+  it('is not the previous run if the newest is already rolled back', async () => {
     await past(installed);
     const second = await past({ 'prepare-hosts/a1': 'done' });
     const { journal } = database;
     journal.claim(second, 'rolling-back', owner);
     journal.finishRun(second, 'rolled-back', null);
-    for (const what of [null, 'edge', second]) {
-      expect(thrownBy(() => readRollback(depsWith(), { what, limit: all }))).toMatchObject({
+    for (const target of [null, 'edge', second]) {
+      expect(thrownBy(() => readRollback(depsWith(), { target, limit: all }))).toMatchObject({
         code: 'run-mismatch',
         message: `Run ${second} is already rolled back. Nothing was changed.`,
       });
     }
   });
 
-  it('is not one that a newer run was built on', async () => {
+  it('is refused if a newer run changed the cluster', async () => {
     const first = await past({ 'prepare-hosts/s1': 'done' });
     const second = await past({ 'prepare-hosts/s1': 'unchanged', 'prepare-hosts/a1': 'done' });
-    expect(thrownBy(() => readRollback(depsWith(), { what: first, limit: all }))).toMatchObject({
+    expect(thrownBy(() => readRollback(depsWith(), { target: first, limit: all }))).toMatchObject({
       code: 'run-mismatch',
-      fix: [`Roll back the newer run first: muster rollback ${second}`],
+      fix: [{ action: 'rollback', target: second }],
     });
   });
 
-  it('is not one from before the cluster was removed: whatever is on the hosts now is not its own', async () => {
+  it('is refused if the cluster was uninstalled after it', async () => {
     const first = await past(installed);
     await past({ 'uninstall-servers/s1': 'done' }, 'done', 'uninstall');
-    expect(thrownBy(() => readRollback(depsWith(), { what: first, limit: all }))).toMatchObject({
+    expect(thrownBy(() => readRollback(depsWith(), { target: first, limit: all }))).toMatchObject({
       code: 'run-mismatch',
-      fix: [expect.stringContaining('cannot be rolled back')],
+      fix: [expect.stringContaining('cannot be rolled back'), { command: 'down', args: ['edge'] }],
     });
-    expect(readRollback(depsWith(), { what: null, limit: all })).toMatchObject({ isOpen: false });
+    expect(readRollback(depsWith(), { target: null, limit: all })).toMatchObject({ isOpen: false });
   });
 
   it.each([
@@ -188,17 +188,17 @@ describe('the run that is rolled back', () => {
         remains: 'RKE2',
         since: owner.startedAt,
       });
-      expect(undoneBy(readRollback(depsWith(), { what: runId, limit }))).toEqual(['join-agents/a2']);
+      expect(undoneBy(readRollback(depsWith(), { target: runId, limit }))).toEqual(['join-agents/a2']);
     },
   );
 
-  it('is none where there was no run', () => {
-    expect(thrownBy(() => readRollback(depsWith(), { what: 'edge', limit: all }))).toMatchObject({
+  it('is not found if the cluster has no runs', () => {
+    expect(thrownBy(() => readRollback(depsWith(), { target: 'edge', limit: all }))).toMatchObject({
       code: 'not-found',
     });
   });
 
-  it('is open while it needs attention, also where only the end was not written', async () => {
+  it('stays open while it needs attention, even if only the result was not saved', async () => {
     const id = await past(prepared, 'stopped');
     const { journal } = database;
     journal.claim(id, 'rolling-back', owner);
@@ -206,33 +206,35 @@ describe('the run that is rolled back', () => {
       if (status === 'done') journal.setStep(id, stepId, { status: 'rolled-back', output: null });
     }
     journal.reap(() => false);
-    const offer = readRollback(depsWith(), { what: null, limit: all });
+    const offer = readRollback(depsWith(), { target: null, limit: all });
     expect(offer).toMatchObject({ run: { id }, isOpen: true, touchesHosts: false });
   });
 });
 
 describe('beginning', () => {
-  it('leaves everything as it was where the cluster cannot be held', async () => {
+  it('changes nothing if the cluster cannot be locked', async () => {
     const id = await past(prepared);
     const deps = depsWith();
     const before = database.journal.steps(id);
     const { finished } = await startRollback(
       rootContext(),
       deps,
-      readRollback(deps, { what: null, limit: all }),
+      readRollback(deps, { target: null, limit: all }),
     );
     await expect(finished).rejects.toMatchObject({ code: 'host-unreachable' });
     expect(database.journal.run(id)).toMatchObject({ status: 'done', error: null });
     expect(database.journal.steps(id)).toEqual(before);
   });
 
-  it('tells whoever asked from a window what kept it from beginning', async () => {
+  it('reports to the caller why it did not start', async () => {
     const id = await past(prepared);
     const deps = depsWith();
     const active = createActiveRuns(deps);
-    const steps = stepsToUndo(readRollback(deps, { what: id, limit: all }).plan).map(({ stepId }) => stepId);
+    const steps = stepsToUndo(readRollback(deps, { target: id, limit: all }).plan).map(
+      ({ stepId }) => stepId,
+    );
     const asked = active.rollback(rootContext(), {
-      what: id,
+      target: id,
       limit: all,
       steps,
       without: [],
@@ -243,18 +245,26 @@ describe('beginning', () => {
     await active.close();
   });
 
-  it('is refused where the name of the cluster was not typed', async () => {
+  it('is refused if the cluster name was not typed', async () => {
     const id = await past(installed);
     const deps = depsWith();
     const active = createActiveRuns(deps);
-    const steps = stepsToUndo(readRollback(deps, { what: id, limit: all }).plan).map(({ stepId }) => stepId);
-    const asked = active.rollback(rootContext(), { what: id, limit: all, steps, without: [], typedName: '' });
+    const steps = stepsToUndo(readRollback(deps, { target: id, limit: all }).plan).map(
+      ({ stepId }) => stepId,
+    );
+    const asked = active.rollback(rootContext(), {
+      target: id,
+      limit: all,
+      steps,
+      without: [],
+      typedName: '',
+    });
     await expect(asked).rejects.toMatchObject({ code: 'bad-input' });
     expect(database.journal.run(id)).toMatchObject({ status: 'done' });
     await active.close();
   });
 
-  it('that did not begin and could not say so is not under way for ever', async () => {
+  it('does not stay in progress if it failed to start and could not save that', async () => {
     const id = await past(prepared);
     const full = new MusterError('disk-full', "The laptop's disk is full.");
     const isFull = () => {
@@ -263,19 +273,21 @@ describe('beginning', () => {
     const journal = { ...database.journal, finishRun: isFull };
     const deps = depsWith({ journal });
     const active = createActiveRuns(deps);
-    const steps = stepsToUndo(readRollback(deps, { what: id, limit: all }).plan).map(({ stepId }) => stepId);
+    const steps = stepsToUndo(readRollback(deps, { target: id, limit: all }).plan).map(
+      ({ stepId }) => stepId,
+    );
     await expect(
-      active.rollback(rootContext(), { what: id, limit: all, steps, without: [], typedName: 'edge' }),
+      active.rollback(rootContext(), { target: id, limit: all, steps, without: [], typedName: 'edge' }),
     ).rejects.toThrow();
     await expect.poll(() => database.journal.run(id)?.status).toBe('needs-attention');
     await active.close();
   });
 
-  it('is refused where the list is not the one a person saw', async () => {
+  it('is refused if the steps differ from those that the user saw', async () => {
     const id = await past(prepared, 'stopped');
     const active = createActiveRuns(depsWith());
     const asked = active.rollback(rootContext(), {
-      what: id,
+      target: id,
       limit: all,
       steps: [],
       without: [],
@@ -286,10 +298,10 @@ describe('beginning', () => {
     await active.close();
   });
 
-  it('is refused where the journal went on since the list was shown', async () => {
+  it('is refused if the run continued after the steps were shown', async () => {
     const id = await past(prepared, 'stopped');
     const deps = depsWith();
-    const offer = readRollback(deps, { what: null, limit: all });
+    const offer = readRollback(deps, { target: null, limit: all });
     const { journal } = database;
     journal.claim(id, 'rolling-back', owner);
     const step = stepsToUndo(offer.plan)[0];
@@ -300,29 +312,29 @@ describe('beginning', () => {
     expect(journal.run(id)?.status).toBe('stopped');
   });
 
-  it('is refused where the files of the run know more than the database', async () => {
+  it('is refused if the run files are newer than the database', async () => {
     const id = await past(prepared, 'stopped');
     const deps = depsWith();
     mkdirSync(join(database.directory, 'runs', id), { recursive: true });
     writeFileSync(join(database.directory, 'runs', id, 'events.jsonl'), '{"sequence":999}\n');
-    const offer = readRollback(deps, { what: null, limit: all });
+    const offer = readRollback(deps, { target: null, limit: all });
     await expect(startRollback(rootContext(), deps, offer)).rejects.toMatchObject({
       code: 'database-corrupt',
     });
     expect(database.journal.run(id)?.status).toBe('stopped');
   });
 
-  it('is refused while another process has the cluster', async () => {
+  it('is refused while another process has locked the cluster', async () => {
     const id = await past(prepared, 'stopped');
     const deps = depsWith();
-    const offer = readRollback(deps, { what: null, limit: all });
+    const offer = readRollback(deps, { target: null, limit: all });
     database.journal.claim(id, 'running', { ...owner, pid: 1 });
     await expect(startRollback(rootContext(), deps, offer)).rejects.toMatchObject({ code: 'run-locked' });
   });
 });
 
 describe('evidence', () => {
-  /** s1 has a journal and a configuration; a1 does not answer. */
+  /** s1 has a journal and a configuration; a1 is unreachable. */
   function hosts(): AppDeps['hosts'] {
     const runner: Pick<ReadRunner, 'read'> = {
       read: async (_ctx, { argv }) => {
@@ -337,7 +349,7 @@ describe('evidence', () => {
     return { reader } as unknown as AppDeps['hosts'];
   }
 
-  it('keeps journals, configurations without secrets and the events, for this user alone', async () => {
+  it('saves journals, redacted configurations and events, readable only by the user', async () => {
     const runId = await past(prepared);
     const deps = depsWith({ hosts: hosts() });
     const wanted = await desired();
@@ -365,7 +377,7 @@ describe('evidence', () => {
     expect(statSync(join(directory, 's1/config.yaml')).mode & 0o777).toBe(0o600);
   });
 
-  it('is not written over, and what cannot be written stops it', async () => {
+  it('is never overwritten, and fails if it cannot be written', async () => {
     const runId = await past(prepared);
     const deps = depsWith({ hosts: hosts() });
     const wanted = await desired();

@@ -2,12 +2,15 @@ import { execFileSync } from 'node:child_process';
 import { appendFile, mkdir, readdir, readFile, rm, stat, truncate, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { missingEvents, requireNewest } from '../../../src/main/use-cases/run-files/older-database.ts';
+import {
+  missingEvents,
+  requireCurrentDatabase,
+} from '../../../src/main/use-cases/run-files/outdated-database.ts';
 import { runDirectory } from '../../../src/main/use-cases/run-files/run-directory.ts';
 import {
-  keepRunFiles,
   type RunFiles,
   type RunFilesOptions,
+  syncRunFiles,
 } from '../../../src/main/use-cases/run-files/run-files.ts';
 import type { RunEventBody } from '../../../src/shared/model/event.ts';
 import { runIdSchema } from '../../../src/shared/model/ids.ts';
@@ -42,7 +45,7 @@ function keep(changes: Partial<RunFilesOptions> = {}): RunFiles {
   const never = () => {
     throw new Error('files need nothing but redaction');
   };
-  const files = keepRunFiles({
+  const files = syncRunFiles({
     journal: database.journal,
     stores: database.stores,
     runsDirectory: runsDirectory(),
@@ -56,7 +59,7 @@ function keep(changes: Partial<RunFilesOptions> = {}): RunFiles {
       requireKey: never,
       resolve: never,
       redact: (text) => text.replaceAll('hunter2', '*'),
-      redactPieces: never,
+      createStreamRedactor: never,
     },
     ...changes,
   });
@@ -73,7 +76,7 @@ async function sequences(name = 'events.jsonl'): Promise<number[]> {
 }
 
 describe('the files of a run', () => {
-  it('say what the journal says, for this user alone', async () => {
+  it('match the journal and are readable only by the user', async () => {
     const files = keep();
     database.journal.begin(sampleRun());
     database.journal.setPhase(runId, 'prepare', 'running');
@@ -96,7 +99,7 @@ describe('the files of a run', () => {
     for (const name of ['log.txt', 'events.jsonl']) expect((await stat(file(name))).mode & 0o777).toBe(0o600);
   });
 
-  it('are written while the run goes on, not only at its end', async () => {
+  it('are written during the run, not only at its end', async () => {
     keep();
     database.journal.begin(sampleRun());
     await expect.poll(() => sequences().catch(() => [])).toEqual([1]);
@@ -104,12 +107,12 @@ describe('the files of a run', () => {
     await expect.poll(() => sequences()).toEqual([1, 2]);
   });
 
-  it('go on in another process where the first was killed, without a gap or a line twice', async () => {
+  it('continue in another process after a kill, without gaps or duplicates', async () => {
     const first = keep();
     database.journal.begin(sampleRun());
     database.journal.append(runId, [log('two'), log('three')]);
     await first.close();
-    // Committed, but killed before it was written, and in the middle of a line.
+    // The event was committed, but the process was killed in the middle of writing its line.
     database.journal.append(runId, [log('four')]);
     await appendFile(file('events.jsonl'), '{"runId":"run-1","sequ');
     await appendFile(file('log.txt'), '2026-03-01T08:00');
@@ -127,7 +130,7 @@ describe('the files of a run', () => {
     ]);
   });
 
-  it('are made anew from the journal where they were removed', async () => {
+  it('are rebuilt from the journal if they were deleted', async () => {
     database.journal.begin(sampleRun());
     const first = keep();
     database.journal.append(runId, [log('two')]);
@@ -139,7 +142,7 @@ describe('the files of a run', () => {
     expect(await sequences()).toEqual([1, 2, 3]);
   });
 
-  it('miss nothing when more happens at once than is held in memory', async () => {
+  it('miss nothing when the events overflow the buffer', async () => {
     const files = keep();
     database.journal.begin(sampleRun());
     database.journal.append(
@@ -150,7 +153,7 @@ describe('the files of a run', () => {
     expect(await sequences()).toEqual(Array.from({ length: 12_001 }, (_, index) => index + 1));
   });
 
-  it('give way to new ones when they have grown, and only so many are kept', async () => {
+  it('are rotated by size, and the oldest are deleted', async () => {
     const files = keep({ limits: { bytes: 2000, files: 3 }, writeAfterMs: 1 });
     database.journal.begin(sampleRun());
     for (let round = 0; round < 40; round += 1) {
@@ -179,7 +182,7 @@ describe('the files of a run', () => {
       ...(await sequences()),
     ];
     expect(kept).toEqual(Array.from({ length: kept.length }, (_, index) => 42 - kept.length + index));
-    // Another process goes on behind the newest, also when it has only just been begun.
+    // Another process continues after the newest event, even if the current file was just created.
     await truncate(file('events.jsonl'), 0);
     const last = (await sequences('events.1.jsonl')).at(-1) ?? 0;
     const second = keep({ limits: { bytes: 200_000, files: 3 } });
@@ -193,7 +196,7 @@ describe('the files of a run', () => {
       .events(runId, 0, 1000)
       .flatMap(({ body }) => (body.type === 'log' && body.level === 'warn' ? [body.text] : []));
 
-  it('that cannot be written are told of once, and stop nothing', async () => {
+  it('warn once and do not stop the run if they cannot be written', async () => {
     await mkdir(file('log.txt'), { recursive: true });
     const files = keep();
     database.journal.begin(sampleRun());
@@ -203,9 +206,9 @@ describe('the files of a run', () => {
     expect(warnings()).toHaveLength(1);
   });
 
-  // Only root may mount a disk of its own.
+  // Only root can mount the test disk.
   it.skipIf(process.getuid?.() !== 0)(
-    'on a full disk keep whole lines, and miss nothing when there is room',
+    'keep complete lines on a full disk, and catch up when there is space',
     async () => {
       await mkdir(runsDirectory());
       execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=32k', 'tmpfs', runsDirectory()]);
@@ -230,7 +233,7 @@ describe('the files of a run', () => {
     },
   );
 
-  it('that cannot be written are told of as soon as the journal takes anything', async () => {
+  it('warn about a failed write as soon as the journal is writable', async () => {
     let isFull = true;
     let attempts = 0;
     await writeFile(runsDirectory(), '');
@@ -252,7 +255,7 @@ describe('the files of a run', () => {
     expect(warnings()).toHaveLength(1);
   });
 
-  it('that somebody else wrote into are written anew behind that', async () => {
+  it('are written again after a line from another program', async () => {
     await mkdir(join(runsDirectory(), runId), { recursive: true });
     await writeFile(file('events.jsonl'), 'mine\n');
     const files = keep();
@@ -263,7 +266,7 @@ describe('the files of a run', () => {
 });
 
 describe('the directory of a run', () => {
-  it.each(['../../etc', '..', '.', 'a/b', '', ' '])('is not found through the id %j', (id) => {
+  it.each(['../../etc', '..', '.', 'a/b', '', ' '])('is refused for the id %j', (id) => {
     const foreign = runIdSchema.safeParse(id);
     if (!foreign.success) return;
     expect(thrownBy(() => runDirectory({ runsDirectory: '/runs' }, foreign.data))).toMatchObject({
@@ -272,29 +275,30 @@ describe('the directory of a run', () => {
   });
 });
 
-describe('a database that is older than the files beside it', () => {
+describe('a database that is older than the run files', () => {
   const deps = () => ({ journal: database.journal, runsDirectory: runsDirectory() });
 
-  it('is named, run by run, and nothing goes on by what it says', async () => {
+  it('is reported for each run, and blocks work on that run', async () => {
     const files = keep();
     database.journal.begin(sampleRun());
     database.journal.append(runId, [log('two')]);
     await files.close();
     expect(await missingEvents(deps())).toEqual([]);
-    await requireNewest(deps(), runId);
-    // As a copy without its side file has it: the last commits never were.
+    await requireCurrentDatabase(deps(), runId);
+    // Like a copy without its WAL file, which lacks the last commits.
     await appendFile(file('events.jsonl'), '{"sequence":3}\n{"sequence":4}\n{"sequ');
-    const older = 'the files go on to event 4, the database ends at 2: it is older than they are';
+    const older =
+      'the files end at event 4, but the database ends at event 2, so the database is older than the files';
     expect(await missingEvents(deps())).toEqual([`run ${runId}: ${older}`]);
-    await expect(requireNewest(deps(), runId)).rejects.toMatchObject({
+    await expect(requireCurrentDatabase(deps(), runId)).rejects.toMatchObject({
       code: 'database-corrupt',
       fix: expect.arrayContaining([expect.stringContaining(file('events.jsonl'))]),
     });
     await rm(file('events.jsonl'));
-    await requireNewest(deps(), runId);
+    await requireCurrentDatabase(deps(), runId);
   });
 
-  it('is named also where it has gone on by itself since', async () => {
+  it('is reported even if it has new events since the restore', async () => {
     const files = keep();
     database.journal.begin(sampleRun());
     await files.close();
@@ -302,18 +306,18 @@ describe('a database that is older than the files beside it', () => {
     await appendFile(file('events.jsonl'), `${JSON.stringify(kept)}\n`);
     database.journal.append(runId, [log('written after')]);
     expect(await missingEvents(deps())).toEqual([
-      `run ${runId}: event 2 is another one in the files than in the database: it is older than they are`,
+      `run ${runId}: event 2 differs between the files and the database, so the database is older than the files`,
     ]);
-    await expect(requireNewest(deps(), runId)).rejects.toMatchObject({ code: 'database-corrupt' });
+    await expect(requireCurrentDatabase(deps(), runId)).rejects.toMatchObject({ code: 'database-corrupt' });
   });
 
-  it('may lack a whole run; what is no run is passed over, and so is a laptop without files', async () => {
+  it('is reported for a missing run, but not for other entries or a missing directory', async () => {
     expect(await missingEvents(deps())).toEqual([]);
     await mkdir(join(runsDirectory(), 'run-lost'), { recursive: true });
     await mkdir(join(runsDirectory(), '.cache'));
     await writeFile(join(runsDirectory(), 'run-lost', 'events.1.jsonl'), '{"sequence":7}\n');
     expect(await missingEvents(deps())).toEqual([
-      'run run-lost: the files go on to event 7, the database ends at 0: it is older than they are',
+      'run run-lost: the files end at event 7, but the database ends at event 0, so the database is older than the files',
     ]);
   });
 });

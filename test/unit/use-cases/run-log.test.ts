@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { LogRecord } from '../../../src/main/platform/log.ts';
-import { createRunLog } from '../../../src/main/use-cases/run-log.ts';
+import { createRunLog } from '../../../src/main/use-cases/runs/run-log.ts';
 import { MusterError } from '../../../src/shared/model/error.ts';
 import type { RunEventBody } from '../../../src/shared/model/event.ts';
 import { sampleRunId } from '../../support/site-samples.ts';
@@ -8,7 +8,7 @@ import { sampleRunId } from '../../support/site-samples.ts';
 const line = (text: string): LogRecord => ({ at: '2026-03-01T08:00:00Z', level: 'info', text });
 const full = new MusterError('disk-full', "The laptop's disk is full.");
 
-describe('log lines on their way into the journal', () => {
+describe('the log of a run', () => {
   let written: string[];
   let failures: unknown[];
   let isFull: boolean;
@@ -33,7 +33,7 @@ describe('log lines on their way into the journal', () => {
       onFailure: (error) => failures.push(error),
     });
 
-  it('are written in groups, after a moment or when there are many', () => {
+  it('is written in batches, after a delay or when there are many lines', () => {
     const { sink } = log();
     sink(line('a'));
     sink(line('b'));
@@ -44,7 +44,7 @@ describe('log lines on their way into the journal', () => {
     expect(written).toHaveLength(52);
   });
 
-  it('wait while the disk is full, and hurt nobody who logs', () => {
+  it('buffers lines without throwing while the disk is full', () => {
     const { sink, flush } = log();
     isFull = true;
     for (let n = 0; n < 120; n += 1) sink(line(String(n)));
@@ -58,7 +58,7 @@ describe('log lines on their way into the journal', () => {
     expect(failures).toHaveLength(3);
   });
 
-  it('let the oldest go before memory is full too', () => {
+  it('drops the oldest lines when the buffer is full', () => {
     const { sink, flush } = log();
     isFull = true;
     for (let n = 0; n < 30_000; n += 1) sink(line(String(n)));

@@ -1,12 +1,12 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { rootContext } from '../../../src/main/platform/call-context.ts';
 import type { Journal } from '../../../src/main/ports/journal.ts';
-import { createClusterLocks } from '../../../src/main/remote/lease/cluster-locks.ts';
+import { createClusterLocks } from '../../../src/main/remote/lock/cluster-locks.ts';
 import { createReportRenderer } from '../../../src/main/reports/report-renderer.ts';
-import { createActiveRuns } from '../../../src/main/use-cases/active-runs.ts';
 import type { AppDeps } from '../../../src/main/use-cases/deps.ts';
-import { hostTargets } from '../../../src/main/use-cases/host-targets.ts';
-import { planRun, previewRun, requireSecrets, startRun } from '../../../src/main/use-cases/runs.ts';
+import { hostTargets } from '../../../src/main/use-cases/hosts/host-targets.ts';
+import { createActiveRuns } from '../../../src/main/use-cases/runs/active-runs.ts';
+import { planRun, previewRun, requireSecrets, startRun } from '../../../src/main/use-cases/runs/runs.ts';
 import { outlineOf } from '../../../src/shared/contract/runs.ts';
 import { MusterError } from '../../../src/shared/model/error.ts';
 import { clusterIdSchema, nodeIdSchema } from '../../../src/shared/model/ids.ts';
@@ -19,7 +19,7 @@ beforeEach(() => {
 });
 afterEach(() => database.dispose());
 
-/** Everything real but what reaches beyond this process: that is a trap, unless a test gives it. */
+/** Real dependencies. Those outside this process throw unless the test provides them. */
 function depsWith(given: Partial<AppDeps>): AppDeps {
   const known = {
     stores: database.stores,
@@ -38,11 +38,11 @@ function depsWith(given: Partial<AppDeps>): AppDeps {
     {},
     { get: (_, name) => () => Promise.reject(new Error(`reached for ${String(name)}`)) },
   );
-  // What a test does not give answers every call with an error that names it.
+  // A dependency that the test does not provide throws an error with its name on every call.
   return new Proxy(known, { get: (target, name) => Reflect.get(target, name) ?? trap }) as unknown as AppDeps;
 }
 
-/** A cluster in the database whose artifacts are on a stick that is not there. */
+/** A saved cluster whose bundle is on an unplugged USB drive. */
 function clusterId() {
   const description = siteWith({ servers: 1, agents: 0 });
   const [cluster] = database.stores.descriptions.apply({
@@ -56,7 +56,7 @@ function clusterId() {
 const noStick = () => Promise.reject(new MusterError('bundle-unreadable', '/media/usb/rke2 does not exist.'));
 
 describe('a plan', () => {
-  it('needs the artifacts to install, and none to uninstall', async () => {
+  it('needs a bundle to install, but not to uninstall', async () => {
     const id = clusterId();
     const bundles: Pick<AppDeps['bundles'], 'verify'> = { verify: noStick };
     // The other methods are for running a plan.
@@ -70,7 +70,7 @@ describe('a plan', () => {
     expect(plan.phases.map(({ id: phase }) => phase)).toContain('uninstall-servers');
   });
 
-  it('says what is missing where no server was chosen to begin with', async () => {
+  it('reports a missing initial server', async () => {
     const description = siteWith({ servers: 0, agents: 1 });
     const [cluster] = database.stores.descriptions.apply(description).clusters;
     const id = cluster?.id ?? clusterIdSchema.parse('none');
@@ -94,8 +94,8 @@ describe('starting a run', () => {
   });
 });
 
-describe('a start of what was read', () => {
-  it('begins nothing where the plan is another by now, and begins it where it is the same', async () => {
+describe('starting a plan that was shown', () => {
+  it('starts the run only if the plan is unchanged', async () => {
     const playbooks: Pick<AppDeps['playbooks'], 'check'> = { check: async () => undefined };
     // The other methods are for running a plan.
     const active = createActiveRuns(depsWith({ playbooks: playbooks as AppDeps['playbooks'] }));
@@ -118,8 +118,8 @@ describe('a start of what was read', () => {
   });
 });
 
-describe('secrets whose key is not here', () => {
-  it('keep an install from beginning, and nobody from taking a cluster away', async () => {
+describe('a missing vault key', () => {
+  it('blocks an install, but not an uninstall', async () => {
     const locked = new MusterError('secret-sealed', 'The key is not there.');
     const vault = {
       requireKey: () => Promise.reject(locked),
@@ -129,8 +129,8 @@ describe('secrets whose key is not here', () => {
   });
 });
 
-describe('a run nobody waits for', () => {
-  it('warns when its end cannot be journalled, and does not end the process', async () => {
+describe('a run in the background', () => {
+  it('warns if its result cannot be saved, and does not crash the process', async () => {
     const warnings: string[] = [];
     const onWarning = (warning: Error) => void warnings.push(warning.message);
     process.on('warning', onWarning);
@@ -150,7 +150,7 @@ describe('a run nobody waits for', () => {
     expect(warnings).toEqual(["The laptop's disk is full."]);
   });
 
-  it('is not under way for ever: it can go on as soon as the journal takes its end', async () => {
+  it('can be resumed as soon as the journal is writable again', async () => {
     const full = new MusterError('disk-full', "The laptop's disk is full.");
     let refusals = 3;
     const journal: Journal = {
@@ -174,8 +174,8 @@ describe('a run nobody waits for', () => {
   });
 });
 
-describe('ways to hosts', () => {
-  it('are made for the cluster alone: another one without a credential is not in the way', () => {
+describe('SSH targets', () => {
+  it('ignore another cluster that has no login', () => {
     const { credentials } = siteWith({ servers: 1, agents: 0 });
     const [credential] = credentials;
     if (credential === undefined) throw new Error('the description has no credential');

@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { rootContext } from '../../../src/main/platform/call-context.ts';
 import type { Hosts } from '../../../src/main/ports/hosts.ts';
-import { oneScanAtATime, scanForSsh } from '../../../src/main/use-cases/scan.ts';
-import type { ScanItem, ScanRequest } from '../../../src/shared/contract/contact.ts';
+import { oneScanAtATime, scanForSsh } from '../../../src/main/use-cases/hosts/scan.ts';
+import type { ScanItem, ScanRequest } from '../../../src/shared/contract/host-verification.ts';
 import { type TestDatabase, testDatabase } from '../../support/database.ts';
 
 let database: TestDatabase;
@@ -17,12 +17,12 @@ interface Network {
   readonly signal?: AbortSignal;
 }
 
-/** Everything a scan gives, and whom it asked. No time passes between its looks. */
+/** The items of a scan and the addresses that it contacted. No time passes between connections. */
 function scan(request: Partial<ScanRequest>, { answers = {}, onAsk, signal }: Network = {}) {
   const asked: string[] = [];
   const pauses: number[] = [];
-  const hosts: Pick<Hosts, 'greeting'> = {
-    greeting: async (_ctx, { address, port }) => {
+  const hosts: Pick<Hosts, 'readBanner'> = {
+    readBanner: async (_ctx, { address, port }) => {
       asked.push(`${address}:${port}`);
       await onAsk?.(address);
       return answers[address] ?? null;
@@ -34,7 +34,7 @@ function scan(request: Partial<ScanRequest>, { answers = {}, onAsk, signal }: Ne
       pauses.push(ms);
     },
   };
-  // Only greetings are asked of hosts here.
+  // Only SSH banners are used here.
   const deps = { stores: database.stores, clock, hosts: hosts as Hosts };
   const ctx = rootContext(signal === undefined ? {} : { signal });
   const items = scanForSsh(ctx, deps, { range: '10.0.0.0/29', port: 22, mayBePublic: false, ...request });
@@ -49,8 +49,8 @@ async function all(items: AsyncIterable<ScanItem>): Promise<ScanItem[]> {
 
 const written = () => database.stores.audit.list(9).map(({ what, subject }) => `${what}: ${subject}`);
 
-describe('a look for hosts', () => {
-  it('asks every address of the range and no other, and says which answered', async () => {
+describe('a scan for hosts', () => {
+  it('contacts exactly the addresses of the range, and reports which answered', async () => {
     const { items, asked, pauses } = scan(
       { port: 2222 },
       { answers: { '10.0.0.3': 'SSH-2.0-OpenSSH_9.2', '10.0.0.9': 'SSH-2.0-beyond' } },
@@ -63,10 +63,10 @@ describe('a look for hosts', () => {
       { index: 2, address: '10.0.0.3', greeting: 'SSH-2.0-OpenSSH_9.2' },
     ]);
     expect(pauses).toHaveLength(6);
-    expect(written()).toEqual(['look for SSH on port 2222: 10.0.0.0/29']);
+    expect(written()).toEqual(['scan for SSH on port 2222: 10.0.0.0/29']);
   });
 
-  it('shows what a host says as plain text on one line', async () => {
+  it('shows the banner of a host as plain text on one line', async () => {
     const hostile = 'SSH-2.0-\u001b]0;owned\u0007<b>\u202e\tx';
     const { items } = scan({ range: '10.0.0.1' }, { answers: { '10.0.0.1': hostile } });
     const [item] = await all(items);
@@ -84,7 +84,7 @@ describe('a look for hosts', () => {
     expect(await all(items)).toHaveLength(253);
   });
 
-  it('refuses public addresses that nobody has allowed, and what is no range, before anything is asked', async () => {
+  it('refuses an invalid range, and public addresses without permission, before connecting', async () => {
     const denied = scan({ range: '8.8.8.0/30' });
     await expect(all(denied.items)).rejects.toMatchObject({
       code: 'bad-input',
@@ -93,14 +93,14 @@ describe('a look for hosts', () => {
     const none = scan({ range: '10.0.0.0/8' });
     await expect(all(none.items)).rejects.toMatchObject({
       code: 'bad-input',
-      message: expect.stringContaining('at most 4096'),
+      message: expect.stringContaining('limit: 4096'),
     });
     expect([...denied.asked, ...none.asked, ...written()]).toEqual([]);
     const allowed = scan({ range: '8.8.8.0/30', mayBePublic: true });
     expect(await all(allowed.items)).toHaveLength(2);
   });
 
-  it('is one at a time, and the next may begin once it has ended or was left', async () => {
+  it('runs one at a time, and allows the next after it finishes or is closed', async () => {
     const one = oneScanAtATime((request: ScanRequest) => scan(request).items);
     const begin = () => one({ range: '10.0.0.0/29', port: 22, mayBePublic: false });
     const first = begin();
@@ -111,7 +111,7 @@ describe('a look for hosts', () => {
     expect(await all(begin())).toHaveLength(6);
   });
 
-  it('asks nobody else once it was stopped', async () => {
+  it('contacts no more addresses after it is stopped', async () => {
     const stop = new AbortController();
     const { items, asked } = scan(
       { range: '10.0.0.0/20' },

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { requireShownPlan } from '../../../src/main/use-cases/runs.ts';
+import { requireShownPlan } from '../../../src/main/use-cases/runs/runs.ts';
 import { outlineOf, type ShownPlan } from '../../../src/shared/contract/runs.ts';
 import type { Finding } from '../../../src/shared/model/finding.ts';
-import { sampleNodes, samplePlan, sampleSite } from '../../support/face/sample-site.ts';
+import { sampleNodes, samplePlan, sampleSite } from '../../support/app/sample-site.ts';
 import { thrownBy } from '../../support/thrown.ts';
 
 const [cluster] = sampleSite.clusters;
@@ -19,12 +19,9 @@ const finding: Finding = {
 describe('the outline of a plan', () => {
   it.each<[string, Partial<ShownPlan>]>([
     ['the time it was made', { madeAt: '2031-01-01T00:00:00.000Z' }],
-    [
-      'the order its settings are told in',
-      { desired: Object.fromEntries(Object.entries(plan.desired).reverse()) },
-    ],
-    ['a check that held', { findings: [...plan.findings, { ...finding, severity: 'ok' }] }],
-  ])('is the same whatever %s', (_what, change) => {
+    ['the order of its settings', { desired: Object.fromEntries(Object.entries(plan.desired).reverse()) }],
+    ['a check that passed', { findings: [...plan.findings, { ...finding, severity: 'ok' }] }],
+  ])('is the same regardless of %s', (_what, change) => {
     expect(() => requireShownPlan({ ...plan, ...change }, outlineOf(plan))).not.toThrow();
   });
 
@@ -38,14 +35,14 @@ describe('the outline of a plan', () => {
     ['something that speaks against it', { findings: [finding] }],
     ['another operation', { operation: 'uninstall' }],
     ['a pause', { pauseBetween: true }],
-  ])('is another with %s, and then nothing is begun', (_what, change) => {
+  ])('differs with %s, and nothing is started', (_what, change) => {
     expect(thrownBy(() => requireShownPlan({ ...plan, ...change }, outlineOf(plan)))).toMatchObject({
       code: 'run-mismatch',
       message: expect.stringContaining('Nothing was started'),
     });
   });
 
-  it('is the same for a warning that is worded otherwise', () => {
+  it('is the same for a warning with different wording', () => {
     const worded = { ...finding, fact: 'read 9 s ago' };
     expect(outlineOf({ ...plan, findings: [worded] })).toEqual(outlineOf({ ...plan, findings: [finding] }));
   });

@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { siteFileCodec } from '../../../src/main/site-file/site-file-codec.ts';
-import { previewSite, recordSite } from '../../../src/main/use-cases/site-import.ts';
-import { siteDirectory } from '../../../src/main/use-cases/site-paths.ts';
-import { exportSite } from '../../../src/main/use-cases/sites.ts';
+import { importPreviewedSite, previewSite } from '../../../src/main/use-cases/sites/site-import.ts';
+import { siteDirectory } from '../../../src/main/use-cases/sites/site-paths.ts';
+import { exportSite } from '../../../src/main/use-cases/sites/sites.ts';
 import type { SitePreview } from '../../../src/shared/contract/sites.ts';
 import { type TestDatabase, testDatabase } from '../../support/database.ts';
 import { sampleRun } from '../../support/site-samples.ts';
@@ -44,16 +44,16 @@ function shownFor(text: string, directory: string | null = null) {
 }
 
 function record(text: string, directory: string | null = null) {
-  return recordSite(deps(), { ...fileOf(text, directory), ...shownFor(text, directory) });
+  return importPreviewedSite(deps(), { ...fileOf(text, directory), ...shownFor(text, directory) });
 }
 
-/** The list without what has to be accepted; site-trust.test.ts is about that. */
+/** The changes without those that must be accepted. site-trust.test.ts covers those. */
 const changesIn = (preview: SitePreview) => readable(preview).changes.filter(({ kind }) => kind !== 'trusts');
 const kindsIn = (preview: SitePreview) =>
   changesIn(preview).map(({ kind, what, name }) => `${kind} ${what} ${name}`);
 
-describe('what a site file comes to', () => {
-  it('is told before anything is recorded', () => {
+describe('the preview of a site file', () => {
+  it('lists the changes without saving anything', () => {
     const preview = previewSite(deps(), fileOf(written));
     expect(readable(preview)).toMatchObject({ isNew: true, hosts: 2, clusters: ['mill'], refused: null });
     expect(kindsIn(preview)).toEqual([
@@ -66,20 +66,20 @@ describe('what a site file comes to', () => {
     expect(database.stores.sites.list()).toEqual([]);
   });
 
-  it('tells every problem with its line, and records nothing', () => {
+  it('lists every problem with its line, and saves nothing', () => {
     const preview = previewSite(deps(), fileOf(written.replace('10.0.0.11', '10.0.0.999')));
     expect(preview).toMatchObject({
       read: false,
       problems: [{ line: 12, message: expect.stringContaining('10.0.0.999') }],
     });
     expect(
-      thrownBy(() => recordSite(deps(), { ...fileOf('muster: 2'), revision: 0, changes: [] })),
+      thrownBy(() => importPreviewedSite(deps(), { ...fileOf('muster: 2'), revision: 0, changes: [] })),
     ).toMatchObject({
       code: 'site-file',
     });
   });
 
-  it('says nothing of a file that is recorded already, and names what an edit changes', () => {
+  it('lists no changes for an imported file, and the differences after an edit', () => {
     record(written);
     expect(readable(previewSite(deps(), fileOf(written)))).toMatchObject({ isNew: false, changes: [] });
     const edited = written
@@ -87,18 +87,18 @@ describe('what a site file comes to', () => {
       .replace('version: v1.36.4+k3s1', 'version: v1.36.5+k3s1\n    tlsSans:\n      - mill.site')
       .replace('user: muster', 'user: ops');
     expect(changesIn(previewSite(deps(), fileOf(edited)))).toEqual([
-      { kind: 'changes', what: 'host', name: 'm-a1', says: ['internalIp: 10.0.0.21 → 10.0.0.22'] },
+      { kind: 'changes', what: 'host', name: 'm-a1', details: ['internalIp: 10.0.0.21 → 10.0.0.22'] },
       {
         kind: 'changes',
         what: 'cluster',
         name: 'mill',
-        says: ['version: v1.36.4+k3s1 → v1.36.5+k3s1', 'tlsSans is another'],
+        details: ['version: v1.36.4+k3s1 → v1.36.5+k3s1', 'tlsSans changed'],
       },
-      { kind: 'changes', what: 'credential', name: 'field', says: ['user: muster → ops'] },
+      { kind: 'changes', what: 'credential', name: 'field', details: ['user: muster → ops'] },
     ]);
   });
 
-  it('tells hosts that go from those that stay because something is installed', () => {
+  it('distinguishes removed hosts from those that stay because they are installed', () => {
     record(written);
     const without = written
       .replace('  m-a1:\n    address: 10.0.0.21\n', '')
@@ -109,7 +109,7 @@ describe('what a site file comes to', () => {
       .flatMap(({ id }) => database.stores.nodes.ofCluster(id))
       .find(({ hostname }) => hostname === 'm-a1');
     if (node === undefined) throw new Error('no m-a1');
-    database.stores.nodes.moveStatus(node.id, { status: 'installing' });
+    database.stores.nodes.setStatus(node.id, { status: 'installing' });
     expect(kindsIn(previewSite(deps(), fileOf(without)))).toEqual(['stays host m-a1']);
   });
 
@@ -118,7 +118,7 @@ describe('what a site file comes to', () => {
       ['host', 'm-s1', '10.0.0.11:22, server of mill, login field'],
       ['host', 'm-a1', '10.0.0.21:22, agent of mill, login field'],
       ['host-key', '10.0.0.11:22', print('A')],
-      ['credential', 'field', 'user muster, keys of the ssh-agent'],
+      ['credential', 'field', 'user muster, keys from ssh-agent'],
     ]);
     record(written);
     const other = written.replace(print('A'), print('B')).replace('10.0.0.21', '203.0.113.9');
@@ -140,7 +140,7 @@ describe('what a site file comes to', () => {
     const at = '2026-01-01T00:00:00Z';
     const pinned = { endpoint: '10.0.0.11:22', fingerprint: print('Z'), algorithm: 'ssh-ed25519', key: 'Z' };
     database.stores.hostKeys.pin({ ...pinned, firstSeenAt: at, confirmedAt: at });
-    expect(thrownBy(() => recordSite(deps(), { ...fileOf(written), ...shown }))).toMatchObject({
+    expect(thrownBy(() => importPreviewedSite(deps(), { ...fileOf(written), ...shown }))).toMatchObject({
       message: expect.stringContaining('has changed since'),
     });
   });
@@ -149,19 +149,19 @@ describe('what a site file comes to', () => {
 function trusted(text: string): readonly (readonly string[])[] {
   return readable(previewSite(deps(), fileOf(text)))
     .changes.filter(({ kind }) => kind === 'trusts')
-    .map(({ what, name, says }) => [what, name, ...says]);
+    .map(({ what, name, details }) => [what, name, ...details]);
 }
 
-describe('recording a site file', () => {
-  it('brings the database to what the file says, which comes back the same', () => {
+describe('importing a site file', () => {
+  it('saves the site so that an export gives the same file', () => {
     const siteId = record(written);
     expect(exportSite(deps(), siteId)).toBe(written);
   });
 
-  it('is refused where something else was recorded since its changes were shown', () => {
+  it('is refused if the site was saved after the preview', () => {
     const shown = shownFor(written);
     record(written);
-    expect(thrownBy(() => recordSite(deps(), { ...fileOf(written), ...shown }))).toMatchObject({
+    expect(thrownBy(() => importPreviewedSite(deps(), { ...fileOf(written), ...shown }))).toMatchObject({
       code: 'bad-input',
       message: expect.stringContaining('has changed since'),
     });
@@ -174,18 +174,18 @@ describe('recording a site file', () => {
     const shown = shownFor(written);
     record(withName('b.site'));
     expect(shownFor(written).changes).toEqual(shown.changes);
-    expect(thrownBy(() => recordSite(deps(), { ...fileOf(written), ...shown }))).toMatchObject({
+    expect(thrownBy(() => importPreviewedSite(deps(), { ...fileOf(written), ...shown }))).toMatchObject({
       message: expect.stringContaining('has changed since'),
     });
   });
 
   it('accepts a directory that is entered after the preview', () => {
     const text = written.replace('    servers:', '    bundle: ./artifacts\n    servers:');
-    const siteId = recordSite(deps(), { ...fileOf(text, '/media/stick'), ...shownFor(text) });
+    const siteId = importPreviewedSite(deps(), { ...fileOf(text, '/media/stick'), ...shownFor(text) });
     expect(siteDirectory(database, siteId)).toBe('/media/stick');
   });
 
-  it('is refused under a run, and for what cannot be moved by a file', () => {
+  it('is refused during a run, and for changes that a file cannot make', () => {
     const siteId = record(written);
     const [cluster] = database.stores.clusters.list();
     if (cluster === undefined) throw new Error('no cluster');
@@ -194,19 +194,19 @@ describe('recording a site file', () => {
       .replace('      - m-a1', '      - m-s1');
     const [server] = database.stores.nodes.ofSite(siteId).filter(({ hostname }) => hostname === 'm-s1');
     if (server === undefined) throw new Error('no m-s1');
-    database.stores.nodes.moveStatus(server.id, { status: 'installing' });
+    database.stores.nodes.setStatus(server.id, { status: 'installing' });
     expect(readable(previewSite(deps(), fileOf(other))).refused).toMatchObject({ code: 'bad-input' });
     database.journal.begin(sampleRun('run-1', { clusterId: cluster.id }));
     expect(readable(previewSite(deps(), fileOf(written))).refused).toMatchObject({ code: 'run-locked' });
     expect(thrownBy(() => record(written))).toMatchObject({ code: 'run-locked' });
   });
 
-  it('asks where the file lies if paths in it are beside it', () => {
+  it('requires the directory of the file if it has relative paths', () => {
     const withBundle = written.replace(
       '    credential: field\n    servers',
       '    bundle: ./artifacts\n    credential: field\n    servers',
     );
-    expect(readable(previewSite(deps(), fileOf(withBundle))).besideIt).toEqual(['./artifacts']);
+    expect(readable(previewSite(deps(), fileOf(withBundle))).relativePaths).toEqual(['./artifacts']);
     expect(thrownBy(() => record(withBundle))).toMatchObject({
       code: 'bad-input',
       message: expect.stringContaining('./artifacts'),

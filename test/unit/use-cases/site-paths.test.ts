@@ -5,7 +5,7 @@ import {
   pathsOfSite,
   rememberSiteDirectory,
   withResolvedPaths,
-} from '../../../src/main/use-cases/site-paths.ts';
+} from '../../../src/main/use-cases/sites/site-paths.ts';
 import { type TestDatabase, testDatabase } from '../../support/database.ts';
 import { siteWith } from '../../support/descriptions.ts';
 
@@ -29,17 +29,17 @@ describe('paths of a site file', () => {
     expect(pathsOfSite(database, site.id)(written)).toBe(meant);
   });
 
-  it('are beside the file that was read last', () => {
+  it('are relative to the last imported file', () => {
     rememberSiteDirectory(database, site.id, '/media/usb');
     rememberSiteDirectory(database, site.id, '/home/field');
     expect(pathsOfSite(database, site.id)('key')).toBe('/home/field/key');
   });
 
-  it('are beside the current directory where there never was a file', () => {
+  it('are relative to the current directory if there is no file', () => {
     expect(pathsOfSite(database, site.id)('key')).toBe(join(process.cwd(), 'key'));
   });
 
-  it('of a credential are resolved wherever a file is named, and nothing else is touched', () => {
+  it('are resolved for every file of a credential, and nothing else changes', () => {
     const [credential] = credentials;
     if (credential === undefined) throw new Error('the sample has no credential');
     const resolve = (path: string) => `/base/${path}`;

@@ -4,10 +4,10 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { SecretVault } from '../../../src/main/ports/secrets.ts';
 import type { SiteDescription } from '../../../src/main/ports/stores.ts';
 import { siteFileCodec } from '../../../src/main/site-file/site-file-codec.ts';
-import { targetsOf } from '../../../src/main/use-cases/desired.ts';
-import { clusterNamed, importSite, trustInFile } from '../../../src/main/use-cases/sites.ts';
-import { storeSecret } from '../../../src/main/use-cases/stored-secrets.ts';
-import { targetOfNode } from '../../../src/main/use-cases/terminal-hosts.ts';
+import { targetsOf } from '../../../src/main/use-cases/clusters/desired.ts';
+import { targetOfNode } from '../../../src/main/use-cases/hosts/terminal-hosts.ts';
+import { storeSecret } from '../../../src/main/use-cases/secrets/stored-secrets.ts';
+import { clusterNamed, importSite, trustInFile } from '../../../src/main/use-cases/sites/sites.ts';
 import { testDatabase, testDirectory } from '../../support/database.ts';
 import { thrownBy } from '../../support/thrown.ts';
 
@@ -76,8 +76,8 @@ describe('a new site file', () => {
         'host s1: 10.0.0.11:22, server of mill, login field',
         'host s2: 10.0.0.12:22, agent of mill, login field',
         `host key of 10.0.0.11:22: ${print('A')}`,
-        'login field: user muster, password stored in Muster',
-        'login guest: user guest, keys of the ssh-agent',
+        'login field: user muster, password saved in Muster',
+        'login guest: user guest, keys from ssh-agent',
         'cluster mill: bundle /media/usb/k3s, registry registry.mill user puller',
       ].join('\n'),
       fix: [expect.stringMatching(/add: --accept hosts=\w{20} --accept host-keys=\w{20} --accept logins=/)],
@@ -95,7 +95,7 @@ describe('a new site file', () => {
     );
     importSite(deps(), fileOf(harmless), []);
     const acts = database.db.sqlite.prepare('SELECT what FROM audit').pluck().all();
-    expect(acts).toContain('accept by site file: host s1: 10.0.0.11:22, server of mill, login field');
+    expect(acts).toContain('accept from site file: host s1: 10.0.0.11:22, server of mill, login field');
   });
 
   it('asks nothing after its hosts were removed, until one is deleted from the file and put back', () => {
@@ -103,10 +103,10 @@ describe('a new site file', () => {
     for (const { id } of database.stores.clusters
       .list()
       .flatMap((one) => database.stores.nodes.ofCluster(one.id))) {
-      database.stores.nodes.moveStatus(id, { status: 'installing', startedAt: '2026-01-01T00:00:00Z' });
-      database.stores.nodes.moveStatus(id, { status: 'active' });
-      database.stores.nodes.moveStatus(id, { status: 'draining' });
-      database.stores.nodes.moveStatus(id, { status: 'removed' });
+      database.stores.nodes.setStatus(id, { status: 'installing', startedAt: '2026-01-01T00:00:00Z' });
+      database.stores.nodes.setStatus(id, { status: 'active' });
+      database.stores.nodes.setStatus(id, { status: 'draining' });
+      database.stores.nodes.setStatus(id, { status: 'removed' });
     }
     expect(trustInFile(deps(), fileOf(site)).changes).toEqual([]);
 
@@ -141,7 +141,7 @@ it('logs in to a jump host of another cluster with the login of that cluster', (
 
 describe('two sites that use the same names', () => {
   const seal = vi.fn<SecretVault['seal']>();
-  // Only the name that a secret is sealed under matters here.
+  // Only the name that a secret is stored under matters here.
   const withVault = () => ({ ...deps(), vault: { seal } as unknown as SecretVault });
   let dock: SiteDescription;
   beforeEach(() => {
@@ -173,7 +173,7 @@ describe('two sites that use the same names', () => {
   });
 });
 
-describe('a site file that somebody else has changed', () => {
+describe('a site file with untrusted changes', () => {
   beforeEach(() => void importSite(deps(), fileOf(site), acceptedIn(site)));
 
   it.each([
@@ -217,7 +217,7 @@ describe('a site file that somebody else has changed', () => {
       'sends a file of the laptop as a password',
       edited(['password: stored', 'password: { file: /etc/shadow }']),
       [
-        'login field: user muster, password from file /etc/shadow (before: user muster, password stored in Muster)',
+        'login field: user muster, password from file /etc/shadow (before: user muster, password saved in Muster)',
       ],
     ],
     [
@@ -264,7 +264,7 @@ describe('a site file that somebody else has changed', () => {
     [
       'lets anyone answer for the registry',
       edited(['username: puller', 'username: puller\n          insecureSkipVerify: true']),
-      [expect.stringContaining('registry registry.mill user puller certificate not checked')],
+      [expect.stringContaining('registry registry.mill user puller certificate not verified')],
     ],
     [
       'renames a host to take over its address and key',
@@ -299,7 +299,7 @@ it('refuses a second host at the address of another, which could bring its own k
   });
 });
 
-it('accepts by name only what the file said when the name was made', () => {
+it('accepts with an --accept value only the content that it was made for', () => {
   const names = acceptedIn(site);
   const another = edited(['10.0.0.12', '203.0.113.9']);
   expect(thrownBy(() => importSite(deps(), fileOf(another), names))).toMatchObject({

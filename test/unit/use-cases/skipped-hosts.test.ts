@@ -1,13 +1,13 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { Desired, LiveCluster, Step, WriteTools } from '../../../src/main/orchestrator/engine/phase.ts';
 import { serversAreVoting } from '../../../src/main/orchestrator/phases/distribution-node.ts';
-import { holdCluster, lockRemainingCluster } from '../../../src/main/orchestrator/phases/lock-cluster.ts';
+import { lockCluster, lockRemainingCluster } from '../../../src/main/orchestrator/phases/lock-cluster.ts';
 import { rootContext } from '../../../src/main/platform/call-context.ts';
 import type { ClusterNode } from '../../../src/main/ports/cluster-api.ts';
 import type { LockRequest } from '../../../src/main/ports/cluster-lock.ts';
 import type { HostTarget } from '../../../src/main/ports/host-target.ts';
 import type { AppDeps } from '../../../src/main/use-cases/deps.ts';
-import { type SkipRequest, withoutHosts } from '../../../src/main/use-cases/skipped-hosts.ts';
+import { type SkipRequest, withoutHosts } from '../../../src/main/use-cases/runs/skipped-hosts.ts';
 import { MusterError } from '../../../src/shared/model/error.ts';
 import { clusterRow, nodeRow } from '../../support/descriptions.ts';
 import { type EngineWorld, engineWorld } from '../../support/engine-world.ts';
@@ -47,16 +47,16 @@ function clusterNode(name: string, ready: boolean): ClusterNode {
 
 function desired(changes: Partial<Desired> = {}): Desired {
   const targets = new Map(
-    // A fake host is known by its name alone.
+    // A fake host is identified only by its name.
     world.desired.nodes.map(({ id, hostname }) => [id, { name: hostname } as HostTarget]),
   );
   return { ...world.desired, targets, ...changes };
 }
 
 interface Site {
-  /** How logging in to a host fails; the others answer. */
+  /** The login error of each host. Hosts without one are reachable. */
   readonly down: Readonly<Record<string, MusterError>>;
-  /** Nodes that the API reports; it does not answer when absent. */
+  /** Nodes that the API reports. If absent, the API is unreachable. */
   readonly reported?: readonly ClusterNode[];
 }
 
@@ -70,32 +70,32 @@ async function without(names: readonly string[], site: Site, request: Partial<Sk
       },
     },
     clusterAccess: {
-      through: async () => {
+      connect: async () => {
         if (site.reported === undefined) throw new MusterError('cluster-api', 'The API is down.');
         return { readiness: async () => ({ ready: true, reason: '' }), nodes: async () => site.reported };
       },
     },
   } as unknown as AppDeps;
   for (const { id } of world.desired.nodes) {
-    world.stores.nodes.moveStatus(id, { status: 'installing' });
-    world.stores.nodes.moveStatus(id, { status: 'active' });
+    world.stores.nodes.setStatus(id, { status: 'installing' });
+    world.stores.nodes.setStatus(id, { status: 'active' });
   }
   return withoutHosts(ctx, deps, desired(), { names, before: new Set(), removesCluster: false, ...request });
 }
 
 describe('a run continues without a host', () => {
-  it('that does not answer, and that the cluster does not hear from either', async () => {
+  it('that is unreachable and not Ready in the cluster', async () => {
     const reported = [clusterNode('s1', true), clusterNode('s2', true), clusterNode('s3', false)];
     const reduced = await without(['s3'], { down: { s3: dead }, reported });
     expect([...(reduced.skippedHosts ?? [])]).toEqual([world.desired.nodes[2]?.id]);
   });
 
-  it('whose address another machine has now, if the cluster does not hear from it', async () => {
+  it('whose address belongs to another machine now, if it is not Ready in the cluster', async () => {
     const reported = [clusterNode('s1', true), clusterNode('s2', true), clusterNode('s3', false)];
     expect((await without(['s3'], { down: { s3: key }, reported })).skippedHosts?.size).toBe(1);
   });
 
-  it('that is the initial server, where another one answers for the cluster', async () => {
+  it('that is the initial server, if another server answers', async () => {
     const reported = [clusterNode('s1', false), clusterNode('s2', true), clusterNode('s3', true)];
     const reduced = await without(['s1'], { down: { s1: dead }, reported });
     expect(reduced.skippedHosts?.size).toBe(1);
@@ -106,7 +106,7 @@ describe('a run continues without a host', () => {
     expect((await without(['s2', 's3'], site)).skippedHosts?.size).toBe(2);
   });
 
-  it('but a cluster that is removed can be without most of its servers', async () => {
+  it('even without most servers, if the cluster is being removed', async () => {
     const down = { s1: dead, s2: dead };
     const reduced = await without(['s1', 's2'], { down }, { removesCluster: true });
     expect(reduced.skippedHosts?.size).toBe(2);
@@ -116,12 +116,12 @@ describe('a run continues without a host', () => {
 describe('a run is refused without a host', () => {
   const refused = new MusterError('host-unreachable', 's3 closed the connection.', { retryable: false });
   it.each<[string, readonly string[], Site, RegExp]>([
-    ['that answers', ['s3'], { down: {} }, /^s3 answers, so it cannot be skipped\.$/],
+    ['that answers', ['s3'], { down: {} }, /^s3 is reachable, so it cannot be skipped\.$/],
     [
       'that shows another key while the cluster does not answer',
       ['s3'],
       { down: { s3: key } },
-      /^s3 answers, .* s3 shows another host key\.$/,
+      /^s3 is reachable, .* s3 shows another host key\.$/,
     ],
     [
       'that shows another key and is Ready',
@@ -129,20 +129,25 @@ describe('a run is refused without a host', () => {
       { down: { s3: key }, reported: ['s1', 's2', 's3'].map((name) => clusterNode(name, true)) },
       /reports it as Ready/,
     ],
-    ['whose jump host shows another key', ['a1'], { down: { a1: key }, reported: [] }, /^a1 answers/],
-    ['that closes the connection', ['s3'], { down: { s3: refused } }, /^s3 answers, so it cannot be skipped/],
+    ['whose jump host shows another key', ['a1'], { down: { a1: key }, reported: [] }, /^a1 is reachable/],
+    [
+      'that closes the connection',
+      ['s3'],
+      { down: { s3: refused } },
+      /^s3 is reachable, so it cannot be skipped/,
+    ],
     ['that is unknown', ['s9'], { down: {} }, /^Cluster edge has no host "s9"\.$/],
     [
       'where that leaves no majority of the servers',
       ['s2', 's3'],
       { down: { s2: dead, s3: dead } },
-      /^Cluster edge cannot do without s2, s3: 2 of its 3 servers are needed to change anything\.$/,
+      /^Cannot skip s2, s3: cluster edge needs 2 of its 3 servers for any change\.$/,
     ],
     [
       'that would create the cluster',
       ['s1'],
       { down: { s1: dead } },
-      /^Cluster edge cannot do without its initial server s1, because no other server answers for it/,
+      /^Cannot skip the initial server s1, because no other server of cluster edge answers/,
     ],
   ])('%s', async (_, names, site, message) => {
     const error = await errorOf(without(names, site));
@@ -150,12 +155,14 @@ describe('a run is refused without a host', () => {
     expect(error).toMatchObject({ code: 'bad-input', fix: expect.arrayContaining([expect.any(String)]) });
   });
 
-  it('that only this laptop cannot reach, also where the cluster is removed', async () => {
+  it('that only this laptop cannot reach, even if the cluster is being removed', async () => {
     const reported = [clusterNode('s1', true), clusterNode('s2', true), clusterNode('s3', true)];
     for (const removesCluster of [true, false]) {
       const site = { down: { s3: dead }, reported };
       const error = await errorOf(without(['s3'], site, { removesCluster }));
-      expect(error.message).toMatch(/^s3 does not answer this laptop, but cluster edge reports it as Ready/);
+      expect(error.message).toMatch(
+        /^s3 is unreachable from this laptop, but cluster edge reports it as Ready/,
+      );
       world.close();
       world = engineWorld({ servers: 3, agents: 1 });
     }
@@ -178,7 +185,7 @@ function toolsWithout(names: readonly string[], live: LiveCluster, locks: LockRe
 describe('the lock of a run without a host', () => {
   const silent: LiveCluster = { isReachable: false, reason: 'no quorum' };
   const lockedBy = async (
-    phase: typeof holdCluster,
+    phase: typeof lockCluster,
     names: readonly string[],
     live: LiveCluster = silent,
   ) => {
@@ -187,9 +194,9 @@ describe('the lock of a run without a host', () => {
     return locks.map(({ targets, servers }) => ({ asks: targets.map(({ name }) => name), servers }))[0];
   };
 
-  it('still counts over all servers, and does not ask the dead one', async () => {
+  it('still counts all servers, and does not contact the dead one', async () => {
     const expected = { asks: ['s2', 's3'], servers: ['s1', 's2', 's3'] };
-    expect(await lockedBy(holdCluster, ['s1'])).toEqual(expected);
+    expect(await lockedBy(lockCluster, ['s1'])).toEqual(expected);
     expect(await lockedBy(lockRemainingCluster, ['s1'])).toEqual(expected);
   });
 
@@ -199,10 +206,10 @@ describe('the lock of a run without a host', () => {
       via: nodeRow('s1', 'server'),
       nodes: [clusterNode('s1', true)],
     } as const;
-    expect(await lockedBy(holdCluster, ['s2', 's3'], live)).toEqual({ asks: ['s1'], servers: ['s1'] });
+    expect(await lockedBy(lockCluster, ['s2', 's3'], live)).toEqual({ asks: ['s1'], servers: ['s1'] });
   });
 
-  it('counts dead servers that did join, also if an empty cluster does not list them', async () => {
+  it('counts dead servers that joined, even if an empty cluster does not list them', async () => {
     const live = {
       isReachable: true,
       via: nodeRow('s1', 'server'),
@@ -211,7 +218,7 @@ describe('the lock of a run without a host', () => {
     const locks: LockRequest[] = [];
     const tools = toolsWithout(['s2', 's3'], live, locks);
     const nodes = tools.desired.nodes.map((node) => ({ ...node, status: 'active' as const }));
-    await holdCluster.run(ctx, [], { ...tools, desired: { ...tools.desired, nodes } });
+    await lockCluster.run(ctx, [], { ...tools, desired: { ...tools.desired, nodes } });
     expect(locks).toMatchObject([{ servers: ['s1', 's2', 's3'] }]);
   });
 
@@ -220,7 +227,7 @@ describe('the lock of a run without a host', () => {
     expect(await lockRemainingCluster.verify(ctx, {} as Step, tools)).toMatchObject({ state: 'met' });
   });
 
-  it('is on all that is left of a cluster that is removed after it lost its majority', async () => {
+  it('is taken on all remaining servers when removing a cluster that lost its majority', async () => {
     expect(await lockedBy(lockRemainingCluster, ['s1', 's2'])).toEqual({ asks: ['s3'], servers: ['s3'] });
     const onAgent = { asks: ['a1'], servers: ['a1'] };
     expect(await lockedBy(lockRemainingCluster, ['s1', 's2', 's3'])).toEqual(onAgent);

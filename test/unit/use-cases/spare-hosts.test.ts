@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { checkSpareHosts } from '../../../src/main/orchestrator/phases/preflight.ts';
 import { rootContext } from '../../../src/main/platform/call-context.ts';
+import { readDesired } from '../../../src/main/use-cases/clusters/desired.ts';
 import type { AppDeps } from '../../../src/main/use-cases/deps.ts';
-import { readDesired } from '../../../src/main/use-cases/desired.ts';
 import { MusterError } from '../../../src/shared/model/error.ts';
 import type { HostFacts } from '../../../src/shared/model/facts.ts';
 import { endpointOf } from '../../../src/shared/model/host-key.ts';

@@ -5,7 +5,7 @@ import {
   forgetSecret,
   type StoredSecretKind,
   storeSecret,
-} from '../../../src/main/use-cases/stored-secrets.ts';
+} from '../../../src/main/use-cases/secrets/stored-secrets.ts';
 import { type TestDatabase, testDatabase } from '../../support/database.ts';
 import { clusterRow, siteWith } from '../../support/descriptions.ts';
 
@@ -19,7 +19,7 @@ function deps() {
     seal: (name, value) => void sealed.set(key(name), value),
     forget: (name) => void sealed.delete(key(name)),
   };
-  // Only sealing and forgetting are under test; the vault's own tests cover the rest.
+  // Only storing and deleting are tested here. The vault's own tests cover the rest.
   return { stores: database.stores, clock: systemClock, vault: vault as SecretVault };
 }
 
@@ -46,7 +46,7 @@ describe('a stored secret', () => {
     ['sudo', 'admin', 'credential-sudo credential-test'],
     ['registry', 'edge/registry.site:5000', 'registry-password cluster-test/registry.site:5000'],
     ['registry', 'registry.site:5000', 'registry-password cluster-test/registry.site:5000'],
-  ] as const)('%s of %s is sealed under its own name', (kind, of, name) => {
+  ] as const)('%s of %s is stored under its own name', (kind, of, name) => {
     storeSecret(deps(), { kind, of }, 'hunter2');
     expect([...sealed]).toEqual([[name, 'hunter2']]);
     forgetSecret(deps(), { kind, of });
@@ -57,16 +57,14 @@ describe('a stored secret', () => {
     ['password', 'nobody', 'There is no credential "nobody".', 'Name one of: admin.'],
     ['registry', 'edge/other', 'Cluster edge has no registry "other".', 'registry.site:5000'],
     ['registry', 'nowhere/registry.site:5000', 'There is no cluster "nowhere".', 'Name one of: edge.'],
-  ] as const)('%s of %s is refused with what there is', (kind: StoredSecretKind, of, message, fix) => {
+  ] as const)('%s of %s is refused with the available names', (kind: StoredSecretKind, of, message, fix) => {
     const attempt = () => storeSecret(deps(), { kind, of }, 'hunter2');
     expect(attempt).toThrow(message);
     expect(attempt).toThrow(expect.objectContaining({ fix: [expect.stringContaining(fix)] }));
     expect([...sealed]).toEqual([]);
   });
 
-  it('that is empty is not kept', () => {
-    expect(() => storeSecret(deps(), { kind: 'sudo', of: 'admin' }, '')).toThrow(
-      'An empty secret is not kept.',
-    );
+  it('is refused if it is empty', () => {
+    expect(() => storeSecret(deps(), { kind: 'sudo', of: 'admin' }, '')).toThrow('The secret is empty.');
   });
 });

@@ -1,12 +1,12 @@
 import fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { siteFileCodec } from '../../../src/main/site-file/site-file-codec.ts';
-import { saveTopology } from '../../../src/main/use-cases/edit-site.ts';
-import { exportSite } from '../../../src/main/use-cases/sites.ts';
-import { dropTemplate, keepTemplate, keptTemplates } from '../../../src/main/use-cases/templates.ts';
+import { saveTopology } from '../../../src/main/use-cases/sites/edit-site.ts';
+import { exportSite } from '../../../src/main/use-cases/sites/sites.ts';
+import { deleteTemplate, savedTemplates, saveTemplate } from '../../../src/main/use-cases/sites/templates.ts';
 import type { HostChange } from '../../../src/shared/contract/topology.ts';
 import type { Node } from '../../../src/shared/model/node.ts';
-import type { HostEdit } from '../../../src/shared/rules/placing/settings.ts';
+import type { HostEdit } from '../../../src/shared/rules/placement/settings.ts';
 import { importAccepted } from '../../support/accepted-site.ts';
 import { type TestDatabase, testDatabase } from '../../support/database.ts';
 import { siteText } from '../../support/site-text.ts';
@@ -46,13 +46,13 @@ const named = (name: string, siteId: Node['siteId']) => {
   return node;
 };
 
-function setting(node: Node, wanted: HostEdit): HostChange {
-  return { nodeId: node.id, wanted, previousVariables: node.variables };
+function setting(node: Node, desired: HostEdit): HostChange {
+  return { nodeId: node.id, desired, previousVariables: node.variables };
 }
 
-const set = (wanted: HostEdit, name = 'h1') => {
+const set = (desired: HostEdit, name = 'h1') => {
   const cluster = readIn();
-  const hosts = [setting(named(name, cluster.siteId), wanted)];
+  const hosts = [setting(named(name, cluster.siteId), desired)];
   saveTopology(deps(), {
     clusterId: cluster.id,
     revision: database.stores.sites.revision(cluster.siteId),
@@ -62,8 +62,8 @@ const set = (wanted: HostEdit, name = 'h1') => {
   return exportSite(deps(), cluster.siteId);
 };
 
-describe('a saved draft with settings of hosts', () => {
-  it('is what the edited site file would have said', () => {
+describe('a saved draft with host settings', () => {
+  it('gives the same result as editing the site file', () => {
     const saved = set({
       externalIp: '192.0.2.7',
       useExternalIp: true,
@@ -90,27 +90,27 @@ describe('a saved draft with settings of hosts', () => {
     );
   });
 
-  it('also of a host without a place', () => {
+  it('also changes a spare host', () => {
     expect(set({ labels: { rack: '9' } }, 'h2')).toContain('    labels:\n      rack: "9"\n');
   });
 
   it.each<[string, HostEdit, string]>([
     ['an address that is none', { internalIp: '10.0.0.300' }, 'IPv4'],
-    ['a label the kubelet cannot have', { labels: { 'a b': '1' } }, 'cannot be a key'],
+    ['a label the kubelet cannot have', { labels: { 'a b': '1' } }, 'is not a valid key'],
     ['a variable that names a secret', { variables: { 'agent-token': 'x' } }, 'agent-token'],
-  ])('is refused with %s, and nothing is changed', (_what, wanted) => {
-    expect(thrownBy(() => set(wanted))).toMatchObject({ code: 'bad-input' });
+  ])('is refused with %s, and nothing is changed', (_what, desired) => {
+    expect(thrownBy(() => set(desired))).toMatchObject({ code: 'bad-input' });
     const [site] = database.stores.sites.list();
     expect(site === undefined ? '' : exportSite(deps(), site.id)).toBe(text);
   });
 
-  it('is refused when the variables were changed elsewhere, and for the address of a member', () => {
+  it('is refused if the variables were changed elsewhere, or if it changes the address of a member', () => {
     const cluster = readIn();
     const node = named('h1', cluster.siteId);
     const stale = {
       nodeId: node.id,
       previousVariables: { debug: false },
-      wanted: { variables: { debug: true } },
+      desired: { variables: { debug: true } },
     };
     const saving = (change: HostChange) => () =>
       saveTopology(deps(), {
@@ -122,14 +122,14 @@ describe('a saved draft with settings of hosts', () => {
     expect(thrownBy(saving(stale))).toMatchObject({
       message: 'The variables of h1 have changed since you edited them.',
     });
-    database.stores.nodes.moveStatus(node.id, { status: 'installing' });
-    database.stores.nodes.moveStatus(node.id, { status: 'active' });
+    database.stores.nodes.setStatus(node.id, { status: 'installing' });
+    database.stores.nodes.setStatus(node.id, { status: 'active' });
     expect(thrownBy(saving(setting(named('h1', cluster.siteId), { internalIp: '10.0.0.9' })))).toMatchObject({
-      message: expect.stringContaining('the others know it as 10.0.0.1'),
+      message: expect.stringContaining('must stay 10.0.0.1'),
     });
   });
 
-  it('comes back whole from the file it is written as, whatever is set', () => {
+  it('survives an export and import with any settings', () => {
     const word = fc.stringMatching(/^[a-z][a-z0-9]{0,6}$/);
     const edit = fc.record(
       {
@@ -154,13 +154,13 @@ describe('a saved draft with settings of hosts', () => {
       { requiredKeys: [] },
     );
     fc.assert(
-      fc.property(edit, (wanted) => {
-        const saved = set(JSON.parse(JSON.stringify(wanted)));
+      fc.property(edit, (desired) => {
+        const saved = set(JSON.parse(JSON.stringify(desired)));
         const again = siteFileCodec.parse({ text: saved, fileName: 'mill.yaml' });
         if (!again.ok) throw new Error(saved);
         expect(siteFileCodec.render(again.description)).toBe(saved);
         const host = again.description.nodes.find(({ hostname }) => hostname === 'h1');
-        expect(host).toMatchObject(JSON.parse(JSON.stringify(wanted)));
+        expect(host).toMatchObject(JSON.parse(JSON.stringify(desired)));
       }),
       { numRuns: 12, seed: 11 },
     );
@@ -170,25 +170,25 @@ describe('a saved draft with settings of hosts', () => {
 describe('templates', () => {
   const mast = { name: 'mast', servers: 3, agents: 4 };
 
-  it('are kept by name, replaced, and dropped', () => {
-    keepTemplate(deps(), mast);
-    keepTemplate(deps(), { ...mast, servers: 1 });
-    keepTemplate(deps(), { name: 'hall', servers: 5, agents: null });
-    expect(keptTemplates(deps()).map(({ name, servers }) => [name, servers])).toEqual([
+  it('are saved by name, replaced and deleted', () => {
+    saveTemplate(deps(), mast);
+    saveTemplate(deps(), { ...mast, servers: 1 });
+    saveTemplate(deps(), { name: 'hall', servers: 5, agents: null });
+    expect(savedTemplates(deps()).map(({ name, servers }) => [name, servers])).toEqual([
       ['hall', 5],
       ['mast', 1],
     ]);
-    dropTemplate(deps(), 'mast');
-    dropTemplate(deps(), 'mast');
-    expect(keptTemplates(deps()).map(({ name }) => name)).toEqual(['hall']);
+    deleteTemplate(deps(), 'mast');
+    deleteTemplate(deps(), 'mast');
+    expect(savedTemplates(deps()).map(({ name }) => name)).toEqual(['hall']);
   });
 
-  it('do not take a name that is always offered, and are not overwritten when they cannot be read', () => {
-    expect(thrownBy(() => keepTemplate(deps(), { ...mast, name: '3 servers' }))).toMatchObject({
+  it('cannot use a built-in name, and are not overwritten if they are unreadable', () => {
+    expect(thrownBy(() => saveTemplate(deps(), { ...mast, name: '3 servers' }))).toMatchObject({
       code: 'bad-input',
     });
     database.stores.settings.setText('topology/templates', '{"name":1}');
-    expect(thrownBy(() => keepTemplate(deps(), mast))).toMatchObject({ code: 'database-corrupt' });
+    expect(thrownBy(() => saveTemplate(deps(), mast))).toMatchObject({ code: 'database-corrupt' });
     expect(database.stores.settings.text('topology/templates')).toBe('{"name":1}');
   });
 });

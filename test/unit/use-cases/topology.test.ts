@@ -1,18 +1,18 @@
 import fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { siteFileCodec } from '../../../src/main/site-file/site-file-codec.ts';
-import { saveTopology } from '../../../src/main/use-cases/edit-site.ts';
-import { siteFileName, siteFileReadAt } from '../../../src/main/use-cases/site-file-read.ts';
-import { exportSite } from '../../../src/main/use-cases/sites.ts';
-import type { PlaceChange } from '../../../src/shared/contract/topology.ts';
+import { saveTopology } from '../../../src/main/use-cases/sites/edit-site.ts';
+import { siteFileName, siteSavedAt } from '../../../src/main/use-cases/sites/site-file-state.ts';
+import { exportSite } from '../../../src/main/use-cases/sites/sites.ts';
+import type { RoleChange } from '../../../src/shared/contract/topology.ts';
 import type { NodeRole } from '../../../src/shared/model/node.ts';
 import {
-  type Placed,
-  type PlacingCluster,
+  changedPlacements,
+  type PlacedHost,
+  type PlacementCluster,
   placedHosts,
-  wishesOf,
-} from '../../../src/shared/rules/placing/place.ts';
-import { saveRefusal } from '../../../src/shared/rules/placing/refusal.ts';
+} from '../../../src/shared/rules/placement/placement.ts';
+import { saveRefusal } from '../../../src/shared/rules/placement/refusal.ts';
 import { importAccepted } from '../../support/accepted-site.ts';
 import { type TestDatabase, testDatabase } from '../../support/database.ts';
 import { sampleFacts } from '../../support/descriptions.ts';
@@ -31,7 +31,7 @@ interface Shape {
   readonly own?: readonly Hostname[];
 }
 
-/** The site file that says so, in the form in which files are written. */
+/** The site file for these hosts, as an export writes it. */
 function fileOf({ servers, agents = [], initial = servers[0] ?? 'gate', own = [] }: Shape): string {
   const members = [...servers, ...agents];
   const linesOf = (name: Hostname, index: number) => [
@@ -81,20 +81,20 @@ function nodeNamed(name: string) {
 
 type Wish = NodeRole | null | 'initial';
 
-/** The draft that wants these hosts elsewhere, over what is recorded now. */
-function changesTo(wishes: Partial<Record<Hostname, Wish>>): PlaceChange[] {
+/** A draft that gives these hosts new roles, based on the saved site. */
+function changesTo(wishes: Partial<Record<Hostname, Wish>>): RoleChange[] {
   return Object.entries(wishes).map(([name, wish]) => {
     const node = nodeNamed(name);
-    const wanted =
+    const desired =
       wish === 'initial' ? { role: 'server' as const, isInitial: true } : { role: wish, isInitial: false };
-    return { nodeId: node.id, wanted };
+    return { nodeId: node.id, desired };
   });
 }
 
-type SavedCluster = Pick<PlacingCluster, 'id' | 'siteId'>;
+type SavedCluster = Pick<PlacementCluster, 'id' | 'siteId'>;
 
 /** A draft that is based on the current revision. */
-function draftOf({ id, siteId }: SavedCluster, changes: PlaceChange[]) {
+function draftOf({ id, siteId }: SavedCluster, changes: RoleChange[]) {
   return { clusterId: id, revision: database.stores.sites.revision(siteId), changes };
 }
 
@@ -105,7 +105,7 @@ function save(cluster: SavedCluster, wishes: Partial<Record<Hostname, Wish>>): v
 const mill: Shape = { servers: ['h1'], agents: ['h2', 'h3'] };
 
 describe('a saved draft', () => {
-  it('is what the edited site file would have said', () => {
+  it('gives the same result as editing the site file', () => {
     const cluster = readIn(fileOf(mill));
     expect(asFile()).toBe(fileOf(mill));
     save(cluster, { h2: 'server', h4: 'server', h5: 'agent', h3: null });
@@ -119,20 +119,20 @@ describe('a saved draft', () => {
     const draft = draftOf(cluster, changesTo({ h4: 'agent' }));
     const { nodes, clusters, descriptions } = database.stores;
     nodes.setFacts(nodeNamed('h4').id, sampleFacts());
-    nodes.moveStatus(nodeNamed('h1').id, { status: 'installing' });
+    nodes.setStatus(nodeNamed('h1').id, { status: 'installing' });
     clusters.setInstallStage(cluster.id, 'initial-server');
     const description = descriptions.load(cluster.siteId);
     if (description !== null) descriptions.preview(description);
     expect(saveTopology(depsOf(database), draft)).toBe(draft.revision + 1);
   });
 
-  it('moves the pennant', () => {
+  it('changes the initial server', () => {
     const cluster = readIn(fileOf({ servers: ['h1', 'h2'] }));
     save(cluster, { h1: 'server', h2: 'initial' });
     expect(asFile()).toBe(fileOf({ servers: ['h1', 'h2'], initial: 'h2' }));
   });
 
-  it('leaves a login with whoever leaves the cluster, so that the file can still be read', () => {
+  it('keeps the login of a host that leaves the cluster, so that the site stays valid', () => {
     const cluster = readIn(fileOf(mill));
     save(cluster, { h2: null });
     expect(nodeNamed('h2')).toMatchObject({
@@ -143,18 +143,18 @@ describe('a saved draft', () => {
     expect(siteFileCodec.parse({ text: asFile(), fileName: 'mill.yaml' }).ok).toBe(true);
   });
 
-  it('keeps what was seen of a host', () => {
+  it('keeps the facts of a host', () => {
     const cluster = readIn(fileOf(mill));
     const before = nodeNamed('h2');
     save(cluster, { h2: 'server' });
     expect(nodeNamed('h2')).toEqual({ ...before, role: 'server' });
   });
 
-  it('is written down as what somebody did, and when the site was described last', () => {
+  it('adds an audit entry and updates when the site was saved', () => {
     const cluster = readIn(fileOf(mill));
     database.clock.advance(5000);
     save(cluster, { h2: null });
-    expect(siteFileReadAt(database, cluster.siteId)).toBe('2026-03-01T08:00:05.000Z');
+    expect(siteSavedAt(database, cluster.siteId)).toBe('2026-03-01T08:00:05.000Z');
     expect(siteFileName(database, cluster.siteId)).toBe('mill.yaml');
     const audit = database.db.sqlite
       .prepare('SELECT what, subject FROM audit ORDER BY rowid DESC LIMIT 1')
@@ -162,10 +162,10 @@ describe('a saved draft', () => {
     expect(audit).toEqual({ what: 'save topology', subject: 'edge' });
   });
 
-  it('brings back what was removed once, with the host on the way to it', () => {
+  it('restores a removed node with its jump host', () => {
     const cluster = readIn(fileOf({ servers: ['h1', 'gate'], agents: ['h2'], initial: 'h1' }));
     for (const name of ['h2', 'gate', 'h1'])
-      database.stores.nodes.moveStatus(nodeNamed(name).id, { status: 'removed' });
+      database.stores.nodes.setStatus(nodeNamed(name).id, { status: 'removed' });
     save(cluster, { h2: 'initial' });
     expect(nodeNamed('h2')).toMatchObject({ status: 'pending', role: 'server', isInitial: true });
     expect(nodeNamed('h2').jumpHostId).toBe(nodeNamed('gate').id);
@@ -200,34 +200,34 @@ describe('a draft is not saved', () => {
     expect(refused(() => save(cluster, { h1: 'agent', h2: 'server' }))).toMatchObject({
       code: 'bad-input',
       message: expect.stringContaining('edge has no initial server.'),
-      fix: ['Choose a server and give it the pennant.'],
+      fix: ['Make one server the initial server.'],
     });
   });
 
   it('that moves a member', () => {
     const cluster = readIn(fileOf(mill));
-    database.stores.nodes.moveStatus(nodeNamed('h2').id, { status: 'installing' });
-    database.stores.nodes.moveStatus(nodeNamed('h2').id, { status: 'active' });
+    database.stores.nodes.setStatus(nodeNamed('h2').id, { status: 'installing' });
+    database.stores.nodes.setStatus(nodeNamed('h2').id, { status: 'active' });
     expect(refused(() => save(cluster, { h2: null }))).toMatchObject({
       code: 'bad-input',
-      message: expect.stringContaining('h2 is active as agent of edge.'),
+      message: expect.stringContaining('h2 is an agent of edge (status: active).'),
     });
     save(cluster, { h4: 'agent' });
     expect(nodeNamed('h4').role).toBe('agent');
   });
 
-  it('under a run', () => {
+  it('during a run', () => {
     const cluster = readIn(fileOf(mill));
     database.journal.begin(sampleRun('run-1', { clusterId: cluster.id }));
     expect(refused(() => save(cluster, { h4: 'agent' }))).toMatchObject({ code: 'run-locked' });
   });
 
-  it('with an initial agent, or a host from elsewhere', () => {
+  it('with an agent as initial server, or a host from elsewhere', () => {
     const cluster = readIn(fileOf(mill));
     const [change] = changesTo({ h4: 'agent' });
     if (change === undefined) throw new Error('no change');
-    const asInitial = { ...change, wanted: { role: 'agent' as const, isInitial: true } };
-    const saving = (one: PlaceChange) => () => saveTopology(depsOf(database), draftOf(cluster, [one]));
+    const asInitial = { ...change, desired: { role: 'agent' as const, isInitial: true } };
+    const saving = (one: RoleChange) => () => saveTopology(depsOf(database), draftOf(cluster, [one]));
     expect(refused(saving(asInitial))).toMatchObject({ code: 'bad-input' });
     const stranger = { ...change, nodeId: 'node-elsewhere' as typeof change.nodeId };
     expect(refused(saving(stranger))).toMatchObject({ code: 'bad-input' });
@@ -238,36 +238,36 @@ describe('any draft', () => {
   const wish = fc.constantFrom<Wish[]>('server', 'agent', null, 'initial');
   const draft = fc.dictionary(fc.constantFrom(...hostnames), wish, { minKeys: 1, noNullPrototype: true });
 
-  it('is saved as the edited site file would be read, or refused with nothing changed', () => {
+  it('is saved like the equivalent site file, or refused without changes', () => {
     fc.assert(
       fc.property(draft, (wishes) => {
         const cluster = readIn(fileOf(mill));
         const changes = changesTo(wishes);
         const placing = { ...cluster, busy: false };
         const nodes = database.stores.nodes.ofSite(cluster.siteId);
-        const hosts = placedHosts(nodes, placing, new Map(changes.map((one) => [one.nodeId, one.wanted])));
+        const hosts = placedHosts(nodes, placing, new Map(changes.map((one) => [one.nodeId, one.desired])));
         const refusal = saveRefusal(placing, hosts);
         const act = () => saveTopology(depsOf(database), draftOf(cluster, changes));
         if (refusal === null) act();
-        else expect(thrownBy(act)).toMatchObject({ message: expect.stringContaining(refusal.says) });
+        else expect(thrownBy(act)).toMatchObject({ message: expect.stringContaining(refusal.message) });
         const saved = asFile();
         expect(saved).toBe(refusal === null ? edited(hosts) : fileOf(mill));
         const again = siteFileCodec.parse({ text: saved, fileName: 'mill.yaml' });
         expect(again.ok && siteFileCodec.render(again.description)).toBe(saved);
-        // The next story begins where this one began.
-        if (wishesOf(hosts).size > 0) readIn(fileOf(mill));
+        // Restore the initial state for the next case.
+        if (changedPlacements(hosts).size > 0) readIn(fileOf(mill));
       }),
       { numRuns: 8, seed: 7 },
     );
   });
 
-  /** The file as a person would have edited it to want the same. */
-  function edited(hosts: readonly Placed[]): string {
+  /** The site file with the same changes made by hand. */
+  function edited(hosts: readonly PlacedHost[]): string {
     const named = (role: NodeRole) =>
-      hosts.flatMap(({ node, wanted }) =>
-        wanted.role === role ? hostnames.filter((name) => name === node.hostname) : [],
+      hosts.flatMap(({ node, desired }) =>
+        desired.role === role ? hostnames.filter((name) => name === node.hostname) : [],
       );
-    const initial = hosts.find(({ wanted }) => wanted.isInitial)?.node.hostname;
+    const initial = hosts.find(({ desired }) => desired.isInitial)?.node.hostname;
     const before = [...mill.servers, ...(mill.agents ?? [])];
     return fileOf({
       servers: named('server'),

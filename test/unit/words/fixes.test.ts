@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { MusterError, toWireError, wireErrorSchema } from '../../../src/shared/model/error.ts';
 import { commandStep, type FixStep } from '../../../src/shared/model/fix.ts';
-import { redactFix } from '../../../src/shared/rules/redact-event.ts';
+import { redactFix } from '../../../src/shared/rules/runs/redact-event.ts';
 import { describeFix, fixLines } from '../../../src/shared/words/fixes.ts';
 
 const cases: readonly [step: FixStep, cli: string, app: string][] = [

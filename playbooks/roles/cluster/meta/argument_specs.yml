@@ -1,7 +1,7 @@
 ---
 argument_specs:
   main:
-    short_description: What all playbooks know of a cluster, checked once
+    short_description: Variables that all playbooks share, validated once
     options:
       cluster_name: {type: str, description: Name of the cluster. Hosts of another one are refused.}
       cluster_site: {type: str, description: Name of the site. Hosts of another one are refused.}

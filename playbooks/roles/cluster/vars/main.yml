@@ -13,11 +13,11 @@ cluster_join_config:
 cluster_bootstrap_configs:
   rke2: {}
   k3s: {cluster-init: true}
-# Tells what of this host belongs to the install; see library/install_record.py.
+# Lists the files on this host that belong to the install; see library/install_record.py.
 cluster_install_record: /var/lib/muster/install.json
-# Where the distributions, their pods' network and their kubelet write to, besides the data directory (RKE2 and K3s: uninstall scripts).
+# Where the distribution, the pod network and the kubelet write, besides the data directory (RKE2 and K3s uninstall scripts).
 cluster_install_paths:
-  # Its password belongs to a node that is no more; a node of the same name would be refused.
+  # The password belongs to the removed node. A new node with the same name would be refused.
   - /etc/rancher/node
   - /etc/cni/net.d
   - /etc/fapolicyd/rules.d/80-rke2.rules

@@ -1,4 +1,4 @@
 ---
-# How long an install by hand waits: 120 looks, 5 s apart.
+# A manual install checks 120 times, 5 s apart.
 cluster_verification_retries: 120
 cluster_verification_delay_seconds: 5

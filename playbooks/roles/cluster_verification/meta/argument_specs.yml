@@ -1,7 +1,7 @@
 ---
 argument_specs:
   main:
-    short_description: Wait until the nodes of this play are Ready, of the wanted version and, for servers, voting in etcd
+    short_description: Wait until the nodes are Ready and have the desired version, and servers are etcd voters
     options:
       cluster_verification_retries: {type: int, description: How often to look.}
       cluster_verification_delay_seconds: {type: int, description: Time between two looks.}

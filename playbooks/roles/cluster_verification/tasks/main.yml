@@ -1,5 +1,5 @@
 ---
-# Asked on the initial server: an agent has no administrator's kubeconfig.
+# This runs on the initial server, because an agent has no admin kubeconfig.
 - name: Wait for the nodes
   ansible.builtin.command:
     argv: "{{ cluster_verification_kubectl[cluster_distribution] + ['get', 'nodes', '--output', 'json'] }}"
@@ -13,7 +13,7 @@
   delay: "{{ cluster_verification_delay_seconds }}"
   failed_when: false
 
-- name: Say what is not as wanted
+- name: Report nodes that failed verification
   ansible.builtin.assert:
     that: cluster_verification_reasons == []
     fail_msg: "{{ cluster_verification_reasons | join('; ') }}"

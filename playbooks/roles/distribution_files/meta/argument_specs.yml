@@ -1,6 +1,6 @@
 ---
 argument_specs:
   main:
-    short_description: Install a distribution's program and place its images, from the bundle staged on the node
+    short_description: Install the RKE2 or K3s binary and images from the bundle on the node
     options:
       cluster_node_role: {type: str, required: true, choices: [server, agent], description: What the node becomes.}

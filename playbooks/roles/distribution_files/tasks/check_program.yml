@@ -1,5 +1,5 @@
 ---
-- name: Ask the installed program for its version
+- name: Read the installed version
   distribution_state:
     distribution: "{{ cluster_distribution }}"
   register: distribution_files_installed
@@ -9,5 +9,5 @@
     that: distribution_files_installed.version == cluster_version
     fail_msg: >-
       {{ distribution_files_installed.binary | default('No program', true) }} reports
-      {{ distribution_files_installed.version | default('no version', true) }} after the install; {{ cluster_version }} is wanted.
+      {{ distribution_files_installed.version | default('no version', true) }} after the install; expected {{ cluster_version }}.
     quiet: true

@@ -1,6 +1,6 @@
 ---
-# The install script checks no sums when it downloads nothing; the bundle was verified when it was staged.
-- name: Place the program
+# The install script verifies no checksums when it downloads nothing. The bundle was verified when it was copied.
+- name: Copy the binary
   bundle_files:
     source: "{{ bundle_dir }}"
     destination: /usr/local/bin
@@ -29,6 +29,6 @@
   when: ansible_check_mode
   changed_when: true
 
-- name: Check the installed program
+- name: Check the installed binary
   ansible.builtin.include_tasks: check_program.yml
   when: not ansible_check_mode

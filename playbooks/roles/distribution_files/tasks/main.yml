@@ -1,11 +1,11 @@
 ---
-- name: Look at what is installed
+- name: Detect the installed distribution
   distribution_state:
     distribution: "{{ cluster_distribution }}"
   register: distribution_files_state
 
-# A replaced program starts with the next restart or reboot: one node is upgraded alone, without anybody deciding it.
-- name: Refuse to replace the program of a started node
+# A replaced binary would start at the next restart or reboot, and upgrade one node unintentionally.
+- name: Refuse to replace the binary of a started node
   ansible.builtin.assert:
     that: distribution_files_state.version in ['', cluster_version] or not distribution_files_state.started
     fail_msg: >-
@@ -13,8 +13,8 @@
       {{ cluster_version }}. These playbooks do not upgrade. Set cluster_version back, or uninstall the node first.
     quiet: true
 
-# Before anything is written: what is here now is not ours, and stays when the distribution is removed.
-- name: Record what is there before the install
+# This comes before any write: existing files are not Muster's, and an uninstall keeps them.
+- name: Save the state before the install
   install_record:
     state: written
     record: "{{ cluster_install_record }}"
@@ -33,7 +33,7 @@
   when: bundle_images is not defined
 
 # Before the service starts, because images are imported at its start (RKE2 docs, air-gap install).
-- name: Place the image archives
+- name: Copy the image archives
   bundle_files:
     source: "{{ bundle_dir }}"
     destination: "{{ cluster_data_dir }}/agent/images"
@@ -45,7 +45,7 @@
       {{ bundle_images if bundle_images is defined else distribution_files_archives.files | map(attribute='path') | map('basename') | list }}
   when: distribution_files_images | length > 0
 
-- name: Install the program
+- name: Install the binary
   ansible.builtin.include_tasks: "{{ cluster_distribution }}.yml"
   when: >-
     distribution_files_state.version != cluster_version

@@ -1,6 +1,6 @@
 ---
 # A directory without the image archives: the install script would copy them a second time.
-- name: Lay out what the install script needs
+- name: Prepare the files for the install script
   bundle_files:
     source: "{{ bundle_dir }}"
     destination: "{{ bundle_dir }}/install"
@@ -27,6 +27,6 @@
   when: ansible_check_mode
   changed_when: true
 
-- name: Check the installed program
+- name: Check the installed binary
   ansible.builtin.include_tasks: check_program.yml
   when: not ansible_check_mode

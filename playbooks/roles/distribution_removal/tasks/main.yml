@@ -1,10 +1,10 @@
 ---
-- name: Look at what is installed
+- name: Detect the installed distribution
   distribution_state:
     distribution: "{{ cluster_distribution }}"
   register: distribution_removal_found
 
-- name: Look at what belongs to the install
+- name: Read the install record
   install_record:
     record: "{{ cluster_install_record }}"
     distribution: "{{ cluster_distribution }}"

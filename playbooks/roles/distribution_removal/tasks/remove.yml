@@ -1,5 +1,5 @@
 ---
-# The distributions' uninstall scripts are not used: they delete whole directories by their names, also what others keep there or have mounted.
+# The distributions' uninstall scripts are not used: they delete whole directories by name, including other files and mounts.
 - name: Stop and disable the units
   ansible.builtin.systemd:
     name: "{{ item }}"
@@ -7,8 +7,8 @@
     enabled: false
   loop: "{{ distribution_removal_found.units.keys() | list }}"
 
-# Before the script below, which may delete through a mount that it could not take away.
-- name: End what still runs, and unmount what it mounted
+# This comes before the script below, which could delete through a mount that it failed to unmount.
+- name: Stop remaining processes and unmount their volumes
   freed_paths:
     programs: "{{ distribution_removal_install.programs + ['/usr/local/bin/' ~ cluster_distribution, '/opt/rke2/bin/' ~ cluster_distribution] }}"
     mounts: "{{ distribution_removal_install.paths }}"
@@ -32,7 +32,7 @@
   when: distribution_removal_found.killall != '' and ansible_check_mode
   changed_when: true
 
-- name: Let systemd forget that a unit failed
+- name: Reset failed units
   ansible.builtin.command: # noqa: command-instead-of-module
     argv: "{{ ['systemctl', 'reset-failed'] + distribution_removal_found.units.keys() | list }}"
   when: distribution_removal_found.units | length > 0
@@ -41,7 +41,7 @@
   # systemd has already unloaded a stopped unit that did not fail.
   failed_when: distribution_removal_reset.stderr_lines | default([]) | reject('search', 'not loaded') | list | length > 0 and distribution_removal_reset.rc != 0
 
-- name: Delete what the install wrote
+- name: Delete the installed files
   absent_paths:
     paths: "{{ distribution_removal_found.files + distribution_removal_install.paths }}"
     empty: "{{ distribution_removal_install.empty }}"
@@ -50,12 +50,12 @@
     unmounted: "{{ distribution_removal_freed.unmounted }}"
   register: distribution_removal_removed
 
-- name: Let systemd forget the units
+- name: Reload systemd
   ansible.builtin.systemd:
     daemon_reload: true
   when: distribution_removal_removed is changed
 
-# Last: without it, nothing on this host counts as ours.
-- name: Delete the record of the install
+# This comes last: without the record, nothing on this host counts as Muster's.
+- name: Delete the install record
   absent_paths:
     paths: ["{{ cluster_install_record }}"]

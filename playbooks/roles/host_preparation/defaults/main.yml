@@ -8,7 +8,7 @@ host_preparation_parameters:
   net.bridge.bridge-nf-call-ip6tables: "1"
   fs.inotify.max_user_instances: "8192"
   fs.inotify.max_user_watches: "524288"
-# Set by the distribution itself when it starts (K3s: system setup; Kubernetes: kubelet, kube-proxy), so the way back needs them too.
+# The distribution sets these when it starts (K3s system setup, kubelet, kube-proxy), so a rollback must restore them too.
 host_preparation_watched:
   - net.ipv4.conf.all.accept_redirects
   - net.ipv4.conf.all.route_localnet
@@ -24,7 +24,7 @@ host_preparation_watched:
   - kernel.panic_on_oops
   - kernel.keys.root_maxkeys
   - kernel.keys.root_maxbytes
-# Made by install scripts and by the distribution, and left behind empty.
+# The install scripts and the distribution create these and leave them empty.
 host_preparation_missing_directories:
   - /etc/NetworkManager/conf.d
   - /etc/cni

@@ -1,7 +1,7 @@
 ---
 argument_specs:
   main:
-    short_description: Bring a host's own settings to what a cluster node needs
+    short_description: Configure the host for Kubernetes
     options:
       host_preparation_directory: {type: path, description: Where the state before the first change is kept on the host.}
       host_preparation_modules: {type: list, elements: str, description: Kernel modules.}

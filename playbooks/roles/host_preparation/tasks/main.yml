@@ -1,29 +1,29 @@
 ---
-- name: Write down which directories are missing
+- name: Save the list of missing directories
   missing_directories:
     record: "{{ host_preparation_directory }}/directories.json"
     paths: "{{ host_preparation_missing_directories }}"
 
-- name: Record and set kernel modules and parameters
+- name: Save and set kernel modules and parameters
   kernel_settings:
     record: "{{ host_preparation_directory }}/before.json"
     modules: "{{ host_preparation_modules }}"
     parameters: "{{ host_preparation_parameters }}"
     watched: "{{ host_preparation_watched }}"
 
-- name: Keep kernel modules over a reboot
+- name: Load kernel modules at boot
   private_file:
     path: /etc/modules-load.d/90-muster.conf
     content: "{{ host_preparation_modules | join('\n') }}\n"
     mode: '0644'
 
-- name: Name the cluster's nodes in the hosts file
+- name: Add the nodes to the hosts file
   host_names:
     kept: "{{ host_preparation_directory }}/hosts.before"
     names: "{{ cluster_hosts }}"
   when: cluster_hosts | length > 0
 
-- name: Keep NetworkManager away from the pod network
+- name: Exclude pod network interfaces from NetworkManager
   private_file:
     path: /etc/NetworkManager/conf.d/90-muster.conf
     requires: /etc/NetworkManager
@@ -33,12 +33,12 @@
     mode: '0644'
   notify: Reload NetworkManager
 
-- name: Let NetworkManager hear of it
+- name: Apply the NetworkManager setting
   ansible.builtin.meta: flush_handlers
 
-# Last, because Muster takes this file for the sign that all of the above is done: a playbook that is cut off must not look finished.
-# A leading minus lets systemd-sysctl pass over a parameter that this kernel does not have (sysctl.d(5)).
-- name: Keep kernel parameters over a reboot
+# This comes last, because Muster treats the file as proof that the preparation is complete. A leading minus makes systemd-sysctl
+# ignore a parameter that this kernel does not have (sysctl.d(5)).
+- name: Set kernel parameters at boot
   private_file:
     path: /etc/sysctl.d/90-muster.conf
     content: "{% for name, value in host_preparation_parameters | dictsort %}-{{ name }} = {{ value }}\n{% endfor %}"

@@ -1,7 +1,7 @@
 ---
 argument_specs:
   main:
-    short_description: Put a host's own settings back to what host preparation found
+    short_description: Restore the host's settings from before preparation
     options:
       host_restoration_directory: {type: path, description: Where host preparation wrote down what it found.}
       host_restoration_names: {type: list, elements: dict, description: Names and addresses for the hosts file; used by tasks/names.yml alone.}

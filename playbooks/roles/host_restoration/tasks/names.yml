@@ -1,5 +1,5 @@
 ---
-- name: Name the nodes that the hosts file named before
+- name: Restore the previous nodes in the hosts file
   host_names:
     kept: "{{ host_restoration_directory }}/hosts.before"
     names: "{{ host_restoration_names }}"

@@ -7,8 +7,8 @@
       token: "{{ cluster_token }}"
   notify: Restart the running service
 
-# Where the site names none any more, what was written for it goes; a file of somebody else stays.
-- name: Bring the registry settings in line
+# If the site file no longer lists registries, Muster's file is removed. A file from another source stays.
+- name: Update the registry settings
   private_file:
     state: "{{ 'present' if cluster_registries | length > 0 else 'absent' }}"
     path: "/etc/rancher/{{ cluster_distribution }}/registries.yaml"

@@ -1,5 +1,5 @@
 ---
-# One that was not running before has just been started with the new configuration.
+# A service that was not running has just been started with the new configuration.
 - name: Restart the running service
   ansible.builtin.systemd:
     name: "{{ cluster_unit }}"

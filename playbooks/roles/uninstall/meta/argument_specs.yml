@@ -1,6 +1,6 @@
 ---
 argument_specs:
   main:
-    short_description: Take a distribution, and what was prepared for it, off a host
+    short_description: Uninstall RKE2 or K3s and restore the host
     options:
       cluster_distribution: {type: str, required: true, choices: [rke2, k3s], description: Distribution.}

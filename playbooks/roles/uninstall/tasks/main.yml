@@ -1,14 +1,14 @@
 ---
-- name: Take the distribution off
+- name: Uninstall the distribution
   ansible.builtin.import_role:
     name: distribution_removal
 
-- name: Put the host's own settings back
+- name: Restore the host's settings
   ansible.builtin.import_role:
     name: host_restoration
 
-- name: Remove the artifacts, and all else of ours
+- name: Remove the bundle and other Muster files
   absent_paths:
     paths: [/var/lib/muster]
-    # Who works on the cluster right now; given back when that work is over.
+    # The cluster's lock. The run releases it when it ends.
     keep: [/var/lib/muster/lease.json]

@@ -1,13 +1,29 @@
 import { resolve } from 'node:path';
-import { recordAct } from '../../use-cases/audit.ts';
+import type { Command } from 'commander';
+import { help } from '../../../shared/words/cli.ts';
+import { addAuditEntry } from '../../use-cases/audit.ts';
 import type { AppDeps } from '../../use-cases/deps.ts';
-import { pathsOfSite, realPath } from '../../use-cases/site-paths.ts';
-import type { CommandContext } from '../command-context.ts';
+import { pathsOfSite, realPath } from '../../use-cases/sites/site-paths.ts';
+import type { CommandContext, CommandRunner } from '../command-context.ts';
 import { type ExitCode, exitCodes } from '../exit-codes.ts';
 import { findingCount, findingLines } from '../output/findings.ts';
 
-/** `muster bundle verify`: reads an artifact directory and hashes every file in it. */
-export async function bundleVerify(
+export function addBundleCommands(program: Command, run: CommandRunner): void {
+  const bundle = program.command('bundle').description(help.bundle.group);
+  bundle
+    .command('verify <dir>')
+    .description(help.bundle.verify)
+    .action((directory: string) => run((command) => bundleVerify(command, { directory })));
+  bundle
+    .command('trust <file>')
+    .description(help.bundle.trust)
+    .option('--remove', help.bundle.remove)
+    .action((file: string, { remove = false }: { remove?: boolean }) =>
+      run((command) => bundleTrust(command, { file, remove })),
+    );
+}
+
+async function bundleVerify(
   command: CommandContext,
   args: { readonly directory: string },
 ): Promise<ExitCode> {
@@ -19,15 +35,15 @@ export async function bundleVerify(
   command.json({ type: 'bundle', bundle, findings });
   if (bundle !== null) {
     const size = bundle.files.reduce((sum, file) => sum + file.sizeBytes, 0);
-    command.say(
+    command.print(
       `${bundle.distribution} ${bundle.version} for ${bundle.architectures.join(', ')}: ${bundle.files.length} files, ${Math.round(size / 1e6)} MB`,
     );
   }
-  command.say(findingCount(findings), ...findingLines(findings));
+  command.print(findingCount(findings), ...findingLines(findings));
   return findings.some(({ severity }) => severity === 'block') ? exitCodes.bundle : exitCodes.ok;
 }
 
-/** What the site files pin for a directory. */
+/** The checksums that site files pin for this directory. */
 function pinnedFor(deps: AppDeps, directory: string): Readonly<Record<string, string>> {
   const clusters = deps.stores.clusters.list().filter(({ siteId, bundlePath }) => {
     return bundlePath !== null && realPath(pathsOfSite(deps, siteId)(bundlePath)) === realPath(directory);
@@ -35,23 +51,22 @@ function pinnedFor(deps: AppDeps, directory: string): Readonly<Record<string, st
   return Object.assign({}, ...clusters.map(({ bundleChecksums }) => bundleChecksums));
 }
 
-/** `muster bundle trust`: checksums of a release from another source than its files. */
-export async function bundleTrust(
+async function bundleTrust(
   command: CommandContext,
   { file, remove }: { readonly file: string; readonly remove: boolean },
 ): Promise<ExitCode> {
   const { app, ctx } = command;
   const { names, changed } = await app.deps.bundles.trust(ctx, { path: file, remove });
-  recordAct(app.deps, {
+  addAuditEntry(app.deps, {
     what: remove ? 'remove trusted checksums' : 'trust checksums',
     subject: resolve(file),
   });
   command.json({ type: 'trusted-checksums', names, changed });
-  command.say(
+  command.print(
     remove
       ? `Checksums removed: ${changed}.`
-      : `Trusted: ${names.join(', ')}. Bundles with other files under these names are refused.`,
-    'To check a bundle, run: muster bundle verify DIRECTORY',
+      : `Trusted: ${names.join(', ')}. A bundle is rejected if one of these files has a different checksum.`,
+    'To check a bundle, run `muster bundle verify DIRECTORY`.',
   );
   return exitCodes.ok;
 }

@@ -1,84 +1,123 @@
+import { type Command, Option } from 'commander';
 import {
   continueRollback,
+  type RollbackItem,
   type RollbackLimit,
   type RollbackPlan,
   stepsToUndo,
 } from '../../../shared/model/rollback.ts';
-import { cleanupText } from '../../../shared/rules/cleanup-text.ts';
-import { commandLine } from '../../../shared/words/fixes.ts';
+import { cleanupText } from '../../../shared/rules/runs/cleanup.ts';
+import { oneLine } from '../../../shared/rules/text/plain-text.ts';
+import { help, rollbackText, runEndText } from '../../../shared/words/cli.ts';
+import { commandLine, describeFix } from '../../../shared/words/fixes.ts';
+import { restartStep } from '../../../shared/words/limit.ts';
 import { describeRunStatus } from '../../../shared/words/status.ts';
-import { cleanupsOfRollback } from '../../use-cases/cleanups.ts';
-import { reportPath } from '../../use-cases/reports.ts';
-import { lookBack, type RollbackOffer, readRollback, startRollback } from '../../use-cases/rollback.ts';
-import { type CommandContext, reportError } from '../command-context.ts';
+import { cleanupsOfRollback } from '../../use-cases/runs/cleanups.ts';
+import { reportPath } from '../../use-cases/runs/reports.ts';
+import {
+  dryRunRollback,
+  type RollbackCheck,
+  type RollbackOffer,
+  readRollback,
+  startRollback,
+} from '../../use-cases/runs/rollback.ts';
+import { type CommandContext, type CommandRunner, reportError } from '../command-context.ts';
 import { confirmName } from '../confirm-name.ts';
 import { type ExitCode, exitCodes } from '../exit-codes.ts';
-import { follow } from '../follow-run.ts';
-import { rollbackLines } from '../output/rollback.ts';
-import { sayHowToSkip, withoutLines } from '../output/run-end.ts';
+import { follow, printHowToSkip, withoutLines } from '../follow-run.ts';
+import { addWithoutOption } from '../run-flags.ts';
 
-export interface RollbackArguments {
-  /** Id of a run or name of a cluster; null for the only cluster. */
-  readonly what: string | null;
-  readonly limit: RollbackLimit;
-  /** Look and tell, change nothing. */
+interface RollbackOptions {
+  readonly onlyFailed: boolean;
+  readonly without: readonly string[];
+  readonly to?: string;
   readonly dryRun: boolean;
-  /** The cluster's name, typed on the command line instead of at the question. */
+  readonly yes?: string;
+}
+
+export function addRollbackCommand(program: Command, run: CommandRunner): void {
+  const rollbackCommand = program
+    .command('rollback [run|cluster]')
+    .description(help.rollback.command)
+    .addOption(new Option('--only-failed', help.rollback.onlyFailed).default(false).conflicts('to'))
+    .option('--to <phase>', help.rollback.to)
+    .option('--dry-run', help.rollback.dryRun, false)
+    .option('--yes <name>', help.options.yes);
+  addWithoutOption(rollbackCommand).action(
+    (target: string | undefined, { onlyFailed, to, dryRun, yes, without }: RollbackOptions) => {
+      const all: RollbackLimit = onlyFailed ? { kind: 'only-failed' } : { kind: 'all' };
+      const limit: RollbackLimit = to === undefined ? all : { kind: 'to', phaseId: to };
+      const args = { target: target ?? null, limit, dryRun, yes: yes ?? null, without };
+      return run((command) => rollback(command, args));
+    },
+  );
+}
+
+interface RollbackArguments {
+  /** A run id or a cluster name; null if there is only one cluster. */
+  readonly target: string | null;
+  readonly limit: RollbackLimit;
+  readonly dryRun: boolean;
+  /** The value of `--yes`. */
   readonly yes: string | null;
-  /** Names of hosts that do not answer and are skipped. */
+  /** Names of unreachable hosts to skip. */
   readonly without: readonly string[];
 }
 
-/** `muster rollback`: shows what a run changed and what stays, asks, and rolls it back. */
-export async function rollback(command: CommandContext, args: RollbackArguments): Promise<ExitCode> {
+async function rollback(command: CommandContext, args: RollbackArguments): Promise<ExitCode> {
   const offer = readRollback(command.app.deps, args);
   const { run, plan } = offer;
-  command.say(
+  command.print(
     `Rollback plan for run ${run.id} (${run.operation}, ${describeRunStatus(run)}) of cluster ${plan.clusterName}:`,
     '',
   );
   if (args.dryRun) return dryRun(command, offer);
-  command.say(...rollbackLines(plan), '', ...lossLines(plan));
+  command.print(...rollbackLines(plan), '', ...lossLines(plan));
   command.json({ type: 'rollback-plan', plan });
   if (!offer.isOpen) {
-    command.say(
-      `Nothing to roll back: run ${run.id} ${status === 'unchanged' ? 'changed nothing' : 'left nothing that can be rolled back'}.`,
-      `To roll back an earlier run, name it: muster rollback RUN (muster runs lists them).`,
+    command.print(
+      run.status === 'unchanged' ? rollbackText.unchanged(run.id) : rollbackText.nothingLeft(run.id),
+      rollbackText.earlierRun,
     );
     return exitCodes.ok;
   }
-  command.say(...withoutLines(args.without));
-  if (offer.touchesHosts && !(await confirmed(command, offer, args.yes))) return exitCodes.cancelled;
+  command.print(...withoutLines(args.without));
+  if (offer.touchesHosts && !(await confirmRollback(command, offer, args.yes))) return exitCodes.cancelled;
   return startAndFollow(command, offer, args.without);
 }
 
 async function dryRun(command: CommandContext, offer: RollbackOffer): Promise<ExitCode> {
   const { app, ctx } = command;
-  const seen = await command.gently(() => lookBack(ctx, app.deps, offer));
-  command.say(...rollbackLines(offer.plan, seen), '', ...lossLines(offer.plan));
+  const previews = await command.withGracefulStop(() => dryRunRollback(ctx, app.deps, offer));
+  command.print(...rollbackLines(offer.plan, previews), '', ...lossLines(offer.plan));
   command.json({ type: 'rollback-plan', plan: offer.plan });
-  for (const { item, look, text } of seen) {
-    command.json({ type: 'rollback-look', stepId: item.stepId, look, text });
+  for (const { item, status, text } of previews) {
+    command.json({ type: 'rollback-preview', stepId: item.stepId, status, text });
   }
-  const count = (look: (typeof seen)[number]['look']) => seen.filter((one) => one.look === look).length;
-  command.say(
-    `${count('would-be-taken-back')} of ${seen.length} steps would be rolled back, ${count('already-gone')} need no change, ${count('cannot-tell')} are unknown. Nothing was changed.`,
+  const count = (status: (typeof previews)[number]['status']) =>
+    previews.filter((one) => one.status === status).length;
+  command.print(
+    rollbackText.dryRunSummary({
+      wouldRollBack: count('would-roll-back'),
+      unchanged: count('unchanged'),
+      unknown: count('unknown'),
+    }),
+    ...(offer.isOpen ? [rollbackText.afterDryRun] : []),
   );
   return exitCodes.ok;
 }
 
 function lossLines({ removesCluster, clusterName }: RollbackPlan): readonly string[] {
   if (!removesCluster) return [];
-  return [
-    `This run created cluster ${clusterName}. Rolling it back DELETES THE CLUSTER with all its data.`,
-    '',
-  ];
+  return [rollbackText.deletesCluster(clusterName), ''];
 }
 
-function confirmed(command: CommandContext, { plan }: RollbackOffer, yes: string | null): Promise<boolean> {
-  command.say(
-    `Steps to roll back: ${stepsToUndo(plan).length}. Everything that existed before this run is kept.`,
-  );
+function confirmRollback(
+  command: CommandContext,
+  { plan }: RollbackOffer,
+  yes: string | null,
+): Promise<boolean> {
+  command.print(rollbackText.confirm(stepsToUndo(plan).length));
   return confirmName(command, { clusterName: plan.clusterName, yes });
 }
 
@@ -89,29 +128,55 @@ async function startAndFollow(
 ): Promise<ExitCode> {
   const { app } = command;
   let evidence = '';
-  const back = await follow(command, async (ctx) => {
+  const result = await follow(command, async (ctx) => {
     const started = await startRollback(ctx, app.deps, offer, without);
     evidence = started.evidence;
     return started;
   });
-  const { runId, plan } = back.started;
-  command.json({ type: 'end', status: back.status, runId, evidence });
-  command.say(
+  const { runId, plan } = result.started;
+  command.json({ type: 'end', status: result.status, runId, evidence });
+  command.print(
     '',
     ...(stepsToUndo(offer.plan).length > 0 ? [`Evidence: ${evidence}`] : []),
-    `Report: ${reportPath(app.deps, runId)}.html`,
+    runEndText.report(`${reportPath(app.deps, runId)}.html`),
   );
-  if (back.error !== null) {
-    reportError(back.error, command.terminal, command.options);
-    sayHowToSkip(command, runId, commandLine(continueRollback(offer.plan)));
-    return back.error.code === 'cancelled' ? exitCodes.cancelled : exitCodes.stopped;
+  if (result.error !== null) {
+    reportError(result.error, command.terminal, command.options);
+    printHowToSkip(command, runId, commandLine(continueRollback(offer.plan)));
+    return result.error.code === 'cancelled' ? exitCodes.cancelled : exitCodes.stopped;
   }
   const cleanups = cleanupsOfRollback(app.deps, offer.run);
-  command.say(
-    back.status === 'rolled-back'
-      ? `Run ${runId} is rolled back.`
-      : `That part of run ${runId} is rolled back. To continue the run: muster resume ${plan.clusterName}. To roll back the rest: muster rollback ${runId}`,
+  command.print(
+    result.status === 'rolled-back'
+      ? `${rollbackText.done(runId)} ${describeFix([restartStep(plan)], 'cli')}`
+      : rollbackText.partlyDone(runId, plan.clusterName),
     ...cleanups.map((cleanup) => cleanupText(cleanup)),
   );
   return exitCodes.ok;
+}
+
+const previewText: Readonly<Record<RollbackCheck['status'], string>> = {
+  'would-roll-back': 'would be rolled back',
+  unchanged: 'no change',
+  unknown: 'unknown',
+};
+
+/** In rollback order: the steps to roll back, and the steps that are kept, with the reason. */
+function rollbackLines(plan: RollbackPlan, previews: readonly RollbackCheck[] = []): string[] {
+  const found = new Map(previews.map((preview) => [preview.item.stepId, preview]));
+  return plan.phases.flatMap(({ title, batches }, index) => {
+    const items = batches.flat();
+    // Descriptions can differ within a phase: a host that an earlier run prepared is restored to a different state.
+    const descriptions = new Set(items.flatMap((item) => (item.action === 'undo' ? [item.description] : [])));
+    const [only] = descriptions;
+    const head = `${String(index + 1).padStart(2)}. ${title}${only === undefined || descriptions.size > 1 ? '' : `: ${only}`}`;
+    return [head, ...items.map((item) => `      ${itemText(item, found.get(item.stepId))}`)];
+  });
+}
+
+function itemText(item: RollbackItem, preview: RollbackCheck | undefined): string {
+  const title = oneLine(item.title);
+  if (item.action !== 'undo') return `= ${title}  kept: ${oneLine(item.description)}`;
+  const status = preview === undefined ? '' : `  ${previewText[preview.status]}: ${oneLine(preview.text)}`;
+  return `- ${title}${status}`;
 }

@@ -1,33 +1,48 @@
 import { once } from 'node:events';
-import { visible } from '../../../shared/rules/plain-text.ts';
+import { type Command, InvalidArgumentError } from 'commander';
+import { visible } from '../../../shared/rules/text/plain-text.ts';
+import { help } from '../../../shared/words/cli.ts';
 import { createLogger, type LogSink } from '../../platform/log.ts';
-import { createServeFace } from '../../serve/create-serve-face.ts';
-import type { CommandContext } from '../command-context.ts';
+import { createWebServer } from '../../serve/web-server.ts';
+import type { CommandContext, CommandRunner } from '../command-context.ts';
 import { type ExitCode, exitCodes } from '../exit-codes.ts';
 
-/** `muster serve`: the same app in a browser of this machine, until Ctrl-C. */
-export async function serve(command: CommandContext, args: { readonly port: number }): Promise<ExitCode> {
+export function addServeCommand(program: Command, run: CommandRunner): void {
+  program
+    .command('serve')
+    .description(help.serve.command)
+    .option('--port <number>', help.serve.port, portNumber, 0)
+    .action(({ port }: { port: number }) => run((command) => serve(command, { port })));
+}
+
+function portNumber(text: string): number {
+  const port = Number(text);
+  if (Number.isInteger(port) && port >= 0 && port <= 65535) return port;
+  throw new InvalidArgumentError('Expected a port number from 0 to 65535.');
+}
+
+async function serve(command: CommandContext, args: { readonly port: number }): Promise<ExitCode> {
   const { app, ctx, terminal } = command;
-  // Asked before the browser opens: later, nobody may be looking at this terminal. Without a terminal the browser asks.
+  // Ask now, because the user may not look at this terminal later. Without a terminal, the browser asks.
   const secrets = app.vaultKey.status();
   if (terminal.interactive && secrets.state === 'locked' && secrets.opensWithPassphrase)
     await app.deps.vault.requireKey(ctx);
-  // A defect is told in the window without its stack, so that somebody has to have it.
-  const tell: LogSink = ({ level, text }) => {
+  // The app shows internal errors without their stack trace, so print it here.
+  const sink: LogSink = ({ level, text }) => {
     if (level === 'warn' || level === 'error') terminal.err(`${visible(text)}\n`);
   };
-  const face = await createServeFace({
+  const server = await createWebServer({
     handlers: app.handlers,
     rendererDirectory: app.rendererDirectory,
     port: args.port,
-    log: createLogger({ sink: tell, redact: app.deps.vault.redact }),
+    log: createLogger({ sink, redact: app.deps.vault.redact }),
   });
   try {
-    command.say(`Open ${face.url}`, 'The address holds a key that works once. Ctrl-C ends it.');
-    command.json({ type: 'serving', url: face.url });
+    command.print(`Open ${server.url}`, 'The link works only once. Press Ctrl-C to stop the server.');
+    command.json({ type: 'serving', url: server.url });
     if (!ctx.signal.aborted) await once(ctx.signal, 'abort');
   } finally {
-    await face.close();
+    await server.close();
   }
   return exitCodes.ok;
 }

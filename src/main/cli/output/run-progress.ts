@@ -2,28 +2,27 @@ import type { RunEvent } from '../../../shared/model/event.ts';
 import type { NodeId, StepId } from '../../../shared/model/ids.ts';
 import type { Plan, PlannedPhase } from '../../../shared/model/plan.ts';
 import type { StepStatus } from '../../../shared/model/run.ts';
-import { visible } from '../../../shared/rules/plain-text.ts';
+import { visible } from '../../../shared/rules/text/plain-text.ts';
 import { phaseStatusText, stepStatusText } from '../../../shared/words/status.ts';
 
-/** What the progress of a run is drawn from. */
 export interface ProgressOptions {
   readonly plan: Plan;
-  /** Whether a step had its outcome before this process began; absent for a new run. */
-  readonly isSettled?: (stepId: StepId) => boolean;
+  /** Whether a step was complete before the resume; absent for a new run. */
+  readonly isComplete?: (stepId: StepId) => boolean;
   readonly nodeName: (id: NodeId) => string;
   readonly write: (text: string) => void;
   /** Whether the last line may be redrawn in place. */
   readonly redraws: boolean;
   readonly columns: number;
   readonly now: () => number;
-  /** Show log lines of playbook tasks too. */
+  /** Also prints the log lines of playbook tasks. */
   readonly verbose: boolean;
 }
 
-/** Tells a run to a person: a line per phase and per node's outcome, and one line that says what is waited for now. */
+/** Prints one line per phase and per step result, and a status line for the current wait. */
 export interface RunProgress {
   onEvent(event: RunEvent): void;
-  /** Call about once a second: redraws the waiting line with its seconds. */
+  /** Call about once a second to redraw the status line. */
   tick(): void;
   end(): void;
 }
@@ -37,7 +36,7 @@ interface Wait {
 export function createRunProgress(options: ProgressOptions): RunProgress {
   const { plan, nodeName, write, redraws } = options;
   const waits = new Map<string, Wait>();
-  const leftOut = new Set(plan.phases.flatMap(({ id, skip }) => (skip === null ? [] : [id])));
+  const skippedPhases = new Set(plan.phases.flatMap(({ id, skip }) => (skip === null ? [] : [id])));
   let drawn = false;
 
   const clear = () => {
@@ -50,10 +49,10 @@ export function createRunProgress(options: ProgressOptions): RunProgress {
   };
   const nameOf = (nodeId: NodeId | null) => (nodeId === null ? 'cluster' : nodeName(nodeId));
 
-  const onPhase = phaseTeller(options, line);
+  const onPhase = createPhasePrinter(options, line);
   const onStep = (body: StepBody) => {
     const name = nameOf(body.nodeId);
-    if (isUnderWay(body.status)) {
+    if (isInProgress(body.status)) {
       const text = waitText(body);
       const since = waits.get(body.stepId)?.since ?? options.now();
       if (!redraws && waits.get(body.stepId)?.text !== text && body.waitingFor !== null)
@@ -63,7 +62,7 @@ export function createRunProgress(options: ProgressOptions): RunProgress {
     }
     const since = waits.get(body.stepId)?.since;
     waits.delete(body.stepId);
-    if (body.status === 'pending' || isToldByPhase(body, leftOut)) return;
+    if (body.status === 'pending' || isInSkippedPhase(body, skippedPhases)) return;
     const took = since === undefined ? '' : `  ${seconds(options.now() - since)}`;
     const error = errorText(body);
     line(`      ${name}  ${resultText(body.status)}${took}${error}`);
@@ -89,9 +88,9 @@ export function createRunProgress(options: ProgressOptions): RunProgress {
   };
 }
 
-/** Tells when a phase begins, how many of its steps are left, and how long it took. */
-function phaseTeller(
-  { plan, now, isSettled }: ProgressOptions,
+/** Prints the start of a phase with its remaining steps, and its duration at the end. */
+function createPhasePrinter(
+  { plan, now, isComplete }: ProgressOptions,
   line: (text: string) => void,
 ): (body: Extract<RunEvent['body'], { type: 'phase' }>) => void {
   let shown: { readonly phaseId: string; readonly since: number } | null = null;
@@ -102,40 +101,39 @@ function phaseTeller(
     const head = `[${index + 1}/${plan.phases.length}] ${phase.title}`;
     if (status === 'running') {
       shown = { phaseId, since: now() };
-      line(`${head}${countOf(phase, isSettled)}`);
+      line(`${head}${countOf(phase, isComplete)}`);
     }
     if (status === 'rolling-back') {
       shown = { phaseId, since: now() };
       line(`[${index + 1}/${plan.phases.length}] Rolling back: ${phase.title}`);
     }
     if (status === 'skipped') line(`${head}  ${phaseStatusText.skipped}: ${phase.skip ?? ''}`);
-    // A phase that a process before this one brought to its end is only written down as done.
+    // If an earlier process completed the phase, it is only marked as done and has no duration here.
     const ends = status === 'done' || status === 'rolled-back';
     if (ends && shown?.phaseId === phaseId) line(`      ${seconds(now() - shown.since)}`);
   };
 }
 
-/** The wait that has gone on longest, and how many there are besides. */
+/** The longest wait, and the number of other waits. */
 function longestWait([first, ...others]: readonly Wait[], now: number): string | null {
   if (first === undefined) return null;
   const more = others.length === 0 ? '' : ` and ${others.length} more`;
   return `      ${first.name}${more}  ${seconds(now - first.since)}  ${first.text}`;
 }
 
-/** A phase that is left out says so for its steps; what is taken back of them is told of each. */
-function isToldByPhase({ status, phaseId }: StepBody, leftOut: ReadonlySet<string>): boolean {
-  return status === 'skipped' && leftOut.has(phaseId);
+/** A skipped phase prints one line for all its steps. A rollback still prints each step. */
+function isInSkippedPhase({ status, phaseId }: StepBody, skippedPhases: ReadonlySet<string>): boolean {
+  return status === 'skipped' && skippedPhases.has(phaseId);
 }
 
-/** Whether a step has begun and has no outcome yet, going forward or back. */
-function isUnderWay(status: StepStatus): status is 'running' | 'waiting' | 'rolling-back' {
+function isInProgress(status: StepStatus): status is 'running' | 'waiting' | 'rolling-back' {
   return status === 'running' || status === 'waiting' || status === 'rolling-back';
 }
 
 type StepBody = Extract<RunEvent['body'], { type: 'step' }>;
 
 function waitText({ waitingFor, lastReason }: StepBody): string {
-  return waitingFor === null ? 'working' : `waits for ${waitingFor} (${lastReason ?? '…'})`;
+  return waitingFor === null ? 'working' : `waiting for ${waitingFor} (${lastReason ?? '…'})`;
 }
 
 /** Failures are in capitals, so that they stand out in a long list. */
@@ -148,15 +146,15 @@ function errorText({ error }: StepBody): string {
   return error === null ? '' : `: ${error.message}`;
 }
 
-/** Texts of hosts may hold anything: no control character of theirs reaches the terminal. */
+/** Text from hosts can contain control characters, which must not reach the terminal. */
 function oneRow(text: string): string {
   return visible(text).replaceAll('\n', ' ');
 }
 
-/** How many steps; where some have their outcome already, how many are left. What only looks is done again, all of it. */
-function countOf(phase: PlannedPhase, isSettled: ProgressOptions['isSettled'] = () => false): string {
+/** The number of steps, or of remaining steps after a resume. A phase that only observes repeats all its steps. */
+function countOf(phase: PlannedPhase, isComplete: ProgressOptions['isComplete'] = () => false): string {
   const steps = phase.batches.flat();
-  const left = steps.filter(({ id }) => !isSettled(id)).length;
+  const left = steps.filter(({ id }) => !isComplete(id)).length;
   if (left > 0 && left < steps.length) return ` (${left} of ${steps.length} left)`;
   return steps.length === 1 ? '' : ` (${steps.length})`;
 }

@@ -1,6 +1,6 @@
 import type { WireError } from '../../../shared/model/error.ts';
 import { runStatusSchema } from '../../../shared/model/run.ts';
-import { oneLine } from '../../../shared/rules/plain-text.ts';
+import { oneLine } from '../../../shared/rules/text/plain-text.ts';
 import { fixLines } from '../../../shared/words/fixes.ts';
 import {
   describeRunStatus,
@@ -8,54 +8,51 @@ import {
   runStatusText,
   stepStatusText,
 } from '../../../shared/words/status.ts';
-import type { RunSummary, Timeline, TimelinePhase, TimelineStep } from '../../use-cases/run-history.ts';
-import { spanText } from './span.ts';
+import type { RunSummary, Timeline, TimelinePhase, TimelineStep } from '../../use-cases/runs/run-history.ts';
 import { table } from './table.ts';
 
-/** The state of a run in words, and what became of the process that had it. */
-export function standingText(run: RunSummary): string {
+/** The status of a run, and whether its process is still running. */
+export function runStatusLine(run: RunSummary): string {
   const status = statusText(run);
   if (run.owner === null || run.owner === 'alive') return status;
-  if (run.owner === 'elsewhere') return `${status} on another machine, as far as is recorded`;
-  return `${status}, its process is gone`;
+  if (run.owner === 'elsewhere') return `${status} on another computer (last saved status)`;
+  return `${status}, its process has exited`;
 }
 
-/** A row that cannot be read may hold any status, and its error is unknown. */
+/** An unreadable row can have any status, and its error is unknown. */
 function statusText({ status, error, unreadable }: RunSummary): string {
   const known = runStatusSchema.safeParse(status);
   if (!known.success) return oneLine(status);
   return unreadable === null ? describeRunStatus({ status: known.data, error }) : runStatusText[known.data];
 }
 
-/** Runs, one a line: which, what, how it stands, when, how long, where it stopped. */
 export function runLines(runs: readonly RunSummary[]): string[] {
   const rows = runs.map((run) => [
     oneLine(run.id),
     oneLine(run.clusterName),
     oneLine(run.operation),
-    standingText(run),
+    runStatusLine(run),
     oneLine(run.startedAt),
-    spanText(run.tookMs),
-    placeText(run),
+    formatDuration(run.tookMs),
+    stoppedAtText(run),
   ]);
-  return table(['run', 'cluster', 'operation', 'status', 'started', 'took', 'where it stopped'], rows);
+  return table(['run', 'cluster', 'operation', 'status', 'started', 'took', 'stopped at'], rows);
 }
 
-function placeText({ stoppedAt, error, unreadable }: RunSummary): string {
-  if (unreadable !== null) return `cannot be read: ${oneLine(unreadable)}`;
+function stoppedAtText({ stoppedAt, error, unreadable }: RunSummary): string {
+  if (unreadable !== null) return `unreadable: ${oneLine(unreadable)}`;
   const why = error === null ? null : oneLine(error.message);
   return [stoppedAt === null ? null : oneLine(stoppedAt), why].filter((part) => part !== null).join(': ');
 }
 
-/** A run for people: its head, then phases in order with their nodes. */
 export function timelineLines(timeline: Timeline): string[] {
   const { run, startedBy, phases, unreadable } = timeline;
   const by = startedBy === null ? '' : `, by process ${startedBy.pid} on ${oneLine(startedBy.host)}`;
   return [
-    `Run ${oneLine(run.id)}: ${oneLine(run.operation)} of cluster ${oneLine(run.clusterName)}, ${standingText(run)}`,
-    `  started ${oneLine(run.startedAt)}${by}; took ${spanText(run.tookMs)}${clockNote(run)}`,
+    `Run ${oneLine(run.id)}: ${oneLine(run.operation)} of cluster ${oneLine(run.clusterName)}, ${runStatusLine(run)}`,
+    `  started ${oneLine(run.startedAt)}${by}; took ${formatDuration(run.tookMs)}${clockNote(run)}`,
     ...(run.error === null ? [] : errorLines(run.error, '  ')),
-    ...(run.owner === 'gone' ? ['  -> Go on with it: muster resume'] : []),
+    ...(run.owner === 'gone' ? ['  -> To continue, run `muster resume`.'] : []),
     '',
     ...table(['  phase', 'node', 'status', 'took', 'attempts', ''], phases.flatMap(phaseRows)),
     ...unreadableLines(run.unreadable, unreadable),
@@ -64,24 +61,24 @@ export function timelineLines(timeline: Timeline): string[] {
 
 function clockNote({ startedAt, finishedAt }: RunSummary): string {
   if (finishedAt === null || Date.parse(finishedAt) >= Date.parse(startedAt)) return '';
-  return " (the laptop's clock went back meanwhile)";
+  return " (the laptop's clock was set back during the run)";
 }
 
 function phaseRows(phase: TimelinePhase, index: number): string[][] {
   const title = `${String(index + 1).padStart(2)}. ${oneLine(phase.title)}`;
   const why = phase.skip === null ? '' : oneLine(phase.skip);
   const untouched = phase.status === 'pending' && phase.steps.every(({ status }) => status === 'pending');
-  const head = [title, '', phaseStatusText[phase.status], spanText(phase.tookMs), '', why];
+  const head = [title, '', phaseStatusText[phase.status], formatDuration(phase.tookMs), '', why];
   return [head, ...(untouched ? [] : phase.steps.map(stepRow))];
 }
 
 function stepRow(step: TimelineStep): string[] {
-  const back = step.undoTookMs === null ? '' : ` + ${spanText(step.undoTookMs)} back`;
+  const rollback = step.undoTookMs === null ? '' : ` + ${formatDuration(step.undoTookMs)} rollback`;
   return [
     '',
     oneLine(step.node ?? 'cluster'),
     stepStatusText[step.status],
-    `${spanText(step.tookMs)}${back}`,
+    `${formatDuration(step.tookMs)}${rollback}`,
     step.attempt === 0 ? '' : String(step.attempt),
     noteOf(step),
   ];
@@ -89,7 +86,7 @@ function stepRow(step: TimelineStep): string[] {
 
 function noteOf({ error, waitingFor, lastReason }: TimelineStep): string {
   if (error !== null) return oneLine(error.message);
-  return waitingFor === null ? '' : oneLine(`waits for ${waitingFor}: ${lastReason ?? 'nothing seen yet'}`);
+  return waitingFor === null ? '' : oneLine(`waiting for ${waitingFor}: ${lastReason ?? 'no status yet'}`);
 }
 
 function errorLines({ message, fix }: WireError, indent: string): string[] {
@@ -100,12 +97,28 @@ function errorLines({ message, fix }: WireError, indent: string): string[] {
 }
 
 function unreadableLines(run: string | null, rows: readonly string[]): string[] {
-  const all = [...(run === null ? [] : [`the run itself: ${run}`]), ...rows];
+  const all = [...(run === null ? [] : [`run: ${run}`]), ...rows];
   if (all.length === 0) return [];
   return [
     '',
-    'Cannot be read, and is therefore missing above (the rows are kept as they are):',
+    'These rows cannot be read and are missing above. They are kept unchanged:',
     ...all.map((where) => `  ${oneLine(where)}`),
-    '  -> muster db verify names every such row; put back a backup if you need them.',
+    '  -> To list all unreadable rows, run `muster db verify`. If you need them, restore a backup.',
   ];
+}
+
+/** For example `0.4 s`, `3 min 05 s` or `1 h 02 min`; a dash if unknown. Never negative. */
+function formatDuration(ms: number | null): string {
+  if (ms === null) return '-';
+  const whole = Math.max(0, ms);
+  if (whole < 9950) return `${(whole / 1000).toFixed(1)} s`;
+  const seconds = Math.round(whole / 1000);
+  if (seconds < 60) return `${seconds} s`;
+  const minutes = Math.floor(seconds / 60);
+  if (minutes < 60) return `${minutes} min ${twoDigits(seconds % 60)} s`;
+  return `${Math.floor(minutes / 60)} h ${twoDigits(minutes % 60)} min`;
+}
+
+function twoDigits(value: number): string {
+  return String(value).padStart(2, '0');
 }

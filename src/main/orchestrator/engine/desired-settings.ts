@@ -1,7 +1,7 @@
 import type { Desired } from './phase.ts';
 
-/** Facts and progress of a node are not wishes; they change without anybody having changed their mind. */
-const notWanted: ReadonlySet<string> = new Set([
+/** Ids, facts and progress are not settings: they change without the user editing anything. */
+const ignoredFields: ReadonlySet<string> = new Set([
   'id',
   'siteId',
   'clusterId',
@@ -13,7 +13,7 @@ const notWanted: ReadonlySet<string> = new Set([
   'installStage',
 ]);
 
-/** What is wanted, setting by setting, as the plan keeps it. Secrets are no settings: rows only refer to them. Pure. */
+/** The desired state as a flat map, as it is saved in a plan. It contains no secrets. */
 export function desiredSettings({ cluster, nodes }: Desired): Readonly<Record<string, string>> {
   const entries = [
     ...settingsOf('cluster', cluster),
@@ -24,7 +24,7 @@ export function desiredSettings({ cluster, nodes }: Desired): Readonly<Record<st
 
 function settingsOf(prefix: string, row: object): [string, string][] {
   return Object.entries(row).flatMap(([name, value]): [string, string][] =>
-    notWanted.has(name) || value === null || value === undefined
+    ignoredFields.has(name) || value === null || value === undefined
       ? []
       : [[`${prefix}.${name}`, textOf(value)]],
   );
@@ -34,20 +34,18 @@ function textOf(value: unknown): string {
   return typeof value === 'string' ? value : JSON.stringify(value);
 }
 
-/** One setting that is not what it was. */
-export interface WantedChange {
+export interface SettingChange {
   readonly setting: string;
-  /** Null where it was not there. */
+  /** Null if the setting was added. */
   readonly was: string | null;
-  /** Null where it is no longer there. */
+  /** Null if the setting was removed. */
   readonly is: string | null;
 }
 
-/** What changed between two readings, by setting. Pure. */
 export function diffSettings(
   was: Readonly<Record<string, string>>,
   is: Readonly<Record<string, string>>,
-): readonly WantedChange[] {
+): readonly SettingChange[] {
   const settings = [...new Set([...Object.keys(was), ...Object.keys(is)])].toSorted();
   return settings.flatMap((setting) => {
     const [before, after] = [was[setting] ?? null, is[setting] ?? null];

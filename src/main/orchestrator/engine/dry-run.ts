@@ -1,9 +1,9 @@
+import type { DryRunLine, DryRunStatus, DryRunSummary } from '../../../shared/model/dry-run.ts';
 import { MusterError } from '../../../shared/model/error.ts';
 import type { StepId } from '../../../shared/model/ids.ts';
-import type { DryRunLine, DryRunStatus, DryRunSummary } from '../../../shared/model/look.ts';
 import type { Plan, PlannedPhase, PlannedStep } from '../../../shared/model/plan.ts';
 import { type CallContext, withDeadline, withFields } from '../../platform/call-context.ts';
-import { mapLimited } from '../../platform/limited.ts';
+import { mapLimited } from '../../platform/concurrency.ts';
 import { accessErrors, type Check, type PrecheckResult, precheck, waitUntilMet } from './checks.ts';
 import {
   type ChangingPhase,

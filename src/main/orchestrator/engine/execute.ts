@@ -9,8 +9,8 @@ import {
   type RollbackPlan,
   stepsToUndo,
 } from '../../../shared/model/rollback.ts';
-import type { RestingRunStatus, Run } from '../../../shared/model/run.ts';
-import { laterStage, movesStage, returnsStage } from '../../../shared/rules/install-stage.ts';
+import type { IdleRunStatus, Run } from '../../../shared/model/run.ts';
+import { advancesStage, laterStage, revertsStage } from '../../../shared/rules/cluster/lifecycle.ts';
 import { type CallContext, withDeadline } from '../../platform/call-context.ts';
 import { asMusterError, waitUntilMet } from './checks.ts';
 import { interruptible, isPauseRequested, Pause, SafeStop, stopIfRequested } from './pause.ts';
@@ -87,7 +87,7 @@ async function finish<R extends Pick<RollbackResult | RunResult, 'status' | 'err
 }
 
 export interface RunResult {
-  readonly status: Exclude<RestingRunStatus, 'interrupted'>;
+  readonly status: Exclude<IdleRunStatus, 'interrupted'>;
   readonly error: MusterError | null;
   /** Where the run is paused, for example `before "Join servers"`. */
   readonly pause?: string;
@@ -220,7 +220,7 @@ function abandonSkippedNodes(planned: PlannedPhase, phase: Phase, { tools, nodeS
 
 /** The install stage is saved first, so a phase that is saved as done always has its effect. */
 function completePhase({ id: phaseId, installStage }: Phase, deps: EngineDeps): void {
-  if (installStage !== undefined && movesStage(currentStage(deps), installStage)) {
+  if (installStage !== undefined && advancesStage(currentStage(deps), installStage)) {
     setStage(installStage, deps);
     deps.crash('stage-reached', { phaseId });
   }
@@ -261,7 +261,7 @@ export interface Rollback {
 
 export interface RollbackResult {
   /** `stopped` after a partial rollback: the run can be resumed. */
-  readonly status: Extract<RestingRunStatus, 'rolled-back' | 'stopped' | 'needs-attention'>;
+  readonly status: Extract<IdleRunStatus, 'rolled-back' | 'stopped' | 'needs-attention'>;
   readonly error: MusterError | null;
   /** How many steps of the rollback's plan are rolled back. */
   readonly rolledBack: number;
@@ -369,12 +369,14 @@ async function rollBackPhase(
   const isPartial =
     plan.limit.kind === 'only-failed' &&
     savedSteps().some(({ status }) => status === 'done' || status === 'unchanged');
-  if (!isPartial && rollback.installStage !== undefined) {
-    // Never earlier than before this run: a cluster is still complete after an added agent is rolled back.
-    const stage = laterStage(rollback.installStage, run.plan.stageBefore);
-    if (returnsStage(currentStage(deps), stage)) setStage(stage, deps);
-  }
+  if (!isPartial) revertStage(rollback.installStage, run, deps);
   journal.setPhase(run.id, id, isPartial ? 'pending' : 'rolled-back');
+}
+
+/** Never earlier than before this run: a cluster is still complete after an added agent is rolled back. */
+function revertStage(target: InstallStage | undefined, { plan }: Run, deps: EngineDeps): void {
+  const stage = target && laterStage(target, plan.stageBefore);
+  if (stage !== undefined && revertsStage(currentStage(deps), stage)) setStage(stage, deps);
 }
 
 function explainRollbackError(error: MusterError, plan: RollbackPlan, rolledBack: number): MusterError {
@@ -389,6 +391,6 @@ function explainRollbackError(error: MusterError, plan: RollbackPlan, rolledBack
 }
 
 /** The status to restore if a rollback or resume could not start. */
-export function statusBeforeRollback({ status }: Pick<Run, 'status'>): RestingRunStatus {
+export function statusBeforeRollback({ status }: Pick<Run, 'status'>): IdleRunStatus {
   return status === 'running' || status === 'rolling-back' ? 'needs-attention' : status;
 }

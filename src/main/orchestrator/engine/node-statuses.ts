@@ -39,7 +39,7 @@ export function createNodeStatuses(deps: {
     if (nodes.byId(nodeId)?.status === status) return;
     const now = isoNow(clock);
     const times = status === 'installing' ? { startedAt: now } : { finishedAt: now };
-    nodes.moveStatus(nodeId, { status, error: reason, ...times });
+    nodes.setStatus(nodeId, { status, error: reason, ...times });
     journal.append(runId, [{ type: 'node', nodeId, status }]);
   };
   const start = (nodeId: NodeId, status: 'installing' | 'draining') => {

@@ -96,7 +96,7 @@ export interface ReadTools {
   readonly hosts: HostReader;
   readonly clusterAccess: ClusterAccess;
   readonly liveCluster: LiveClusterReader;
-  readonly bundles: Pick<BundleLibrary, 'verify' | 'filesFor' | 'gaps' | 'stagingDirectory'>;
+  readonly bundles: Pick<BundleLibrary, 'verify' | 'filesFor' | 'findGaps' | 'stagingDirectory'>;
   readonly vault: Pick<SecretVault, 'open' | 'has'>;
   /** Includes the latest saved facts, unlike `desired.nodes`. */
   readonly nodeById: (id: NodeId) => Node;
@@ -107,7 +107,7 @@ export interface ReadTools {
   readonly reportFindings: (findings: readonly Finding[]) => void;
   readonly reportExists: () => boolean;
   /** This run's lock on its cluster. */
-  readonly lock: Pick<ClusterLock, 'look'>;
+  readonly lock: Pick<ClusterLock, 'verify'>;
   readonly locks: Pick<ClusterLocks, 'findConflict'>;
   /** Lists the settings of an installed node that differ from the desired ones. */
   readonly compareSettings: (installed: InstalledNode) => readonly SettingDifference[];
@@ -131,7 +131,7 @@ export interface WriteTools extends ReadTools {
   readonly vault: SecretVault;
   readonly stores: Pick<Stores, 'nodes'>;
   readonly writeReport: () => Promise<void>;
-  readonly lock: Pick<ClusterLock, 'look' | 'acquire'>;
+  readonly lock: Pick<ClusterLock, 'verify' | 'acquire'>;
 }
 
 /** Whether a rollback restores a step or keeps it. Without a description, the phase's `undo` text is shown. */

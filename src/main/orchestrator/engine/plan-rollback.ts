@@ -1,4 +1,5 @@
 import { MusterError } from '../../../shared/model/error.ts';
+import { commandStep } from '../../../shared/model/fix.ts';
 import type { NodeId, StepId } from '../../../shared/model/ids.ts';
 import { PLAN_VERSION, type PlannedPhase, type PlannedStep } from '../../../shared/model/plan.ts';
 import {
@@ -11,55 +12,53 @@ import {
 import type { Run, SavedStep, StepStatus } from '../../../shared/model/run.ts';
 import { type ChangingPhase, type Operation, phaseOf } from './phase.ts';
 
-/** A run with its rows, as far as they can be read. */
+/** A run with its readable steps. */
 export interface PastRun {
   readonly run: Run;
   readonly steps: readonly SavedStep[];
 }
 
-/** What a rollback is worked out from. */
 export interface RollbackRequest {
   readonly past: PastRun;
   readonly operation: Operation;
   readonly limit: RollbackLimit;
   /** Steps on other hosts, and on the cluster as a whole, are not rolled back. */
   readonly onlyHosts?: ReadonlySet<NodeId>;
-  /** The node that the others joined; null where none is known. */
+  /** Null if it is unknown. */
   readonly initialServer: NodeId | null;
 }
 
 /**
- * What rolling a run back comes to: the steps that this run changed, in exact reverse of the order they were done in. Pure. Whatever this run
- * found as it should be, or what was there before it, stays.
- * @throws MusterError `run-mismatch` for a plan or a phase that this version does not know; `database-corrupt` where a row cannot be
- * read; `bad-input` for a limit that does not fit the run.
+ * Lists the steps that the run changed, in reverse order. Anything that existed before the run stays.
+ * @throws MusterError `run-mismatch` for a plan or phase that this version does not know; `database-corrupt` for an unreadable row;
+ * `bad-input` for a limit that does not fit the run.
  */
 export function planRollback(request: RollbackRequest): RollbackPlan {
   const { past, operation, limit } = request;
   checkReadable(past);
   checkLimit(limit, past.run.plan.phases);
   const { id: runId, clusterId, plan } = past.run;
-  const all = phasesBack(request);
-  checkFoundation(all, request);
-  const phases = limited(all, request);
+  const all = reversePhases(request);
+  checkInitialServer(all, request);
+  const phases = applyLimit(all, request);
   const undone = phases.filter(({ batches }) => batches.flat().some(({ action }) => action === 'undo'));
-  const removesCluster = plan.stageBefore === 'none' && undone.some(({ id }) => bootstraps(operation, id));
+  const removesCluster =
+    plan.stageBefore === 'none' && undone.some(({ id }) => createsCluster(operation, id));
   return { runId, clusterId, clusterName: plan.clusterName, limit, removesCluster, phases };
 }
 
-/** Whether the run changed something that still stands: an older run cannot be rolled back from under it. */
+/** Whether changes from the run are still in place. If so, older runs cannot be rolled back. */
 export function hasChanges(plan: RollbackPlan): boolean {
   return rollbackItems(plan).some(({ action }) => action !== 'nothing');
 }
 
-/** Whether the phase creates the cluster. */
-function bootstraps({ phases }: Operation, phaseId: string): boolean {
+function createsCluster({ phases }: Operation, phaseId: string): boolean {
   return phases.some(
     (phase) => phase.id === phaseId && phase.kind === 'change' && phase.rollback?.installStage === 'none',
   );
 }
 
-function phasesBack({ past, operation }: RollbackRequest): readonly RollbackPhase[] {
+function reversePhases({ past, operation }: RollbackRequest): readonly RollbackPhase[] {
   const rows = new Map(past.steps.map((row) => [row.stepId, row]));
   return past.run.plan.phases.toReversed().map((planned): RollbackPhase => {
     const phase = phaseOf(operation, planned.id);
@@ -71,14 +70,14 @@ function phasesBack({ past, operation }: RollbackRequest): readonly RollbackPhas
   });
 }
 
-/** @returns one item, or none for a step that this run never came to. */
+/** @returns one item, or none if the run never reached the step. */
 function itemOf(phase: ChangingPhase, step: PlannedStep, row: SavedStep | undefined): RollbackItem[] {
-  const verdict = row === undefined ? null : verdictOf(phase, row);
-  if (verdict === null) return [];
-  return [{ stepId: step.id, phaseId: phase.id, nodeId: step.nodeId, title: step.title, ...verdict }];
+  const action = row === undefined ? null : actionFor(phase, row);
+  if (action === null) return [];
+  return [{ stepId: step.id, phaseId: phase.id, nodeId: step.nodeId, title: step.title, ...action }];
 }
 
-function verdictOf(
+function actionFor(
   { rollback, undo }: ChangingPhase,
   { status, before }: SavedStep,
 ): Pick<RollbackItem, 'action' | 'description'> | null {
@@ -90,28 +89,28 @@ function verdictOf(
   return { action: action === 'restore' ? 'undo' : 'nothing', description };
 }
 
-/** Steps of the plan whose rows are not among those that could be read. */
+/** Planned steps whose rows could not be read. */
 function missingRows({ run, steps }: PastRun): readonly StepId[] {
   const read = new Set(steps.map(({ stepId }) => stepId));
   const planned = run.plan.phases.flatMap(({ batches }) => batches.flat());
   return planned.map(({ id }) => id).filter((id) => !read.has(id));
 }
 
-/** The part of the way back that was asked for; empty groups and phases are left out. */
-function limited(
+/** Drops batches and phases that become empty. */
+function applyLimit(
   phases: readonly RollbackPhase[],
   { past, limit, onlyHosts }: RollbackRequest,
 ): RollbackPhase[] {
-  const isInLimit = wantedBy(limit, past);
-  const isWanted = (item: RollbackItem) =>
+  const isInLimit = limitFilter(limit, past);
+  const isIncluded = (item: RollbackItem) =>
     isInLimit(item) && (onlyHosts === undefined || (item.nodeId !== null && onlyHosts.has(item.nodeId)));
   return phases.flatMap(({ id, title, batches }) => {
-    const left = batches.map((batch) => batch.filter(isWanted)).filter((batch) => batch.length > 0);
+    const left = batches.map((batch) => batch.filter(isIncluded)).filter((batch) => batch.length > 0);
     return left.length === 0 ? [] : [{ id, title, batches: left }];
   });
 }
 
-function wantedBy(limit: RollbackLimit, past: PastRun): (item: RollbackItem) => boolean {
+function limitFilter(limit: RollbackLimit, past: PastRun): (item: RollbackItem) => boolean {
   if (limit.kind === 'all') return () => true;
   if (limit.kind === 'only-failed') {
     const failed = failedNodes(past);
@@ -122,17 +121,19 @@ function wantedBy(limit: RollbackLimit, past: PastRun): (item: RollbackItem) => 
   return ({ phaseId }) => after.has(phaseId);
 }
 
-/** Nodes on which something went wrong, or on which going back has begun and is not through. */
+/** Nodes with a failed step or an unfinished rollback. */
 function failedNodes({ run, steps }: PastRun): ReadonlySet<NodeId> {
-  const goingBack = run.status === 'needs-attention' || run.status === 'rolling-back';
-  const wrong: readonly StepStatus[] = [
+  const isRollingBack = run.status === 'needs-attention' || run.status === 'rolling-back';
+  const failedStatuses: readonly StepStatus[] = [
     'failed',
     'interrupted',
     'rollback-failed',
-    ...(goingBack ? ['rolled-back' as const] : []),
+    ...(isRollingBack ? ['rolled-back' as const] : []),
   ];
   return new Set(
-    steps.flatMap(({ nodeId, status }) => (nodeId !== null && wrong.includes(status) ? [nodeId] : [])),
+    steps.flatMap(({ nodeId, status }) =>
+      nodeId !== null && failedStatuses.includes(status) ? [nodeId] : [],
+    ),
   );
 }
 
@@ -141,33 +142,36 @@ function checkReadable(past: PastRun): void {
   if (plan.version !== PLAN_VERSION) {
     throw new MusterError(
       'run-mismatch',
-      `Run ${id} has a plan of version ${plan.version}; this version of Muster reads version ${PLAN_VERSION}.`,
+      `Run ${id} uses plan format ${plan.version}, but this version of Muster supports format ${PLAN_VERSION}.`,
       {
-        fix: `Roll it back with the version that made it (${plan.madeWith}), or remove the cluster: muster down ${plan.clusterName}`,
+        fix: [
+          `Roll it back with Muster ${plan.madeWith}.`,
+          commandStep('To remove the cluster instead', 'down', plan.clusterName),
+        ],
       },
     );
   }
   const [first, ...others] = missingRows(past);
   if (first === undefined) return;
   const more = others.length === 0 ? '' : ` and ${others.length} more`;
-  throw new MusterError(
-    'database-corrupt',
-    `The journal of run ${id} cannot be read whole: ${first}${more}.`,
-    {
-      fix: `Run muster db verify to find the damage, then restore a backup; or remove the cluster: muster down ${plan.clusterName}`,
-    },
-  );
+  throw new MusterError('database-corrupt', `Cannot read all steps of run ${id}: ${first}${more}.`, {
+    fix: [
+      commandStep('To find the damage', 'db verify'),
+      'Then restore a backup.',
+      commandStep('To remove the cluster instead', 'down', plan.clusterName),
+    ],
+  });
 }
 
 function checkLimit(limit: RollbackLimit, phases: readonly PlannedPhase[]): void {
   if (limit.kind !== 'to' || phases.some(({ id }) => id === limit.phaseId)) return;
   throw new MusterError('bad-input', `The run has no phase "${limit.phaseId}".`, {
-    fix: `Name the phase that is to stay, one of: ${phases.map(({ id }) => id).join(', ')}.`,
+    fix: `Name the last phase to keep, one of: ${phases.map(({ id }) => id).join(', ')}.`,
   });
 }
 
-/** Nodes that joined the initial server cannot be left without it. */
-function checkFoundation(phases: readonly RollbackPhase[], request: RollbackRequest): void {
+/** Refuses to roll back the initial server while nodes that joined it would stay. */
+function checkInitialServer(phases: readonly RollbackPhase[], request: RollbackRequest): void {
   const { past, limit, initialServer, operation } = request;
   const failed = failedNodes(past);
   if (limit.kind !== 'only-failed' || initialServer === null || !failed.has(initialServer)) return;
@@ -185,7 +189,12 @@ function checkFoundation(phases: readonly RollbackPhase[], request: RollbackRequ
   if (left.length === 0 || !joined.includes(initialServer)) return;
   throw new MusterError(
     'bad-input',
-    `The initial server is among the nodes that failed, and ${left.length} other nodes of ${past.run.plan.clusterName} joined it.`,
-    { fix: 'Roll back the whole run (without --only-failed), or fix the server and run: muster resume' },
+    `The initial server failed, but cannot be rolled back alone: ${left.length} other nodes of ${past.run.plan.clusterName} joined it.`,
+    {
+      fix: [
+        'Roll back the whole run, without --only-failed.',
+        { action: 'resume', purpose: 'Or, after fixing the server' },
+      ],
+    },
   );
 }

@@ -2,7 +2,7 @@ import { MusterError, toWireError } from '../../../shared/model/error.ts';
 import type { StepId } from '../../../shared/model/ids.ts';
 import type { StepBefore } from '../../../shared/model/run.ts';
 import { type CallContext, withFields } from '../../platform/call-context.ts';
-import { mapLimited } from '../../platform/limited.ts';
+import { mapLimited } from '../../platform/concurrency.ts';
 import type { Journal, StepChange } from '../../ports/journal.ts';
 import type { ClusterStore } from '../../ports/stores.ts';
 import { accessErrors, asMusterError, type PrecheckResult, precheck, waitUntilMet } from './checks.ts';

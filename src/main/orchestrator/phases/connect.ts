@@ -1,31 +1,32 @@
 import { MusterError } from '../../../shared/model/error.ts';
+import type { HostFacts } from '../../../shared/model/facts.ts';
 import type { ReadOnlyPhase } from '../engine/phase.ts';
 import { playbookFinished } from '../waits/playbook-finished.ts';
-import { nodeOf, targetOf, together } from './steps.ts';
+import { inOneBatch, nodeOf, targetOf } from './steps.ts';
 
-/** How long a host that does not answer is tried again, milliseconds: a pulled cable is put back, a booting host is not waited for. */
-const PATIENCE_MS = 5000;
+/** How long to retry an unreachable host: long enough to plug a cable back in, but not for a reboot. */
+const RETRY_FOR_MS = 5000;
 
-/** Logs in to every host and waits for playbooks that are still running there. The connections stay open for what follows. */
+/** Also waits for playbooks that are still running on the hosts. The connections stay open for later phases. */
 export const connect: ReadOnlyPhase = {
   kind: 'observe',
   id: 'connect',
-  // The time is for a user who compares host keys. An unreachable host fails sooner.
+  // This leaves time for the user to compare host keys. An unreachable host fails sooner.
   timeout: { seconds: 120, secondsPerStep: 60 },
   title: 'Connect',
-  purpose: 'Reach every host over SSH, with its host key verified.',
+  purpose: 'Connect to every host over SSH and verify its host key.',
   undo: 'Nothing was changed.',
-  plan: (desired) => together('connect', desired.nodes, (node) => `Log in to ${node.hostname}`),
+  plan: (desired) => inOneBatch('connect', desired.nodes, (node) => `Log in to ${node.hostname}`),
   verify: async (ctx, step, tools) => {
     const target = targetOf(tools.desired, nodeOf(step));
     try {
-      const verdict = await playbookFinished(ctx, await tools.hosts.reader(ctx, target));
-      if (verdict.state !== 'met') return verdict;
+      const result = await playbookFinished(ctx, await tools.hosts.reader(ctx, target));
+      if (result.state !== 'met') return result;
     } catch (error) {
       if (!(error instanceof MusterError && error.retryable)) throw error;
       const tried = ctx.clock.now() - Date.parse(tools.startedAt);
-      if (tried > PATIENCE_MS) return { state: 'failed', error };
-      return { state: 'pending', waitingFor: `${target.name} to answer`, reason: error.message };
+      if (tried > RETRY_FOR_MS) return { state: 'failed', error };
+      return { state: 'pending', waitingFor: `${target.name} to respond`, reason: error.message };
     }
     return {
       state: 'met',
@@ -33,3 +34,33 @@ export const connect: ReadOnlyPhase = {
     };
   },
 };
+
+/** Saves the facts in the database for later phases. */
+export const gatherFacts: ReadOnlyPhase = {
+  kind: 'observe',
+  id: 'gather-facts',
+  timeout: { seconds: 60, secondsPerStep: 2 },
+  title: 'Gather facts',
+  purpose: "Read each host's operating system, hardware and installed software.",
+  undo: 'Nothing was changed on the hosts. The saved facts stay.',
+  plan: (desired) =>
+    inOneBatch('gather-facts', desired.nodes, (node) => `Gather facts from ${node.hostname}`),
+  verify: async (ctx, step, tools) => {
+    const node = nodeOf(step);
+    try {
+      const target = targetOf(tools.desired, node);
+      const facts = await tools.hosts.facts(ctx, target, tools.desired.cluster.dataDir);
+      tools.saveFacts(node.id, facts);
+      return { state: 'met', evidence: summary(facts) };
+    } catch (error) {
+      ctx.signal.throwIfAborted();
+      // `connect` has already retried, so a host that is unreachable now fails immediately.
+      if (error instanceof MusterError) return { state: 'failed', error };
+      throw error;
+    }
+  },
+};
+
+function summary({ os, architecture, cpus, memoryBytes }: HostFacts): string {
+  return `${os.name}, ${architecture}, ${cpus} CPU, ${(memoryBytes / 2 ** 30).toFixed(1)} GiB`;
+}

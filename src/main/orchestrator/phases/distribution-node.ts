@@ -1,9 +1,9 @@
 import { fromWireError, MusterError, type WireError } from '../../../shared/model/error.ts';
 import type { StepId } from '../../../shared/model/ids.ts';
 import type { Node } from '../../../shared/model/node.ts';
-import { dataPathsOf, traitsOf } from '../../../shared/rules/distributions.ts';
-import { clusterDataOf } from '../../../shared/rules/existing-cluster.ts';
-import { quorumOf } from '../../../shared/rules/quorum.ts';
+import { dataPathsOf, traitsOf } from '../../../shared/rules/cluster/distributions.ts';
+import { clusterDataOf } from '../../../shared/rules/cluster/existing-cluster.ts';
+import { quorumOf } from '../../../shared/rules/cluster/quorum.ts';
 import type { CallContext } from '../../platform/call-context.ts';
 import { withFields } from '../../platform/call-context.ts';
 import { existsCommand } from '../../ports/commands.ts';
@@ -19,20 +19,19 @@ import type {
   WriteTools,
 } from '../engine/phase.ts';
 import { isSkipped } from '../engine/run-state.ts';
+import { installedVersion, unitActive } from '../waits/distribution-running.ts';
+import { isVoter, votersOf } from '../waits/etcd.ts';
 import { firstUnmet } from '../waits/first-unmet.ts';
-import { installedVersion } from '../waits/installed-version.ts';
 import { etcdVoter, findNode, nodeReady } from '../waits/node-conditions.ts';
-import { unitActive } from '../waits/unit-active.ts';
-import { votersOf, votes } from '../waits/voters.ts';
 import { bundleOf, nodeOf, serversOf, targetOf } from './steps.ts';
 
-/** What every node that runs the distribution must show: right version, unit up, Ready, and for servers a vote. */
-export async function nodeIsIn(ctx: CallContext, step: Step, tools: ReadTools): Promise<CheckResult> {
+/** Met if the node has the desired version, its unit is active, it is Ready, and a server is an etcd voter. */
+export async function nodeJoined(ctx: CallContext, step: Step, tools: ReadTools): Promise<CheckResult> {
   const { desired } = tools;
   const node = tools.nodeById(nodeOf(step).id);
   const runner = await tools.hosts.reader(ctx, targetOf(desired, node));
   const unit = traitsOf(desired.cluster.distribution).units[node.role ?? 'agent'];
-  // Once this run has acted, only the host can say what came of it.
+  // Once this run has changed the host, its facts are out of date.
   const factsSince = step.appliedAt === null ? tools.startedAt : null;
   const conditions = [
     () => installedVersion(ctx, { runner, node, cluster: desired.cluster, factsSince }),
@@ -43,7 +42,10 @@ export async function nodeIsIn(ctx: CallContext, step: Step, tools: ReadTools): 
   return firstUnmet(conditions);
 }
 
-/** Every server that is already in must be Ready and vote before another node may join: joining onto a limping quorum can lose it. */
+/**
+ * All joined servers must be Ready and etcd voters before another node joins, because joining a degraded cluster can cost its
+ * quorum.
+ */
 export async function serversAreVoting(
   ctx: CallContext,
   joining: readonly Step[],
@@ -110,7 +112,7 @@ function joinProblem(
   const server = joining.map(nodeOf).find(({ role }) => role === 'server');
   const dead = nodes.filter(
     (node) =>
-      votes(node) &&
+      isVoter(node) &&
       desired.nodes.some(({ id, hostname }) => hostname === node.name && isSkipped(desired, id)),
   );
   const { voting, healthy } = votersOf(nodes, []);
@@ -124,28 +126,35 @@ function joinProblem(
     'cluster-api',
     `${server.hostname} cannot be installed now: ${names} is down and still counts as an etcd voter.`,
     {
-      fix: `Start ${names} again. If it is gone for good, remove it from the cluster first: kubectl delete node ${dead[0]?.name}`,
+      fix: `Start ${names} again. If it is permanently lost, remove it from the cluster first with \`kubectl delete node ${dead[0]?.name}\`.`,
     },
   );
 }
 
-/** What to do about a server that keeps others from joining. */
-function withFix(verdict: CheckResult, server: Node, desired: Desired): CheckResult {
-  if (verdict.state !== 'pending') return verdict;
+function withFix(result: CheckResult, server: Node, desired: Desired): CheckResult {
+  if (result.state !== 'pending') return result;
   const { hostname } = server;
   if (!isSelected(desired, server))
     return {
-      ...verdict,
+      ...result,
       fix: `No node can join while ${hostname} is down. Start it, or start a new run that includes it.`,
     };
-  const gone = `If it is gone for good, remove it from the cluster (kubectl delete node ${hostname}), then add: --without ${hostname}`;
   return {
-    ...verdict,
-    fix: `Start ${hostname} again: no node can join while it is down. ${gone}`,
+    ...result,
+    fix: [
+      `No node can join while ${hostname} is down. Start it again.`,
+      `If it is permanently lost, remove it from the cluster with \`kubectl delete node ${hostname}\`.`,
+      {
+        action: 'resume',
+        target: desired.cluster.name,
+        args: ['--without', hostname],
+        purpose: 'To continue without it',
+      },
+    ],
   };
 }
 
-/** The token of a cluster, made at first need: 48 hex digits, sealed at once. */
+/** Returns the cluster's token. The first call generates one (48 hex digits) and saves it. */
 export function clusterToken(tools: WriteTools): string {
   const name = { kind: 'cluster-token', id: tools.desired.cluster.id } as const;
   const known = tools.vault.open(name);
@@ -156,31 +165,30 @@ export function clusterToken(tools: WriteTools): string {
   return token;
 }
 
-/** What a playbook is run with, besides its hosts. */
-export interface PlaybookUse {
+export interface PlaybookOptions {
   readonly playbook: PlaybookName;
   readonly token?: string;
-  /** Address of the server to join through. */
+  /** The address of the server to join through. */
   readonly joinAddress?: string;
   readonly names?: readonly HostsEntry[];
 }
 
-/** Runs a playbook on the nodes of a batch; each node's own result becomes its step's. */
+/** Each step gets the result of its own node. */
 export async function runPlaybook(
   ctx: CallContext,
   batch: readonly Step[],
   tools: WriteTools,
-  use: PlaybookUse,
+  options: PlaybookOptions,
 ): Promise<ReadonlyMap<StepId, ApplyResult>> {
   const results = new Map<StepId, ApplyResult>();
   for (const [architecture, steps] of byArchitecture(batch, tools)) {
-    const some = await runOnSameArchitecture(ctx, steps, tools, { ...use, architecture });
+    const some = await runOnSameArchitecture(ctx, steps, tools, { ...options, architecture });
     for (const [id, result] of some) results.set(id, result);
   }
   return results;
 }
 
-/** Nodes of one architecture place the same archives, so they share a playbook run. */
+/** Nodes with the same architecture use the same archives, so they share a playbook run. */
 export function byArchitecture(
   batch: readonly Step[],
   tools: ReadTools,
@@ -192,9 +200,9 @@ async function runOnSameArchitecture(
   ctx: CallContext,
   batch: readonly Step[],
   tools: WriteTools,
-  use: ArchitectureUse,
+  options: ArchitectureOptions,
 ): Promise<ReadonlyMap<StepId, ApplyResult>> {
-  const request = playbookRequest(batch, tools, use);
+  const request = playbookRequest(batch, tools, options);
   const names = new Map(request.hosts.map(({ node }) => [node.id, node.hostname]));
   const result = await tools.playbooks.run(ctx, request, (event) => logTask(ctx, names, event));
   return new Map(
@@ -206,39 +214,36 @@ async function runOnSameArchitecture(
   );
 }
 
-/** A playbook for nodes of one architecture. */
-export type ArchitectureUse = PlaybookUse & { readonly architecture: string };
+export type ArchitectureOptions = PlaybookOptions & { readonly architecture: string };
 
-/** What a playbook is given for the nodes of a batch. */
 export function playbookRequest(
   batch: readonly Step[],
   tools: ReadTools,
-  use: ArchitectureUse,
+  options: ArchitectureOptions,
 ): PlaybookRequest {
   const { desired } = tools;
   const nodes = batch.map((step) => tools.nodeById(nodeOf(step).id));
   return {
-    playbook: use.playbook,
+    playbook: options.playbook,
     cluster: desired.cluster,
     siteName: desired.site.name,
     hosts: nodes.map((node) => ({ node, target: targetOf(desired, node) })),
     allNodes: desired.nodes,
     bundleDirectory: tools.bundles.stagingDirectory,
-    ...(use.joinAddress !== undefined && { joinAddress: use.joinAddress }),
-    ...(use.token !== undefined && {
-      token: use.token,
-      imageArchives: imageArchives(tools, use.architecture),
+    ...(options.joinAddress !== undefined && { joinAddress: options.joinAddress }),
+    ...(options.token !== undefined && {
+      token: options.token,
+      imageArchives: imageArchives(tools, options.architecture),
     }),
-    ...(use.names !== undefined && { names: use.names }),
+    ...(options.names !== undefined && { names: options.names }),
     ...registryPasswords(tools),
   };
 }
 
-/** Why a host did not do what a playbook asked of it. */
 export function hostError(node: Node, error: WireError | null): MusterError {
   if (error !== null) return fromWireError(error);
-  return new MusterError('ansible-failed', `Ansible reported nothing for ${node.hostname}.`, {
-    fix: 'Start again; what is already done is not repeated.',
+  return new MusterError('ansible-failed', `Ansible reported no result for ${node.hostname}.`, {
+    fix: 'Try again. Completed steps are not repeated.',
   });
 }
 

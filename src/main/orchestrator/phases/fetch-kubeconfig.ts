@@ -2,24 +2,24 @@ import { MusterError } from '../../../shared/model/error.ts';
 import type { Node } from '../../../shared/model/node.ts';
 import type { CallContext } from '../../platform/call-context.ts';
 import type { ChangingPhase, CheckResult, ReadTools, Step } from '../engine/phase.ts';
-import { allActed, initialServerOf, onCluster, targetOf } from './steps.ts';
+import { allApplied, clusterStep, initialServerOf, targetOf } from './steps.ts';
 
-/** Brings the admin kubeconfig home: read over SSH into memory, address and names made its own, sealed. */
+/** The kubeconfig is read over SSH into memory, gets the cluster's name and address, and is saved encrypted. */
 export const fetchKubeconfig: ChangingPhase = {
   kind: 'change',
   changes: 'laptop',
   id: 'fetch-kubeconfig',
   timeout: { seconds: 120 },
   title: 'Fetch kubeconfig',
-  purpose: 'Keep the admin kubeconfig sealed, with an address that works from elsewhere.',
-  undo: 'Forgets the sealed kubeconfig.',
+  purpose: 'Save the admin kubeconfig encrypted, with an address that works from other machines.',
+  undo: 'Deletes the saved kubeconfig.',
   skipWarning: 'Can the kubeconfig wait? The next run of the same command fetches it.',
-  plan: () => onCluster('fetch-kubeconfig', 'Fetch and seal the kubeconfig'),
-  verify: isSealed,
+  plan: () => clusterStep('fetch-kubeconfig', 'Fetch and save the kubeconfig'),
+  verify: kubeconfigIsSaved,
   run: async (ctx, batch, tools) => {
     const id = tools.desired.cluster.id;
-    tools.vault.seal({ kind: 'cluster-kubeconfig', id }, await portable(ctx, tools));
-    return allActed(batch);
+    tools.vault.seal({ kind: 'cluster-kubeconfig', id }, await readPortableKubeconfig(ctx, tools));
+    return allApplied(batch);
   },
   before: async (_ctx, _step, tools) => ({
     sealed: tools.vault.has({ kind: 'cluster-kubeconfig', id: tools.desired.cluster.id }),
@@ -32,23 +32,23 @@ export const fetchKubeconfig: ChangingPhase = {
         : { action: 'keep', description: 'A kubeconfig existed before this run.' },
     isUndone: async (_ctx, _step, tools) =>
       tools.vault.has({ kind: 'cluster-kubeconfig', id: tools.desired.cluster.id })
-        ? { state: 'pending', waitingFor: 'the kubeconfig to be forgotten', reason: 'it is still sealed' }
-        : { state: 'met', evidence: 'no kubeconfig is kept' },
+        ? { state: 'pending', waitingFor: 'the kubeconfig to be deleted', reason: 'it is still saved' }
+        : { state: 'met', evidence: 'no kubeconfig is saved' },
     undo: async (_ctx, batch, tools) => {
       tools.vault.forget({ kind: 'cluster-kubeconfig', id: tools.desired.cluster.id });
-      return allActed(batch);
+      return allApplied(batch);
     },
   },
 };
 
 type KubeconfigTools = Pick<ReadTools, 'desired' | 'vault' | 'clusterAccess' | 'portableKubeconfig'>;
 
-async function portable(ctx: CallContext, tools: ReadTools): Promise<string> {
+async function readPortableKubeconfig(ctx: CallContext, tools: ReadTools): Promise<string> {
   const live = await tools.liveCluster(ctx);
-  return kubeconfigOf(ctx, live.isReachable ? live.via : initialServerOf(tools.desired), tools);
+  return readKubeconfig(ctx, live.isReachable ? live.via : initialServerOf(tools.desired), tools);
 }
 
-async function kubeconfigOf(ctx: CallContext, server: Node, tools: KubeconfigTools): Promise<string> {
+async function readKubeconfig(ctx: CallContext, server: Node, tools: KubeconfigTools): Promise<string> {
   const { desired } = tools;
   const text = await tools.clusterAccess.adminKubeconfig(ctx, targetOf(desired, server), desired.cluster);
   return tools.portableKubeconfig(text, desired.cluster, desired.cluster.apiAddress ?? server.internalIp);
@@ -63,19 +63,19 @@ export async function hasOtherAuthority(
   const authorityIn = (text: string) => /certificate-authority-data: *"?([\w+/=]+)/.exec(text)?.[1];
   try {
     const saved = tools.vault.open({ kind: 'cluster-kubeconfig', id: tools.desired.cluster.id });
-    return saved !== null && authorityIn(saved) !== authorityIn(await kubeconfigOf(ctx, server, tools));
+    return saved !== null && authorityIn(saved) !== authorityIn(await readKubeconfig(ctx, server, tools));
   } catch (error) {
     if (error instanceof MusterError && error.code === 'secret-sealed') return false;
     throw error;
   }
 }
 
-async function isSealed(ctx: CallContext, _step: Step, tools: ReadTools): Promise<CheckResult> {
+async function kubeconfigIsSaved(ctx: CallContext, _step: Step, tools: ReadTools): Promise<CheckResult> {
   const sealed = tools.vault.open({ kind: 'cluster-kubeconfig', id: tools.desired.cluster.id });
-  const waitingFor = 'the sealed kubeconfig';
+  const waitingFor = 'the kubeconfig to be saved';
   if (sealed === null) return { state: 'pending', waitingFor, reason: 'not fetched yet' };
-  if (sealed !== (await portable(ctx, tools))) {
-    return { state: 'pending', waitingFor, reason: 'the server has another one by now' };
+  if (sealed !== (await readPortableKubeconfig(ctx, tools))) {
+    return { state: 'pending', waitingFor, reason: 'the kubeconfig on the server has changed' };
   }
-  return { state: 'met', evidence: 'sealed, and the same as on the server' };
+  return { state: 'met', evidence: "saved, and matches the server's" };
 }

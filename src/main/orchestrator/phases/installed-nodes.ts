@@ -2,17 +2,17 @@ import type { Cluster } from '../../../shared/model/cluster.ts';
 import { MusterError } from '../../../shared/model/error.ts';
 import type { Finding } from '../../../shared/model/finding.ts';
 import type { Node } from '../../../shared/model/node.ts';
-import { traitsOf } from '../../../shared/rules/distributions.ts';
+import { traitsOf } from '../../../shared/rules/cluster/distributions.ts';
 import {
+  checkInstalledVersion,
+  checkSettings,
   isInstalled,
-  judgeInstalledVersion,
-  judgeSettings,
   unknownSettings,
   unreadableSettings,
 } from '../../../shared/rules/preflight/installed.ts';
 import { replacedCluster } from '../../../shared/rules/preflight/membership.ts';
 import { type CallContext, withDeadline } from '../../platform/call-context.ts';
-import { mapLimited } from '../../platform/limited.ts';
+import { mapLimited } from '../../platform/concurrency.ts';
 import type { ClusterNode } from '../../ports/cluster-api.ts';
 import { configurationCommand } from '../../ports/commands.ts';
 import type { LiveCluster, ReadTools } from '../engine/phase.ts';
@@ -21,31 +21,29 @@ import { registryPasswords } from './distribution-node.ts';
 import { hasOtherAuthority } from './fetch-kubeconfig.ts';
 import { targetOf } from './steps.ts';
 
-/** Hosts looked at at once. */
 const PARALLEL_HOSTS = 20;
-/** An API without quorum keeps one waiting; what it would say is unknown then. Milliseconds. */
+/** An API without quorum never responds. */
 const API_MS = 30_000;
 
-/** What comparing takes. */
 export type CompareTools = Pick<
   ReadTools,
   'desired' | 'hosts' | 'liveCluster' | 'vault' | 'compareSettings' | 'clusterAccess' | 'portableKubeconfig'
 >;
 
 /**
- * Compares nodes that are installed with the site file: certificate authority, version, configuration files, labels and taints. Muster cannot change any of them yet,
- * so each difference blocks before anything is touched. A node whose install was never finished may still get other settings.
- * @param nodes those whose host was reached, with the facts of now.
+ * Compares installed nodes with the site file: certificate authority, version, configuration files, labels and taints. Muster
+ * cannot change these yet, so each difference blocks the run. A node whose install never finished may still get other settings.
+ * @param nodes the reachable nodes, with current facts.
  */
-export async function judgeInstalledNodes(
+export async function checkInstalledNodes(
   ctx: CallContext,
   nodes: readonly Node[],
   tools: CompareTools,
 ): Promise<readonly Finding[]> {
   const { cluster } = tools.desired;
-  const begun = nodes.filter((node) => hasDistribution(node, cluster));
-  if (begun.length === 0) return [];
-  const live = await askApi(ctx, tools);
+  const candidates = nodes.filter((node) => hasDistribution(node, cluster));
+  if (candidates.length === 0) return [];
+  const live = await queryApi(ctx, tools);
   if (
     live.isReachable &&
     tools.desired.mayCreateCluster !== true &&
@@ -53,19 +51,19 @@ export async function judgeInstalledNodes(
   )
     return [replacedCluster(cluster, live.via.hostname)];
   const known = new Map(
-    begun.map((node) => [node.id, live.isReachable ? findNode(live.nodes, node) : undefined]),
+    candidates.map((node) => [node.id, live.isReachable ? findNode(live.nodes, node) : undefined]),
   );
-  const versions = begun.flatMap(
-    (node) => judgeInstalledVersion(node, cluster, known.get(node.id)?.kubeletVersion || null) ?? [],
+  const versions = candidates.flatMap(
+    (node) => checkInstalledVersion(node, cluster, known.get(node.id)?.kubeletVersion || null) ?? [],
   );
-  const installed = begun.filter((node) => isInstalled(node, cluster) || isReady(known.get(node.id)));
+  const installed = candidates.filter((node) => isInstalled(node, cluster) || isReady(known.get(node.id)));
   const passwords = installed.length === 0 ? {} : knownPasswords(tools);
   const settings = await mapLimited(installed, PARALLEL_HOSTS, async (node) => {
     const configuration = await readConfiguration(ctx, node, tools);
     if (configuration instanceof MusterError) return [unreadableSettings(node, configuration.message)];
     const live = known.get(node.id) ?? null;
     const compared = { node, configuration, live, registryPasswords: passwords };
-    return judgeSettings(node, cluster, tools.compareSettings(compared));
+    return checkSettings(node, cluster, tools.compareSettings(compared));
   });
   const unknown = live.isReachable || installed.length === 0 ? [] : [unknownSettings(cluster, live.reason)];
   return [...versions, ...settings.flat(), ...unknown];
@@ -81,9 +79,9 @@ function isReady(node: ClusterNode | undefined): boolean {
   return node !== undefined && conditionOf(node, 'Ready')?.status === 'True';
 }
 
-async function askApi(ctx: CallContext, { liveCluster }: CompareTools): Promise<LiveCluster> {
+async function queryApi(ctx: CallContext, { liveCluster }: CompareTools): Promise<LiveCluster> {
   try {
-    const limit = { ms: API_MS, what: 'Asking the Kubernetes API' };
+    const limit = { ms: API_MS, what: 'Querying the Kubernetes API' };
     return await withDeadline(ctx, limit, (limited) => liveCluster(limited));
   } catch (error) {
     ctx.signal.throwIfAborted();
@@ -92,7 +90,7 @@ async function askApi(ctx: CallContext, { liveCluster }: CompareTools): Promise<
   }
 }
 
-/** A laptop without the key cannot compare passwords; an install there does not begin at all. */
+/** A laptop without the vault key cannot compare passwords. It cannot start an install either. */
 function knownPasswords(tools: CompareTools): Readonly<Record<string, string>> {
   try {
     return registryPasswords(tools).registryPasswords ?? {};
@@ -102,7 +100,7 @@ function knownPasswords(tools: CompareTools): Readonly<Record<string, string>> {
   }
 }
 
-/** @returns the error of a host whose files cannot be read. Its detail may quote them, so only its message may be shown. */
+/** @returns the files, or the error if they cannot be read. Show only its message: the detail may quote the files. */
 async function readConfiguration(
   ctx: CallContext,
   node: Node,

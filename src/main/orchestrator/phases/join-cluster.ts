@@ -1,33 +1,35 @@
 import { MusterError } from '../../../shared/model/error.ts';
 import { commandStep } from '../../../shared/model/fix.ts';
 import type { Node } from '../../../shared/model/node.ts';
-import { dataPathsOf, traitsOf } from '../../../shared/rules/distributions.ts';
-import { type AskedHost, clusterDataOf, existingClusters } from '../../../shared/rules/existing-cluster.ts';
+import { dataPathsOf, traitsOf } from '../../../shared/rules/cluster/distributions.ts';
+import {
+  clusterDataOf,
+  existingClusters,
+  type InspectedHost,
+} from '../../../shared/rules/cluster/existing-cluster.ts';
 import { mayExist } from '../../../shared/rules/preflight/membership.ts';
 import { type CallContext, withDeadline } from '../../platform/call-context.ts';
-import { mapLimited } from '../../platform/limited.ts';
+import { mapLimited } from '../../platform/concurrency.ts';
 import { catCommand } from '../../ports/commands.ts';
 import { waitUntilMet } from '../engine/checks.ts';
 import type { CheckResult, LiveCluster, ReadTools, Step, WriteTools } from '../engine/phase.ts';
 import { isSkipped } from '../engine/run-state.ts';
 import { conditionOf, findNode } from '../waits/node-conditions.ts';
-import { otherEmptyServers, type PlaybookUse } from './distribution-node.ts';
-import { freeToLeave, leaveForGood } from './leave-cluster.ts';
+import { otherEmptyServers, type PlaybookOptions } from './distribution-node.ts';
+import { canLeaveEtcd, removeNode } from './leave-cluster.ts';
 import { initialServerOf, nodeOf, serversOf, targetOf } from './steps.ts';
 
-/** Hosts asked at the same time whether they belong to a cluster. */
 const PARALLEL_HOSTS = 20;
 
-/** How long a Node may still look Ready after its host was replaced, milliseconds: Kubernetes notices after 40 s. */
+/** How long a Node may stay Ready after its host was replaced. Kubernetes notices after 40 s. */
 const NOT_READY_MS = 120_000;
 
-/** What a node needs to join: the token, and the address of a server that answers. */
-export type JoinAccess = Required<Pick<PlaybookUse, 'token' | 'joinAddress'>>;
+export type JoinAccess = Required<Pick<PlaybookOptions, 'token' | 'joinAddress'>>;
 
 /**
- * Reads the token that nodes join with, in its secure form: it contains the hash of the cluster's CA, so that a node cannot be led to another
- * cluster (RKE2 docs, token). Any server that answers will do; the initial one is asked first.
- * @throws MusterError `not-found` where the server has no token yet.
+ * Reads the join token in its secure form, which contains the hash of the cluster's CA, so a node cannot be misled into joining
+ * another cluster (RKE2 docs, token). Any reachable server will do; the initial one is tried first.
+ * @throws MusterError `not-found` if the server has no token yet.
  */
 export async function joinAccess(
   ctx: CallContext,
@@ -62,22 +64,22 @@ async function readToken(ctx: CallContext, server: Node, { desired, hosts }: Rea
   const token = stdout.trim();
   if (token.startsWith('K10')) return token;
   throw new MusterError('not-found', `${server.hostname} has no join token in ${path}.`, {
-    fix: `Check that ${traitsOf(distribution).units.server} on ${server.hostname} is running, then start again.`,
+    fix: `Check that ${traitsOf(distribution).units.server} is running on ${server.hostname}, then try again.`,
   });
 }
 
 /**
- * Whether a cluster exists that the initial server must join instead of creating a new one. Every other host is asked now, because a second
- * cluster at the address that all nodes join through would take over the nodes of the first.
- * @throws MusterError `preflight-blocked` where a cluster exists that does not answer; what asking a host of the cluster throws, because a host
- * that cannot be asked may have the data.
+ * Whether the initial server must join an existing cluster instead of creating one. All other hosts are checked now, because a
+ * second cluster at the join address would take over the nodes of the first.
+ * @throws MusterError `preflight-blocked` if the cluster exists but is unreachable; the error of any host that cannot be checked,
+ * because it may have the cluster's data.
  */
 async function mustJoin(ctx: CallContext, tools: ReadTools): Promise<boolean> {
   const { desired } = tools;
   const { distribution, name } = desired.cluster;
   const initial = initialServerOf(desired);
-  ctx.progress({ text: `Asking the other hosts whether ${name} exists already` });
-  const { clusters, unknown } = existingClusters(distribution, await askOthers(ctx, initial, tools));
+  ctx.progress({ text: `Checking whether ${name} already exists on the other hosts` });
+  const { clusters, unknown } = existingClusters(distribution, await gatherOtherFacts(ctx, initial, tools));
   const [found] = clusters;
   if (found === undefined) {
     if (unknown.length > 0 && desired.mayCreateCluster !== true) throw mayExistError(name, unknown);
@@ -89,7 +91,7 @@ async function mustJoin(ctx: CallContext, tools: ReadTools): Promise<boolean> {
   const unit = traitsOf(distribution).units.server;
   throw new MusterError(
     'preflight-blocked',
-    `Cluster ${name} exists on ${hosts}, but it does not answer, so ${initial.hostname} cannot join it: ${live.reason}`,
+    `Cluster ${name} exists on ${hosts} but is unreachable, so ${initial.hostname} cannot join it: ${live.reason}`,
     {
       fix: [
         `Start ${unit} on ${found.servers.join(', ') || 'its servers'}.`,
@@ -101,16 +103,16 @@ async function mustJoin(ctx: CallContext, tools: ReadTools): Promise<boolean> {
 }
 
 function mayExistError(name: string, hosts: readonly string[]): MusterError {
-  const { seen, fix } = mayExist(name, hosts);
-  return new MusterError('preflight-blocked', `${seen}.`, { fix });
+  const { fact, fix } = mayExist(name, hosts);
+  return new MusterError('preflight-blocked', `${fact}.`, { fix });
 }
 
-/** Facts of the other hosts; null for those that the run continues without. */
-function askOthers(
+/** The facts are null for skipped hosts. */
+function gatherOtherFacts(
   ctx: CallContext,
   initial: Node,
   { desired, hosts }: ReadTools,
-): Promise<readonly AskedHost[]> {
+): Promise<readonly InspectedHost[]> {
   const others = desired.nodes.filter(({ id }) => id !== initial.id);
   return mapLimited(others, PARALLEL_HOSTS, async (node) => ({
     hostname: node.hostname,
@@ -118,24 +120,24 @@ function askOthers(
   }));
 }
 
-/** How the initial server is installed: it creates the cluster, or joins the one that exists. @throws what {@link mustJoin} throws. */
-export async function initialServerUse(
+/** Decides whether the initial server creates the cluster or joins it. @throws the errors of {@link mustJoin}. */
+export async function initialServerPlaybook(
   ctx: CallContext,
   batch: readonly Step[],
   tools: ReadTools,
-): Promise<InitialServerUse> {
+): Promise<InitialServerPlaybook> {
   const { cluster } = tools.desired;
   const { facts } = tools.nodeById(initialServerOf(tools.desired).id);
   if (facts !== null && clusterDataOf(cluster.distribution, facts)?.hasDatastore === true)
-    return currentUse(ctx, tools);
+    return playbookFromConfig(ctx, tools);
   if (!(await mustJoin(ctx, tools))) return { playbook: 'install_initial_server' };
   const { token } = await joinAccess(ctx, batch, tools);
-  // Never through the cluster's own address: a load balancer could lead the server to itself.
+  // Never use the cluster's API address: a load balancer could route the server to itself.
   const joinAddress = joinServer(await tools.liveCluster(ctx), batch, tools).internalIp;
   return { playbook: 'install_joining_servers', token, joinAddress };
 }
 
-type InitialServerUse = PlaybookUse & {
+type InitialServerPlaybook = PlaybookOptions & {
   readonly playbook: 'install_initial_server' | 'install_joining_servers';
 };
 
@@ -143,7 +145,10 @@ type InitialServerUse = PlaybookUse & {
  * An initial server that has data keeps the token and the join address of its configuration. Its data opens only with that token, and without the
  * address it would start a second cluster if it lost the data again.
  */
-async function currentUse(ctx: CallContext, { desired, hosts }: ReadTools): Promise<InitialServerUse> {
+async function playbookFromConfig(
+  ctx: CallContext,
+  { desired, hosts }: ReadTools,
+): Promise<InitialServerPlaybook> {
   const runner = await hosts.reader(ctx, targetOf(desired, initialServerOf(desired)));
   const { stdout } = await runner.read(ctx, catCommand(traitsOf(desired.cluster.distribution).configFile));
   const token = /^token: *["']?([^\s"']+)/m.exec(stdout)?.[1];
@@ -154,9 +159,9 @@ async function currentUse(ctx: CallContext, { desired, hosts }: ReadTools): Prom
 }
 
 /**
- * Removes from the cluster what it still knows of hosts that were rebuilt: their Node, password and etcd member would keep a host of the same
- * name from joining (field reports: "Node password rejected", "duplicate node name found"). Other hosts are left alone.
- * @throws MusterError `deadline` where the old Node stays Ready, because then another machine uses its name.
+ * Removes the old Node, node password and etcd member of rebuilt hosts. They would keep a host with the same name from joining
+ * (field reports: "Node password rejected", "duplicate node name found").
+ * @throws MusterError `deadline` if the old Node stays Ready, which means that another machine uses its name.
  */
 export async function removeReplacedNodes(
   ctx: CallContext,
@@ -176,13 +181,13 @@ export async function removeReplacedNodes(
     const what = `Removing the old node of ${node.hostname}`;
     await withDeadline(ctx, { ms: NOT_READY_MS, what }, (limited) =>
       waitUntilMet(limited, {
-        check: async (looking) => replaceable(looking, node, tools),
+        check: async (pollCtx) => replaceable(pollCtx, node, tools),
         pollMs: 1000,
         onWait: ({ waitingFor, lastReason }) =>
           ctx.progress({ text: `Waiting for ${waitingFor}: ${lastReason}` }),
       }),
     );
-    await leaveForGood(ctx, node, tools);
+    await removeNode(ctx, node, tools);
   }
 }
 
@@ -199,6 +204,6 @@ async function replaceable(ctx: CallContext, node: Node, tools: ReadTools): Prom
     };
   }
   return node.role === 'server'
-    ? freeToLeave(ctx, node, tools, live)
+    ? canLeaveEtcd(ctx, node, tools, live)
     : { state: 'met', evidence: 'the old node is down' };
 }

@@ -1,28 +1,27 @@
 import { MusterError } from '../../../shared/model/error.ts';
 import { commandStep } from '../../../shared/model/fix.ts';
 import type { Node } from '../../../shared/model/node.ts';
-import { traitsOf } from '../../../shared/rules/distributions.ts';
+import { traitsOf } from '../../../shared/rules/cluster/distributions.ts';
 import type { CallContext } from '../../platform/call-context.ts';
 import type { ClusterApi } from '../../ports/cluster-api.ts';
 import { waitUntilMet } from '../engine/checks.ts';
 import type { CheckResult, LiveCluster, ReadTools, WriteTools } from '../engine/phase.ts';
-import { etcdMembers, membersOf } from '../waits/etcd-members.ts';
-import { isForgotten, mayLeave } from '../waits/voters.ts';
+import { checkQuorumWithout, etcdMembers, membersOf, nodeDeleted } from '../waits/etcd.ts';
 import { targetOf } from './steps.ts';
 
-/** Between two looks at the cluster, milliseconds; a look is a question or two to its API. */
+/** Each poll makes one or two API requests. */
 const POLL_MS = 250;
 
-type Answering = Extract<LiveCluster, { readonly isReachable: true }>;
+type ReachableCluster = Extract<LiveCluster, { readonly isReachable: true }>;
 
-/** Whether the cluster has nothing of a node any more: no object, no member of etcd, no password. */
-export async function clusterForgot(
+/** Met when the node's Node object, etcd member and node password are all deleted. */
+export async function removedFromCluster(
   ctx: CallContext,
   node: Node,
   tools: ReadTools,
   live: LiveCluster,
 ): Promise<CheckResult> {
-  const out = await isOut(ctx, node, tools, live);
+  const out = await nodeAndMemberDeleted(ctx, node, tools, live);
   if (out.state !== 'met' || !live.isReachable) return out;
   const { nodePasswordSecretSuffix } = traitsOf(tools.desired.cluster.distribution);
   const api = await apiOf(ctx, tools, live);
@@ -30,64 +29,74 @@ export async function clusterForgot(
   if (!(await api.hasSecret(ctx, secret))) return out;
   return {
     state: 'pending',
-    waitingFor: `the cluster to forget ${node.hostname}`,
-    reason: 'its password is still kept',
+    waitingFor: `${node.hostname} to be removed from the cluster`,
+    reason: 'its node password still exists',
   };
 }
 
-/** Whether a server may leave etcd now, by what the cluster and etcd itself say at this moment. */
-export async function freeToLeave(
+/** Whether a server can leave etcd now, based on the live state of the cluster and of etcd. */
+export async function canLeaveEtcd(
   ctx: CallContext,
   node: Node,
   tools: ReadTools,
   live: LiveCluster,
 ): Promise<CheckResult> {
-  return mayLeave(live, node, live.isReachable ? await etcdMembers(ctx, tools, live.via) : []);
+  return checkQuorumWithout(live, node, live.isReachable ? await etcdMembers(ctx, tools, live.via) : []);
 }
 
-/** Takes a node out of the cluster and waits until nothing of it is known there. Where no API answers, nobody knows an agent any more. */
-export async function leaveForGood(ctx: CallContext, node: Node, tools: WriteTools): Promise<void> {
-  const live = await takeOut(ctx, node, tools);
+/** Removes a node from the cluster and waits until it is gone. For an agent, this does nothing if the API is unreachable. */
+export async function removeNode(ctx: CallContext, node: Node, tools: WriteTools): Promise<void> {
+  const live = await deleteNodeAndMember(ctx, node, tools);
   if (live === null) return;
-  await waitUntil(ctx, async (looking) => clusterForgot(looking, node, tools, await soon(looking, tools)));
+  await waitUntil(ctx, async (pollCtx) =>
+    removedFromCluster(pollCtx, node, tools, await recentCluster(pollCtx, tools)),
+  );
 }
 
-/** Removes a node whose host does not answer. A server is removed only when etcd can do without its vote. */
-export async function leaveWithoutHost(ctx: CallContext, node: Node, tools: WriteTools): Promise<void> {
+/** Removes a node whose host is unreachable. A server is removed only when etcd keeps its quorum without it. */
+export async function removeUnreachableNode(ctx: CallContext, node: Node, tools: WriteTools): Promise<void> {
   if (node.role === 'server') {
-    await waitUntil(ctx, async (looking) => freeToLeave(looking, node, tools, await now(looking, tools)));
+    await waitUntil(ctx, async (pollCtx) =>
+      canLeaveEtcd(pollCtx, node, tools, await currentCluster(pollCtx, tools)),
+    );
   }
-  await leaveForGood(ctx, node, tools);
+  await removeNode(ctx, node, tools);
 }
 
 /**
- * Takes a server out of etcd while its own service is up, waiting until it may go, and stops that service at once: systemd starts one
- * whose member is gone again after seconds, before a playbook gets that far, and it would join anew (RKE2 docs: removing servers).
- * So one that is out already is stopped too: whoever took it out may have died before. Who asks to stop soon keeps every server that
- * has not left yet.
+ * Waits until a server can leave etcd, removes it while its service is running, then stops the service immediately. Otherwise
+ * systemd would restart it within seconds, before a playbook gets that far, and it would rejoin (RKE2 docs: removing servers).
+ * A server that has already left is stopped too, because the run that removed it may have died in between. After a stop request, no
+ * further server leaves.
  */
 export async function leaveAndStop(ctx: CallContext, node: Node, tools: WriteTools): Promise<void> {
   ctx.stopSoon.throwIfAborted();
-  const before = await now(ctx, tools);
-  const isGone = before.isReachable && (await isOut(ctx, node, tools, before)).state === 'met';
+  const before = await currentCluster(ctx, tools);
+  const isGone = before.isReachable && (await nodeAndMemberDeleted(ctx, node, tools, before)).state === 'met';
   if (!isGone) {
-    const asked = { ...ctx, signal: AbortSignal.any([ctx.signal, ctx.stopSoon]) };
-    await waitUntil(asked, async (looking) => freeToLeave(looking, node, tools, await now(looking, tools)));
-    await takeOut(ctx, node, tools);
+    const stoppable = { ...ctx, signal: AbortSignal.any([ctx.signal, ctx.stopSoon]) };
+    await waitUntil(stoppable, async (pollCtx) =>
+      canLeaveEtcd(pollCtx, node, tools, await currentCluster(pollCtx, tools)),
+    );
+    await deleteNodeAndMember(ctx, node, tools);
   }
   const unit = traitsOf(tools.desired.cluster.distribution).units.server;
   const writer = await tools.hosts.writer(ctx, targetOf(tools.desired, node));
-  // Exit 1: there is no such unit, because its install broke off.
+  // Exit code 1 means that the unit does not exist, because its install was interrupted.
   const argv = ['systemctl', 'disable', '--now', '--no-block', '--', `${unit}.service`];
   await writer.exec(ctx, { argv, sudo: true, allowExit: [1] });
 }
 
-/** @returns the cluster it was taken out of; null where there is none any more that could know an agent. */
-async function takeOut(ctx: CallContext, node: Node, tools: WriteTools): Promise<Answering | null> {
+/** @returns the cluster, or null if the node is an agent and the cluster is unreachable. */
+async function deleteNodeAndMember(
+  ctx: CallContext,
+  node: Node,
+  tools: WriteTools,
+): Promise<ReachableCluster | null> {
   const live = await tools.liveCluster(ctx);
   if (!live.isReachable) {
     if (node.role === 'agent') return null;
-    const message = `${node.hostname} cannot be taken out of etcd: ${live.reason}`;
+    const message = `Cannot remove ${node.hostname} from etcd: ${live.reason}`;
     throw new MusterError('cluster-api', message, {
       retryable: true,
       fix: [
@@ -96,14 +105,14 @@ async function takeOut(ctx: CallContext, node: Node, tools: WriteTools): Promise
       ],
     });
   }
-  if (isForgotten(live, node).state !== 'met') {
+  if (nodeDeleted(live, node).state !== 'met') {
     await (await apiOf(ctx, tools, live)).deleteNode(ctx, node.hostname);
-    await waitUntil(ctx, async (looking) => isForgotten(await soon(looking, tools), node));
+    await waitUntil(ctx, async (pollCtx) => nodeDeleted(await recentCluster(pollCtx, tools), node));
   }
-  // The cluster removes the member of a Node that it deletes; one that joined etcd and never became a Node is known to etcd alone.
-  // What passes by itself is tried again: a server left out of etcd but running would join anew.
+  // Deleting a Node also removes its etcd member, but a server may have joined etcd without ever becoming a Node. Transient errors
+  // are retried, because a running server that is out of etcd would rejoin.
   if (node.role === 'server')
-    await waitUntil(ctx, (looking) => removeMembers(looking, node, tools, live.via));
+    await waitUntil(ctx, (pollCtx) => removeMembers(pollCtx, node, tools, live.via));
   return live;
 }
 
@@ -117,41 +126,41 @@ async function removeMembers(
   for (const { id } of membersOf(await etcdMembers(ctx, tools, via), node)) {
     await tools.clusterAccess.removeEtcdMember(ctx, { server: targetOf(tools.desired, via), cluster, id });
   }
-  return { state: 'met', evidence: `etcd has no member of ${node.hostname}` };
+  return { state: 'met', evidence: `${node.hostname} is not an etcd member` };
 }
 
-/** Whether a node is neither known to the cluster nor, as a server, to its etcd. */
-async function isOut(
+/** Met when the node has neither a Node object nor an etcd member. */
+async function nodeAndMemberDeleted(
   ctx: CallContext,
   node: Node,
   tools: ReadTools,
   live: LiveCluster,
 ): Promise<CheckResult> {
-  const forgotten = isForgotten(live, node);
-  if (forgotten.state !== 'met' || !live.isReachable || node.role !== 'server') return forgotten;
+  const deleted = nodeDeleted(live, node);
+  if (deleted.state !== 'met' || !live.isReachable || node.role !== 'server') return deleted;
   const [member] = membersOf(await etcdMembers(ctx, tools, live.via), node);
-  if (member === undefined) return forgotten;
+  if (member === undefined) return deleted;
   const name = member.name === '' ? `${member.peerUrls[0] ?? member.id}, which never started` : member.name;
   return {
     state: 'pending',
-    waitingFor: `etcd to forget ${node.hostname}`,
-    reason: `it still lists its member ${name}`,
+    waitingFor: `${node.hostname} to be removed from etcd`,
+    reason: `etcd still lists member ${name}`,
   };
 }
 
-/** What the cluster says now; an answer from before a change would be no answer. */
-function now(ctx: CallContext, tools: ReadTools): Promise<LiveCluster> {
+/** Bypasses the cache, because an answer from before a change would be wrong. */
+function currentCluster(ctx: CallContext, tools: ReadTools): Promise<LiveCluster> {
   return tools.liveCluster(ctx, ctx.clock.now());
 }
 
-/** The same for who only waits for something to go: others who wait too may share the answer. */
-function soon(ctx: CallContext, tools: ReadTools): Promise<LiveCluster> {
+/** Allows a slightly older answer, so that concurrent waits share one request. */
+function recentCluster(ctx: CallContext, tools: ReadTools): Promise<LiveCluster> {
   return tools.liveCluster(ctx, ctx.clock.now() - POLL_MS);
 }
 
-async function waitUntil(ctx: CallContext, look: (ctx: CallContext) => Promise<CheckResult>): Promise<void> {
+async function waitUntil(ctx: CallContext, check: (ctx: CallContext) => Promise<CheckResult>): Promise<void> {
   await waitUntilMet(ctx, {
-    check: look,
+    check: check,
     pollMs: POLL_MS,
     onWait: ({ waitingFor, lastReason }) =>
       ctx.progress({ text: `Waiting for ${waitingFor}: ${lastReason}` }),
@@ -161,7 +170,7 @@ async function waitUntil(ctx: CallContext, look: (ctx: CallContext) => Promise<C
 function apiOf(
   ctx: CallContext,
   { clusterAccess, desired }: ReadTools,
-  live: Answering,
+  live: ReachableCluster,
 ): Promise<ClusterApi> {
-  return clusterAccess.through(ctx, targetOf(desired, live.via), desired.cluster);
+  return clusterAccess.connect(ctx, targetOf(desired, live.via), desired.cluster);
 }

@@ -1,55 +1,57 @@
 import type { Node } from '../../../shared/model/node.ts';
-import { type LockScope, lockedNodes, locksCluster } from '../../../shared/rules/lock-majority.ts';
+import { type LockScope, lockedNodes, locksCluster } from '../../../shared/rules/runs/lock.ts';
 import type { CallContext } from '../../platform/call-context.ts';
 import type { ChangingPhase, Desired, LiveCluster, ReadTools } from '../engine/phase.ts';
 import { isSkipped } from '../engine/run-state.ts';
 import { findNode, isServer } from '../waits/node-conditions.ts';
-import { allActed, onCluster, targetOf } from './steps.ts';
+import { allApplied, clusterStep, targetOf } from './steps.ts';
 
 /**
  * Keeps other laptops off the cluster while this run is active. The lock is released whenever the run ends or pauses, and acquired again when
  * it resumes: a paused run may wait for days.
  */
-export const holdCluster: ChangingPhase = {
+export const lockCluster: ChangingPhase = {
   kind: 'change',
-  // The leases on the servers last no longer than the run: the hosts are left as they were.
+  // The lease files last only as long as the run, so the hosts do not count as changed.
   changes: 'laptop',
   alwaysRuns: true,
   id: 'lock-cluster',
   timeout: { seconds: 60 },
-  title: 'Lock the cluster',
-  purpose: 'Make sure that no other laptop changes this cluster at the same time.',
+  title: 'Lock cluster',
+  purpose: 'Prevent other laptops from changing this cluster at the same time.',
   undo: 'The lock is released at the end of every run.',
   plan: ({ cluster, nodes }) =>
-    nodes.length === 0 ? [] : onCluster('lock-cluster', `Lock ${cluster.name} on a majority of its servers`),
+    nodes.length === 0
+      ? []
+      : clusterStep('lock-cluster', `Lock ${cluster.name} on a majority of its servers`),
   verify: async (ctx, _step, tools) => {
-    const evidence = await tools.lock.look(ctx);
+    const evidence = await tools.lock.verify(ctx);
     if (evidence !== null) return { state: 'met', evidence };
     return { state: 'pending', waitingFor: 'the lock on the cluster', reason: 'not locked by this run' };
   },
   run: async (ctx, batch, tools) => {
     await tools.lock.acquire(ctx, { targets: reachedTargets(tools), ...(await scopeOf(ctx, tools)) });
-    return allActed(batch);
+    return allApplied(batch);
   },
 };
 
 /**
- * The same for a cluster that is being removed. If it has lost its majority for good, no laptop can get one: then all servers that are left are
- * locked.
+ * For a cluster that is being removed. If it has permanently lost its majority, no laptop can get one, so all remaining servers are
+ * locked instead.
  */
 export const lockRemainingCluster: ChangingPhase = {
-  ...holdCluster,
+  ...lockCluster,
   verify: async (ctx, step, tools) =>
     reachedTargets(tools).length === 0
       ? { state: 'met', evidence: 'no host is left to lock' }
-      : holdCluster.verify(ctx, step, tools),
+      : lockCluster.verify(ctx, step, tools),
   run: async (ctx, batch, tools) => {
     const targets = reachedTargets(tools);
     const reached = targets.map(({ name }) => name);
     const scope = await scopeOf(ctx, tools);
     const isLost = tools.desired.skippedHosts !== undefined && !locksCluster(scope, reached);
     await tools.lock.acquire(ctx, { targets, ...(isLost ? { servers: reached, members: [] } : scope) });
-    return allActed(batch);
+    return allApplied(batch);
   },
 };
 
@@ -77,8 +79,8 @@ export function countsForMajority(server: Node, desired: Desired, live: LiveClus
 }
 
 /**
- * Names of the servers that are in the cluster now. The cluster itself knows best: another laptop may have added some that this site file does
- * not name. Where it does not answer, every server counts that may belong to it.
+ * The servers that are in the cluster now. The API is preferred, because another laptop may have added servers that this site file
+ * does not list. If it is unreachable, every server that may be a member counts.
  */
 function membersOf(live: LiveCluster, nodes: readonly Node[], tools: ReadTools): readonly string[] {
   if (live.isReachable) return live.nodes.filter(isServer).map(({ name }) => name);

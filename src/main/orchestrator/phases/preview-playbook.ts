@@ -3,45 +3,44 @@ import type { CallContext } from '../../platform/call-context.ts';
 import type { PlaybookHostResult, TaskEvent } from '../../ports/playbook-runner.ts';
 import type { Preview, PreviewTools, Step } from '../engine/phase.ts';
 import {
-  type ArchitectureUse,
+  type ArchitectureOptions,
   byArchitecture,
   hostError,
-  type PlaybookUse,
+  type PlaybookOptions,
   playbookRequest,
 } from './distribution-node.ts';
 import { nodeOf } from './steps.ts';
 
-/** Stands for a token that is not made yet; what is written in its place is hidden in every diff. */
-export const TOKEN_TO_COME = 'not-made-yet';
+/** A placeholder for a token that has not been generated yet. Diffs never show it. */
+export const TOKEN_PLACEHOLDER = 'not-made-yet';
 
-/** How a playbook is looked ahead at. */
-export interface PreviewUse extends PlaybookUse {
-  /** Title of the phase that brings what the playbook needs on the host: without it check mode may not come to its end. */
+export interface PreviewOptions extends PlaybookOptions {
+  /** The title of the phase that installs what the playbook needs. Check mode may fail until that phase has run. */
   readonly needs?: string;
 }
 
-/** What a playbook would change on the nodes of a batch, by Ansible's check mode. */
+/** Runs the playbook in Ansible's check mode. */
 export async function previewPlaybook(
   ctx: CallContext,
   batch: readonly Step[],
   tools: PreviewTools,
-  use: PreviewUse,
+  options: PreviewOptions,
 ): Promise<readonly Preview[]> {
   const previews: Preview[] = [];
   for (const [architecture, steps] of byArchitecture(batch, tools)) {
-    previews.push(...(await previewSome(ctx, steps, tools, { ...use, architecture })));
+    previews.push(...(await previewSameArchitecture(ctx, steps, tools, { ...options, architecture })));
   }
   return previews;
 }
 
-async function previewSome(
+async function previewSameArchitecture(
   ctx: CallContext,
   batch: readonly Step[],
   tools: PreviewTools,
-  use: PreviewUse & ArchitectureUse,
+  options: PreviewOptions & ArchitectureOptions,
 ): Promise<readonly Preview[]> {
   const changed = new Map<NodeId, TaskEvent[]>();
-  const result = await tools.checkPlaybook(ctx, playbookRequest(batch, tools, use), (event) => {
+  const result = await tools.checkPlaybook(ctx, playbookRequest(batch, tools, options), (event) => {
     if (event.outcome !== 'changed') return;
     changed.set(event.nodeId, [...(changed.get(event.nodeId) ?? []), event]);
   });
@@ -49,24 +48,32 @@ async function previewSome(
     const node = nodeOf(step);
     const events = changed.get(node.id) ?? [];
     const host = result.hosts.get(node.id);
-    if (host?.ok === true) return { nodeId: node.id, ...ofTasks(events) };
-    return { nodeId: node.id, would: 'unknown', text: stoppedText(step, host, use), diff: diffOf(events) };
+    if (host?.ok === true) return { nodeId: node.id, ...previewFromTasks(events) };
+    return {
+      nodeId: node.id,
+      would: 'unknown',
+      text: describeFailure(step, host, options),
+      diff: diffOf(events),
+    };
   });
 }
 
-function ofTasks(events: readonly TaskEvent[]): Omit<Preview, 'nodeId'> {
-  if (events.length === 0)
-    return { would: 'nothing', text: 'check mode finds nothing to change', diff: null };
+function previewFromTasks(events: readonly TaskEvent[]): Omit<Preview, 'nodeId'> {
+  if (events.length === 0) return { would: 'nothing', text: 'check mode found no changes', diff: null };
   return { would: 'change', text: events.map(({ task }) => taskName(task)).join('; '), diff: diffOf(events) };
 }
 
-/** A host that cannot be reached is no riddle of check mode: it ends the look. */
-function stoppedText(step: Step, host: PlaybookHostResult | undefined, { needs }: PreviewUse): string {
+/** Only a failed task makes the result unknown. Other errors, such as an unreachable host, end the dry run. */
+function describeFailure(
+  step: Step,
+  host: PlaybookHostResult | undefined,
+  { needs }: PreviewOptions,
+): string {
   const error = hostError(nodeOf(step), host?.error ?? null);
   if (error.code !== 'node-failed' && error.code !== 'ansible-failed') throw error;
   return needs === undefined
-    ? `because check mode stops: ${error.message}`
-    : `until "${needs}" is done (check mode stops: ${error.message})`;
+    ? `because check mode failed: ${error.message}`
+    : `until "${needs}" is done (check mode failed: ${error.message})`;
 }
 
 function diffOf(events: readonly TaskEvent[]): string | null {

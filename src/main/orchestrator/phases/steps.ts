@@ -4,26 +4,25 @@ import { commandStep } from '../../../shared/model/fix.ts';
 import { type StepId, stepIdSchema } from '../../../shared/model/ids.ts';
 import type { Node } from '../../../shared/model/node.ts';
 import type { PlannedStep } from '../../../shared/model/plan.ts';
-import { mapLimited } from '../../platform/limited.ts';
+import { mapLimited } from '../../platform/concurrency.ts';
 import { isSelected } from '../engine/limit.ts';
 import type { ApplyResult, Batches, Desired, Step } from '../engine/phase.ts';
 
-/** Id of a node's step: stable over plans of the same cluster. */
+/** The id is the same in every plan of a cluster. */
 export function nodeStepId(phaseId: string, node: Node): StepId {
   return stepIdSchema.parse(`${phaseId}/${node.hostname}`);
 }
 
-/** One step per node, all in one group. */
-export function together(phaseId: string, nodes: readonly Node[], title: (node: Node) => string): Batches {
+/** One step per node, all in one batch. */
+export function inOneBatch(phaseId: string, nodes: readonly Node[], title: (node: Node) => string): Batches {
   return nodes.length === 0 ? [] : [nodes.map((node) => nodeStep(phaseId, node, title))];
 }
 
-/** One step per node, each a group of its own. */
+/** One step per node, each in its own batch. */
 export function oneByOne(phaseId: string, nodes: readonly Node[], title: (node: Node) => string): Batches {
   return nodes.map((node) => [nodeStep(phaseId, node, title)]);
 }
 
-/** Groups of at most `size` steps. */
 export function inBatches(
   phaseId: string,
   nodes: readonly Node[],
@@ -38,8 +37,8 @@ export function inBatches(
   return batches;
 }
 
-/** The single step of a phase that concerns the cluster as a whole. */
-export function onCluster(phaseId: string, title: string): Batches {
+/** A single step for the whole cluster. */
+export function clusterStep(phaseId: string, title: string): Batches {
   return [[{ id: stepIdSchema.parse(phaseId), nodeId: null, title }]];
 }
 
@@ -47,7 +46,7 @@ function nodeStep(phaseId: string, node: Node, title: (node: Node) => string): P
   return { id: nodeStepId(phaseId, node), nodeId: node.id, title: title(node) };
 }
 
-/** The one server that bootstraps the cluster. @throws MusterError `bad-input` where none was chosen, or all have left the cluster. */
+/** @throws MusterError `bad-input` if none was chosen, or it has left the cluster. */
 export function initialServerOf(desired: Pick<Desired, 'cluster' | 'nodes'>): Node {
   const initial = desired.nodes.find((node) => node.isInitial);
   if (initial !== undefined) return initial;
@@ -72,26 +71,23 @@ export function selectedAgentsOf(desired: Desired): readonly Node[] {
   return desired.nodes.filter((node) => node.role === 'agent' && isSelected(desired, node));
 }
 
-/** The node of a step that is known to concern one. */
 export function nodeOf(step: Step): Node {
-  if (step.node === null) throw new Error(`step ${step.id} concerns no node`);
+  if (step.node === null) throw new Error(`step ${step.id} has no node`);
   return step.node;
 }
 
-/** How to reach the node of a step, or any other node of the plan. */
 export function targetOf(desired: Desired, node: Node) {
   const target = desired.targets.get(node.id);
-  if (target === undefined) throw new Error(`no way to ${node.hostname} is known`);
+  if (target === undefined) throw new Error(`no SSH target for ${node.hostname}`);
   return target;
 }
 
-/** All steps acted; what became of it, `verify` says. */
-export function allActed(batch: readonly Step[]): ReadonlyMap<StepId, ApplyResult> {
+export function allApplied(batch: readonly Step[]): ReadonlyMap<StepId, ApplyResult> {
   return new Map(batch.map((step) => [step.id, { ok: true } as const]));
 }
 
-/** Acts on each step by itself, at most `parallel` at once: what fails on one host is that host's outcome alone. */
-export async function actOnEach(
+/** Runs `work` for each step, at most `parallel` at a time. A MusterError fails only its own step. */
+export async function applyEach(
   batch: readonly Step[],
   parallel: number,
   work: (step: Step) => Promise<void>,
@@ -108,10 +104,10 @@ export async function actOnEach(
   return new Map(results);
 }
 
-/** The bundle the plan was made with. Preflight blocks a plan without one. */
+/** Preflight blocks a plan without a bundle. */
 export function bundleOf(desired: Desired): Bundle {
   if (desired.bundle !== null) return desired.bundle;
-  throw new MusterError('bundle-incomplete', `Cluster ${desired.cluster.name} names no artifact directory.`, {
-    fix: 'Set cluster.bundle in the site file to the directory with the artifacts.',
+  throw new MusterError('bundle-incomplete', `Cluster ${desired.cluster.name} has no bundle.`, {
+    fix: 'Set cluster.bundle in the site file to the bundle directory.',
   });
 }

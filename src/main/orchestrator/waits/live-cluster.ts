@@ -1,63 +1,63 @@
 import type { Distribution } from '../../../shared/model/cluster.ts';
 import { MusterError } from '../../../shared/model/error.ts';
 import type { Node } from '../../../shared/model/node.ts';
-import { clusterDataOf } from '../../../shared/rules/existing-cluster.ts';
+import { clusterDataOf } from '../../../shared/rules/cluster/existing-cluster.ts';
 import { type CallContext, withDeadline } from '../../platform/call-context.ts';
 import type { ClusterAccess } from '../../ports/cluster-api.ts';
 import type { Desired, LiveCluster, LiveClusterReader } from '../engine/phase.ts';
 
-/** An answer this young is given again, milliseconds: fifty agents that wait ask the API once a second together. */
-const SHARED_FOR_MS = 700;
+/** With this cache, fifty waiting agents make about one API request per second together. */
+const CACHE_MS = 700;
 
-/** A frozen API server, or one without quorum, accepts a request and never answers. The next server is asked then. */
+/** A frozen API server, or one without quorum, accepts a request and never responds. After this time the next server is tried. */
 const READINESS_MS = 10_000;
 
 export interface LiveClusterOptions {
   readonly desired: Desired;
   readonly clusterAccess: ClusterAccess;
-  /** The node as the database has it now; its status and facts say whether it can have an API to ask. */
+  /** Returns the saved node. Its status and facts show whether it can serve the API. */
   readonly nodeById: (id: Node['id']) => Node;
 }
 
-/** Makes the reader of one run. Asks the initial server first, then the other servers that are in. */
+/** Creates the reader for one run. It tries the initial server first, then the other joined servers. */
 export function createLiveCluster(options: LiveClusterOptions): LiveClusterReader {
-  let shared: { readonly at: number; readonly answer: Promise<LiveCluster> } | undefined;
+  let cached: { readonly at: number; readonly answer: Promise<LiveCluster> } | undefined;
   return (ctx, notBefore = 0) => {
     const now = ctx.clock.now();
-    if (shared === undefined || now - shared.at > SHARED_FOR_MS || shared.at < notBefore) {
-      const answer = askServers(ctx, options);
-      shared = { at: now, answer };
-      // A failed look is not shared: the next one who asks tries anew.
+    if (cached === undefined || now - cached.at > CACHE_MS || cached.at < notBefore) {
+      const answer = queryServers(ctx, options);
+      cached = { at: now, answer };
+      // Errors are not cached.
       answer.catch(() => {
-        shared = undefined;
+        cached = undefined;
       });
     }
-    return shared.answer;
+    return cached.answer;
   };
 }
 
-/** Whether a server can have an API: installed from here, or seen with the data of a cluster, as after an install from another laptop. */
-function mayAnswer({ status, facts }: Node, distribution: Distribution): boolean {
+/** Whether the server was installed from this laptop or has cluster data, for example from another laptop's install. */
+function mayServeApi({ status, facts }: Node, distribution: Distribution): boolean {
   return status === 'active' || (facts !== null && clusterDataOf(distribution, facts)?.hasDatastore === true);
 }
 
-async function askServers(ctx: CallContext, options: LiveClusterOptions): Promise<LiveCluster> {
+async function queryServers(ctx: CallContext, options: LiveClusterOptions): Promise<LiveCluster> {
   const { desired, clusterAccess, nodeById } = options;
   let reason = 'no server has been installed yet';
   for (const server of desired.nodes.filter(({ role }) => role === 'server')) {
     if (desired.skippedHosts?.has(server.id) === true) continue;
-    if (!server.isInitial && !mayAnswer(nodeById(server.id), desired.cluster.distribution)) continue;
+    if (!server.isInitial && !mayServeApi(nodeById(server.id), desired.cluster.distribution)) continue;
     const target = desired.targets.get(server.id);
     if (target === undefined) continue;
     try {
-      const api = await clusterAccess.through(ctx, target, desired.cluster);
-      const limit = { ms: READINESS_MS, what: `Asking the API on ${server.hostname}` };
+      const api = await clusterAccess.connect(ctx, target, desired.cluster);
+      const limit = { ms: READINESS_MS, what: `Querying the API on ${server.hostname}` };
       const readiness = await withDeadline(ctx, limit, (limited) => api.readiness(limited));
       if (readiness.ready) return { isReachable: true, via: server, nodes: await api.nodes(ctx) };
       reason = `the API on ${server.hostname} is not ready: ${readiness.reason}`;
     } catch (error) {
       ctx.signal.throwIfAborted();
-      // A server that does not answer is passed over; one that shows another host key stops everything.
+      // An unreachable server is skipped, but a changed host key stops the run.
       if (!(error instanceof MusterError) || error.code === 'host-key-changed') throw error;
       reason = error.message;
     }

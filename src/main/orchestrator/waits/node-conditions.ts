@@ -3,30 +3,29 @@ import type { Node } from '../../../shared/model/node.ts';
 import type { ClusterNode, NodeCondition } from '../../ports/cluster-api.ts';
 import type { CheckResult, LiveCluster } from '../engine/phase.ts';
 
-/** Kubernetes' own word that a node takes pods: the condition must say `True`; `Unknown` is a node that fell silent. */
+/** The Ready condition must be `True`. `Unknown` means that the kubelet has stopped reporting. */
 export function nodeReady(live: LiveCluster, node: Node, cluster: Cluster): CheckResult {
   const waitingFor = `node ${node.hostname} to be Ready`;
   if (!live.isReachable) return { state: 'pending', waitingFor, reason: live.reason };
   const found = findNode(live.nodes, node);
-  if (found === undefined)
-    return { state: 'pending', waitingFor, reason: 'the cluster does not know it yet' };
-  if (found.deleting) return { state: 'pending', waitingFor, reason: 'the cluster is deleting it' };
+  if (found === undefined) return { state: 'pending', waitingFor, reason: 'it has not registered yet' };
+  if (found.deleting) return { state: 'pending', waitingFor, reason: 'it is being deleted' };
   const ready = conditionOf(found, 'Ready');
   if (ready?.status !== 'True') return { state: 'pending', waitingFor, reason: reasonOf(ready, 'Ready') };
   if (found.kubeletVersion !== cluster.version) {
-    const reason = `its kubelet is ${found.kubeletVersion}, wanted is ${cluster.version}`;
+    const reason = `its kubelet is ${found.kubeletVersion}, expected ${cluster.version}`;
     return { state: 'pending', waitingFor: `${node.hostname} to run ${cluster.version}`, reason };
   }
   return { state: 'met', evidence: `Ready, ${found.kubeletVersion}` };
 }
 
-/** Whether a server's etcd member votes. A learner holds no quorum and must not be built upon. */
+/** A learner does not count towards quorum, so it is not enough. */
 export function etcdVoter(live: LiveCluster, node: Node): CheckResult {
-  const waitingFor = `${node.hostname} to vote in etcd`;
+  const waitingFor = `${node.hostname} to become an etcd voter`;
   if (!live.isReachable) return { state: 'pending', waitingFor, reason: live.reason };
   const found = findNode(live.nodes, node);
   const voter = found === undefined ? undefined : conditionOf(found, 'EtcdIsVoter');
-  if (voter?.status === 'True') return { state: 'met', evidence: 'Ready and voting in etcd' };
+  if (voter?.status === 'True') return { state: 'met', evidence: 'Ready, etcd voter' };
   return { state: 'pending', waitingFor, reason: reasonOf(voter, 'EtcdIsVoter') };
 }
 
@@ -43,7 +42,7 @@ export function conditionOf(node: ClusterNode, type: string): NodeCondition | un
 }
 
 function reasonOf(condition: NodeCondition | undefined, type: string): string {
-  if (condition === undefined) return `it has no condition ${type} yet`;
+  if (condition === undefined) return `it has no ${type} condition yet`;
   const message = condition.message === '' ? '' : `: ${condition.message}`;
   return `${type} is ${condition.status} (${condition.reason}${message})`;
 }

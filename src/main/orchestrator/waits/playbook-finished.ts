@@ -1,10 +1,10 @@
 import { MusterError } from '../../../shared/model/error.ts';
-import { playbookUnit, stuckPlaybookFix } from '../../../shared/rules/host-playbooks.ts';
+import { playbookUnit, stuckPlaybookFix } from '../../../shared/rules/hosts/playbooks.ts';
 import type { CallContext } from '../../platform/call-context.ts';
 import { existsCommand, unitActivityCommand } from '../../ports/commands.ts';
 import type { ReadRunner } from '../../ports/hosts.ts';
 import type { CheckResult } from '../engine/phase.ts';
-import { parseProperties } from './unit-active.ts';
+import { parseProperties } from './distribution-running.ts';
 
 /** A playbook outlives the run that started it. Until it has finished, anything observed on its host may be out of date a moment later. */
 export async function playbookFinished(ctx: CallContext, runner: ReadRunner): Promise<CheckResult> {
@@ -17,7 +17,7 @@ export async function playbookFinished(ctx: CallContext, runner: ReadRunner): Pr
     waitingFor: `a playbook on ${name} to finish`,
     reason: unit.has('ActiveState')
       ? `${unit.get('Description')} is still running`
-      : 'systemd does not answer',
+      : 'systemd does not respond',
     fix: stuckPlaybookFix(name),
   };
 }

@@ -1,7 +1,7 @@
 import type { CallContext } from '../../platform/call-context.ts';
 import type { SshConnection } from '../ssh/connection.ts';
 
-/** Asks the groups to end, waits up to 1 s for them, then kills what is left. The arguments are process groups. */
+/** Sends SIGTERM to the process groups in its arguments, waits up to 1 s, then sends SIGKILL. */
 const KILL_SCRIPT = `
 for group; do kill -s TERM -- "-$group" 2>/dev/null; done
 tries=0
@@ -19,25 +19,25 @@ exit 0
 const KILL_LIMIT_MS = 10_000;
 
 export interface KillRequest {
-  /** Process group on the host, as the wrapper named it. */
+  /** The process group on the host, as printed by the wrapper. */
   readonly group: string;
   readonly name: string;
-  /** Whether it takes root to end it. */
+  /** Whether killing it needs root. */
   readonly root: boolean;
-  /** Runs the command that ends it. Settles soon after its context is over, and waits for no other that is being ended. */
+  /** Runs the kill command. It must settle soon after its context is aborted, and must not wait for another kill. */
   readonly run: (ctx: CallContext, argv: readonly string[]) => Promise<unknown>;
 }
 
-/** Groups that are ended by one command, which waits for the one before it. */
+/** Process groups that one command kills. That command waits for the previous batch. */
 interface Batch {
   readonly groups: string[];
   readonly sent: Promise<unknown>;
 }
 
-/** The one of each connection, whoever runs commands over it. */
+/** Returns the one killer of a connection, shared by everything that runs commands over it. */
 export type Killers = (connection: SshConnection) => GroupKiller;
 
-/** @param limitMs how long ending commands may take; the context of a stopped command is over. */
+/** @param limitMs the time limit for a kill command. It needs its own, because the stopped command's context is already aborted. */
 export function createKillers(limitMs = KILL_LIMIT_MS): Killers {
   const killers = new WeakMap<SshConnection, GroupKiller>();
   return (connection) => {
@@ -48,47 +48,47 @@ export function createKillers(limitMs = KILL_LIMIT_MS): Killers {
 }
 
 /**
- * Ends commands and their children over one connection. What is stopped while one command is at that work is ended together by the next, so
- * that many which are stopped at once do not wait behind one another until their time is over.
+ * Kills commands and their children over one connection. Requests that arrive during a kill are batched into the next one, so that
+ * many simultaneous cancellations do not time out in a queue.
  */
 export class GroupKiller {
   readonly #limitMs: number;
-  readonly #open = new Map<boolean, Batch>();
+  readonly #pending = new Map<boolean, Batch>();
   readonly #last = new Map<boolean, Promise<unknown>>();
 
   constructor(limitMs = KILL_LIMIT_MS) {
     this.#limitMs = limitMs;
   }
 
-  /** A failure is logged: the command was given up already. */
+  /** Failures are only logged, because the command has already been abandoned. */
   async kill(ctx: CallContext, request: KillRequest): Promise<void> {
-    // A group of 1 or less would mean every process there is.
+    // A group of 1 or less would kill every process.
     if (!/^[1-9][0-9]*$/.test(request.group) || request.group === '1') {
       ctx.log.warn(
-        `${request.name} was stopped here; on the host it may go on, its process group is not known.`,
+        `Cancelled ${request.name}, but it may still be running on the host: its process group is unknown.`,
       );
       return;
     }
-    const batch = this.#open.get(request.root) ?? this.#begin(ctx, request);
+    const batch = this.#pending.get(request.root) ?? this.#startBatch(ctx, request);
     batch.groups.push(request.group);
     try {
       await batch.sent;
     } catch (error) {
       const why = error instanceof Error ? error.message : String(error);
-      ctx.log.warn(`${request.name} was stopped here; on the host it may go on: ${why}`);
+      ctx.log.warn(`Cancelled ${request.name}, but it may still be running on the host: ${why}`);
     }
   }
 
-  #begin(ctx: CallContext, { root, run }: KillRequest): Batch {
+  #startBatch(ctx: CallContext, { root, run }: KillRequest): Batch {
     const groups: string[] = [];
     const before = this.#last.get(root) ?? Promise.resolve();
     const send = () => {
-      this.#open.delete(root);
+      this.#pending.delete(root);
       const limited: CallContext = { ...ctx, signal: AbortSignal.timeout(this.#limitMs) };
       return run(limited, ['sh', '-c', KILL_SCRIPT, 'sh', ...groups]);
     };
     const batch = { groups, sent: before.then(send, send) };
-    this.#open.set(root, batch);
+    this.#pending.set(root, batch);
     this.#last.set(root, batch.sent);
     return batch;
   }

@@ -1,32 +1,35 @@
 import type { CallContext } from '../../platform/call-context.ts';
 import type { HostTarget } from '../../ports/host-target.ts';
 import type { SecretVault } from '../../ports/secrets.ts';
+import { resolveSudoPassword } from '../ssh/auth.ts';
 import { LostBeforeStart } from '../ssh/connection.ts';
 import type { ConnectionPool } from '../ssh/pool.ts';
-import { sudoPasswordOf } from '../ssh/proof.ts';
 import type { Killers } from './group-killer.ts';
-import { type Job, type Outcome, runJob } from './run-job.ts';
+import { type Job, type JobResult, runJob } from './run-job.ts';
 
-/** A host as the parts above see it: something that runs commands, over whatever connection is open. */
+/** Runs commands on one host, over whichever connection is open. */
 export interface Remote {
   readonly target: HostTarget;
   readonly redact: (text: string) => string;
-  /** Runs to the end, whatever the exit code. @throws what `runJob` throws, and login errors. */
-  run(ctx: CallContext, job: Job): Promise<Outcome>;
+  /**
+   * Resolves for any exit code.
+   * @throws the errors of `runJob`, and login errors.
+   */
+  run(ctx: CallContext, job: Job): Promise<JobResult>;
 }
 
-export interface RemoteParts {
+export interface RemoteDeps {
   readonly pool: ConnectionPool;
   readonly vault: SecretVault;
   readonly killers: Killers;
 }
 
-/** Commands for one host. A connection found dead before a command began on it is replaced once. */
-export function remoteFor({ pool, vault, killers }: RemoteParts, target: HostTarget): Remote {
-  const attempt = async (ctx: CallContext, job: Job): Promise<Outcome> => {
+/** If the connection turns out to be dead before a command starts, it reconnects once. */
+export function createRemote({ pool, vault, killers }: RemoteDeps, target: HostTarget): Remote {
+  const attempt = async (ctx: CallContext, job: Job): Promise<JobResult> => {
     const connection = await pool.get(ctx, target);
     const needed = job.root && target.credential.user !== 'root';
-    const sudoPassword = needed ? await sudoPasswordOf(ctx, target, vault) : null;
+    const sudoPassword = needed ? await resolveSudoPassword(ctx, target, vault) : null;
     return runJob(ctx, { connection, sudoPassword, killer: killers(connection) }, job);
   };
   return {

@@ -1,31 +1,37 @@
 import { randomBytes } from 'node:crypto';
 import type { HostFacts } from '../../../shared/model/facts.ts';
 import type { CallContext } from '../../platform/call-context.ts';
+import { SudoError } from '../exec/command-errors.ts';
 import type { Remote } from '../exec/remote.ts';
-import type { Outcome } from '../exec/run-job.ts';
-import { SudoError } from '../exec/sudo-errors.ts';
-import { spot } from '../ssh/spot.ts';
+import type { JobResult } from '../exec/run-job.ts';
+import { describeTarget } from '../ssh/errors.ts';
 import { parseFacts } from './parse-facts.ts';
-import { PROBE_SCRIPT } from './probe-script.ts';
+import { PROBE_SCRIPT } from './probe.ts';
 
 /**
- * Everything worth knowing about a host, in one command. As root where the login can become root; otherwise with less, and `sudo`
- * says `denied`. @throws MusterError `sudo` for a wrong sudo password.
+ * Gathers all facts about a host with one command. If the user cannot become root, some facts are missing and `sudo` is `denied`.
+ * @throws MusterError `sudo` for a wrong sudo password.
  */
 export async function gatherFacts(ctx: CallContext, remote: Remote, dataDirectory = ''): Promise<HostFacts> {
   const marker = `@${randomBytes(12).toString('hex')}`;
-  const { outcome, sudo } = await look(ctx, remote, [marker, dataDirectory]);
+  const { outcome, sudo } = await runProbe(ctx, remote, [marker, dataDirectory]);
   const { startedAt, endedAt } = outcome;
-  return parseFacts(outcome.stdout, { marker, sudo, startedAt, endedAt, host: spot(remote.target) });
+  return parseFacts(outcome.stdout, {
+    marker,
+    sudo,
+    startedAt,
+    endedAt,
+    host: describeTarget(remote.target),
+  });
 }
 
-interface Look {
-  readonly outcome: Outcome;
+interface ProbeResult {
+  readonly outcome: JobResult;
   readonly sudo: HostFacts['sudo'];
 }
 
-async function look(ctx: CallContext, remote: Remote, words: readonly string[]): Promise<Look> {
-  const job = { argv: ['sh', '-s', '--', ...words], input: PROBE_SCRIPT };
+async function runProbe(ctx: CallContext, remote: Remote, args: readonly string[]): Promise<ProbeResult> {
+  const job = { argv: ['sh', '-s', '--', ...args], input: PROBE_SCRIPT };
   if (remote.target.credential.user === 'root') {
     return { outcome: await remote.run(ctx, { ...job, root: true }), sudo: 'is-root' };
   }

@@ -1,61 +1,48 @@
 import { MusterError } from '../../../shared/model/error.ts';
-import { type HostFacts, hostFactsSchema } from '../../../shared/model/facts.ts';
-import { parseClusterData, parseInstalled } from './parse-installed.ts';
-import { parseMounts } from './parse-mounts.ts';
 import {
-  parseAddresses,
-  parseDefaultRoute,
-  parseListeners,
-  parseMacAddresses,
-  parseNameservers,
-} from './parse-network.ts';
-import {
-  numberIn,
-  parseArchitecture,
-  parseControllers,
-  parseDate,
-  parseMemory,
-  parseOs,
-  parsePython,
-  parseSelinux,
-  parseServices,
-} from './parse-system.ts';
-import { watchedUnits } from './probe-script.ts';
-import { Sections } from './sections.ts';
+  type ClusterData,
+  type HostFacts,
+  hostFactsSchema,
+  type InstalledDistribution,
+} from '../../../shared/model/facts.ts';
+import { Sections, sharedPaths, traceOf, watchedUnits } from './probe.ts';
 
-/** What is known about a probe besides its text. */
-export interface ProbeCircumstances {
+export interface ProbeInfo {
   readonly marker: string;
   readonly sudo: HostFacts['sudo'];
-  /** By the laptop's clock, milliseconds since the epoch. */
+  /** Milliseconds since the epoch, on the laptop's clock. */
   readonly startedAt: number;
   readonly endedAt: number;
-  /** For the sentence of an error. */
+  /** The host's name in error messages. */
   readonly host: string;
 }
 
 /**
- * Facts from what the probe wrote. Missing programs leave gaps, which come out as nulls, zeros and empty lists.
- * @throws MusterError `remote-command` when the text is not a whole probe.
+ * Parses the probe's output. Facts that depend on a missing program are null, zero or empty.
+ * @throws MusterError `remote-command` if the output is incomplete.
  */
-export function parseFacts(stdout: string, circumstances: ProbeCircumstances): HostFacts {
-  const sections = new Sections(stdout, circumstances.marker);
+export function parseFacts(stdout: string, info: ProbeInfo): HostFacts {
+  const sections = new Sections(stdout, info.marker);
   if (!sections.has('begin') || !sections.has('done')) {
-    throw new MusterError('remote-command', `The look at ${circumstances.host} was cut off.`, {
-      fix: 'Start again; if it stays so, check that /bin/sh of the host is a POSIX shell.',
-      detail: stdout.slice(-500),
-      retryable: true,
-    });
+    throw new MusterError(
+      'remote-command',
+      `Cannot gather facts from ${info.host}: the output is incomplete.`,
+      {
+        fix: 'Try again. If it keeps failing, check that /bin/sh on the host is a POSIX shell.',
+        detail: stdout.slice(-500),
+        retryable: true,
+      },
+    );
   }
   const modules = sections.lines('modules');
   return hostFactsSchema.parse({
-    observedAt: new Date(circumstances.endedAt).toISOString(),
+    observedAt: new Date(info.endedAt).toISOString(),
     hostname: sections.text('hostname'),
     machineId: sections.text('machine-id'),
     os: parseOs(sections),
     kernel: sections.text('kernel'),
     architecture: parseArchitecture(sections),
-    cpus: Math.trunc(numberIn(sections.lines('cpus')[0])),
+    cpus: Math.trunc(numberOrZero(sections.lines('cpus')[0])),
     memoryBytes: parseMemory(sections, 'MemTotal'),
     swapBytes: parseMemory(sections, 'SwapTotal'),
     addresses: parseAddresses(sections),
@@ -65,7 +52,7 @@ export function parseFacts(stdout: string, circumstances: ProbeCircumstances): H
     mounts: parseMounts(sections),
     listeners: parseListeners(sections),
     python: parsePython(sections),
-    sudo: circumstances.sudo,
+    sudo: info.sudo,
     systemd: sections.text('systemd') === 'yes',
     cgroupControllers: parseControllers(sections),
     kernelModules: { overlay: modules.includes('overlay'), brNetfilter: modules.includes('br_netfilter') },
@@ -76,12 +63,12 @@ export function parseFacts(stdout: string, circumstances: ProbeCircumstances): H
     clusterData: parseClusterData(sections),
     ...parseDataDirectory(sections),
     bootId: sections.text('boot-id'),
-    uptimeSeconds: numberIn(sections.text('uptime').split(' ')[0]),
-    clockSkewMs: clockSkew(sections, circumstances),
+    uptimeSeconds: numberOrZero(sections.text('uptime').split(' ')[0]),
+    clockSkewMs: clockSkew(sections, info),
   } satisfies HostFacts);
 }
 
-/** Path, `yes` where it is ours, and a file of others. A name with a line break in it is cut there. */
+/** Three lines: the path, `yes` if Muster created it, and the first file in it. A file name is cut at a line break. */
 function parseDataDirectory(sections: Sections): Pick<HostFacts, 'dataDirectory'> {
   const [path, owned, otherFile = null] = sections.lines('data-directory');
   const [writablePath = null] = sections.lines('data-writable');
@@ -90,10 +77,270 @@ function parseDataDirectory(sections: Sections): Pick<HostFacts, 'dataDirectory'
     : { dataDirectory: { path, owned: owned === 'yes', otherFile, writablePath } };
 }
 
-/** As NTP reckons: the mean of both differences, so that the way there and back cancel out. 0 where the host tells no time. */
-function clockSkew(sections: Sections, { startedAt, endedAt }: ProbeCircumstances): number {
-  const began = parseDate(sections.text('begin'));
+/** Averages both differences as NTP does, so that the network delay cancels out. 0 if the host reports no time. */
+function clockSkew(sections: Sections, { startedAt, endedAt }: ProbeInfo): number {
+  const started = parseDate(sections.text('begin'));
   const ended = parseDate(sections.text('end'));
-  if (began === null || ended === null) return 0;
-  return Math.round((began - startedAt + (ended - endedAt)) / 2);
+  if (started === null || ended === null) return 0;
+  return Math.round((started - startedAt + (ended - endedAt)) / 2);
+}
+
+/** Parses os-release(5), which uses shell quoting. */
+function parseOsRelease(lines: readonly string[]): ReadonlyMap<string, string> {
+  const pairs = lines.flatMap((line): [string, string][] => {
+    const [, key, raw = ''] = /^([A-Z_0-9]+)=(.*)$/.exec(line) ?? [];
+    if (key === undefined) return [];
+    const quoted = /^"(.*)"$|^'(.*)'$/.exec(raw.trim());
+    return [[key, (quoted?.[1] ?? quoted?.[2] ?? raw.trim()).replace(/\\(["$`\\])/g, '$1')]];
+  });
+  return new Map(pairs);
+}
+
+function parseOs(sections: Sections): HostFacts['os'] {
+  const values = parseOsRelease(sections.lines('os'));
+  const id = values.get('ID') ?? 'unknown';
+  return {
+    id,
+    version: values.get('VERSION_ID') ?? '',
+    name: values.get('PRETTY_NAME') ?? values.get('NAME') ?? id,
+    family: (values.get('ID_LIKE') ?? '').split(/\s+/).filter((name) => name !== ''),
+  };
+}
+
+/**
+ * Maps machine names of uname(1) to the architectures of bundles. `armv8l` is a 64-bit kernel in 32-bit mode. `armv6l` is missing
+ * on purpose: the 32-bit K3s binary needs ARMv7.
+ */
+const architectures: Readonly<Record<string, string>> = {
+  x86_64: 'amd64',
+  amd64: 'amd64',
+  aarch64: 'arm64',
+  arm64: 'arm64',
+  armv7l: 'armhf',
+  armv8l: 'armhf',
+};
+
+export function parseArchitecture(sections: Sections): string {
+  const machine = sections.text('machine');
+  return architectures[machine] ?? (machine === '' ? 'unknown' : machine);
+}
+
+/** A value of /proc/meminfo in bytes. */
+function parseMemory(sections: Sections, name: 'MemTotal' | 'SwapTotal'): number {
+  const line = sections.lines('memory').find((candidate) => candidate.startsWith(`${name}:`));
+  return numberOrZero(line?.replace(/\D+/g, '')) * 1024;
+}
+
+/** Accepts only a plain path, because output from the host is untrusted. */
+function parsePython(sections: Sections): HostFacts['python'] {
+  const [, path, version] = /^(\/[\w./+-]+) Python (\d+\.\d+\S*)/m.exec(sections.text('python')) ?? [];
+  if (path === undefined || version === undefined || !version.startsWith('3.')) return null;
+  return { path, version };
+}
+
+/** The root controllers of cgroup v2, or else those enabled in /proc/cgroups (v1: name, hierarchy, count, enabled). */
+function parseControllers(sections: Sections): string[] {
+  const unified = sections.text('controllers');
+  if (unified !== '') return unified.split(/\s+/);
+  return sections
+    .lines('cgroups')
+    .map((line) => line.split(/\s+/))
+    .flatMap(([name, , , enabled]) =>
+      name !== undefined && !name.startsWith('#') && enabled === '1' ? [name] : [],
+    );
+}
+
+function parseSelinux(sections: Sections): string | null {
+  const text = sections.text('selinux').toLowerCase();
+  if (text === '') return null;
+  if (text === '1') return 'enforcing';
+  return text === '0' ? 'permissive' : text;
+}
+
+/** Returns the active units. systemctl prints one line per unit, in the order of its arguments. */
+function parseServices(sections: Sections, units: readonly string[]): string[] {
+  const states = sections.text('services').split('\n');
+  return units.filter((_, index) => states[index]?.trim() === 'active');
+}
+
+/** Converts the output of `date +%s%N` to milliseconds. Without support for %N, it returns the middle of the second. */
+export function parseDate(text: string): number | null {
+  if (/^\d{16,}$/.test(text)) return Number(BigInt(text) / 1_000n) / 1_000;
+  const seconds = /^(\d{9,11})(%?N)?$/.exec(text)?.[1];
+  return seconds === undefined ? null : Number(seconds) * 1000 + 500;
+}
+
+function numberOrZero(text: string | undefined): number {
+  const value = Number(text === undefined || text === '' ? 0 : text);
+  return Number.isFinite(value) ? value : 0;
+}
+
+/** Interfaces created by container networks. They do not identify the host. */
+const containerInterface =
+  /^(lo|veth|cali|cilium|lxc|flannel|cni|docker|br-|virbr|kube-|tunl|vxlan|nodelocaldns)/;
+
+/** Parses lines of ip(8): `2: eth0    inet 10.0.0.5/24 brd … scope global eth0 …`. */
+function parseAddresses(sections: Sections): HostFacts['addresses'] {
+  return sections.lines('addresses').flatMap((line) => {
+    const [, name, family, address, prefix] =
+      /^\d+:\s+([^\s@]+)\S*\s+(inet6?)\s+([0-9a-fA-F.:]+)(?:\/(\d+))?/.exec(line) ?? [];
+    if (name === undefined || address === undefined || name === 'lo' || / scope link\b/.test(line)) return [];
+    return [{ interface: name, address, prefix: Number(prefix ?? (family === 'inet' ? 32 : 128)) }];
+  });
+}
+
+function parseMacAddresses(sections: Sections): string[] {
+  const macs = sections.lines('links').flatMap((line) => {
+    const name = /^\d+:\s+([^\s@:]+)/.exec(line)?.[1];
+    const mac = /link\/ether\s+([0-9a-f:]{17})/i.exec(line)?.[1];
+    return name === undefined || mac === undefined || containerInterface.test(name)
+      ? []
+      : [mac.toLowerCase()];
+  });
+  return [...new Set(macs)];
+}
+
+/** The first default route, as ip(8) prints it. */
+function parseDefaultRoute(sections: Sections): string | null {
+  return (
+    sections
+      .lines('routes')
+      .find((line) => line.startsWith('default'))
+      ?.trim() ?? null
+  );
+}
+
+/** If the only name server is the stub of systemd-resolved, returns its upstream servers. */
+function parseNameservers(sections: Sections): string[] {
+  const own = nameserversIn(sections.lines('resolv'));
+  const upstream = nameserversIn(sections.lines('upstream'));
+  const onlyStub = own.length > 0 && own.every((address) => /^127\.0\.0\.5[34]$/.test(address));
+  return onlyStub && upstream.length > 0 ? upstream : own;
+}
+
+function nameserversIn(lines: readonly string[]): string[] {
+  return lines.flatMap((line) => /^\s*nameserver\s+(\S+)/.exec(line)?.[1] ?? []);
+}
+
+/** Parses lines of ss(8): `tcp LISTEN 0 128 0.0.0.0:22 0.0.0.0:* users:(("sshd",pid=1,fd=3))`. Only root sees process names. */
+function parseListeners(sections: Sections): HostFacts['listeners'] {
+  const seen = new Set<string>();
+  return sections.lines('listeners').flatMap((line) => {
+    const [kind = '', , , , local = ''] = line.trim().split(/\s+/);
+    const [, address, port] = /^(.*):(\d+)$/.exec(local) ?? [];
+    if ((kind !== 'tcp' && kind !== 'udp') || address === undefined || port === undefined) return [];
+    const name = /users:\(\("((?:[^"\\]|\\.)*)"/.exec(line)?.[1] ?? null;
+    const plain = address.replace(/%[^\]]*(?=\]?$)/, '').replace(/^\[|\]$/g, '');
+    const key = `${kind} ${plain} ${port} ${name}`;
+    if (seen.has(key)) return [];
+    seen.add(key);
+    return [{ protocol: kind, address: plain, port: Number(port), process: name }];
+  });
+}
+
+interface Space {
+  readonly totalBytes: number;
+  readonly freeBytes: number;
+}
+
+/** The file systems of the probed directories: type and options from /proc/mounts, space from df(1). */
+function parseMounts(sections: Sections): HostFacts['mounts'] {
+  const space = parseSpace(sections.lines('space'));
+  const mounts = new Map<string, HostFacts['mounts'][number]>();
+  for (const line of sections.lines('mounts')) {
+    const [source = '', path = '', type = '', options = ''] = line.split(' ').map(unescapeMount);
+    const found = space.get(path);
+    // A later mount on the same path hides the earlier one.
+    if (found !== undefined) mounts.set(path, { path, source, type, options: options.split(','), ...found });
+  }
+  return [...mounts.values()];
+}
+
+/** `Filesystem 1024-blocks Used Available Capacity Mounted on`, by mount point. */
+function parseSpace(lines: readonly string[]): ReadonlyMap<string, Space> {
+  return new Map(
+    lines.flatMap((line): [string, Space][] => {
+      const [, total, free, path] = /\s(\d+)\s+\d+\s+(-?\d+)\s+\S+%?\s+(\/.*)$/.exec(line) ?? [];
+      if (total === undefined || free === undefined || path === undefined) return [];
+      return [[path, { totalBytes: Number(total) * 1024, freeBytes: Math.max(0, Number(free)) * 1024 }]];
+    }),
+  );
+}
+
+/** The kernel writes whitespace in mount points as octal escapes (proc(5)). */
+function unescapeMount(text: string): string {
+  return text.replace(/\\([0-7]{3})/g, (_, octal: string) => String.fromCharCode(Number.parseInt(octal, 8)));
+}
+
+type DistributionName = InstalledDistribution['distribution'];
+type UnitState = InstalledDistribution['units'][number];
+
+const distributionNames: readonly DistributionName[] = ['rke2', 'k3s', 'kubeadm', 'other'];
+
+/** Finds running or leftover Kubernetes installations. Shared paths are assigned to the first one found, or else to `other`. */
+function parseInstalled(sections: Sections): InstalledDistribution[] {
+  const paths = new Set(sections.lines('paths'));
+  const units = parseUnits(sections.text('units'));
+  const found = distributionNames.map((distribution): InstalledDistribution => {
+    const trace = traceOf[distribution];
+    return {
+      distribution,
+      version: versionOf(sections, distribution),
+      paths: trace.paths.filter((path) => paths.has(path)),
+      units: units.filter(({ name }) => trace.units.includes(name)),
+    };
+  });
+  const shared = sharedPaths.filter((path) => paths.has(path));
+  const present = found.filter((one) => one.paths.length > 0 || one.units.length > 0);
+  const [first, ...rest] = present;
+  if (first !== undefined) return [{ ...first, paths: [...first.paths, ...shared] }, ...rest];
+  return shared.length === 0 ? [] : [{ distribution: 'other', version: null, paths: shared, units: [] }];
+}
+
+/**
+ * One block of `Key=value` lines per unit, separated by empty lines (systemctl(1), show). Omits units that are inactive and not
+ * enabled.
+ */
+function parseUnits(text: string): UnitState[] {
+  return text.split(/\n\s*\n/).flatMap((block) => {
+    const values = new Map(
+      block.split('\n').map((line): [string, string] => {
+        const equals = line.indexOf('=');
+        return [line.slice(0, equals), line.slice(equals + 1).trim()];
+      }),
+    );
+    const id = values.get('Id');
+    const active = values.get('ActiveState') ?? '';
+    const enabled = values.get('UnitFileState') ?? '';
+    const isIdle = (active === 'inactive' || active === '') && !enabled.startsWith('enabled');
+    if (id === undefined || id === '' || isIdle) return [];
+    return [{ name: id.replace(/\.service$/, ''), active, enabled }];
+  });
+}
+
+/** Parses the first line of `--version`: `rke2 version v1.36.4+rke2r1 (…)`. */
+function versionOf(sections: Sections, distribution: DistributionName): string | null {
+  for (const line of sections.lines('versions')) {
+    const [path = '', text = ''] = line.split('\t');
+    if (!path.endsWith(`/${distribution}`)) continue;
+    const version = /\bv\d+\.\d+\.\d+\S*/.exec(text)?.[0];
+    if (version !== undefined) return version;
+  }
+  return null;
+}
+
+/** Tab-separated fields: distribution, cluster id, `yes` if there is a datastore, directory. Only root can read this data. */
+function parseClusterData(sections: Sections): ClusterData[] {
+  return sections.lines('cluster-data').flatMap((line) => {
+    const [distribution, clusterId = '', datastore, directory = ''] = line.split('\t');
+    if ((distribution !== 'rke2' && distribution !== 'k3s') || !directory.startsWith('/')) return [];
+    return [
+      {
+        distribution,
+        directory,
+        clusterId: /^[0-9a-f]{64}$/.test(clusterId) ? clusterId : null,
+        hasDatastore: datastore === 'yes',
+      },
+    ];
+  });
 }

@@ -3,9 +3,9 @@ import { MusterError } from '../../../shared/model/error.ts';
 import type { CallContext } from '../../platform/call-context.ts';
 import type { HostTarget } from '../../ports/host-target.ts';
 import type { RemoteShell, ShellEnd, ShellSize } from '../../ports/hosts.ts';
-import { isWithheld, LostBeforeStart, type SshConnection } from '../ssh/connection.ts';
+import { isRequestRefusal, LostBeforeStart, type SshConnection } from '../ssh/connection.ts';
+import { describeTarget } from '../ssh/errors.ts';
 import type { ConnectionPool } from '../ssh/pool.ts';
-import { spot } from '../ssh/spot.ts';
 
 export interface ShellRequest {
   readonly target: HostTarget;
@@ -13,8 +13,8 @@ export interface ShellRequest {
 }
 
 /**
- * A login shell on a terminal of its own. A connection found dead is replaced once.
- * @throws MusterError `host-unreachable` when the host gives no shell, besides login errors.
+ * Opens a login shell on a new PTY. If the connection turns out to be dead, it reconnects once.
+ * @throws MusterError `host-unreachable` if the host refuses the shell, and login errors.
  */
 export async function openShell(
   ctx: CallContext,
@@ -23,23 +23,27 @@ export async function openShell(
 ): Promise<RemoteShell> {
   const attempt = async () => {
     const connection = await pool.get(ctx, target);
-    return shellOn(connection, await connection.shell(ctx, size));
+    return wrapShell(connection, await connection.shell(ctx, size));
   };
   try {
     return await attempt();
   } catch (error) {
     if (error instanceof LostBeforeStart) return attempt();
-    if (!isWithheld(error)) throw error;
-    throw new MusterError('host-unreachable', `sshd on ${spot(target)} gives no terminal.`, {
-      host: target.name,
-      fix: `Check PermitTTY and ForceCommand in sshd_config of the host, and the login shell of ${target.credential.user}.`,
-      detail: error.message,
-      cause: error,
-    });
+    if (!isRequestRefusal(error)) throw error;
+    throw new MusterError(
+      'host-unreachable',
+      `sshd on ${describeTarget(target)} refused to open a terminal.`,
+      {
+        host: target.name,
+        fix: `Check PermitTTY and ForceCommand in the host's sshd_config, and the login shell of ${target.credential.user}.`,
+        detail: error.message,
+        cause: error,
+      },
+    );
   }
 }
 
-function shellOn(connection: SshConnection, channel: ClientChannel): RemoteShell {
+function wrapShell(connection: SshConnection, channel: ClientChannel): RemoteShell {
   let code: number | null = null;
   let signal: string | null = null;
   let exited = false;
@@ -49,15 +53,15 @@ function shellOn(connection: SshConnection, channel: ClientChannel): RemoteShell
     signal = exitSignal ?? null;
   });
   channel.on('error', () => undefined);
-  // Held back until somebody listens: what is printed first is the greeting.
+  // Pause until there is a listener, so that the first output is not lost.
   channel.pause();
   const ended = new Promise<ShellEnd>((resolve) => {
-    // Also an end that nobody reads any more is an end.
+    // The shell must also end when its output is no longer being read.
     channel.once('close', () => {
       const lost = !exited && connection.isLost;
       resolve(
         lost
-          ? { kind: 'lost', error: connection.lossOf('its terminal was open') }
+          ? { kind: 'lost', error: connection.lostError('a terminal was open') }
           : { kind: 'exited', code, signal },
       );
     });
@@ -89,7 +93,7 @@ function shellOn(connection: SshConnection, channel: ClientChannel): RemoteShell
     },
     close: () => {
       channel.close();
-      // One that is not read does not notice that it was closed.
+      // A paused channel does not notice that it was closed.
       channel.resume();
     },
     ended,

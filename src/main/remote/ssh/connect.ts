@@ -1,40 +1,38 @@
+import { createConnection, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
-import type { CallContext } from '../../platform/call-context.ts';
+import { type CallContext, withDeadline } from '../../platform/call-context.ts';
 import type { HostTarget } from '../../ports/host-target.ts';
+import { type AuthSources, resolveAuth } from './auth.ts';
 import { isChannelRefusal, SshConnection } from './connection.ts';
-import { dial } from './dial.ts';
-import { behindJump, forwardRefused, unreachable } from './errors.ts';
-import type { Gate } from './gate.ts';
+import { abortError, forwardRefused, jumpHostError, unreachableError } from './errors.ts';
 import { handshake } from './handshake.ts';
 import type { HostKeys, OfferedKey } from './host-keys.ts';
-import { type ProofSources, proofOf } from './proof.ts';
+import type { Semaphore } from './semaphore.ts';
 
-/** What making a connection takes. */
-export interface Connector extends ProofSources {
+export interface Connector extends AuthSources {
   readonly hostKeys: HostKeys;
-  /** Bounds handshakes at work at once: they cost CPU here, and sshd turns away more than MaxStartups (10) of them. */
-  readonly handshakes: Gate;
-  /** The connection to a jump host. */
-  readonly through: (ctx: CallContext, jump: HostTarget) => Promise<SshConnection>;
+  /** Limits concurrent handshakes: they cost CPU, and sshd drops those beyond MaxStartups (10). */
+  readonly handshakes: Semaphore;
+  readonly connectToJump: (ctx: CallContext, jump: HostTarget) => Promise<SshConnection>;
 }
 
 /**
- * Reaches a host, through its jump host where it has one, and logs in.
- * A key nobody knows is asked about between two attempts, so that a person may take their time. Where only a fingerprint is known, a host
- * with several keys is asked for the next kind until it shows the one that is meant.
+ * Connects to a host, through its jump host if it has one, and logs in.
+ * An unknown key is confirmed between two connections, so that the user has no time limit. If only a fingerprint is pinned, it
+ * requests one key type after another until one matches.
  */
 export async function connect(
   ctx: CallContext,
   target: HostTarget,
   connector: Connector,
 ): Promise<SshConnection> {
-  const proof = await proofOf(ctx, target, connector);
+  const auth = await resolveAuth(ctx, target, connector);
   const others: OfferedKey[] = [];
   for (;;) {
-    const socket = await wayTo(ctx, target, connector);
+    const socket = await openSocket(ctx, target, connector);
     const pinned = connector.hostKeys.pinned(target);
-    const leave = await placeFor(ctx, { target, socket, gate: connector.handshakes });
-    const outcome = await handshake(ctx, { target, socket, proof, pinned, others }).finally(leave);
+    const release = await acquireHandshakeSlot(ctx, { target, socket, slots: connector.handshakes });
+    const outcome = await handshake(ctx, { target, socket, auth, pinned, others }).finally(release);
     switch (outcome.kind) {
       case 'ready':
         connector.hostKeys.complete(target, outcome.offered);
@@ -43,24 +41,29 @@ export async function connect(
         others.push(outcome.offered);
         break;
       case 'unknown-key':
-        await connector.hostKeys.decide(ctx, target, outcome.offered);
+        await connector.hostKeys.confirmAndPin(ctx, target, outcome.offered);
     }
   }
 }
 
 /**
- * Waits for a place among the handshakes. Meanwhile the server may hang up, and nobody else listens to the socket yet.
- * @returns what gives the place back. @throws MusterError `host-unreachable`; the socket is thrown away then.
+ * The server may disconnect during the wait, when nothing else listens for the socket's errors.
+ * @returns a function that releases the slot.
+ * @throws MusterError `host-unreachable`, after destroying the socket.
  */
-export async function placeFor(
+export async function acquireHandshakeSlot(
   ctx: CallContext,
-  { target, socket, gate }: { readonly target: HostTarget; readonly socket: Duplex; readonly gate: Gate },
+  {
+    target,
+    socket,
+    slots,
+  }: { readonly target: HostTarget; readonly socket: Duplex; readonly slots: Semaphore },
 ): Promise<() => void> {
   const lost = new AbortController();
-  const onError = (error: Error) => lost.abort(unreachable(target, error));
+  const onError = (error: Error) => lost.abort(unreachableError(target, error));
   socket.on('error', onError);
   try {
-    return await gate.enter(AbortSignal.any([ctx.signal, lost.signal]));
+    return await slots.acquire(AbortSignal.any([ctx.signal, lost.signal]));
   } catch (error) {
     socket.destroy();
     throw error;
@@ -69,24 +72,67 @@ export async function placeFor(
   }
 }
 
-/** A stream to sshd of a host, through its jump host where it has one. */
-export async function wayTo(
+/** Opens a stream to a host's sshd, through its jump host if it has one. */
+export async function openSocket(
   ctx: CallContext,
   target: HostTarget,
-  connector: Pick<Connector, 'through'>,
+  connector: Pick<Connector, 'connectToJump'>,
 ): Promise<Duplex> {
   const { jump } = target;
   if (jump === null) return dial(ctx, target);
   let connection: SshConnection;
   try {
-    connection = await connector.through(ctx, jump);
+    connection = await connector.connectToJump(ctx, jump);
   } catch (error) {
-    throw behindJump(target, jump, error);
+    throw jumpHostError(target, jump, error);
   }
   try {
     return await connection.forward(ctx, target.address, target.port);
   } catch (error) {
     if (isChannelRefusal(error)) throw forwardRefused(target, jump, error);
-    throw behindJump(target, jump, error);
+    throw jumpHostError(target, jump, error);
   }
+}
+
+/** Enough for three lost packets. The operating system would keep trying for two minutes. */
+const CONNECT_TIMEOUT_MS = 10_000;
+
+/**
+ * Opens a TCP connection. Without `noDelay`, Nagle's algorithm would delay every command by about 40 ms.
+ * @throws MusterError `host-unreachable`.
+ */
+export function dial(ctx: CallContext, target: HostTarget): Promise<Socket> {
+  const limit = { ms: CONNECT_TIMEOUT_MS, what: `Connecting to ${target.name}` };
+  return withDeadline(ctx, limit, (limited) => connectTcp(limited, target));
+}
+
+function connectTcp(ctx: CallContext, target: HostTarget): Promise<Socket> {
+  const { signal } = ctx;
+  return new Promise((resolve, reject) => {
+    if (signal.aborted) {
+      reject(signal.reason);
+      return;
+    }
+    const socket = createConnection({ host: target.address, port: target.port, noDelay: true });
+    const settle = () => {
+      signal.removeEventListener('abort', onAbort);
+      socket.removeListener('error', onError);
+    };
+    const onAbort = () => {
+      settle();
+      socket.destroy();
+      reject(abortError(signal, target, 'connecting'));
+    };
+    const onError = (error: Error) => {
+      settle();
+      socket.destroy();
+      reject(unreachableError(target, error));
+    };
+    signal.addEventListener('abort', onAbort, { once: true });
+    socket.once('error', onError);
+    socket.once('connect', () => {
+      settle();
+      resolve(socket);
+    });
+  });
 }

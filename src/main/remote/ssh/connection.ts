@@ -5,56 +5,56 @@ import { MusterError } from '../../../shared/model/error.ts';
 import type { CallContext } from '../../platform/call-context.ts';
 import type { HostTarget } from '../../ports/host-target.ts';
 import type { ShellSize } from '../../ports/hosts.ts';
-import { connectionLost, messageOf, stopped } from './errors.ts';
-import { Gate } from './gate.ts';
-import { spot } from './spot.ts';
+import { abortError, connectionLost, describeTarget, messageOf } from './errors.ts';
+import { Semaphore } from './semaphore.ts';
 
-/** sshd allows 10 sessions on a connection unless MaxSessions says otherwise; the rest is for `control`. */
-const CHANNELS = 8;
-/** Sessions kept free for stopping what runs in the others. */
-const CONTROLS = 2;
-/** How long an opening that is no longer wanted may still come through; a command it started must then be ended. */
+/** sshd allows 10 sessions per connection by default (MaxSessions). The other two are for the `control` lane. */
+const WORK_SESSIONS = 8;
+/** Sessions reserved for killing the commands in the others. */
+const CONTROL_SESSIONS = 2;
+/** How long to wait for a channel that is still opening after an abort. If it opens, its command must be killed. */
 const OPENING_GRACE_MS = 1_000;
-/** Pause before another attempt, and how many of them, where sshd refuses a session though none of this lane is open: it may still count ended ones. */
-const SETTLE_MS = 100;
-const SETTLE_TURNS = 20;
-/** How long a goodbye may take before the socket is cut. */
-const GOODBYE_MS = 500;
+/** sshd may refuse a session because it still counts ones that have ended. These set the delay and number of retries. */
+const SESSION_RETRY_MS = 100;
+const SESSION_RETRIES = 20;
+/** How long a clean disconnect may take before the socket is destroyed. */
+const DISCONNECT_MS = 500;
 
-/** A session with a command running in it. */
 export interface OpenSession {
   readonly channel: ClientChannel;
 }
 
-/** The connection was gone before a command began on it: nothing happened on the host, so another connection may serve. */
+/** The connection was lost before the command started. Nothing happened on the host, so it is safe to reconnect and retry. */
 export class LostBeforeStart extends MusterError {}
 
-/** `control` has a place of its own, so that a command can be stopped while all others are taken. */
+/** `control` has reserved sessions, so that a command can be killed while all others are in use. */
 export type Lane = 'work' | 'control';
 
-/** One authenticated connection. It does not come back once it is lost; the pool makes another. */
+/** One authenticated connection. It never reconnects; the pool creates a new one. */
 export class SshConnection {
   readonly target: HostTarget;
   readonly #client: Client;
   readonly #socket: Duplex;
-  readonly #lanes: Readonly<Record<Lane, Gate>> = { work: new Gate(CHANNELS), control: new Gate(CONTROLS) };
+  readonly #lanes: Readonly<Record<Lane, Semaphore>> = {
+    work: new Semaphore(WORK_SESSIONS),
+    control: new Semaphore(CONTROL_SESSIONS),
+  };
   readonly #closed: Promise<void>;
-  /** Whether the server has ever given a session. */
-  #gave = false;
+  #hasOpenedSession = false;
   #lost = false;
   #reason: unknown;
 
-  /** @param socket what the client speaks over; it belongs to the connection from now on. */
+  /** @param socket the client's transport. The connection takes ownership of it. */
   constructor(target: HostTarget, client: Client, socket: Duplex) {
     this.target = target;
     this.#client = client;
     this.#socket = socket;
     client.on('error', (error: Error) => {
       this.#reason ??= error;
-      this.#cut();
+      this.#destroy();
     });
-    // A jump host that loses the host only closes its own half of the channel, and ssh2 would wait for the other half forever.
-    if (!(socket instanceof Socket)) client.once('end', () => this.#cut());
+    // A jump host that loses the host closes only its half of the channel, and ssh2 would wait forever for the other half.
+    if (!(socket instanceof Socket)) client.once('end', () => this.#destroy());
     this.#closed = new Promise((resolve) => {
       client.once('close', () => {
         this.#lost = true;
@@ -67,26 +67,26 @@ export class SshConnection {
     return this.#lost;
   }
 
-  /** Resolves when the connection is gone, for whatever reason. */
+  /** Resolves when the connection ends, for any reason. */
   get closed(): Promise<void> {
     return this.#closed;
   }
 
-  /** The error for work that the loss of this connection cut short. */
-  lossOf(doing: string): MusterError {
+  /** @param doing completes the phrase "was lost while …". */
+  lostError(doing: string): MusterError {
     return connectionLost(this.target, doing, this.#reason);
   }
 
   /**
-   * Starts a command, waiting for a free channel first.
-   * @throws MusterError `host-unreachable` (retryable) when the connection was lost before the command began.
+   * Waits for a free session, then starts a command.
+   * @throws MusterError `host-unreachable` (retryable) if the connection was lost before the command started.
    */
   async session(ctx: CallContext, command: string, lane: Lane = 'work'): Promise<OpenSession> {
     const exec = channelOf((done) => this.#client.exec(command, done));
     return { channel: await this.#inLane(ctx, lane, exec) };
   }
 
-  /** A login shell on a terminal. @throws what {@link session} throws, and what ssh2 says when the host gives no terminal. */
+  /** @throws the errors of {@link session}, and the ssh2 error if the host refuses a PTY. */
   shell(ctx: CallContext, { columns, rows }: ShellSize): Promise<ClientChannel> {
     const window = { term: 'xterm-256color', cols: columns, rows };
     return this.#inLane(
@@ -96,50 +96,56 @@ export class SshConnection {
     );
   }
 
-  /** SFTP, in a place that is kept free beside the shells. @throws what {@link session} throws, and what ssh2 says when the host has none. */
-  async files(ctx: CallContext): Promise<SFTPWrapper> {
-    const files = await this.#inLane<SFTPWrapper>(ctx, 'control', {
+  /**
+   * Uses the `control` lane, so that it works while shells occupy all other sessions.
+   * @throws the errors of {@link session}, and the ssh2 error if the host has no SFTP.
+   */
+  async sftp(ctx: CallContext): Promise<SFTPWrapper> {
+    const sftp = await this.#inLane<SFTPWrapper>(ctx, 'control', {
       start: (done) =>
         this.#client.sftp((error, opened) => {
-          // What the other side says wrongly ends the requests under way, which tell of it; unheard it would end this process.
+          // A protocol error also fails the pending requests, which report it. Without a listener it would crash the process.
           opened?.on('error', () => undefined);
           done(error, opened);
         }),
       drop: (opened) => opened.end(),
     });
-    return files;
+    return sftp;
   }
 
   async #inLane<C extends ClientChannel | SFTPWrapper>(
     ctx: CallContext,
     lane: Lane,
-    opening: Opening<C>,
+    opener: ChannelOpener<C>,
   ): Promise<C> {
-    const gate = this.#lanes[lane];
-    for (let settling = 0; ; ) {
-      const leave = await gate.enter(ctx.signal);
+    const slots = this.#lanes[lane];
+    for (let retries = 0; ; ) {
+      const release = await slots.acquire(ctx.signal);
       try {
-        const channel = await this.#open(ctx, opening);
-        channel.once('close', leave);
-        this.#gave = true;
+        const channel = await this.#open(ctx, opener);
+        channel.once('close', release);
+        this.#hasOpenedSession = true;
         return channel;
       } catch (error) {
-        const others = gate.inside - 1;
-        leave();
+        const others = slots.inUse - 1;
+        release();
         if (!isChannelRefusal(error)) throw error;
         if (others > 0) {
-          // The server allows fewer sessions than usual: go on with as many as it took.
-          gate.shrink(others);
+          // The server allows fewer sessions than usual, so lower the limit to the number it accepted.
+          slots.shrink(others);
           continue;
         }
-        if (!this.#gave || settling === SETTLE_TURNS) throw noChannel(this.target, error);
-        settling += 1;
-        await ctx.clock.sleep(SETTLE_MS, ctx.signal);
+        if (!this.#hasOpenedSession || retries === SESSION_RETRIES) throw noSessionError(this.target, error);
+        retries += 1;
+        await ctx.clock.sleep(SESSION_RETRY_MS, ctx.signal);
       }
     }
   }
 
-  /** A byte stream to an address as this host sees it. @throws what ssh2 says when the host refuses. */
+  /**
+   * Opens a TCP stream from this host to an address.
+   * @throws the ssh2 error if the host refuses.
+   */
   async forward(ctx: CallContext, address: string, port: number): Promise<Duplex> {
     const channel = await this.#open(
       ctx,
@@ -147,40 +153,40 @@ export class SshConnection {
     );
     if (!ctx.signal.aborted) return channel;
     channel.destroy();
-    throw stopped(ctx.signal, this.target, 'opening a channel');
+    throw abortError(ctx.signal, this.target, 'opening a channel');
   }
 
-  /** Says goodbye and closes; cuts the socket when the other side does not answer. */
+  /** Disconnects cleanly, or destroys the socket if the server does not respond. */
   async close(): Promise<void> {
     if (this.#lost) return;
     this.#client.end();
-    const cut = setTimeout(() => this.#cut(), GOODBYE_MS);
+    const timer = setTimeout(() => this.#destroy(), DISCONNECT_MS);
     await this.#closed;
-    clearTimeout(cut);
+    clearTimeout(timer);
   }
 
-  /** Drops the connection with all that was not sent yet; else the kernel would go on sending it behind our back. */
-  #cut(): void {
+  /** Resets the connection, because after a normal close the kernel would keep sending buffered data. */
+  #destroy(): void {
     if (this.#socket instanceof Socket) this.#socket.resetAndDestroy();
     else this.#socket.destroy();
   }
 
   #lostBeforeStart(): LostBeforeStart {
-    const { code, message, fix, detail, retryable } = this.lossOf('opening a channel');
+    const { code, message, fix, detail, retryable } = this.lostError('opening a channel');
     return new LostBeforeStart(code, message, { fix, detail, retryable });
   }
 
-  /** Opens a channel. One that comes through in spite of a stop is handed out all the same: its command may have begun. */
-  #open<C>(ctx: CallContext, { start, drop }: Opening<C>): Promise<C> {
+  /** A channel that opens despite an abort is still returned, because its command may have started. */
+  #open<C>(ctx: CallContext, { start, drop }: ChannelOpener<C>): Promise<C> {
     const { signal } = ctx;
     signal.throwIfAborted();
     return new Promise((resolve, reject) => {
       let grace: NodeJS.Timeout | undefined;
-      let left = false;
+      let isAbandoned = false;
       const onAbort = () => {
         grace = setTimeout(() => {
-          left = true;
-          reject(stopped(signal, this.target, 'opening a channel'));
+          isAbandoned = true;
+          reject(abortError(signal, this.target, 'opening a channel'));
         }, OPENING_GRACE_MS);
       };
       signal.addEventListener('abort', onAbort, { once: true });
@@ -188,50 +194,50 @@ export class SshConnection {
         signal.removeEventListener('abort', onAbort);
         clearTimeout(grace);
         if (channel !== undefined && error === undefined) {
-          if (left) drop(channel);
+          if (isAbandoned) drop(channel);
           resolve(channel);
-        } else if (isChannelRefusal(error) || isWithheld(error)) reject(error);
+        } else if (isChannelRefusal(error) || isRequestRefusal(error)) reject(error);
         else reject(this.#lostBeforeStart());
       };
       try {
         start(done);
       } catch {
-        // ssh2 throws only where the connection is gone.
+        // ssh2 throws only if the connection is lost.
         done(this.#lostBeforeStart(), undefined);
       }
     });
   }
 }
 
-/** How something is opened on a connection, and let go of when nobody wants it any more. */
-interface Opening<C> {
+/** Opens a channel, and closes it if it is no longer needed by the time it opens. */
+interface ChannelOpener<C> {
   readonly start: (done: (error: Error | undefined, channel: C) => void) => void;
   readonly drop: (channel: C) => void;
 }
 
-function channelOf(start: Opening<ClientChannel>['start']): Opening<ClientChannel> {
+function channelOf(start: ChannelOpener<ClientChannel>['start']): ChannelOpener<ClientChannel> {
   return { start, drop: (channel) => channel.close() };
 }
 
-/** Whether the other side opened a channel and would not do in it what it was opened for: no terminal, no shell, no SFTP. */
-export function isWithheld(error: unknown): error is Error {
+/** Whether the server opened a channel but refused the PTY, shell or SFTP request. */
+export function isRequestRefusal(error: unknown): error is Error {
   return (
     error instanceof Error && /^Unable to (request a pseudo|open shell|start subsystem)/.test(error.message)
   );
 }
 
-/** Whether the other side refused a channel on a connection that works. */
+/** Whether the server refused to open a channel on a working connection. */
 export function isChannelRefusal(error: unknown): error is Error {
   return error instanceof Error && /Channel open failure/.test(error.message);
 }
 
-function noChannel(target: HostTarget, error: unknown): MusterError {
+function noSessionError(target: HostTarget, error: unknown): MusterError {
   return new MusterError(
     'host-unreachable',
-    `sshd on ${spot(target)} opens no session on an open connection.`,
+    `sshd on ${describeTarget(target)} accepted the connection but refuses to open a session.`,
     {
       host: target.name,
-      fix: 'Set MaxSessions in sshd_config of the host to 10 or more, and check that the login may run commands.',
+      fix: "Set MaxSessions to 10 or more in the host's sshd_config, and check that the login is allowed to run commands.",
       detail: messageOf(error),
       retryable: true,
       cause: error,

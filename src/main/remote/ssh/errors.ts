@@ -1,19 +1,23 @@
 import { MusterError } from '../../../shared/model/error.ts';
 import type { HostTarget } from '../../ports/host-target.ts';
-import { spot } from './spot.ts';
 
-/** The `code` of a Node system error, or undefined. */
+/** Names a host in messages: `server-1 (10.0.0.5:22)`, with its jump host if it has one. */
+export function describeTarget(target: HostTarget): string {
+  const { name, address, port, jump } = target;
+  const via = jump === null ? '' : ` through ${jump.name}`;
+  return `${name} (${address.includes(':') ? `[${address}]` : address}:${port}${via})`;
+}
+
 export function systemCode(error: unknown): string | undefined {
   if (!(error instanceof Error) || !('code' in error)) return undefined;
   return typeof error.code === 'string' ? error.code : undefined;
 }
 
-/** The message of anything thrown. */
 export function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 
-/** Whether a host has none of the kinds of keys that it was asked for, as ssh2 says it. */
+/** Whether ssh2 reports that the host has none of the requested key types. */
 export function hasNoSuchKey(error: unknown): boolean {
   return /no matching host key/i.test(messageOf(error));
 }
@@ -23,39 +27,38 @@ interface Reason {
   readonly fix: string;
 }
 
-const isItUp =
-  'Check that the host is on, that the cable is in and that the address in the site file is right.';
+const checkHostFix =
+  'Check that the host is powered on and connected, and that its address in the site file is correct.';
 
 const dialReasons: Readonly<Record<string, Reason>> = {
   ECONNREFUSED: {
-    text: 'refused the connection: nothing listens on that port',
-    fix: 'Check the SSH port in the site file and that sshd runs on the host.',
+    text: 'refused the connection: nothing is listening on that port',
+    fix: 'Check the SSH port in the site file, and that sshd is running on the host.',
   },
   ECONNRESET: {
-    text: 'closed the connection before SSH began',
-    fix: 'Check sshd and the firewall of the host.',
+    text: 'closed the connection before the SSH handshake',
+    fix: 'Check sshd and the firewall on the host.',
   },
-  EHOSTUNREACH: { text: 'cannot be reached: no host answers at that address', fix: isItUp },
+  EHOSTUNREACH: { text: 'cannot be reached: no host responds at that address', fix: checkHostFix },
   ENETUNREACH: {
-    text: 'cannot be reached: this machine has no route to that network',
-    fix: 'Check the network settings of this machine, a VPN for instance, and the address in the site file.',
+    text: 'cannot be reached: this laptop has no route to that network',
+    fix: "Check this laptop's network settings (including any VPN) and the address in the site file.",
   },
-  ETIMEDOUT: { text: 'did not answer', fix: isItUp },
+  ETIMEDOUT: { text: 'did not respond', fix: checkHostFix },
   ENOTFOUND: {
-    text: 'has an address that no name server knows',
-    fix: 'Write the IP address in the site file.',
+    text: 'cannot be reached: its name was not found in DNS',
+    fix: 'Use the IP address in the site file.',
   },
   EAI_AGAIN: {
-    text: 'has a name for an address and no name server answers',
-    fix: 'Write the IP address in the site file.',
+    text: 'cannot be reached: no DNS server responded to the lookup of its name',
+    fix: 'Use the IP address in the site file.',
   },
 };
 
-/** Nothing could be reached at the address. */
-export function unreachable(target: HostTarget, error: unknown): MusterError {
+export function unreachableError(target: HostTarget, error: unknown): MusterError {
   const code = systemCode(error) ?? '';
-  const reason = dialReasons[code] ?? { text: `cannot be reached: ${messageOf(error)}`, fix: isItUp };
-  return new MusterError('host-unreachable', `${spot(target)} ${reason.text}.`, {
+  const reason = dialReasons[code] ?? { text: `cannot be reached: ${messageOf(error)}`, fix: checkHostFix };
+  return new MusterError('host-unreachable', `${describeTarget(target)} ${reason.text}.`, {
     host: target.name,
     fix: reason.fix,
     retryable: code !== 'ENOTFOUND',
@@ -64,54 +67,57 @@ export function unreachable(target: HostTarget, error: unknown): MusterError {
 }
 
 /**
- * What a stopped attempt ends with. A deadline becomes the sentence that says which host kept everybody waiting;
- * any other reason, such as a person's cancel, stays what it is.
+ * Turns an expired deadline into an error that names the host. Any other abort reason, such as a cancellation, is returned
+ * unchanged.
  */
-export function stopped(signal: AbortSignal, target: HostTarget, doing: string): unknown {
+export function abortError(signal: AbortSignal, target: HostTarget, doing: string): unknown {
   const reason: unknown = signal.reason;
   if (!(reason instanceof MusterError) || reason.code !== 'deadline') return reason;
-  return new MusterError('host-unreachable', `${spot(target)} did not answer in time while ${doing}.`, {
+  return new MusterError('host-unreachable', `${describeTarget(target)} timed out while ${doing}.`, {
     host: target.name,
-    fix: isItUp,
+    fix: checkHostFix,
     detail: reason.message,
     retryable: true,
     cause: reason,
   });
 }
 
-/** The connection went away while `doing`. */
 export function connectionLost(target: HostTarget, doing: string, cause?: unknown): MusterError {
-  return new MusterError('host-unreachable', `The connection to ${spot(target)} was lost while ${doing}.`, {
-    host: target.name,
-    fix: 'Check the network and start again; what was finished is not repeated.',
-    retryable: true,
-    ...(cause === undefined ? {} : { cause, detail: messageOf(cause) }),
-  });
+  return new MusterError(
+    'host-unreachable',
+    `The connection to ${describeTarget(target)} was lost while ${doing}.`,
+    {
+      host: target.name,
+      fix: 'Check the network and try again. Completed steps are not repeated.',
+      retryable: true,
+      ...(cause === undefined ? {} : { cause, detail: messageOf(cause) }),
+    },
+  );
 }
 
-/** The other side hung up early. @param when ends the sentence: how far it had not come. */
+/** @param when completes the phrase "closed the connection …". */
 export function closedEarly(target: HostTarget, when: string, cause: unknown): MusterError {
-  return new MusterError('host-unreachable', `${spot(target)} closed the connection ${when}.`, {
+  return new MusterError('host-unreachable', `${describeTarget(target)} closed the connection ${when}.`, {
     host: target.name,
-    fix: 'Check that the port belongs to sshd, and that sshd is not refusing new logins (MaxStartups, a firewall, fail2ban).',
+    fix: 'Check that sshd is listening on that port, and that new logins are not blocked (MaxStartups, a firewall, fail2ban).',
     detail: messageOf(cause),
     retryable: true,
     cause,
   });
 }
 
-/** Codes that say something of their own even when they happen on a jump host. */
-const untouched: ReadonlySet<string> = new Set([
+/** Errors with these codes are passed on unchanged, even if they occur on a jump host. */
+const passThroughCodes: ReadonlySet<string> = new Set([
   'cancelled',
   'host-key-changed',
   'host-key-unknown',
   'secret-sealed',
 ]);
 
-/** An error of a jump host as it looks from the host behind it. */
-export function behindJump(target: HostTarget, jump: HostTarget, error: unknown): unknown {
-  if (!(error instanceof MusterError) || untouched.has(error.code)) return error;
-  const message = `${target.name} cannot be reached because its jump host ${jump.name} fails: ${error.message}`;
+/** Wraps a jump host's error as an error of the host behind it. */
+export function jumpHostError(target: HostTarget, jump: HostTarget, error: unknown): unknown {
+  if (!(error instanceof MusterError) || passThroughCodes.has(error.code)) return error;
+  const message = `${target.name} cannot be reached because its jump host ${jump.name} failed: ${error.message}`;
   return new MusterError('jump-host', message, {
     fix: error.fix,
     detail: error.detail,
@@ -120,10 +126,10 @@ export function behindJump(target: HostTarget, jump: HostTarget, error: unknown)
   });
 }
 
-/** OpenSSH's reason codes of a refused channel (RFC 4254, 5.1). */
+/** A reason code for a refused channel (RFC 4254, 5.1). */
 const ADMINISTRATIVELY_PROHIBITED = 1;
 
-/** The jump host would not, or could not, connect to the host behind it. */
+/** The jump host refused or failed to connect to the host behind it. */
 export function forwardRefused(target: HostTarget, jump: HostTarget, error: unknown): MusterError {
   const text = messageOf(error).replace(/^.*Channel open failure: /, '');
   const prohibited =
@@ -131,30 +137,30 @@ export function forwardRefused(target: HostTarget, jump: HostTarget, error: unkn
   if (prohibited) {
     return new MusterError(
       'jump-host',
-      `Jump host ${jump.name} does not allow connections on to ${target.name}.`,
+      `Jump host ${jump.name} does not allow forwarding to ${target.name}.`,
       {
-        fix: `Set AllowTcpForwarding yes in sshd_config of ${jump.name}.`,
+        fix: `Set AllowTcpForwarding yes in sshd_config on ${jump.name}.`,
         detail: text,
         cause: error,
       },
     );
   }
-  const message = `${spot(target)} cannot be reached from its jump host ${jump.name}: ${text.toLowerCase()}.`;
+  const message = `${describeTarget(target)} cannot be reached from its jump host ${jump.name}: ${text.toLowerCase()}.`;
   return new MusterError('host-unreachable', message, {
     host: target.name,
-    fix: isItUp,
+    fix: checkHostFix,
     retryable: true,
     cause: error,
   });
 }
 
-/** Login failed. `why` ends the sentence that begins with who tried where. */
+/** @param why completes the phrase "Cannot log in to …: ". */
 export function loginFailed(
   target: HostTarget,
   why: string,
   options: { readonly fix: string; readonly detail?: string | undefined; readonly cause?: unknown },
 ): MusterError {
   const { user, name } = target.credential;
-  const message = `Login to ${spot(target)} as ${user} (credential ${name}) failed: ${why}.`;
+  const message = `Cannot log in to ${describeTarget(target)} as ${user} (login "${name}"): ${why}.`;
   return new MusterError('host-login', message, { ...options, host: target.name });
 }

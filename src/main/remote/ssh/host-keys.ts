@@ -1,16 +1,15 @@
 import { createHash } from 'node:crypto';
+import type { Algorithms, ServerHostKeyAlgorithm } from 'ssh2';
 import { MusterError } from '../../../shared/model/error.ts';
 import { endpointOf, type HostKey } from '../../../shared/model/host-key.ts';
-import { coveredPrint } from '../../../shared/rules/fingerprint.ts';
+import { maskFingerprint } from '../../../shared/rules/hosts/fingerprint.ts';
 import type { CallContext } from '../../platform/call-context.ts';
 import { type Clock, isoNow } from '../../platform/clock.ts';
 import type { HostTarget } from '../../ports/host-target.ts';
 import type { HostKeyDecider } from '../../ports/hosts.ts';
 import type { HostKeyStore } from '../../ports/stores.ts';
-import { hostKeysOffered } from './algorithms.ts';
-import { spot } from './spot.ts';
+import { describeTarget } from './errors.ts';
 
-/** A key as a server shows it, before anything is known about it. */
 export interface OfferedKey {
   readonly algorithm: string;
   /** base64 */
@@ -18,7 +17,7 @@ export interface OfferedKey {
   readonly fingerprint: string;
 }
 
-/** Reads the public key blob of a handshake (RFC 4253, 6.6): its first string is the algorithm. */
+/** Parses the public key blob of a handshake (RFC 4253, 6.6). Its first string is the algorithm. */
 export function readOfferedKey(blob: Buffer): OfferedKey {
   const length = blob.length >= 4 ? blob.readUInt32BE(0) : 0;
   const sum = createHash('sha256').update(blob).digest('base64').replace(/=+$/, '');
@@ -29,45 +28,46 @@ export function readOfferedKey(blob: Buffer): OfferedKey {
   };
 }
 
-/** How an offered key stands to the pinned ones. Where anything is pinned, any other key is a changed key. */
-export function judgeKey(pinned: readonly HostKey[], offered: OfferedKey): 'known' | 'unknown' | 'changed' {
+/** Once a key is pinned for a host, any other key counts as changed. */
+export function compareKey(pinned: readonly HostKey[], offered: OfferedKey): 'known' | 'unknown' | 'changed' {
   if (pinned.length === 0) return 'unknown';
   return pinned.some(({ fingerprint }) => fingerprint === offered.fingerprint) ? 'known' : 'changed';
 }
 
 /**
- * Whether a host may show a pinned key yet: a fingerprint alone does not say of which kind its key is, and a host shows one kind at a time.
- * @param shown all keys it has shown so far.
+ * Whether another key of the host could still match. A fingerprint does not reveal its key type, and a host presents one key per
+ * handshake.
+ * @param presented all keys that the host has presented so far.
  */
-export function mayShowAnother(pinned: readonly HostKey[], shown: readonly OfferedKey[]): boolean {
-  const kinds = shown.map(({ algorithm }) => algorithm);
-  return pinned.some(({ key }) => key === '') && hostKeysOffered([], kinds).length > 0;
+export function mayMatchAnotherKey(pinned: readonly HostKey[], presented: readonly OfferedKey[]): boolean {
+  const kinds = presented.map(({ algorithm }) => algorithm);
+  return pinned.some(({ key }) => key === '') && hostKeyAlgorithmsFor([], kinds).length > 0;
 }
 
-/** An offered fingerprint for the words of an error: errors reach windows, and there nobody confirms what they have not read at the host. */
-function inError({ fingerprint }: OfferedKey): string {
-  return coveredPrint(fingerprint);
+/** Errors appear in the app, where the user confirms a key by reading its fingerprint on the host. They must not reveal all of it. */
+function maskedFingerprint({ fingerprint }: OfferedKey): string {
+  return maskFingerprint(fingerprint);
 }
 
-/** A changed key stops everything, and nobody is asked about it. The pinned one is told whole, the offered one covered. */
+/** A changed key is always an error, never a prompt. The pinned fingerprint is shown in full, and the offered one is masked. */
 export function keyChanged(target: HostTarget, pinned: readonly HostKey[], offered: OfferedKey): MusterError {
   const known = pinned.map(({ fingerprint }) => fingerprint).join(' or ');
-  const message = `The host key of ${spot(target)} has changed: known is ${known}, shown is ${inError(offered)}.`;
+  const message = `The host key of ${describeTarget(target)} has changed: expected ${known}, got ${maskedFingerprint(offered)}.`;
   return new MusterError('host-key-changed', message, {
     host: target.name,
     fix:
-      'Find out why on the host itself: it was reinstalled, or the connection is intercepted. Compare `ssh-keygen -lf` of its ' +
-      `public host key before you replace the pinned key. If another machine has the address now, add: --without ${target.name}`,
+      'The host was reinstalled, or the connection is being intercepted. Before you replace the pinned key, run `ssh-keygen -lf` ' +
+      `on the public host key at the host's console and compare. If another machine now has this address, add: --without ${target.name}`,
     detail: `endpoint ${endpointOf(target)}, algorithm ${offered.algorithm}`,
   });
 }
 
-/** Pinned keys, and the one place where a new one is added. */
+/** Reads pinned keys, and pins new ones after confirmation. */
 export class HostKeys {
   readonly #store: HostKeyStore;
   readonly #decider: HostKeyDecider;
   readonly #clock: Clock;
-  readonly #asking = new Map<string, Promise<void>>();
+  readonly #prompts = new Map<string, Promise<void>>();
 
   constructor(store: HostKeyStore, decider: HostKeyDecider, clock: Clock) {
     this.#store = store;
@@ -79,7 +79,7 @@ export class HostKeys {
     return this.#store.byEndpoint(endpointOf(target));
   }
 
-  /** Completes a pin that had only a fingerprint, as a site file may give it. */
+  /** Adds the key to a pin that has only a fingerprint, such as one from a site file. */
   complete(target: HostTarget, offered: OfferedKey): void {
     const pin = this.pinned(target).find(({ fingerprint }) => fingerprint === offered.fingerprint);
     if (pin !== undefined && pin.key === '')
@@ -87,31 +87,84 @@ export class HostKeys {
   }
 
   /**
-   * Asks about a key nobody knows yet and pins it. Two logins to one host ask once.
-   * @throws MusterError `host-key-unknown` when it is not confirmed.
+   * Asks the user to confirm an unknown key, and pins it. Concurrent logins to one host share one prompt.
+   * @throws MusterError `host-key-unknown` if the key is not confirmed.
    */
-  async decide(ctx: CallContext, target: HostTarget, offered: OfferedKey): Promise<void> {
-    // Somebody else has asked meanwhile: the next handshake judges by that answer.
+  async confirmAndPin(ctx: CallContext, target: HostTarget, offered: OfferedKey): Promise<void> {
+    // Another login has pinned a key in the meantime. The next handshake is checked against it.
     if (this.pinned(target).length > 0) return;
     const endpoint = endpointOf(target);
-    const running = this.#asking.get(endpoint);
+    const running = this.#prompts.get(endpoint);
     if (running !== undefined) return running;
-    const asking = this.#ask(ctx, target, offered).finally(() => this.#asking.delete(endpoint));
-    this.#asking.set(endpoint, asking);
-    return asking;
+    const prompt = this.#ask(ctx, target, offered).finally(() => this.#prompts.delete(endpoint));
+    this.#prompts.set(endpoint, prompt);
+    return prompt;
   }
 
   async #ask(ctx: CallContext, target: HostTarget, offered: OfferedKey): Promise<void> {
     const firstSeenAt = isoNow(this.#clock);
     const key: HostKey = { endpoint: endpointOf(target), ...offered, firstSeenAt, confirmedAt: firstSeenAt };
     if (!(await this.#decider.confirm(ctx, { target, key }))) {
-      const message = `Nobody has confirmed the host key of ${spot(target)}: ${inError(offered)}.`;
+      const message = `The host key of ${describeTarget(target)} has not been confirmed: ${maskedFingerprint(offered)}.`;
       throw new MusterError('host-key-unknown', message, {
         host: target.name,
-        fix: 'Compare the fingerprint at the host itself and confirm it, or give it in the site file.',
+        fix: 'Compare the fingerprint with the one on the host and confirm it, or add it to the site file.',
         detail: `endpoint ${key.endpoint}, algorithm ${offered.algorithm}`,
       });
     }
     this.#store.pin({ ...key, confirmedAt: isoNow(this.#clock) });
   }
+}
+
+/** Accepted host key algorithms, best first. No SHA-1, no DSA. */
+const hostKeyAlgorithms: readonly ServerHostKeyAlgorithm[] = [
+  'ssh-ed25519',
+  'ecdsa-sha2-nistp256',
+  'ecdsa-sha2-nistp384',
+  'ecdsa-sha2-nistp521',
+  'rsa-sha2-512',
+  'rsa-sha2-256',
+];
+
+/** An RSA key can sign with either SHA-2 algorithm. */
+function signaturesOf(keyType: string): readonly ServerHostKeyAlgorithm[] {
+  if (keyType === 'ssh-rsa') return ['rsa-sha2-512', 'rsa-sha2-256'];
+  return hostKeyAlgorithms.filter((algorithm) => algorithm === keyType);
+}
+
+/** The host key algorithms to request: key types in `pinned` come first, and those in `without` are excluded. */
+function hostKeyAlgorithmsFor(
+  pinned: readonly string[],
+  without: readonly string[] = [],
+): ServerHostKeyAlgorithm[] {
+  const known = pinned.flatMap(signaturesOf);
+  const excluded = new Set(without.flatMap(signaturesOf));
+  return [...new Set([...known, ...hostKeyAlgorithms])].filter((algorithm) => !excluded.has(algorithm));
+}
+
+/**
+ * The list is explicit because the defaults differ between Node and Electron, whose BoringSSL lacks chacha20-poly1305. Key types in
+ * `pinned` come first, so that a host with several keys presents the pinned one.
+ */
+export function offeredAlgorithms(pinned: readonly string[], without: readonly string[] = []): Algorithms {
+  return {
+    kex: [
+      'curve25519-sha256',
+      'curve25519-sha256@libssh.org',
+      'ecdh-sha2-nistp256',
+      'ecdh-sha2-nistp384',
+      'ecdh-sha2-nistp521',
+      'diffie-hellman-group16-sha512',
+      'diffie-hellman-group14-sha256',
+    ],
+    cipher: ['aes128-gcm@openssh.com', 'aes256-gcm@openssh.com', 'aes128-ctr', 'aes192-ctr', 'aes256-ctr'],
+    hmac: [
+      'hmac-sha2-256-etm@openssh.com',
+      'hmac-sha2-512-etm@openssh.com',
+      'hmac-sha2-256',
+      'hmac-sha2-512',
+    ],
+    serverHostKey: hostKeyAlgorithmsFor(pinned, without),
+    compress: ['none'],
+  };
 }

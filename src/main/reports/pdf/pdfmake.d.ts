@@ -1,6 +1,6 @@
 import 'pdfmake';
 
 declare module 'pdfmake' {
-  /** What the library reads instead of the disk; in Node its types leave it out. */
+  /** pdfmake's in-memory file system, which its types for Node omit. */
   export const virtualfs: { writeFileSync(name: string, content: Buffer): void };
 }

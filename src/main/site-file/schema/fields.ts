@@ -1,14 +1,18 @@
 import { z } from 'zod';
-import { normaliseAddress, parseNetworks } from '../../../shared/rules/addresses.ts';
-import { dataDirProblem } from '../../../shared/rules/data-dir.ts';
-import { isDnsSubdomain, labelValueProblem, loginName, parseTaint } from '../../../shared/rules/names.ts';
+import { normalizeAddress, parseNetworks } from '../../../shared/rules/hosts/addresses.ts';
+import {
+  isDnsSubdomain,
+  labelValueProblem,
+  loginName,
+  parseTaint,
+} from '../../../shared/rules/hosts/names.ts';
+import { dataDirProblem } from '../../../shared/rules/site/data-dir.ts';
 
 /**
- * Schemas of single values. The text under `error` finishes the sentence "Write …"; a check that knows more says it as half a
- * sentence ("it has capital letters").
+ * Schemas for single values. The `error` text completes the sentence "Use …". A check can add a clause with details, such as "it
+ * has capital letters".
  */
 
-/** A text that a function finds fault with, or not. */
 function checked(expected: string, problem: (text: string) => string | null) {
   return z.string({ error: expected }).superRefine((text, issue) => {
     const found = problem(text);
@@ -20,21 +24,21 @@ function matching(expected: string, pattern: RegExp) {
   return z.string({ error: expected }).regex(pattern, { error: expected });
 }
 
-export const fileVersion = z.literal(1, { error: '1, the version of this form' });
+export const fileVersion = z.literal(1, { error: '1, the version of the file format' });
 
 export const siteName = matching('a name of 1 to 100 characters on one line', /^\S(?:[^\r\n]{0,98}\S)?$/);
 
 export const notes = z
-  .string({ error: 'a text' })
-  .max(10_000, { error: 'a text of at most 10000 characters' });
+  .string({ error: 'a string' })
+  .max(10_000, { error: 'a string of at most 10000 characters' });
 
-/** A name that refers to something else in the file. Whether it exists is checked later. */
+/** A reference to another entry in the file. `checkSite` checks that it exists. */
 export function reference(what: string) {
   return z.string({ error: `the name of ${what}` }).min(1, { error: `the name of ${what}` });
 }
 
 export const address = checked('an IPv4 or IPv6 address such as 10.0.0.11', (text) =>
-  normaliseAddress(text) === null ? 'it is no IP address' : null,
+  normalizeAddress(text) === null ? 'it is not an IP address' : null,
 );
 
 export const port = z
@@ -49,33 +53,33 @@ export const batchSize = z
   .min(1, { error: 'a number from 1 to 50' })
   .max(50, { error: 'a number from 1 to 50' });
 
-export const user = matching('a login name', loginName);
+export const user = matching('a user name', loginName);
 
 export const environmentName = matching('the name of an environment variable', /^[A-Za-z_][A-Za-z0-9_]*$/);
 
-export const sha256 = matching('64 digits from 0 to f, as sha256sum prints them', /^[0-9a-f]{64}$/);
+export const sha256 = matching('64 lowercase hex digits, as printed by sha256sum', /^[0-9a-f]{64}$/);
 
-export const laptopPath = matching('a path on this machine', /^[^\r\n]{1,1024}$/);
+export const laptopPath = matching('a path on this computer', /^[^\r\n]{1,1024}$/);
 
 export const nodePath = checked('an absolute path such as /var/lib/rancher/rke2', (text) => {
-  if (!text.startsWith('/')) return 'it does not begin with "/"';
+  if (!text.startsWith('/')) return 'it does not start with "/"';
   if (!/^[A-Za-z0-9._/-]{2,255}$/.test(text))
     return 'it has characters other than letters, digits, ".", "_", "-" and "/"';
-  return /\/\.{0,2}(?:\/|$)/.test(text) ? 'it has ".", "..", "//" or a "/" at its end' : null;
+  return /\/\.{0,2}(?:\/|$)/.test(text) ? 'it has ".", "..", "//" or a trailing "/"' : null;
 });
 
 export const dataDir = nodePath.superRefine((text, issue) => {
   const found = dataDirProblem(text);
-  const expected = 'a directory of its own such as /var/lib/rancher/rke2';
+  const expected = 'a dedicated directory such as /var/lib/rancher/rke2';
   if (found !== null) issue.addIssue({ code: 'custom', message: found, params: { expected } });
 });
 
 function nameOrAddressProblem(text: string): string | null {
-  if (text.includes('://')) return 'it has a scheme in front';
-  if (normaliseAddress(text) !== null) return null;
-  if (/^[\d.]+$/.test(text)) return 'it is no IP address';
-  if (/^[^:]+:\d+$/.test(text)) return 'it has a port, and the port is fixed';
-  return isDnsSubdomain(text) ? null : 'it is neither an IP address nor a lower-case DNS name';
+  if (text.includes('://')) return 'it has a URL scheme';
+  if (normalizeAddress(text) !== null) return null;
+  if (/^[\d.]+$/.test(text)) return 'it is not an IP address';
+  if (/^[^:]+:\d+$/.test(text)) return 'it has a port, which cannot be changed';
+  return isDnsSubdomain(text) ? null : 'it is not an IP address or a lowercase DNS name';
 }
 
 export const nameOrAddress = checked('an IP address or a DNS name', nameOrAddressProblem);
@@ -84,30 +88,30 @@ export const tlsSan = checked('an IP address or a DNS name', (text) =>
   nameOrAddressProblem(text.replace(/^\*\./, '')),
 );
 
-export const networks = checked('a network such as 10.42.0.0/16', (text) =>
-  parseNetworks(text) === null ? 'it is no network, or two with a comma between them' : null,
+export const networks = checked('a CIDR such as 10.42.0.0/16', (text) =>
+  parseNetworks(text) === null ? 'it is not a CIDR, or two CIDRs separated by a comma' : null,
 );
 
 export const dnsAddresses = checked('an IP address such as 10.43.0.10', (text) =>
-  text.split(',').some((part) => normaliseAddress(part.trim()) === null) ? 'it is no IP address' : null,
+  text.split(',').some((part) => normalizeAddress(part.trim()) === null) ? 'it is not an IP address' : null,
 );
 
 export const domain = checked('a domain such as cluster.local', (text) =>
-  isDnsSubdomain(text) ? null : 'it is no lower-case DNS name',
+  isDnsSubdomain(text) ? null : 'it is not a lowercase DNS name',
 );
 
-/** `host` or `host:port`, as registries are named. */
+/** `host` or `host:port`. */
 export const authority = checked('a registry such as registry.site:5000', (text) => {
-  if (text.includes('://')) return 'it has a scheme in front';
-  if (text.includes('/')) return 'it has a path behind';
+  if (text.includes('://')) return 'it has a URL scheme';
+  if (text.includes('/')) return 'it has a path';
   if (text.length > 255) return 'it is longer than 255 characters';
   return /^(?:[a-zA-Z0-9](?:[a-zA-Z0-9.-]*[a-zA-Z0-9])?|\[[0-9a-fA-F:.]+\])(?::\d{1,5})?$/.test(text)
     ? null
-    : 'it is no host with or without a port';
+    : 'it is not in the form host or host:port';
 });
 
 export const endpointUrl = matching(
-  'an address such as https://registry.site:5000',
+  'a URL such as https://registry.site:5000',
   /^https?:\/\/[A-Za-z0-9.[\]:_-]+(?:\/[A-Za-z0-9._~/-]*)?$/,
 );
 
@@ -120,5 +124,5 @@ export const taint = checked('a taint such as dedicated=db:NoSchedule', (text) =
   return typeof read === 'string' ? read : null;
 });
 
-/** A free text on one line, such as a regular expression. */
-export const line = matching('a text on one line', /^[^\r\n]{0,1024}$/);
+/** Any single line, such as a regular expression. */
+export const line = matching('a single line of text', /^[^\r\n]{0,1024}$/);

@@ -2,10 +2,8 @@ import { z } from 'zod';
 import { cniSchema, distributionSchema } from '../../../shared/model/cluster.ts';
 import * as field from './fields.ts';
 
-const secretForms =
-  '"ask", "stored", { env: NAME } or { file: PATH }; the secret itself is never in this file';
+const secretForms = '"ask", "stored", { env: NAME } or { file: PATH }, never the secret itself';
 
-/** Where a secret comes from. */
 const secretSource = z
   .union(
     [
@@ -20,45 +18,46 @@ const secretSource = z
 const credential = z
   .strictObject(
     {
-      user: field.user.describe('Login on the hosts.'),
+      user: field.user.describe('SSH user name.'),
       key: secretSource.optional().describe('Log in with this private key.'),
-      passphrase: secretSource.optional().describe('Passphrase of the key.'),
+      passphrase: secretSource.optional().describe('Passphrase for the private key.'),
       password: secretSource.optional().describe('Log in with this password.'),
       keyboardInteractive: secretSource
         .optional()
-        .describe('Answer the questions of the host with this password.'),
-      agent: field.flag.optional().describe('Log in with the keys of the running ssh-agent.'),
-      sudoPassword: secretSource
-        .optional()
-        .describe('Password that sudo asks for; absent when it asks for none.'),
+        .describe('Log in with this password, using keyboard-interactive authentication.'),
+      agent: field.flag.optional().describe('Log in with the keys in ssh-agent.'),
+      sudoPassword: secretSource.optional().describe('Password for sudo. Omit it if sudo does not need one.'),
     },
     { error: 'a map with user and one of key, password, keyboardInteractive, agent' },
   )
-  .describe('Who logs in, and how. Exactly one of key, password, keyboardInteractive and agent.');
+  .describe('An SSH login. Set exactly one of key, password, keyboardInteractive and agent.');
 
 const variables = z
-  .record(z.string(), z.json({ error: 'a text, a number, true, false, a list or a map' }), {
+  .record(z.string(), z.json({ error: 'a string, a number, true, false, a list or a map' }), {
     error: 'a map of variables',
   })
-  .describe('Configuration keys of the distribution itself, such as kubelet-arg.');
+  .describe('RKE2 or K3s configuration options, such as kubelet-arg.');
 
 const hostKey = z
   .string({ error: 'a fingerprint (SHA256:…) or a line such as "ssh-ed25519 AAAA…"' })
   .describe(
-    'Line of /etc/ssh/ssh_host_*_key.pub or known_hosts, or a fingerprint as ssh-keygen -l prints it.',
+    'The SSH host key: a line from /etc/ssh/ssh_host_*_key.pub or known_hosts, or a fingerprint from ssh-keygen -l.',
   );
 
 const host = z
   .strictObject(
     {
-      address: field.address.describe('Address in the site; the node announces it to the others.'),
-      externalAddress: field.address.optional().describe('Address as seen from outside.'),
-      useExternalAddress: field.flag.optional().describe('SSH goes to the external address.'),
-      port: field.port.optional().describe('SSH port; 22 when absent.'),
-      jump: field.reference('a host').optional().describe('Host to pass through.'),
-      credential: field.reference('a credential').optional().describe("Used instead of the cluster's."),
+      address: field.address.describe('Internal IP address. The node advertises it to the other nodes.'),
+      externalAddress: field.address.optional().describe('IP address as seen from outside the site.'),
+      useExternalAddress: field.flag.optional().describe('Use externalAddress for SSH.'),
+      port: field.port.optional().describe('SSH port. Default: 22.'),
+      jump: field.reference('a host').optional().describe('Name of the SSH jump host.'),
+      credential: field
+        .reference('an entry under credentials')
+        .optional()
+        .describe("Login for this host. Overrides the cluster's login."),
       hostKey: z
-        .union([hostKey, z.array(hostKey).min(1)], { error: 'a host key or a list of them' })
+        .union([hostKey, z.array(hostKey).min(1)], { error: 'a host key or a list of host keys' })
         .optional(),
       labels: z.record(z.string(), field.labelValue, { error: 'a map of labels' }).optional(),
       taints: z.array(field.taint, { error: 'a list of taints' }).optional(),
@@ -66,20 +65,20 @@ const host = z
     },
     { error: 'a map with at least an address' },
   )
-  .describe('A machine reachable over SSH; its name is its key.');
+  .describe('A machine that is reachable over SSH. The key is its host name.');
 
 const registry = z
   .strictObject(
     {
       systemDefault: field.authority
         .optional()
-        .describe('Registry for the packaged components, without scheme and path.'),
+        .describe('Registry for the system images, without a scheme or path.'),
       mirrors: z
         .record(
           z.string(),
           z.strictObject(
             {
-              endpoints: z.array(field.endpointUrl, { error: 'a list of addresses' }),
+              endpoints: z.array(field.endpointUrl, { error: 'a list of URLs' }),
               rewrite: z.record(z.string(), field.line, { error: 'a map of patterns' }).optional(),
             },
             { error: 'a map with endpoints' },
@@ -87,14 +86,16 @@ const registry = z
           { error: 'a map of registries' },
         )
         .optional()
-        .describe('Where images of a registry are pulled from instead; "*" stands for every registry.'),
+        .describe('Mirrors to pull from, by registry. "*" matches every registry.'),
       configs: z
         .record(
           z.string(),
           z.strictObject(
             {
-              username: field.line.optional().describe('The password is asked for and sealed.'),
-              caFile: field.nodePath.optional().describe('Certificate authority, a path on the nodes.'),
+              username: field.line
+                .optional()
+                .describe('Registry user name. Muster prompts for the password and stores it encrypted.'),
+              caFile: field.nodePath.optional().describe('Path of the CA certificate on the nodes.'),
               insecureSkipVerify: field.flag.optional(),
             },
             { error: 'a map of settings' },
@@ -105,11 +106,15 @@ const registry = z
     },
     { error: 'a map with systemDefault, mirrors or configs' },
   )
-  .describe('Mirrors of and access to private registries.');
+  .describe('Private registries: mirrors, authentication and TLS.');
 
 const server = z
   .strictObject(
-    { initial: field.flag.optional().describe('The one server that bootstraps the cluster.') },
+    {
+      initial: field.flag
+        .optional()
+        .describe('Marks the server that bootstraps the cluster. Set it on exactly one server.'),
+    },
     { error: '{} or { initial: true }' },
   )
   .nullable();
@@ -118,53 +123,58 @@ const cluster = z
   .strictObject(
     {
       distribution: z.enum(distributionSchema.options, { error: 'rke2 or k3s' }),
-      version: z.string({ error: 'a version such as v1.36.4+rke2r1' }).describe('As the artifacts name it.'),
-      bundle: field.laptopPath.optional().describe('Directory with the artifacts of this version.'),
+      version: z
+        .string({ error: 'a version such as v1.36.4+rke2r1' })
+        .describe('RKE2 or K3s release, such as v1.36.4+rke2r1. It must match the bundle.'),
+      bundle: field.laptopPath.optional().describe('Directory with the air-gap files for this version.'),
       bundleChecksums: z
-        .record(z.string(), field.sha256, { error: 'a map of file names and their sha256' })
+        .record(z.string(), field.sha256, { error: 'a map of file names to sha256 checksums' })
         .optional()
         .describe(
-          'sha256 of files in the bundle, from another source: install.sh, and the checksum file, which then vouches for the files it lists.',
+          'sha256 checksums of bundle files, from an independent source. Pin install.sh and the checksum file, which covers the files that it lists.',
         ),
       apiAddress: field.nameOrAddress
         .optional()
-        .describe("Address nodes join through; the initial server's when absent."),
-      credential: field.reference('a credential').optional().describe('For hosts that name none.'),
+        .describe('Address that nodes use to join. Default: the address of the initial server.'),
+      credential: field
+        .reference('an entry under credentials')
+        .optional()
+        .describe('Login for hosts that do not have their own.'),
       cni: z
         .enum(cniSchema.options, { error: `one of ${cniSchema.options.join(', ')}` })
         .optional()
-        .describe('Pod network.'),
+        .describe('CNI plugin for the pod network.'),
       dataDir: field.dataDir.optional(),
-      clusterCidr: field.networks.optional().describe('Network of the pods.'),
-      serviceCidr: field.networks.optional().describe('Network of the services.'),
+      clusterCidr: field.networks.optional().describe('CIDR for pods.'),
+      serviceCidr: field.networks.optional().describe('CIDR for services.'),
       clusterDns: field.dnsAddresses.optional(),
       clusterDomain: field.domain.optional(),
       tlsSans: z
         .array(field.tlsSan, { error: 'a list of names and addresses' })
         .optional()
-        .describe("More names for the servers' certificates."),
+        .describe('Additional names and addresses for the server certificates.'),
       registry: registry.optional(),
       imageOverrides: z.record(z.string(), field.imageName, { error: 'a map of images' }).optional(),
       variables: variables.optional(),
       agentBatchSize: field.batchSize
         .optional()
-        .describe('Agents worked on at once after the first one has proved the path.'),
+        .describe('Number of agents that are changed in parallel after the canary has succeeded.'),
       servers: z.record(z.string(), server, {
         error: 'a map of servers, one of them with { initial: true }',
       }),
       agents: z
-        .array(field.reference('a host'), { error: 'a list of hosts, each with "- " in front' })
+        .array(field.reference('a host'), { error: 'a list of hosts, each starting with "- "' })
         .optional(),
     },
     { error: 'a map with distribution, version and servers' },
   )
   .describe('One RKE2 or K3s cluster.');
 
-/** A site file, version 1. Names and references between its parts are checked after it. */
+/** Site file version 1. `checkSite` checks names and references after this schema. */
 export const siteFileSchema = z
   .strictObject(
     {
-      muster: field.fileVersion.describe('Version of this form.'),
+      muster: field.fileVersion.describe('Version of the file format.'),
       site: z.strictObject(
         { name: field.siteName, notes: field.notes.optional() },
         { error: 'a map with name' },
@@ -175,7 +185,7 @@ export const siteFileSchema = z
     },
     { error: 'a map of keys and values' },
   )
-  .describe('A site as Muster reads and writes it.');
+  .describe('A Muster site: its logins, hosts and clusters.');
 
 export type SiteFile = z.infer<typeof siteFileSchema>;
 export type FileCredential = z.infer<typeof credential>;
@@ -183,3 +193,10 @@ export type FileSecret = z.infer<typeof secretSource>;
 export type FileHost = z.infer<typeof host>;
 export type FileCluster = z.infer<typeof cluster>;
 export type FileRegistry = z.infer<typeof registry>;
+
+/** The JSON Schema that is published in resources/schema for editors. */
+export function siteFileJsonSchema(): string {
+  const schema = z.toJSONSchema(siteFileSchema, { target: 'draft-2020-12' });
+  const titled = { ...schema, title: 'Muster site file, version 1' };
+  return `${JSON.stringify(titled, null, 2)}\n`;
+}

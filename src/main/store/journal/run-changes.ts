@@ -1,35 +1,36 @@
 import { and, eq, inArray } from 'drizzle-orm';
+import type { AuditResult } from '../../../shared/model/audit.ts';
 import { MusterError, type WireError } from '../../../shared/model/error.ts';
 import type { RunEventBody } from '../../../shared/model/event.ts';
+import { commandStep, type FixStep } from '../../../shared/model/fix.ts';
 import { type RunId, runIdSchema } from '../../../shared/model/ids.ts';
 import {
   type BusyRunStatus,
   busyRunStatuses,
+  type IdleRunStatus,
   isBusy,
-  type RestingRunStatus,
   type Run,
   type RunStatus,
   type StepStatus,
 } from '../../../shared/model/run.ts';
-import { redactError } from '../../../shared/rules/redact-event.ts';
+import { redactError } from '../../../shared/rules/runs/redact-event.ts';
 import type { MusterDatabase } from '../database.ts';
-import { runSteps, runs } from '../schema/run-tables.ts';
+import { insertAudit } from '../repositories/audit-store.ts';
 import { isUniqueViolation } from '../store-error.ts';
-import { auditRun } from './audit-run.ts';
-import type { ChangeDeps } from './change-deps.ts';
-import { writePhase } from './phase-changes.ts';
+import { clusters, nodes, runSteps, runs } from '../tables.ts';
 import {
+  type ChangeDeps,
   insertRun,
-  phasesUnderWay,
+  phasesInProgress,
   requireRunning,
   runById,
   statusOf,
   stepById,
-  stepsUnderWay,
+  stepsInProgress,
+  writePhase,
   writeStep,
 } from './run-rows.ts';
 
-/** A run with everything still to be done. */
 export function beginRun(deps: ChangeDeps, run: Run): readonly RunEventBody[] {
   const { db } = deps;
   const other = db.orm
@@ -37,24 +38,24 @@ export function beginRun(deps: ChangeDeps, run: Run): readonly RunEventBody[] {
     .from(runs)
     .where(and(eq(runs.clusterId, run.clusterId), inArray(runs.status, [...busyRunStatuses])))
     .get();
-  if (other !== undefined) throw locked(db, run);
+  if (other !== undefined) throw lockedError(db, run);
   insertRun(db, run);
   auditRun(deps, run.id, { ...run, wasRollingBack: false });
   return [{ type: 'run', status: run.status, error: run.error }];
 }
 
-export function settleRun(
+export function finishRun(
   deps: ChangeDeps,
-  settled: {
+  result: {
     readonly runId: RunId;
-    readonly status: RestingRunStatus;
+    readonly status: IdleRunStatus;
     readonly error: WireError | null;
   },
 ): readonly RunEventBody[] {
   const { db, at, redact } = deps;
-  const { runId, status } = settled;
+  const { runId, status } = result;
   requireRunning(deps, runId);
-  const error = redactError(settled.error, redact);
+  const error = redactError(result.error, redact);
   auditRun(deps, runId, { wasRollingBack: statusOf(deps, runId) === 'rolling-back', status, error });
   return [
     writeRun(
@@ -66,32 +67,33 @@ export function settleRun(
   ];
 }
 
-/** Ends of a run after which nothing is left to go on with. */
-const closed: readonly RunStatus[] = ['done', 'unchanged', 'needs-attention', 'rolled-back'];
+/** Runs with these statuses cannot be resumed. */
+const finalStatuses: readonly RunStatus[] = ['done', 'unchanged', 'needs-attention', 'rolled-back'];
 
-/** A run that is taken over. */
-interface Adoption {
+interface ResumeRequest {
   readonly runId: RunId;
   readonly owner: Run['owner'];
-  /** Whether the cluster's name was typed to create it. */
+  /** Whether the user typed the cluster's name to create it. */
   readonly mayCreateCluster: boolean;
 }
 
-/** A run goes on in another process. One that came to its end, or is on its way back, does not. */
-export function adoptRun(
+export function resumeRun(
   deps: ChangeDeps,
-  { runId, owner, mayCreateCluster }: Adoption,
+  { runId, owner, mayCreateCluster }: ResumeRequest,
 ): readonly RunEventBody[] {
   const run = runById(deps.db, runId);
-  if (closed.includes(run.status)) {
-    throw new MusterError('run-mismatch', `Run ${runId} is ${run.status}: there is nothing to go on with.`, {
+  if (finalStatuses.includes(run.status)) {
+    throw new MusterError('run-mismatch', `Run ${runId} cannot be resumed: its status is ${run.status}.`, {
       fix:
         run.status === 'needs-attention'
-          ? `Continue the rollback, with --only-failed or --to if you used it: muster rollback ${runId}`
-          : 'A new run makes a new plan: muster up site.yaml, or muster down.',
+          ? [continueRollback(runId)]
+          : [
+              commandStep('To start a new install', 'up', 'site.yaml'),
+              commandStep('To remove the cluster', 'down'),
+            ],
     });
   }
-  const events = takeRun(deps, run, { status: 'running', owner });
+  const events = claimRun(deps, run, { status: 'running', owner });
   if (mayCreateCluster) {
     const plan = JSON.stringify({ ...run.plan, mayCreateCluster });
     deps.db.orm.update(runs).set({ plan }).where(eq(runs.id, runId)).run();
@@ -107,61 +109,57 @@ function hasStep({ orm }: MusterDatabase, runId: RunId, status: StepStatus): boo
   return found.get() !== undefined;
 }
 
-/** Taking a run back begins or goes on; also one that was done. */
+/** Starts or continues a rollback. A completed run can be rolled back too. */
 export function beginRollback(deps: ChangeDeps, runId: RunId, owner: Run['owner']): readonly RunEventBody[] {
   const run = runById(deps.db, runId);
-  // Hosts that did not answer are left to clean up.
+  // Hosts that were unreachable still need cleaning up.
   const isComplete = !hasStep(deps.db, runId, 'rollback-failed');
   if (run.status === 'rolled-back' && isComplete) {
-    throw new MusterError('run-mismatch', `Run ${runId} is rolled back already.`, {
-      fix: 'Nothing is left to do. To begin anew: muster up site.yaml',
+    throw new MusterError('run-mismatch', `Run ${runId} is already rolled back.`, {
+      fix: [commandStep('To install again', 'up', 'site.yaml')],
     });
   }
-  return takeRun(deps, run, { status: 'rolling-back', owner });
+  return claimRun(deps, run, { status: 'rolling-back', owner });
 }
 
-function takeRun(
+function claimRun(
   { db }: ChangeDeps,
   run: Run,
-  taken: { readonly status: BusyRunStatus; readonly owner: Run['owner'] },
+  claim: { readonly status: BusyRunStatus; readonly owner: Run['owner'] },
 ): readonly RunEventBody[] {
-  if (isBusy(run)) throw locked(db, run);
-  const { status, owner } = taken;
+  if (isBusy(run)) throw lockedError(db, run);
+  const { status, owner } = claim;
   try {
     return [
       writeRun(db, run.id, { status, owner: JSON.stringify(owner), finishedAt: null, error: null }, null),
     ];
   } catch (error) {
-    throw isUniqueViolation(error) ? locked(db, run) : error;
+    throw isUniqueViolation(error) ? lockedError(db, run) : error;
   }
 }
 
 /**
- * The owner of a run died: what was under way has no known outcome.
- * @param lastSign when the run was last heard of; taken as its end, as nobody knows better.
+ * Ends a run whose process has died. The outcome of the steps in progress is unknown.
+ * @param lastEventAt the best estimate of when the run ended.
  */
-export function reapRun(deps: ChangeDeps, runId: RunId, lastSign: string | null): readonly RunEventBody[] {
+export function reapRun(deps: ChangeDeps, runId: RunId, lastEventAt: string | null): readonly RunEventBody[] {
   const { db, at } = deps;
-  const finishedAt = lastSign ?? at;
-  const goingBack = statusOf(deps, runId) === 'rolling-back';
-  const error = interruption(
-    goingBack
-      ? `Continue the rollback, with --only-failed or --to if you used it: muster rollback ${runId}`
-      : `Go on with: muster resume ${runId}`,
-  );
-  const steps = stepsUnderWay(db, runId).map((stepId) => {
+  const finishedAt = lastEventAt ?? at;
+  const isRollingBack = statusOf(deps, runId) === 'rolling-back';
+  const error = interruption(isRollingBack ? continueRollback(runId) : { action: 'resume', target: runId });
+  const steps = stepsInProgress(db, runId).map((stepId) => {
     const step = stepById(deps, runId, stepId);
-    const cut =
+    const outcome =
       step.status === 'rolling-back'
         ? { status: 'rollback-failed' as const, undoFinishedAt: finishedAt }
         : { status: 'interrupted' as const, finishedAt };
-    return writeStep(deps, { ...step, ...cut, waitingFor: null, error });
+    return writeStep(deps, { ...step, ...outcome, waitingFor: null, error });
   });
-  const phases = phasesUnderWay(db, runId).map((phaseId) =>
+  const phases = phasesInProgress(db, runId).map((phaseId) =>
     writePhase(db, { runId, phaseId, status: 'failed', finishedAt }),
   );
-  const status = goingBack ? 'needs-attention' : 'interrupted';
-  auditRun(deps, runId, { wasRollingBack: goingBack, status, error });
+  const status = isRollingBack ? 'needs-attention' : 'interrupted';
+  auditRun(deps, runId, { wasRollingBack: isRollingBack, status, error });
   const run = writeRun(db, runId, { status, finishedAt, error: JSON.stringify(error) }, error);
   return [...steps, ...phases, run];
 }
@@ -176,27 +174,73 @@ function writeRun(
   return { type: 'run', status: changes.status, error };
 }
 
-/** @param goOn the command that goes on from what the hosts show. */
-function interruption(goOn: string): WireError {
+function continueRollback(runId: RunId): FixStep {
+  const purpose = 'To continue the rollback (with --only-failed or --to, if you used one)';
+  return { action: 'rollback', target: runId, purpose };
+}
+
+function interruption(nextStep: FixStep): WireError {
   return {
     code: 'cancelled',
-    message: 'The process that did this ended before the outcome was known.',
-    fix: [`${goOn} (it looks at the hosts first, and goes on from what they show)`],
+    message: 'Muster exited before the outcome was known.',
+    fix: [nextStep, 'Muster checks the hosts first and continues from their actual state.'],
     retryable: true,
   };
 }
 
-function locked(db: ChangeDeps['db'], wanted: Run): MusterError {
-  const busy = and(eq(runs.clusterId, wanted.clusterId), inArray(runs.status, [...busyRunStatuses]));
+function lockedError(db: ChangeDeps['db'], run: Run): MusterError {
+  const busy = and(eq(runs.clusterId, run.clusterId), inArray(runs.status, [...busyRunStatuses]));
   const row = db.orm.select({ id: runs.id }).from(runs).where(busy).get();
-  const cluster = `cluster ${wanted.plan.clusterName}`;
-  const fix = 'Wait until it has ended, or cancel it.';
+  const cluster = `Cluster ${run.plan.clusterName}`;
+  const fix = 'Wait for that run to end, or cancel it.';
   if (row === undefined)
-    return new MusterError('run-locked', `Another run has ${cluster}.`, { fix, retryable: true });
+    return new MusterError('run-locked', `${cluster} is locked by another run.`, { fix, retryable: true });
   const { id, operation, startedAt, owner } = runById(db, runIdSchema.parse(row.id));
   return new MusterError(
     'run-locked',
-    `Run ${id} (${operation}) has ${cluster} since ${startedAt}, in process ${owner.pid} on ${owner.host}.`,
+    `${cluster} is locked by run ${id} (${operation}) since ${startedAt}, in process ${owner.pid} on ${owner.host}.`,
     { fix, retryable: true },
   );
+}
+
+const auditResults: Readonly<Record<RunStatus, AuditResult>> = {
+  running: 'started',
+  'rolling-back': 'started',
+  paused: 'paused',
+  cancelled: 'cancelled',
+  done: 'done',
+  unchanged: 'done',
+  'rolled-back': 'done',
+  stopped: 'failed',
+  interrupted: 'failed',
+  'needs-attention': 'failed',
+};
+
+/** Adds the start or end of a run to the audit trail, in the same transaction. It reads no JSON, because the plan may be damaged. */
+function auditRun(
+  deps: ChangeDeps,
+  runId: RunId,
+  change: { readonly wasRollingBack: boolean; readonly status: RunStatus; readonly error: WireError | null },
+): void {
+  const { orm } = deps.db;
+  const run = orm
+    .select({ operation: runs.operation, cluster: clusters.name })
+    .from(runs)
+    .innerJoin(clusters, eq(clusters.id, runs.clusterId))
+    .where(eq(runs.id, runId))
+    .get();
+  const hosts = orm
+    .selectDistinct({ hostname: nodes.hostname })
+    .from(runSteps)
+    .innerJoin(nodes, eq(nodes.id, runSteps.nodeId))
+    .where(eq(runSteps.runId, runId))
+    .all();
+  insertAudit(deps.db, deps, {
+    at: deps.at,
+    what: change.wasRollingBack ? 'roll back run' : `${run?.operation} cluster`,
+    subject: run?.cluster ?? '',
+    names: [runId, ...hosts.map(({ hostname }) => hostname)],
+    result: auditResults[change.status],
+    detail: change.error?.message ?? runId,
+  });
 }

@@ -1,16 +1,15 @@
 import type { Migration } from '../migrate.ts';
 
-/** When a row was made or changed, by the database itself (ISO 8601, UTC). */
+/** The current time in SQL (ISO 8601, UTC). */
 const NOW = `(strftime('%Y-%m-%dT%H:%M:%fZ', 'now'))`;
 const TIMES = `created_at TEXT NOT NULL DEFAULT ${NOW}, updated_at TEXT NOT NULL DEFAULT ${NOW}`;
 
-/** Keeps `updated_at` without anybody having to think of it. */
+/** Sets `updated_at` on every update. */
 const touch = (table: string) => `
 CREATE TRIGGER ${table}_touched AFTER UPDATE ON ${table} WHEN NEW.updated_at = OLD.updated_at BEGIN
   UPDATE ${table} SET updated_at = ${NOW} WHERE id = NEW.id;
 END`;
 
-/** What was written stays as it was written. */
 const appendOnly = (table: string) => `
 CREATE TRIGGER ${table}_append_only BEFORE UPDATE ON ${table} BEGIN
   SELECT RAISE(ABORT, '${table} is append-only');
@@ -112,7 +111,7 @@ CREATE TABLE host_keys (
   ...['sites', 'credentials', 'clusters', 'nodes'].map(touch),
 ];
 
-// The journal names steps and nodes by id without reference: it tells what was, also of hosts that are gone since.
+// The journal refers to nodes without a foreign key, so that the history outlives deleted hosts.
 const runs = [
   `
 CREATE TABLE runs (
@@ -230,14 +229,14 @@ CREATE TABLE sealed_secrets (
   sealed_at TEXT NOT NULL DEFAULT ${NOW},
   PRIMARY KEY (kind, id)
 ) STRICT, WITHOUT ROWID`,
-  // The key that seals the secrets, itself wrapped: once for each keeper (file, passphrase, keychain) that may open it.
+  // The vault key, encrypted once for each key storage (key file, passphrase, keychain).
   `
 CREATE TABLE vault_keys (
   keeper TEXT PRIMARY KEY NOT NULL CHECK (keeper IN ('key-file', 'passphrase', 'keychain')),
   wrapped TEXT NOT NULL,
   wrapped_at TEXT NOT NULL DEFAULT ${NOW}
 ) STRICT, WITHOUT ROWID`,
-  // Rows that could not be read, as they were found: the row itself stays where it is.
+  // Copies of rows that could not be parsed. The original rows stay in their tables.
   `
 CREATE TABLE parked_rows (
   table_name TEXT NOT NULL,

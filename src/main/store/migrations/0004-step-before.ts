@@ -1,6 +1,6 @@
 import type { Migration } from '../migrate.ts';
 
-/** What each step found before its run changed anything, so that a rollback restores exactly that. */
+/** The state before each step, so that a rollback can restore it. */
 export const stepBefore: Migration = {
   number: 4,
   name: 'step before',

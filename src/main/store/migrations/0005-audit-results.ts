@@ -1,6 +1,6 @@
 import type { Migration } from '../migrate.ts';
 
-/** The result of what was done, and the clusters and hosts it concerned. Earlier entries were written after success. */
+/** Adds the result and the affected clusters and hosts. Older entries were only written after success. */
 export const auditResults: Migration = {
   number: 5,
   name: 'audit results',

@@ -1,6 +1,6 @@
 import type { Migration } from '../migrate.ts';
 import { initial } from './0001-initial.ts';
-import { waysBack } from './0002-ways-back.ts';
+import { rollback } from './0002-rollback.ts';
 import { bundleChecksums } from './0003-bundle-checksums.ts';
 import { stepBefore } from './0004-step-before.ts';
 import { auditResults } from './0005-audit-results.ts';
@@ -8,10 +8,9 @@ import { cleanups } from './0006-cleanups.ts';
 import { standardTerms } from './0007-standard-terms.ts';
 import { siteRevision } from './0008-site-revision.ts';
 
-/** All migrations, in order. */
 export const migrations: readonly Migration[] = [
   initial,
-  waysBack,
+  rollback,
   bundleChecksums,
   stepBefore,
   auditResults,

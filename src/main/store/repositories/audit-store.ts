@@ -2,18 +2,17 @@ import { and, desc, eq, gte, lte, type SQL, sql } from 'drizzle-orm';
 import { auditResultSchema } from '../../../shared/model/audit.ts';
 import type { AuditFilter, AuditStore, NewAuditEntry } from '../../ports/stores.ts';
 import { type MusterDatabase, read, transact } from '../database.ts';
-import { audit } from '../schema/system-tables.ts';
+import { audit } from '../tables.ts';
 
 export interface AuditOptions {
-  /** Login name of the person who runs Muster. */
-  readonly person: string;
+  /** The operating system user name. */
+  readonly user: string;
   readonly redact: (text: string) => string;
 }
 
-/** Who did what when; written once, never changed. */
 export function createAuditStore(db: MusterDatabase, options: AuditOptions): AuditStore {
   return {
-    record: (entry) => transact(db, 'audit.record', () => insertAudit(db, options, entry)),
+    append: (entry) => transact(db, 'audit.record', () => insertAudit(db, options, entry)),
     list: (limit, filter = {}) =>
       read(db, 'audit.list', () => {
         const { id, at, who, what, subject, result, detail } = audit;
@@ -29,17 +28,17 @@ export function createAuditStore(db: MusterDatabase, options: AuditOptions): Aud
   };
 }
 
-/** Adds an entry within a transaction that is open already. */
+/** Must be called inside a transaction. */
 export function insertAudit(
   { orm }: Pick<MusterDatabase, 'orm'>,
-  { person, redact }: AuditOptions,
+  { user, redact }: AuditOptions,
   { at, what, subject, names = [], result = 'done', detail = '' }: NewAuditEntry,
 ): void {
   orm
     .insert(audit)
     .values({
       at,
-      who: person,
+      who: user,
       what: redact(what),
       subject: redact(subject),
       names: JSON.stringify(names),

@@ -2,31 +2,31 @@ import { eq, getTableColumns, inArray, sql } from 'drizzle-orm';
 import { MusterError } from '../../../shared/model/error.ts';
 import { type NodeId, nodeIdSchema, type SiteId } from '../../../shared/model/ids.ts';
 import { type Node, type NodeStatus, nodeStatusSchema } from '../../../shared/model/node.ts';
-import { isOccupied } from '../../../shared/rules/node-status.ts';
+import { isOccupied } from '../../../shared/rules/cluster/lifecycle.ts';
 import { newId } from '../../platform/ids.ts';
 import type { MusterDatabase } from '../database.ts';
-import { nodeRow } from '../rows/to-rows.ts';
-import { nodes } from '../schema/site-tables.ts';
+import { nodeRow } from '../rows/model-rows.ts';
 import { isUniqueViolation } from '../store-error.ts';
+import { nodes } from '../tables.ts';
 
-/** A described node beside the row it is. */
+/** A desired node and its existing row. */
 interface Pairing {
-  readonly wanted: Node;
+  readonly desired: Node;
   readonly existing: ExistingNode | null;
   readonly position: number;
 }
 
 type NodeRow = typeof nodes.$inferInsert;
 
-/** A row to be written: a new one whole, of one that is there what a description says of it. */
-type Change = { readonly wanted: Node } & (
+/** A full row for a new node, or only the editable columns for an existing one. */
+type Change = { readonly desired: Node } & (
   | { readonly existing: null; readonly row: NodeRow }
   | { readonly existing: ExistingNode; readonly row: Partial<NodeRow> }
 );
 
 /**
- * Brings the nodes of a site to the description. References to clusters and credentials are those of the database already.
- * A removed node that is described again starts anew as `pending`, in its old row.
+ * Updates the nodes of a site to match `described`, whose cluster and credential ids must already be the saved ones. A removed node
+ * that is added again reuses its row and becomes `pending`.
  */
 export function applyNodes(db: MusterDatabase, siteId: SiteId, described: readonly Node[]): void {
   const existing = existingNodes(db, siteId);
@@ -34,10 +34,10 @@ export function applyNodes(db: MusterDatabase, siteId: SiteId, described: readon
   const pairings = withStoredIds(db, pair(described, existing));
   const changes = pairings.flatMap((pairing) => changeOf(pairing) ?? []);
   clearUniqueColumns(db, changes);
-  const kept = new Set(pairings.map(({ wanted }) => String(wanted.id)));
+  const desiredIds = new Set(pairings.map(({ desired }) => String(desired.id)));
   dropAbsent(
     db,
-    existing.filter(({ id }) => !kept.has(id)),
+    existing.filter(({ id }) => !desiredIds.has(id)),
   );
   write(db, changes);
 }
@@ -47,22 +47,22 @@ function existingNodes(db: MusterDatabase, siteId: SiteId): readonly ExistingNod
   return rows.map((row) => ({ ...row, status: nodeStatusSchema.parse(row.status) }));
 }
 
-/** By name; where a name was used more than once, a living row before a removed one, then one of the same cluster. */
+/** Matches by host name. If several rows have the name, prefers one that is not removed, then one in the same cluster. */
 function pair(described: readonly Node[], existing: readonly ExistingNode[]): readonly Pairing[] {
   const taken = new Set<string>();
   const sameName = Map.groupBy(existing, ({ hostname }) => hostname);
-  const likeness = (row: ExistingNode, wanted: Node) =>
-    (row.status === 'removed' ? 0 : 2) + (row.clusterId === wanted.clusterId ? 1 : 0);
-  return described.map((wanted, position) => {
-    const [best] = (sameName.get(wanted.hostname) ?? [])
+  const score = (row: ExistingNode, desired: Node) =>
+    (row.status === 'removed' ? 0 : 2) + (row.clusterId === desired.clusterId ? 1 : 0);
+  return described.map((desired, position) => {
+    const [best] = (sameName.get(desired.hostname) ?? [])
       .filter((row) => !taken.has(row.id))
-      .sort((one, other) => likeness(other, wanted) - likeness(one, wanted));
+      .sort((one, other) => score(other, desired) - score(one, desired));
     if (best !== undefined) taken.add(best.id);
-    return { wanted, existing: best ?? null, position };
+    return { desired: desired, existing: best ?? null, position };
   });
 }
 
-/** Gives each described node the id of its row, in references to it too. */
+/** Replaces each node's id with the id of its row, also in jump host references. */
 function withStoredIds(db: MusterDatabase, pairings: readonly Pairing[]): readonly Pairing[] {
   const ids = new Map<NodeId, NodeId>();
   const taken = new Set(
@@ -72,25 +72,28 @@ function withStoredIds(db: MusterDatabase, pairings: readonly Pairing[]): readon
       .all()
       .map(({ id }) => id),
   );
-  for (const { wanted, existing } of pairings) {
-    const id = existing?.id ?? (taken.has(wanted.id) ? newId('node') : wanted.id);
-    ids.set(wanted.id, nodeIdSchema.parse(id));
+  for (const { desired, existing } of pairings) {
+    const id = existing?.id ?? (taken.has(desired.id) ? newId('node') : desired.id);
+    ids.set(desired.id, nodeIdSchema.parse(id));
   }
   const stored = (id: NodeId) => ids.get(id) ?? id;
   return pairings.map((pairing) => {
-    const { wanted } = pairing;
-    const jumpHostId = wanted.jumpHostId === null ? null : stored(wanted.jumpHostId);
-    return { ...pairing, wanted: { ...wanted, id: stored(wanted.id), jumpHostId } };
+    const { desired } = pairing;
+    const jumpHostId = desired.jumpHostId === null ? null : stored(desired.jumpHostId);
+    return { ...pairing, desired: { ...desired, id: stored(desired.id), jumpHostId } };
   });
 }
 
-/** Two hosts may swap addresses, and the mark of the initial server may wander: nobody holds them while rows are rewritten. */
+/** Avoids unique violations while rows are updated: two hosts may swap addresses, and the initial server may change. */
 function clearUniqueColumns(db: MusterDatabase, changes: readonly Change[]): void {
   const clear = db.sqlite.prepare(`UPDATE nodes SET internal_ip = '~' || id, is_initial = 0 WHERE id = ?`);
   for (const { existing } of changes) if (existing !== null) clear.run(existing.id);
 }
 
-/** Never installed: gone. Once installed and taken out since: kept as removed. Anything on the host: it stays, the file alone does not uninstall. */
+/**
+ * Deletes nodes that were never installed, and marks uninstalled ones as removed. Installed nodes stay, because editing a site does
+ * not uninstall anything.
+ */
 function dropAbsent(db: MusterDatabase, absent: readonly ExistingNode[]): void {
   const isNeverInstalled = ({ status, installationStartedAt }: ExistingNode) =>
     status === 'pending' && installationStartedAt === null;
@@ -98,15 +101,16 @@ function dropAbsent(db: MusterDatabase, absent: readonly ExistingNode[]): void {
     absent.filter((node) => !isNeverInstalled(node)),
     absent,
   );
-  const gone = absent.filter((node) => isNeverInstalled(node) && !needed.has(node.id)).map(({ id }) => id);
-  const over = absent
+  const deleted = absent.filter((node) => isNeverInstalled(node) && !needed.has(node.id)).map(({ id }) => id);
+  const uninstalled = absent
     .filter(({ status, installationStartedAt }) => status === 'pending' && installationStartedAt !== null)
     .map(({ id }) => id);
-  if (over.length > 0) db.orm.update(nodes).set({ status: 'removed' }).where(inArray(nodes.id, over)).run();
-  if (gone.length > 0) db.orm.delete(nodes).where(inArray(nodes.id, gone)).run();
+  if (uninstalled.length > 0)
+    db.orm.update(nodes).set({ status: 'removed' }).where(inArray(nodes.id, uninstalled)).run();
+  if (deleted.length > 0) db.orm.delete(nodes).where(inArray(nodes.id, deleted)).run();
 }
 
-/** The ids of all hosts on the way to these. */
+/** Includes indirect jump hosts. */
 function jumpHostsOf(starts: readonly ExistingNode[], all: readonly ExistingNode[]): ReadonlySet<string> {
   const needed = new Set<string>();
   const queue = starts.map(({ jumpHostId }) => jumpHostId);
@@ -118,38 +122,38 @@ function jumpHostsOf(starts: readonly ExistingNode[], all: readonly ExistingNode
   return needed;
 }
 
-/** What has to be written for a node; null where its row says all of it already, so that a change of one host costs no more than that. */
-function changeOf({ wanted, existing, position }: Pairing): Change | null {
-  const row = nodeRow(wanted, position);
-  if (existing === null) return { wanted, row, existing };
-  checkNodeEdit(existing, wanted);
+/** Returns null if the row is up to date, so that editing one host writes only one row. */
+function changeOf({ desired, existing, position }: Pairing): Change | null {
+  const row = nodeRow(desired, position);
+  if (existing === null) return { desired, row, existing };
+  checkNodeEdit(existing, desired);
   const described = describedColumns(row, existing);
   const differs = Object.entries(described).some(
     ([column, value]) => Reflect.get(existing, column) !== value,
   );
-  return differs ? { wanted, row: described, existing } : null;
+  return differs ? { desired, row: described, existing } : null;
 }
 
 function write(db: MusterDatabase, changes: readonly Change[]): void {
   const placeholders = Object.fromEntries(
     Object.keys(getTableColumns(nodes)).map((column) => [column, sql.placeholder(column)]),
   );
-  // Built from the columns of this very table; that they are all there is nothing TypeScript can follow.
+  // The placeholders cover every column of the table, but TypeScript cannot infer that.
   const insert = db.orm
     .insert(nodes)
     .values(placeholders as unknown as NodeRow)
     .prepare();
-  for (const { wanted, row, existing } of changes) {
+  for (const { desired, row, existing } of changes) {
     try {
       if (existing === null) insert.run(row);
       else db.orm.update(nodes).set(row).where(eq(nodes.id, existing.id)).run();
     } catch (error) {
-      throw isUniqueViolation(error) ? duplicateNode(wanted) : error;
+      throw isUniqueViolation(error) ? duplicateNode(desired) : error;
     }
   }
 }
 
-/** What a description says of a node; its life so far stays as it is. */
+/** Omits the columns that runs maintain: status, facts and install results. */
 function describedColumns(row: NodeRow, existing: ExistingNode): Partial<NodeRow> {
   const {
     id: _id,
@@ -165,7 +169,7 @@ function describedColumns(row: NodeRow, existing: ExistingNode): Partial<NodeRow
     : described;
 }
 
-/** What is known of a node that is there already. Read without its JSON columns, so that a damaged row can be mended. */
+/** Has no JSON columns, so that a damaged row can still be overwritten. */
 interface ExistingNode {
   readonly id: string;
   readonly hostname: string;
@@ -178,53 +182,51 @@ interface ExistingNode {
 }
 
 /**
- * An edit of a site file cannot move what runs on a host: that is work, and has an operation of its own.
+ * Changing the cluster or role of an installed host needs a run, so an edit cannot do it.
  * @throws MusterError `bad-input`.
  */
-function checkNodeEdit(existing: ExistingNode, wanted: Node): void {
+function checkNodeEdit(existing: ExistingNode, desired: Node): void {
   if (!isOccupied(existing.status)) return;
-  if (existing.clusterId !== wanted.clusterId) {
-    throw refusal(`${existing.hostname} is ${existing.status} in another cluster.`, existing.hostname);
+  if (existing.clusterId !== desired.clusterId) {
+    throw editRefused(`${existing.hostname} is ${existing.status} in another cluster.`, existing.hostname);
   }
-  if (existing.role !== wanted.role) {
-    const was = existing.role ?? 'without a role';
-    throw refusal(
-      `${existing.hostname} is ${existing.status} as ${was}, the file wants it as ${wanted.role ?? 'none'}.`,
+  if (existing.role !== desired.role) {
+    const currentRole = existing.role === null ? 'without a role' : `as ${existing.role}`;
+    throw editRefused(
+      `${existing.hostname} is ${existing.status} ${currentRole}, so its role cannot change to ${desired.role ?? 'none'}.`,
       existing.hostname,
     );
   }
 }
 
 /**
- * The server that bootstrapped a cluster stays the initial one while it is there: a second bootstrap beside a living
- * cluster would make two of them.
+ * The initial server cannot change while it is installed, because a second bootstrap would create a second cluster.
  * @throws MusterError `bad-input`.
  */
-function checkInitialServer(existing: readonly ExistingNode[], wanted: readonly Node[]): void {
+function checkInitialServer(existing: readonly ExistingNode[], desired: readonly Node[]): void {
   for (const node of existing) {
     if (!node.isInitial || !isOccupied(node.status)) continue;
-    const other = wanted.find(({ clusterId, isInitial }) => isInitial && clusterId === node.clusterId);
+    const other = desired.find(({ clusterId, isInitial }) => isInitial && clusterId === node.clusterId);
     if (other === undefined || other.hostname === node.hostname) continue;
-    throw refusal(
-      `${node.hostname} is the initial server of its cluster and ${node.status}; ${other.hostname} cannot take its place.`,
+    throw editRefused(
+      `${other.hostname} cannot become the initial server: ${node.hostname} is the initial server and is ${node.status}.`,
       node.hostname,
     );
   }
 }
 
-/** What a unique index of the nodes table says, in words. */
 function duplicateNode(node: Node): MusterError {
   return new MusterError(
     'bad-input',
-    `${node.hostname} (${node.internalIp}) clashes with another host of its cluster: same name, same address, or a second initial server.`,
+    `${node.hostname} (${node.internalIp}) conflicts with another host in its cluster: same name, same address, or a second initial server.`,
     {
       fix: 'Give each host of a cluster its own name and internal address, and mark one server as initial.',
     },
   );
 }
 
-function refusal(message: string, hostname: string): MusterError {
+function editRefused(message: string, hostname: string): MusterError {
   return new MusterError('bad-input', message, {
-    fix: `Put the old entry of ${hostname} back, or take the host out of its cluster first.`,
+    fix: `Restore the previous settings for ${hostname}, or remove the host from its cluster first.`,
   });
 }

@@ -16,50 +16,58 @@ import { type Site, siteSchema } from '../../../shared/model/site.ts';
 import { newId } from '../../platform/ids.ts';
 import type { SiteDescription, SiteDescriptionStore } from '../../ports/stores.ts';
 import { type MusterDatabase, read, transact } from '../database.ts';
-import { readAll, readOne } from '../rows/parking.ts';
-import { clusterReader, credentialReader, hostKeyReader, nodeReader, siteReader } from '../rows/readers.ts';
-import { clusterRow, credentialRow, hostKeyRow } from '../rows/to-rows.ts';
-import { clusters, credentials, hostKeys, nodes, sites } from '../schema/site-tables.ts';
+import {
+  clusterReader,
+  clusterRow,
+  credentialReader,
+  credentialRow,
+  hostKeyReader,
+  hostKeyRow,
+  nodeReader,
+  siteReader,
+} from '../rows/model-rows.ts';
+import { readAll, readOne } from '../rows/row-reader.ts';
+import { clusters, credentials, hostKeys, nodes, sites } from '../tables.ts';
 import { applyNodes } from './description-nodes.ts';
 
 /**
- * Rows are found by name, so that a file needs no ids. The order of the file is kept (`position`), so that it can be written
- * back as it was. Installed nodes that the file no longer names stay: a file alone does not uninstall.
+ * Rows are matched by name, so a site file needs no ids. `position` keeps the order of the file for export. Installed nodes that
+ * are no longer in the file stay, because editing a site does not uninstall anything.
  */
 export function createDescriptionStore(db: MusterDatabase): SiteDescriptionStore {
   const apply = (description: SiteDescription) => {
     const siteId = applyDescription(db, description);
     const stored = load(db, siteId);
     if (stored !== null) return stored;
-    throw new MusterError('internal', `Site ${description.site.name} vanished while it was written.`);
+    throw new MusterError('internal', `Site ${description.site.name} disappeared while it was being saved.`);
   };
   return {
     apply: (description) => transact(db, 'descriptions.apply', () => apply(description)),
     preview: (description) =>
-      takenBack((keep) => transact(db, 'descriptions.preview', () => keep(apply(description)))),
+      withRollback((keep) => transact(db, 'descriptions.preview', () => keep(apply(description)))),
     load: (siteId) => read(db, 'descriptions.load', () => load(db, siteId)),
   };
 }
 
-/** Carries the outcome of a transaction out of it while it is taken back. */
-class TakenBack<T> extends Error {
+/** Thrown to roll back a transaction and still return its result. */
+class RolledBack<T> extends Error {
   readonly outcome: T;
 
   constructor(outcome: T) {
-    super('taken back on purpose');
+    super('rolled back on purpose');
     this.outcome = outcome;
   }
 }
 
-/** What `work` hands to `keep`, after its transaction has been taken back. */
-function takenBack<T>(work: (keep: (outcome: T) => never) => never): T {
+/** Returns the value that `work` passes to `keep`, after the transaction has been rolled back. */
+function withRollback<T>(work: (keep: (outcome: T) => never) => never): T {
   try {
     return work((outcome) => {
-      throw new TakenBack(outcome);
+      throw new RolledBack(outcome);
     });
   } catch (error) {
-    // Only `keep` throws it, with an outcome of this very type.
-    if (error instanceof TakenBack) return error.outcome as T;
+    // The cast is safe: only `keep` throws this error.
+    if (error instanceof RolledBack) return error.outcome as T;
     throw error;
   }
 }
@@ -94,7 +102,7 @@ function applySite(db: MusterDatabase, site: Site): SiteId {
   const { name, notes } = siteSchema.parse(site);
   const existing = db.orm.select().from(sites).where(eq(sites.name, name)).get();
   if (existing === undefined) {
-    const id = freeId(db, sites, { wanted: site.id, prefix: 'site' });
+    const id = freeId(db, sites, { desired: site.id, prefix: 'site' });
     db.orm.insert(sites).values({ id, name, notes, revision: 1 }).run();
     return siteIdSchema.parse(id);
   }
@@ -106,7 +114,7 @@ function applySite(db: MusterDatabase, site: Site): SiteId {
   return siteIdSchema.parse(existing.id);
 }
 
-/** @returns the ids in the database, by those in the description. */
+/** @returns a map from the ids in the description to the saved ids. */
 function applyCredentials(
   db: MusterDatabase,
   siteId: SiteId,
@@ -117,7 +125,7 @@ function applyCredentials(
     const sameName = and(eq(credentials.siteId, siteId), eq(credentials.name, credential.name));
     const existing = db.orm.select({ id: credentials.id }).from(credentials).where(sameName).get();
     const id = credentialIdSchema.parse(
-      existing?.id ?? freeId(db, credentials, { wanted: credential.id, prefix: 'credential' }),
+      existing?.id ?? freeId(db, credentials, { desired: credential.id, prefix: 'credential' }),
     );
     const row = credentialRow({ ...credential, id, siteId }, position);
     db.orm.insert(credentials).values(row).onConflictDoUpdate({ target: credentials.id, set: row }).run();
@@ -137,7 +145,7 @@ function applyClusters(
     const existing = db.orm.select().from(clusters).where(sameName).get();
     if (existing !== undefined) checkClusterEdit(existing, cluster);
     const id = clusterIdSchema.parse(
-      existing?.id ?? freeId(db, clusters, { wanted: cluster.id, prefix: 'cluster' }),
+      existing?.id ?? freeId(db, clusters, { desired: cluster.id, prefix: 'cluster' }),
     );
     const row = clusterRow({ ...cluster, id, siteId }, position);
     const { installStage: _installStage, ...changes } = row;
@@ -147,7 +155,6 @@ function applyClusters(
   return ids;
 }
 
-/** What is known of a cluster that is there already. */
 interface ExistingCluster {
   readonly id: string;
   readonly name: string;
@@ -155,12 +162,12 @@ interface ExistingCluster {
   readonly installStage: string;
 }
 
-/** @throws MusterError `bad-input`: another distribution is another cluster. */
-function checkClusterEdit(existing: ExistingCluster, wanted: Cluster): void {
-  if (existing.installStage === 'none' || existing.distribution === wanted.distribution) return;
+/** @throws MusterError `bad-input` if the distribution of an installed cluster changes. */
+function checkClusterEdit(existing: ExistingCluster, desired: Cluster): void {
+  if (existing.installStage === 'none' || existing.distribution === desired.distribution) return;
   throw new MusterError(
     'bad-input',
-    `Cluster ${existing.name} runs ${existing.distribution}, the site file says ${wanted.distribution}. Muster cannot convert a cluster.`,
+    `Cluster ${existing.name} runs ${existing.distribution}, but the site file has ${desired.distribution}. Muster cannot convert a cluster.`,
     {
       fix: [
         `To keep the cluster, set "distribution: ${existing.distribution}" in the site file.`,
@@ -171,8 +178,8 @@ function checkClusterEdit(existing: ExistingCluster, wanted: Cluster): void {
 }
 
 /**
- * A file that brings a key which is not pinned yet replaces all keys of that endpoint: an old one would still let another machine in.
- * Who applies a description has asked about that.
+ * A key that is not pinned yet replaces all keys of its endpoint, because an old key would let another machine impersonate the
+ * host. The caller must have asked the user to confirm this.
  */
 function applyHostKeys(db: MusterDatabase, siteId: SiteId, described: readonly HostKey[]): void {
   db.orm.update(hostKeys).set({ siteId: null, position: 0 }).where(eq(hostKeys.siteId, siteId)).run();
@@ -192,7 +199,7 @@ function applyHostKeys(db: MusterDatabase, siteId: SiteId, described: readonly H
     }
     for (const key of keys) {
       const row = { ...hostKeyRow(key, positions.get(key) ?? 0), siteId };
-      // A known key keeps when it was first seen.
+      // A known key keeps its timestamps.
       const { firstSeenAt: _firstSeenAt, confirmedAt: _confirmedAt, ...set } = row;
       db.orm
         .insert(hostKeys)
@@ -207,7 +214,7 @@ function load(db: MusterDatabase, siteId: SiteId): SiteDescription | null {
   const site = readOne(db, siteReader, db.orm.select().from(sites).where(eq(sites.id, siteId)).get());
   if (site === null) return null;
   const { orm } = db;
-  const living = and(eq(nodes.siteId, siteId), ne(nodes.status, 'removed'));
+  const notRemoved = and(eq(nodes.siteId, siteId), ne(nodes.status, 'removed'));
   return {
     site,
     credentials: readAll(
@@ -225,7 +232,11 @@ function load(db: MusterDatabase, siteId: SiteId): SiteDescription | null {
       clusterReader,
       orm.select().from(clusters).where(eq(clusters.siteId, siteId)).orderBy(asc(clusters.position)).all(),
     ),
-    nodes: readAll(db, nodeReader, orm.select().from(nodes).where(living).orderBy(asc(nodes.position)).all()),
+    nodes: readAll(
+      db,
+      nodeReader,
+      orm.select().from(nodes).where(notRemoved).orderBy(asc(nodes.position)).all(),
+    ),
     hostKeys: readAll(
       db,
       hostKeyReader,
@@ -234,20 +245,20 @@ function load(db: MusterDatabase, siteId: SiteId): SiteDescription | null {
   };
 }
 
-/** Clusters that are no longer described go when nothing ever came of them: not installed, no node, no run. */
+/** Deletes clusters that are no longer in the site, if they are not installed and have no nodes or runs. */
 function dropUnusedClusters(db: MusterDatabase, siteId: SiteId, described: ReadonlySet<ClusterId>): void {
   const unused = db.sqlite.prepare<[string], { id: string }>(
     `SELECT id FROM clusters WHERE site_id = ? AND install_stage = 'none'
        AND NOT EXISTS (SELECT 1 FROM nodes WHERE cluster_id = clusters.id)
        AND NOT EXISTS (SELECT 1 FROM runs WHERE cluster_id = clusters.id)`,
   );
-  const kept = new Set<string>(described);
+  const desiredIds = new Set<string>(described);
   for (const { id } of unused.all(siteId)) {
-    if (!kept.has(id)) db.orm.delete(clusters).where(eq(clusters.id, id)).run();
+    if (!desiredIds.has(id)) db.orm.delete(clusters).where(eq(clusters.id, id)).run();
   }
 }
 
-/** Credentials that are no longer described go when nobody uses them, and their sealed secrets with them: nobody could name those any more. */
+/** Deletes credentials that are no longer in the site and are unused, together with their stored secrets. */
 function dropUnusedCredentials(
   db: MusterDatabase,
   siteId: SiteId,
@@ -259,20 +270,20 @@ function dropUnusedCredentials(
        AND NOT EXISTS (SELECT 1 FROM clusters WHERE credential_id = credentials.id)`,
   );
   const forget = db.sqlite.prepare(`DELETE FROM sealed_secrets WHERE id = ? AND kind LIKE 'credential-%'`);
-  const kept = new Set<string>(described);
+  const desiredIds = new Set<string>(described);
   for (const { id } of unused.all(siteId)) {
-    if (kept.has(id)) continue;
+    if (desiredIds.has(id)) continue;
     db.orm.delete(credentials).where(eq(credentials.id, id)).run();
     forget.run(id);
   }
 }
 
-/** The id a new row asks for, or another one where that is taken. */
+/** Returns the desired id, or a new one if that is taken. */
 function freeId(
   db: MusterDatabase,
   table: typeof sites | typeof credentials | typeof clusters,
-  id: { readonly wanted: string; readonly prefix: string },
+  id: { readonly desired: string; readonly prefix: string },
 ): string {
-  const taken = db.orm.select({ id: table.id }).from(table).where(eq(table.id, id.wanted)).get();
-  return taken === undefined ? id.wanted : newId(id.prefix);
+  const taken = db.orm.select({ id: table.id }).from(table).where(eq(table.id, id.desired)).get();
+  return taken === undefined ? id.desired : newId(id.prefix);
 }

@@ -7,12 +7,11 @@ import {
   secretLabel,
 } from '../../ports/secrets.ts';
 import { type MusterDatabase, read, transact } from '../database.ts';
-import { clusters, credentials } from '../schema/site-tables.ts';
-import { sealedSecrets, settings, vaultKeys } from '../schema/system-tables.ts';
+import { clusters, credentials, sealedSecrets, settings, vaultKeys } from '../tables.ts';
 
 const OLD_KEY_FILE = 'vault/old-key-file';
 
-/** Rows of sealed bytes. What is in them, only the vault can tell. */
+/** Stores encrypted bytes. Only the vault can decrypt them. */
 export function createSealedSecretStore(db: MusterDatabase): SealedSecretStore {
   const named = (name: SecretName) => and(eq(sealedSecrets.kind, name.kind), eq(sealedSecrets.id, name.id));
   return {

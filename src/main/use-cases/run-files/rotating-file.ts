@@ -1,70 +1,73 @@
 import { appendFile, readFile, rename, rm, stat, truncate } from 'node:fs/promises';
 import { dirname, extname, join } from 'node:path';
 
-/** How much of a log is kept in files; the database keeps all of it. */
+/** The database keeps the full log regardless of these limits. */
 export interface FileLimits {
-  /** Size at which a file gives way to a new one, bytes. */
+  /** The size at which a file is rotated. */
   readonly bytes: number;
-  /** Files kept, the newest included. */
+  /** The number of files to keep, including the current one. */
   readonly files: number;
 }
 
-/** A text file of whole lines that gives way to a new one when it has grown: `log.txt`, then `log.1.txt`, `log.2.txt` … */
+/** A text file of complete lines that is rotated by size: `log.txt`, then `log.1.txt`, `log.2.txt` … */
 export interface RotatingFile {
-  /** Adds whole lines, all of them or none. @throws what the file system says, such as ENOSPC. */
+  /**
+   * Appends all of the lines or none.
+   * @throws file system errors such as ENOSPC.
+   */
   append(lines: string): Promise<void>;
-  /** The last whole line on disk; null where there is none. Call before the first `append`: it takes a torn end away. */
+  /** The last complete line, or null. Call it before the first `append`, because it also removes an incomplete last line. */
   lastLine(): Promise<string | null>;
 }
 
 export function createRotatingFile(path: string, limits: FileLimits): RotatingFile {
-  /** Bytes known to be whole lines; null until looked. */
+  /** The size of the complete lines in bytes; null until it is first read. */
   let size: number | null = null;
-  const look = async () => {
+  const currentSize = async () => {
     size ??= (await stat(path).catch(orMissing))?.size ?? 0;
     return size;
   };
   return {
     append: async (lines) => {
-      const before = await look();
+      const before = await currentSize();
       const added = Buffer.byteLength(lines);
       if (before > 0 && before + added > limits.bytes) {
-        await shift(path, limits.files);
+        await rotate(path, limits.files);
         size = 0;
       }
-      const whole = size ?? 0;
+      const sizeBefore = size ?? 0;
       try {
         await appendFile(path, lines, { mode: 0o600 });
-        size = whole + added;
+        size = sizeBefore + added;
       } catch (error) {
-        // What cannot be cut off now is cut off when the file is looked at next; why writing failed matters more.
-        await truncate(path, whole).catch(() => undefined);
+        // If this fails too, `lastLine` removes the incomplete line later. The write error is the one to report.
+        await truncate(path, sizeBefore).catch(() => undefined);
         throw error;
       }
     },
     lastLine: async () => {
-      const own = await wholeText(path);
+      const own = await readAndRepair(path);
       size = Buffer.byteLength(own);
-      return lastOf(own === '' ? await wholeText(numbered(path, 1)) : own);
+      return lastOf(own === '' ? await readAndRepair(numbered(path, 1)) : own);
     },
   };
 }
 
-/** The last whole line of a file that rotates, as it lies there: nothing is changed. Null where there is none. */
+/** The last complete line of a rotating file, or null. Changes nothing. */
 export async function lastLineOf(path: string): Promise<string | null> {
-  const { text } = await readWhole(path);
-  return lastOf(text === '' ? (await readWhole(numbered(path, 1))).text : text);
+  const { text } = await readCompleteLines(path);
+  return lastOf(text === '' ? (await readCompleteLines(numbered(path, 1))).text : text);
 }
 
-/** The same; what a killed process left behind it is cut off. */
-async function wholeText(path: string): Promise<string> {
-  const { text, end, size } = await readWhole(path);
+/** Reads the complete lines, and removes an incomplete line that a killed process left. */
+async function readAndRepair(path: string): Promise<string> {
+  const { text, end, size } = await readCompleteLines(path);
   if (end < size) await truncate(path, end);
   return text;
 }
 
-/** A file's text up to its last line feed, where that is, and how long the file is, bytes. */
-async function readWhole(path: string) {
+/** The text up to the last newline. `end` is its length and `size` is the file's length, in bytes. */
+async function readCompleteLines(path: string) {
   const bytes = (await readFile(path).catch(orMissing)) ?? Buffer.alloc(0);
   const end = bytes.lastIndexOf('\n') + 1;
   return { text: bytes.subarray(0, end).toString('utf8'), end, size: bytes.length };
@@ -74,8 +77,8 @@ function lastOf(text: string): string | null {
   return text === '' ? null : (text.trimEnd().split('\n').at(-1) ?? null);
 }
 
-/** Makes room for a new file: each moves on by one, the oldest goes. */
-async function shift(path: string, files: number): Promise<void> {
+/** Renames each file to the next number and deletes the oldest. */
+async function rotate(path: string, files: number): Promise<void> {
   if (files <= 1) {
     await rm(path, { force: true });
     return;
@@ -88,11 +91,13 @@ async function shift(path: string, files: number): Promise<void> {
 
 function numbered(path: string, number: number): string {
   if (number === 0) return path;
-  const ending = extname(path);
-  return join(dirname(path), `${path.slice(dirname(path).length + 1, -ending.length)}.${number}${ending}`);
+  const extension = extname(path);
+  return join(
+    dirname(path),
+    `${path.slice(dirname(path).length + 1, -extension.length)}.${number}${extension}`,
+  );
 }
 
-/** Null for a file that is not there. */
 function orMissing(error: unknown): null {
   if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return null;
   throw error;

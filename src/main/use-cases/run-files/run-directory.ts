@@ -5,13 +5,13 @@ import type { RunId } from '../../../shared/model/ids.ts';
 import type { AppDeps } from '../deps.ts';
 
 /**
- * Where everything of one run lies that is a file: log, events, report, evidence. It may not be there yet; who writes makes it, for this
- * user alone.
- * @throws MusterError `database-corrupt` for an id that is no name of a directory: a foreign database must not lead out of it.
+ * The directory for a run's log, events, report and evidence. It may not exist yet: writers create it with mode 0700.
+ * @throws MusterError `database-corrupt` for an id that is not a plain name, so that an untrusted database cannot point outside the
+ * directory.
  */
 export function runDirectory({ runsDirectory }: Pick<AppDeps, 'runsDirectory'>, runId: RunId): string {
   if (/^[A-Za-z0-9][\w-]*$/.test(runId)) return join(runsDirectory, runId);
-  throw new MusterError('database-corrupt', `"${runId}" is no id of a run.`, {
+  throw new MusterError('database-corrupt', `"${runId}" is not a valid run id.`, {
     fix: [commandStep('To find the damage', 'db verify'), 'Restore a backup of the database.'],
   });
 }

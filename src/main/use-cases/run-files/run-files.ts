@@ -1,43 +1,45 @@
-import type { RunEvent } from '../../../shared/model/event.ts';
-import type { RunId } from '../../../shared/model/ids.ts';
+import { mkdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import { type RunEvent, runEventSchema } from '../../../shared/model/event.ts';
+import type { NodeId, RunId } from '../../../shared/model/ids.ts';
+import { eventLine, formatEventLine } from '../../../shared/rules/runs/event-line.ts';
+import { redactBody } from '../../../shared/rules/runs/redact-event.ts';
+import type { Journal } from '../../ports/journal.ts';
 import type { AppDeps } from '../deps.ts';
-import { hostnameOf } from '../run-history.ts';
-import type { FileLimits } from './rotating-file.ts';
+import { hostnameOf } from '../runs/run-history.ts';
+import { createRotatingFile, type FileLimits, type RotatingFile } from './rotating-file.ts';
 import { runDirectory } from './run-directory.ts';
-import { createRunWriter, type RunWriter } from './run-writer.ts';
 
-/** Files of 8 MiB, five of each kind: some 200,000 events. The database has what has gone from them. */
-export const runFileLimits: FileLimits = { bytes: 8 * 1024 * 1024, files: 5 };
+/** About 200,000 events. Older events remain in the database. */
+const runFileLimits: FileLimits = { bytes: 8 * 1024 * 1024, files: 5 };
 
 const WRITE_AFTER_MS = 200;
-/** Before another attempt where writing failed, milliseconds. */
 const RETRY_AFTER_MS = 5000;
 
 export interface RunFilesOptions extends Pick<AppDeps, 'journal' | 'stores' | 'vault' | 'runsDirectory'> {
   readonly limits?: FileLimits;
-  /** How long events may wait for others to be written with them, milliseconds; {@link WRITE_AFTER_MS} where it is not given. */
+  /** How long events are buffered. Defaults to {@link WRITE_AFTER_MS}. */
   readonly writeAfterMs?: number;
 }
 
-/** Log and events of runs as files, kept up with the journal. */
 export interface RunFiles {
-  /** Writes what is still missing and stops listening. Never throws. */
+  /** Writes the remaining events and stops listening. Never throws. */
   close(): Promise<void>;
 }
 
 /**
- * Writes what the journal commits into `log.txt` and `events.jsonl` of each run. The files are a copy for people and tools: they lag by a
- * moment, go on where a killed process left them, and a disk that takes no more is told once in the log of the run and stops nothing.
+ * Copies each run's committed events to `log.txt` and `events.jsonl`. The files lag slightly and catch up after a crash. A full
+ * disk is reported once in the run's log and does not stop the run.
  */
-export function keepRunFiles(options: RunFilesOptions): RunFiles {
+export function syncRunFiles(options: RunFilesOptions): RunFiles {
   const { journal } = options;
-  const runs = new Map<RunId, KeptRun>();
+  const runs = new Map<RunId, SyncedRun>();
   const stop = journal.onDidAppend((events) => {
     const [first] = events;
     if (first === undefined) return;
     let run = runs.get(first.runId);
     if (run === undefined) {
-      run = keepRun(options, first.runId);
+      run = syncRun(options, first.runId);
       runs.set(first.runId, run);
     }
     run.add(events);
@@ -50,12 +52,12 @@ export function keepRunFiles(options: RunFilesOptions): RunFiles {
   };
 }
 
-interface KeptRun {
+interface SyncedRun {
   add(events: readonly RunEvent[]): void;
   close(): Promise<void>;
 }
 
-function keepRun(options: RunFilesOptions, runId: RunId): KeptRun {
+function syncRun(options: RunFilesOptions, runId: RunId): SyncedRun {
   const writer = writerFor(options, runId);
   let timer: NodeJS.Timeout | undefined;
   let writing: Promise<void> = Promise.resolve();
@@ -66,19 +68,19 @@ function keepRun(options: RunFilesOptions, runId: RunId): KeptRun {
     writing = writing
       .then(() => writer.write())
       .catch((error: unknown) => {
-        plan(RETRY_AFTER_MS);
+        schedule(RETRY_AFTER_MS);
         if (!warned) warned = warn(options, runId, error);
       });
     return writing;
   };
-  const plan = (ms: number) => {
+  const schedule = (ms: number) => {
     timer ??= setTimeout(write, ms);
     timer.unref();
   };
   return {
     add: (events) => {
       writer.add(events);
-      plan(options.writeAfterMs ?? WRITE_AFTER_MS);
+      schedule(options.writeAfterMs ?? WRITE_AFTER_MS);
     },
     close: async () => {
       await write();
@@ -101,14 +103,106 @@ function writerFor(
   });
 }
 
-/** @returns whether it could be told. Where the journal takes no more either, the run stops and says so itself. */
+/** @returns whether the warning was saved. If the journal is unwritable too, the run stops with its own error. */
 function warn({ journal, runsDirectory }: RunFilesOptions, runId: RunId, error: unknown): boolean {
-  const why = error instanceof Error ? error.message : String(error);
-  const text = `The log files below ${runsDirectory} cannot be written (${why}). The run goes on: muster logs reads the database.`;
+  const reason = error instanceof Error ? error.message : String(error);
+  const text = `The log files in ${runsDirectory} cannot be written (${reason}). The run continues, and \`muster logs\` still shows the full log.`;
   try {
     journal.append(runId, [{ type: 'log', level: 'warn', phaseId: null, nodeId: null, text }]);
     return true;
   } catch {
     return false;
+  }
+}
+
+export interface RunWriterOptions {
+  readonly runId: RunId;
+  readonly directory: string;
+  readonly journal: Pick<Journal, 'events'>;
+  readonly nodeName: (id: NodeId) => string;
+  /** Redacts again, because a secret may have been registered after its line was saved. */
+  readonly redact: (text: string) => string;
+  readonly limits: FileLimits;
+}
+
+/** Keeps the files of one run in sync with the journal. */
+interface RunWriter {
+  /** Takes newly committed events, in order. */
+  add(events: readonly RunEvent[]): void;
+  /**
+   * Writes the missing events.
+   * @throws file system errors. The next call retries.
+   */
+  write(): Promise<void>;
+}
+
+/** Beyond this many events, the buffer is dropped and the journal is read instead. */
+const MAX_BUFFERED_EVENTS = 5000;
+const BATCH_SIZE = 500;
+
+interface Target {
+  readonly file: RotatingFile;
+  readonly format: (event: RunEvent) => string;
+  /** The sequence number of the next event to write. */
+  next: number;
+}
+
+function createRunWriter(options: RunWriterOptions): RunWriter {
+  const { runId, directory, journal, redact, limits } = options;
+  let buffer: RunEvent[] = [];
+  let targets: readonly Target[] | null = null;
+
+  const open = async (): Promise<readonly Target[]> => {
+    await mkdir(directory, { recursive: true, mode: 0o700 });
+    const eventFile = createRotatingFile(join(directory, 'events.jsonl'), limits);
+    const logFile = createRotatingFile(join(directory, 'log.txt'), limits);
+    await logFile.lastLine();
+    const next = sequenceOf(await eventFile.lastLine()) + 1;
+    return [
+      { file: logFile, format: (event) => formatEventLine(eventLine(event), options.nodeName), next },
+      { file: eventFile, format: (event) => JSON.stringify(event), next },
+    ];
+  };
+  const clean = (event: RunEvent): RunEvent => ({ ...event, body: redactBody(event.body, redact) });
+  /** Events from `next` on: from the buffer if it has them, otherwise from the journal. */
+  const from = (next: number): readonly RunEvent[] => {
+    buffer = buffer.filter(({ sequence }) => sequence >= next);
+    const [first] = buffer;
+    if (first === undefined) return [];
+    return first.sequence === next
+      ? buffer.slice(0, BATCH_SIZE)
+      : journal.events(runId, next - 1, BATCH_SIZE);
+  };
+  return {
+    add: (events) => {
+      buffer.push(...events);
+      if (buffer.length > MAX_BUFFERED_EVENTS) buffer = buffer.slice(-1);
+    },
+    write: async () => {
+      targets ??= await open();
+      for (;;) {
+        const events = from(Math.min(...targets.map(({ next }) => next)));
+        const last = events.at(-1);
+        if (last === undefined) return;
+        for (const target of targets) {
+          const fresh = events.filter(({ sequence }) => sequence >= target.next).map(clean);
+          await target.file.append(fresh.map((event) => `${target.format(event)}\n`).join(''));
+          target.next = Math.max(target.next, last.sequence + 1);
+        }
+      }
+    },
+  };
+}
+
+const sequenceSchema = runEventSchema.pick({ sequence: true });
+
+/** The sequence number in a line of `events.jsonl`. Returns 0 if there is none, so that all events are written again. */
+export function sequenceOf(line: string | null): number {
+  if (line === null) return 0;
+  try {
+    return sequenceSchema.parse(JSON.parse(line)).sequence;
+  } catch {
+    // Another program wrote this line. The journal's events are appended after it.
+    return 0;
   }
 }

@@ -1,45 +1,45 @@
+import { createContext, useContext, useEffect, useLayoutEffect, useRef } from 'react';
 import type { MarkName } from '../../ui/mark.tsx';
 
-/** Under which heading an action stands; also what a first sign in the field limits the list to. */
+/** The headings in the palette. A prefix in the query (`>`, `@`, `#`) limits the results to some of them. */
 export const actionGroups = ['node', 'square', 'do', 'go', 'read'] as const;
 export type ActionGroup = (typeof actionGroups)[number];
 
-/** Something that can be done or gone to. Every text may come from a host, and is only ever text. */
+/** An entry in the command palette. Its text can come from a host, so render it only as text. */
 export interface Action {
-  /** Its own among all; of two with the same one, the later contributed counts. */
+  /** If two actions have the same id, the one registered later wins. */
   readonly id: string;
   readonly group: ActionGroup;
-  /** The name of a machine or a square that the title begins with. */
+  /** The name of a host or grid square, shown before the title. */
   readonly name?: string;
   readonly title: string;
-  /** What else is to be said of it; the second voice of its line. */
-  readonly say?: string;
-  /** Words it is found by that are not on its line. */
-  readonly words?: string;
-  /** The keys that do the same without the palette. */
+  /** Secondary text after the title. */
+  readonly detail?: string;
+  /** Extra search terms that are not displayed. */
+  readonly keywords?: string;
+  /** The keyboard shortcut for the same action. */
   readonly keys?: string;
   readonly mark?: MarkName;
-  /** Why it cannot be done now. */
-  readonly refusal?: string | undefined;
+  /** Set only while the action is disabled. */
+  readonly disabledReason?: string | undefined;
   readonly run: () => void;
 }
 
-/** Gives the actions of the moment; asked when somebody looks for one. */
-export type ActionSource = () => readonly Action[];
+/** Called each time the palette searches, so the actions are always current. */
+type ActionSource = () => readonly Action[];
 
-/** Where screens say what can be done on them. */
+/** Screens register their actions here. */
 export interface ActionRegistry {
-  /** @returns how to take it back. */
-  contribute(source: ActionSource): () => void;
-  /** All actions of this moment: those of the shell first, then those of the screen. */
+  /** @returns a function that unregisters the source. */
+  register(source: ActionSource): () => void;
+  /** The shell's actions come first, then those of the current screen. */
   all(): readonly Action[];
 }
 
-/** An empty registry. */
 export function createActionRegistry(): ActionRegistry {
   const sources = new Set<ActionSource>();
   return {
-    contribute: (source) => {
+    register: (source) => {
       sources.add(source);
       return () => void sources.delete(source);
     },
@@ -49,4 +49,17 @@ export function createActionRegistry(): ActionRegistry {
       return [...byId.values()];
     },
   };
+}
+
+/** The default value is for components rendered on their own, as in tests. Nothing reads it. */
+export const ActionsContext = createContext<ActionRegistry>(createActionRegistry());
+
+/** Registers actions while the component is mounted. `source` may change on every render; the latest one is used. */
+export function useActions(source: ActionSource): void {
+  const registry = useContext(ActionsContext);
+  const latest = useRef(source);
+  useLayoutEffect(() => {
+    latest.current = source;
+  });
+  useEffect(() => registry.register(() => latest.current()), [registry]);
 }

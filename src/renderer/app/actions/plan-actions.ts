@@ -6,24 +6,23 @@ import type { Action } from './action.ts';
 export interface PlanActionsRequest {
   readonly clusterName: string;
   readonly operation: OperationId;
-  /** Whether there is a plan to read. */
-  readonly isMade: boolean;
-  /** What keeps it from being started; null where nothing does. */
-  readonly held: string | null;
-  readonly isLooking: boolean;
+  readonly hasPlan: boolean;
+  /** Why the plan cannot be started, or null. */
+  readonly blockedReason: string | null;
+  readonly isDryRunning: boolean;
   readonly onOperation: (operation: OperationId) => void;
-  /** To the button that starts, or to what has to be typed before. */
+  /** Focuses the Start button, or the confirmation field before it. */
   readonly onStart: () => void;
-  readonly onLook: () => void;
-  readonly onStopLook: () => void;
+  readonly onDryRun: () => void;
+  readonly onStopDryRun: () => void;
   readonly onSave: () => void;
 }
 
-/** What can be done with the plan that is shown. Starting goes to its button: what begins is on the screen then. */
+/** The start action only focuses the Start button, so the user sees the plan before it runs. */
 export function planActions(request: PlanActionsRequest): readonly Action[] {
-  const { clusterName: say, operation, isMade, isLooking } = request;
-  const words = text.plan;
-  const refusal = isMade ? undefined : text.palette.notNow.notMade;
+  const { clusterName: detail, operation, hasPlan, isDryRunning } = request;
+  const labels = text.plan;
+  const disabledReason = hasPlan ? undefined : text.palette.disabled.noPlan;
   const others = operationList.filter(({ id }) => id !== operation);
   const group = 'do';
   return [
@@ -31,20 +30,20 @@ export function planActions(request: PlanActionsRequest): readonly Action[] {
       id: 'plan.start',
       group,
       title: text.palette.start,
-      say,
-      refusal: refusal ?? request.held ?? undefined,
+      detail,
+      disabledReason: disabledReason ?? request.blockedReason ?? undefined,
       run: request.onStart,
     },
-    isLooking
-      ? { id: 'plan.look.stop', group, title: words.look.stop, say, run: request.onStopLook }
-      : { id: 'plan.look', group, title: words.look.start, say, run: request.onLook },
-    { id: 'plan.save', group, title: words.save, say, refusal, run: request.onSave },
+    isDryRunning
+      ? { id: 'plan.dry-run.stop', group, title: labels.dryRun.stop, detail, run: request.onStopDryRun }
+      : { id: 'plan.dry-run', group, title: labels.dryRun.start, detail, run: request.onDryRun },
+    { id: 'plan.save', group, title: labels.save, detail, disabledReason, run: request.onSave },
     ...others.map(
       ({ id, title }): Action => ({
         id: `plan.${id}`,
         group,
-        title: text.palette.show(title),
-        say,
+        title: text.palette.switchPlan(title),
+        detail,
         run: () => request.onOperation(id),
       }),
     ),

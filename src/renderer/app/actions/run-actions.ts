@@ -2,20 +2,20 @@ import type { RunSnapshot } from '../../../shared/contract/runs.ts';
 import { type ReportFormat, reportFormatSchema } from '../../../shared/model/report.ts';
 import { isBusy, type RunStep } from '../../../shared/model/run.ts';
 import { text } from '../../../shared/words/text.ts';
-import { stepMark } from '../../features/run/matrix.ts';
-import { nextNeedy } from '../../features/run/needs.ts';
-import { isResumable } from '../../features/run/run-head.tsx';
-import { mayGoBack } from '../../features/run/way-back.ts';
+import { stepMark } from '../../features/run/matrix/matrix.ts';
+import { canRollBack } from '../../features/run/rollback.ts';
+import { isResumable } from '../../features/run/run-header.tsx';
+import { nextNeedingAttention } from '../../features/run/run-state.ts';
 import type { SelectedCell, ViewStore } from '../../stores/view/view-store.ts';
 import type { Action } from './action.ts';
 
 export interface RunActionsRequest {
-  /** Null before the first answer. */
+  /** Null until loaded. */
   readonly run: RunSnapshot | null;
   readonly view: ViewStore;
-  /** Whether it was told to stand still and has not come to that yet. */
+  /** A pause was requested but has not taken effect yet. */
   readonly pausing: boolean;
-  /** Brings keys and eyes to a cell that was chosen. */
+  /** Focuses the selected cell and scrolls to it. */
   readonly onCell: (cell: SelectedCell) => void;
   readonly onPause: () => void;
   readonly onCancel: () => void;
@@ -24,69 +24,78 @@ export interface RunActionsRequest {
   readonly onReport: (format: ReportFormat) => void;
 }
 
-/** What can be done on the screen of a run: with all of it, and to the cell where a node stands. */
-export function runActions({ run, view, pausing, ...does }: RunActionsRequest): readonly Action[] {
+export function runActions({ run, view, pausing, ...handlers }: RunActionsRequest): readonly Action[] {
   if (run === null) return [];
   const { status } = run.run;
-  const say = run.clusterName;
-  const whole: readonly (Action | false)[] = [
+  const detail = run.clusterName;
+  const runWide: readonly (Action | false)[] = [
     status === 'running' && {
       id: 'run.pause',
       group: 'do',
-      title: text.runMore.pause.button,
-      say,
+      title: text.run.pause.button,
+      detail,
       keys: 'P',
-      refusal: pausing ? text.palette.notNow.pauses : undefined,
-      run: does.onPause,
+      disabledReason: pausing ? text.palette.disabled.pausing : undefined,
+      run: handlers.onPause,
     },
     isBusy(run.run) && {
       id: 'run.cancel',
       group: 'do',
       title: text.run.cancel,
-      say,
+      detail,
       keys: 'X',
-      run: does.onCancel,
+      run: handlers.onCancel,
     },
-    isResumable(status) && { id: 'run.resume', group: 'do', title: text.run.resume, say, run: does.onResume },
-    mayGoBack(run) && {
-      id: 'run.back',
+    isResumable(status) && {
+      id: 'run.resume',
+      group: 'do',
+      title: text.run.resume,
+      detail,
+      run: handlers.onResume,
+    },
+    canRollBack(run) && {
+      id: 'run.rollback',
       group: 'do',
       title: text.run.rollBack,
-      say,
+      detail,
       keys: 'B',
-      run: does.onRollBack,
+      run: handlers.onRollBack,
     },
     ...reportFormatSchema.options.map(
       (format): Action => ({
         id: `run.report.${format}`,
         group: 'do',
-        title: text.runMore.report.save(text.runMore.report.formats[format]),
-        say,
-        run: () => does.onReport(format),
+        title: text.run.reportDialog.save(text.run.reportDialog.formats[format]),
+        detail,
+        run: () => handlers.onReport(format),
       }),
     ),
-    nextAction(run, view, does.onCell),
+    nextAction(run, view, handlers.onCell),
     followAction(view),
     foldAction(view),
   ];
-  return [...whole.filter((action) => action !== false), ...cellActions(run, view)];
+  return [...runWide.filter((action) => action !== false), ...cellActions(run, view)];
 }
 
 function nextAction(run: RunSnapshot, view: ViewStore, onCell: RunActionsRequest['onCell']): Action {
-  const next = nextNeedy(run, view.getState().cell);
+  const next = nextNeedingAttention(run, view.getState().cell);
   return {
     id: 'run.next',
     group: 'do',
-    title: text.palette.next,
+    title: text.palette.nextProblem,
     keys: 'N',
-    refusal: next === null ? text.palette.notNow.nobody : undefined,
-    run: () => goToNextNeedy(run, view, onCell),
+    disabledReason: next === null ? text.palette.disabled.noProblems : undefined,
+    run: () => goToNextProblem(run, view, onCell),
   };
 }
 
-/** Chooses the next cell that needs a person; stays where none does. */
-export function goToNextNeedy(run: RunSnapshot, view: ViewStore, onCell: RunActionsRequest['onCell']): void {
-  const next = nextNeedy(run, view.getState().cell);
+/** Selects the next cell that needs attention, if there is one. */
+export function goToNextProblem(
+  run: RunSnapshot,
+  view: ViewStore,
+  onCell: RunActionsRequest['onCell'],
+): void {
+  const next = nextNeedingAttention(run, view.getState().cell);
   if (next === null) return;
   view.setState({ cell: next });
   onCell(next);
@@ -108,16 +117,15 @@ function foldAction(view: ViewStore): Action {
   return {
     id: 'run.fold',
     group: 'do',
-    title: text.runMore.fold.palette(allPhases),
+    title: text.run.collapse.palette(allPhases),
     keys: 'U',
     run: () => view.setState({ allPhases: !allPhases }),
   };
 }
 
-/** To the cell in which each node stands now. */
 function cellActions({ nodes, steps, phases, run }: RunSnapshot, view: ViewStore): readonly Action[] {
   return nodes.flatMap((node): readonly Action[] => {
-    const step = standsAt(steps.filter(({ nodeId }) => nodeId === node.id));
+    const step = currentStep(steps.filter(({ nodeId }) => nodeId === node.id));
     if (step === undefined) return [];
     const phase = run.plan.phases.find(({ id }) => id === step.phaseId);
     const status = phases.find(({ phaseId }) => phaseId === step.phaseId)?.status ?? 'pending';
@@ -126,8 +134,8 @@ function cellActions({ nodes, steps, phases, run }: RunSnapshot, view: ViewStore
         id: `cell ${node.id}`,
         group: 'node',
         name: node.hostname,
-        title: text.palette.cellOf,
-        say: phase?.title ?? step.phaseId,
+        title: text.palette.showStep,
+        detail: phase?.title ?? step.phaseId,
         mark: stepMark(step, status),
         run: () => view.setState({ cell: { nodeId: node.id, phaseId: step.phaseId } }),
       },
@@ -135,8 +143,8 @@ function cellActions({ nodes, steps, phases, run }: RunSnapshot, view: ViewStore
   });
 }
 
-/** The step a node failed at, else the one it began last. */
-function standsAt(steps: readonly RunStep[]): RunStep | undefined {
+/** The step that failed, or else the one that started last. */
+function currentStep(steps: readonly RunStep[]): RunStep | undefined {
   const failed = steps.find(({ status }) => status === 'failed' || status === 'rollback-failed');
   return failed ?? steps.findLast(({ startedAt }) => startedAt !== null);
 }

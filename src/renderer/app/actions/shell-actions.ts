@@ -3,9 +3,9 @@ import type { ClusterId, NodeId } from '../../../shared/model/ids.ts';
 import { describeRunStatus } from '../../../shared/words/status.ts';
 import { text } from '../../../shared/words/text.ts';
 import { themes, type ViewStore } from '../../stores/view/view-store.ts';
-import { askForNotices, noticeState } from '../notices.ts';
-import { go, goToTerminal } from '../route.ts';
-import type { ScreenLink } from '../screens.ts';
+import { goToTerminal, navigate } from '../route.ts';
+import { notificationState, requestNotifications } from '../shell/notifications.ts';
+import type { ScreenLink } from '../shell/screens.ts';
 import type { Action } from './action.ts';
 
 export interface ShellActionsRequest {
@@ -14,11 +14,10 @@ export interface ShellActionsRequest {
   readonly view: ViewStore;
   readonly onInstall: (clusterId: ClusterId) => void;
   readonly onLegend: () => void;
-  /** Shows the card of a host on the topology of a cluster. */
   readonly onHost: (clusterId: ClusterId, nodeId: NodeId) => void;
 }
 
-/** What can be done from anywhere: every screen, cluster and host, and how the window looks. */
+/** Actions available on every screen: navigation, clusters, hosts and display settings. */
 export function shellActions(request: ShellActionsRequest): readonly Action[] {
   const { fleet, screens } = request;
   return [
@@ -28,18 +27,17 @@ export function shellActions(request: ShellActionsRequest): readonly Action[] {
         group: 'go',
         title: text.palette.screen(title),
         keys: `Alt ${number}`,
-        run: () => go(route),
+        run: () => navigate(route),
       }),
     ),
-    ...windowActions(request),
-    ...sheetActions(request),
+    ...displayActions(request),
+    ...pageActions(request),
     ...(fleet?.clusters ?? []).flatMap((cluster) => clusterActions(cluster, request)),
     ...(fleet?.nodes ?? []).flatMap((node) => [hostAction(node, request) ?? [], terminalAction(node)].flat()),
   ];
 }
 
-/** How the window looks, and what it may tell. */
-function windowActions({ view }: ShellActionsRequest): readonly Action[] {
+function displayActions({ view }: ShellActionsRequest): readonly Action[] {
   return [
     ...themes.map(
       (theme): Action => ({
@@ -56,48 +54,47 @@ function windowActions({ view }: ShellActionsRequest): readonly Action[] {
       keys: text.touch.keys,
       run: () => view.setState(({ touch }) => ({ touch: !touch })),
     },
-    ...(noticeState() === 'unknown'
+    ...(notificationState() === 'unknown'
       ? [
           {
             id: 'notices',
             group: 'do',
-            title: text.notices.action,
-            run: () => void askForNotices(),
+            title: text.notifications.action,
+            run: () => void requestNotifications(),
           } as const,
         ]
       : []),
   ];
 }
 
-/** Sheets that are the same whatever is recorded. */
-function sheetActions({ onLegend }: ShellActionsRequest): readonly Action[] {
+function pageActions({ onLegend }: ShellActionsRequest): readonly Action[] {
   return [
     {
       id: 'history',
       group: 'go',
       title: text.history.open,
-      words: text.history.title,
-      run: () => go({ screen: 'history' }),
+      keywords: text.history.title,
+      run: () => navigate({ screen: 'history' }),
     },
     {
       id: 'audit',
       group: 'go',
       title: text.audit.open,
-      words: text.audit.title,
-      run: () => go({ screen: 'audit' }),
+      keywords: text.audit.title,
+      run: () => navigate({ screen: 'audit' }),
     },
     {
       id: 'about',
       group: 'read',
       title: text.about.title,
-      words: 'licences version',
-      run: () => go({ screen: 'about' }),
+      keywords: 'licenses licences version',
+      run: () => navigate({ screen: 'about' }),
     },
     {
       id: 'legend',
       group: 'read',
-      title: text.legendSheet.open,
-      words: 'help shortcuts',
+      title: text.legendDialog.open,
+      keywords: 'help shortcuts',
       keys: '?',
       run: onLegend,
     },
@@ -114,8 +111,8 @@ function clusterActions(
     id: `topology ${id}`,
     group: 'go',
     title: text.palette.topologyOf(name),
-    say: site,
-    run: () => go({ screen: 'topology', clusterId: id }),
+    detail: site,
+    run: () => navigate({ screen: 'topology', clusterId: id }),
   };
   const runs: readonly Action[] =
     run === undefined
@@ -125,8 +122,8 @@ function clusterActions(
             id: `run ${id}`,
             group: 'go',
             title: text.palette.runOf(name),
-            say: `${run.id} · ${describeRunStatus(run)}`,
-            run: () => go({ screen: 'run', runId: run.id }),
+            detail: `${run.id} · ${describeRunStatus(run)}`,
+            run: () => navigate({ screen: 'run', runId: run.id }),
           },
         ];
   const plan: readonly Action[] =
@@ -136,8 +133,8 @@ function clusterActions(
           {
             id: `plan ${id}`,
             group: 'do',
-            title: text.palette.planOf(name),
-            say: site,
+            title: text.palette.planInstall(name),
+            detail: site,
             run: () => onInstall(id),
           },
         ];
@@ -148,15 +145,15 @@ function clusterActions(
           {
             id: `uninstall ${id}`,
             group: 'do',
-            title: text.palette.uninstallOf(name),
-            say: site,
-            run: () => go({ screen: 'plan', clusterId: id, operation: 'uninstall' }),
+            title: text.palette.planUninstall(name),
+            detail: site,
+            run: () => navigate({ screen: 'plan', clusterId: id, operation: 'uninstall' }),
           },
         ];
   return [topology, ...runs, ...plan, ...uninstall];
 }
 
-/** To the card of a host. One without a cluster lies in the tray of every cluster of its site. */
+/** A spare host appears in the topology of every cluster at its site, so the first cluster is used. */
 function hostAction(
   { id, hostname, clusterId, siteId, internalIp, status, facts }: FleetNode,
   { fleet, onHost }: ShellActionsRequest,
@@ -170,21 +167,20 @@ function hostAction(
     id: `host ${id}`,
     group: 'node',
     name: hostname,
-    title: own === undefined ? text.palette.spareHost : text.palette.goHost,
-    say: `${where} · ${internalIp}`,
+    title: text.palette.showHost,
+    detail: `${where} · ${internalIp}`,
     mark: own === undefined && facts === null ? 'unseen' : status,
     run: () => onHost(target.id, id),
   };
 }
 
-/** A terminal on a host, whatever it is and however it stands. */
 function terminalAction(node: FleetNode): Action {
   return {
     id: `terminal ${node.id}`,
     group: 'node',
     name: node.hostname,
     title: text.terminals.openHere,
-    words: 'ssh shell console',
+    keywords: 'ssh shell console',
     run: () => goToTerminal(node),
   };
 }

@@ -7,14 +7,14 @@ import { shownTab, type TerminalsState } from '../../stores/view/terminals-store
 import type { Action } from './action.ts';
 
 export interface TerminalActionsRequest {
-  readonly laid: TerminalsState;
-  readonly known: ReadonlyMap<TerminalId, Terminal>;
-  /** How many terminals of each host are open and have no pane in this window. */
+  readonly layout: TerminalsState;
+  readonly terminals: ReadonlyMap<TerminalId, Terminal>;
+  /** Per host, the number of open terminals that have no pane in this window. */
   readonly hidden: ReadonlyMap<NodeId, number>;
-  /** Does what a key of the screen does, to the pane in front. */
+  /** Does the same as the keyboard shortcut for `action`. */
   readonly onAct: (at: TerminalId, action: TerminalAction) => void;
   readonly onFont: (step: -1 | 0 | 1) => void;
-  /** Lets a pane receive what is broadcast, or leaves it out. */
+  /** Includes a pane in the broadcast, or excludes it. */
   readonly onTarget: (id: TerminalId, receives: boolean) => void;
   readonly onSend: (to: Terminal) => void;
   readonly onClose: (id: TerminalId) => void;
@@ -23,10 +23,9 @@ export interface TerminalActionsRequest {
   readonly onShowHidden: (nodeId: NodeId) => void;
 }
 
-const words = text.terminals;
+const labels = text.terminals;
 const group = 'do' as const;
 
-/** What can be done with the terminals of a screen: with the pane in front, with those that are broadcast to, and with all letters. */
 export function terminalActions(request: TerminalActionsRequest): readonly Action[] {
   return [
     ...paneActions(request),
@@ -37,62 +36,60 @@ export function terminalActions(request: TerminalActionsRequest): readonly Actio
   ];
 }
 
-function inFront({ laid, known }: TerminalActionsRequest): Terminal | null {
-  return (laid.focused === null ? undefined : known.get(laid.focused)) ?? null;
+function activeTerminal({ layout, terminals }: TerminalActionsRequest): Terminal | null {
+  return (layout.focused === null ? undefined : terminals.get(layout.focused)) ?? null;
 }
 
-/** With the pane in front. */
 function paneActions(request: TerminalActionsRequest): readonly Action[] {
-  const front = inFront(request);
-  const on = (does: (terminal: Terminal) => void) => ({
+  const active = activeTerminal(request);
+  const on = (handler: (terminal: Terminal) => void) => ({
     group,
-    say: front?.hostname ?? '',
-    refusal: front === null ? text.palette.notNow.noTerminal : undefined,
-    run: () => front !== null && does(front),
+    detail: active?.hostname ?? '',
+    disabledReason: active === null ? text.palette.disabled.noTerminal : undefined,
+    run: () => active !== null && handler(active),
   });
   const act = (action: TerminalAction) => on(({ id }) => request.onAct(id, action));
-  const isRecording = front?.recording?.stopped === null;
-  const { keys } = words;
+  const isRecording = active?.recording?.stopped === null;
+  const { keys } = labels;
   return [
-    { id: 'terminal.right', title: words.splitRight, keys: keys.right, ...act('split-right') },
-    { id: 'terminal.down', title: words.splitDown, keys: keys.down, ...act('split-down') },
+    { id: 'terminal.right', title: labels.splitRight, keys: keys.right, ...act('split-right') },
+    { id: 'terminal.down', title: labels.splitDown, keys: keys.down, ...act('split-down') },
     {
       id: 'terminal.record',
-      title: isRecording ? words.stopRecord : words.record,
+      title: isRecording ? labels.stopRecord : labels.record,
       keys: keys.record,
       ...act('record'),
     },
-    { id: 'terminal.find', title: words.find, words: 'search', keys: keys.find, ...act('search') },
-    { id: 'terminal.send', title: words.sendFile, words: 'upload copy', ...on(request.onSend) },
-    ...(front?.state.kind === 'lost'
-      ? [{ id: 'terminal.retry', title: words.tryNow, ...on(({ id }) => request.onReconnect(id)) }]
+    { id: 'terminal.find', title: labels.find, keywords: 'search', keys: keys.find, ...act('search') },
+    { id: 'terminal.send', title: labels.sendFile, keywords: 'upload copy', ...on(request.onSend) },
+    ...(active?.state.kind === 'lost'
+      ? [{ id: 'terminal.retry', title: labels.retryNow, ...on(({ id }) => request.onReconnect(id)) }]
       : []),
-    ...(front?.state.kind === 'ended'
-      ? [{ id: 'terminal.again', title: words.openAgain, ...on(request.onOpenAgain) }]
+    ...(active?.state.kind === 'ended'
+      ? [{ id: 'terminal.again', title: labels.reopen, ...on(request.onOpenAgain) }]
       : []),
-    { id: 'terminal.close', title: words.closePane, ...on(({ id }) => request.onClose(id)) },
+    { id: 'terminal.close', title: labels.closePane, ...on(({ id }) => request.onClose(id)) },
   ];
 }
 
-/** Begins and ends a broadcast, and says who takes part in it. */
 function broadcastActions(request: TerminalActionsRequest): readonly Action[] {
-  const { laid, known } = request;
-  const { broadcast } = laid;
-  const tab = shownTab(laid);
+  const { layout, terminals } = request;
+  const { broadcast } = layout;
+  const tab = shownTab(layout);
   const panes = tab === null ? [] : terminalsOf(tab.root);
-  const front = inFront(request);
+  const active = activeTerminal(request);
   const isOn = broadcast !== null;
   const targets = panes.flatMap((id): readonly Action[] => {
-    const hostname = known.get(id)?.hostname;
+    const hostname = terminals.get(id)?.hostname;
     if (broadcast === null || hostname === undefined) return [];
-    const isOut = broadcast.excluded.has(id);
+    const isExcluded = broadcast.excluded.has(id);
     return [
       {
         id: `terminal.target ${id}`,
         group,
-        title: isOut ? words.include(hostname) : words.exclude(hostname),
-        ...(id === front?.id && !isOut && { keys: words.excludeKeys }),
-        run: () => request.onTarget(id, isOut),
+        title: isExcluded ? labels.include(hostname) : labels.exclude(hostname),
+        ...(id === active?.id && !isExcluded && { keys: labels.excludeKeys }),
+        run: () => request.onTarget(id, isExcluded),
       },
     ];
   });
@@ -100,53 +97,61 @@ function broadcastActions(request: TerminalActionsRequest): readonly Action[] {
     {
       id: 'terminal.broadcast',
       group,
-      title: isOn ? words.stopBroadcast : words.broadcast,
-      keys: isOn ? words.stopKeys : words.keys.broadcast,
-      refusal: refusalOf(front, isOn || panes.length > 1, text.palette.notNow.onePane),
-      run: () => front !== null && request.onAct(front.id, 'broadcast'),
+      title: isOn ? labels.stopBroadcast : labels.broadcast,
+      keys: isOn ? labels.stopKeys : labels.keys.broadcast,
+      disabledReason: disabledReasonOf(active, isOn || panes.length > 1, text.palette.disabled.onePane),
+      run: () => active !== null && request.onAct(active.id, 'broadcast'),
     },
     ...targets,
   ];
 }
 
-/** What is done through the pane in front needs one, and enough of what it is about. */
-function refusalOf(front: Terminal | null, isEnough: boolean, otherwise: string): string | undefined {
-  if (front === null) return text.palette.notNow.noTerminal;
-  return isEnough ? undefined : otherwise;
+/** These actions need an active pane, plus a condition of their own. */
+function disabledReasonOf(
+  active: Terminal | null,
+  isPossible: boolean,
+  otherwise: string,
+): string | undefined {
+  if (active === null) return text.palette.disabled.noTerminal;
+  return isPossible ? undefined : otherwise;
 }
 
 function tabActions(request: TerminalActionsRequest): readonly Action[] {
-  const front = inFront(request);
-  const refusal = refusalOf(front, request.laid.tabs.length > 1, text.palette.notNow.oneTab);
+  const active = activeTerminal(request);
+  const disabledReason = disabledReasonOf(
+    active,
+    request.layout.tabs.length > 1,
+    text.palette.disabled.oneTab,
+  );
   const go = (action: TerminalAction) => ({
     group,
-    refusal,
-    run: () => front !== null && request.onAct(front.id, action),
+    disabledReason: disabledReason,
+    run: () => active !== null && request.onAct(active.id, action),
   });
   return [
-    { id: 'terminal.next', title: words.nextTab, keys: words.keys.nextTab, ...go('next-tab') },
-    { id: 'terminal.last', title: words.lastTab, keys: words.keys.lastTab, ...go('last-tab') },
+    { id: 'terminal.next', title: labels.nextTab, keys: labels.keys.nextTab, ...go('next-tab') },
+    { id: 'terminal.last', title: labels.previousTab, keys: labels.keys.previousTab, ...go('last-tab') },
   ];
 }
 
 function fontActions({ onFont }: TerminalActionsRequest): readonly Action[] {
-  const { keys } = words;
+  const { keys } = labels;
   return [
-    { id: 'terminal.larger', group, title: words.larger, keys: keys.larger, run: () => onFont(1) },
-    { id: 'terminal.smaller', group, title: words.smaller, keys: keys.smaller, run: () => onFont(-1) },
-    { id: 'terminal.usual', group, title: words.usual, keys: keys.usual, run: () => onFont(0) },
+    { id: 'terminal.larger', group, title: labels.larger, keys: keys.larger, run: () => onFont(1) },
+    { id: 'terminal.smaller', group, title: labels.smaller, keys: keys.smaller, run: () => onFont(-1) },
+    { id: 'terminal.usual', group, title: labels.resetFont, keys: keys.resetFont, run: () => onFont(0) },
   ];
 }
 
-/** To what is open on a host and has no pane here. */
-function hiddenActions({ hidden, known, onShowHidden }: TerminalActionsRequest): readonly Action[] {
+/** Actions that show open terminals which have no pane in this window. */
+function hiddenActions({ hidden, terminals, onShowHidden }: TerminalActionsRequest): readonly Action[] {
   return [...hidden].map(([nodeId, count]): Action => {
-    const hostname = [...known.values()].find((terminal) => terminal.nodeId === nodeId)?.hostname ?? '';
+    const hostname = [...terminals.values()].find((terminal) => terminal.nodeId === nodeId)?.hostname ?? '';
     return {
       id: `terminal.hidden ${nodeId}`,
       group,
-      title: words.showHidden(hostname),
-      say: words.hidden(count),
+      title: labels.showHidden(hostname),
+      detail: labels.hidden(count),
       run: () => onShowHidden(nodeId),
     };
   });

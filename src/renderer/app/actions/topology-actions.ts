@@ -1,8 +1,10 @@
 import type { Template } from '../../../shared/model/template.ts';
-import { builtInTemplates } from '../../../shared/rules/placing/template.ts';
+import { builtInTemplates } from '../../../shared/rules/placement/template.ts';
 import { text } from '../../../shared/words/text.ts';
-import type { Move } from '../../features/topology/moves.ts';
+import { gridCellOf } from '../../features/topology/canvas/grid.ts';
+import type { HostAction } from '../../features/topology/editing/host-actions.ts';
 import { redo, type TopologyStore, undo, zones } from '../../stores/view/topology-store.ts';
+import { focusWhenShown } from '../focus.ts';
 import type { Action } from './action.ts';
 
 export interface TopologyActionsRequest {
@@ -11,25 +13,23 @@ export interface TopologyActionsRequest {
   readonly onPlan: () => void;
   readonly onSiteFile: () => void;
   readonly onTemplate: (template: Template) => void;
-  /** To the shapes, also those that were kept. */
   readonly onTemplates: () => void;
-  readonly onWholeSheet: () => void;
-  /** Who is chosen, in words; empty where nobody is. */
-  readonly chosen: string;
-  /** Everything that can be done with them on the sheet. */
-  readonly moves: readonly Move[];
-  /** What keeps them from being forgotten; null where nothing does. */
+  readonly onFitToView: () => void;
+  /** Describes the selected hosts. Empty if there are none. */
+  readonly selection: string;
+  /** The moves available for the selected hosts. */
+  readonly moves: readonly HostAction[];
+  /** Why the selected hosts cannot be removed, or null. */
   readonly removalRefusal: string | null;
-  /** Whether something is drawn that is not recorded: the site file would not have it. */
-  readonly isDrawn: boolean;
-  /** What keeps the sheet from being saved and planned, as its buttons are kept; null where nothing does. */
+  /** There are unsaved changes, which an exported site file would not include. */
+  readonly hasUnsavedChanges: boolean;
+  /** Why Save and Review plan are disabled, or null. */
   readonly refusal: string | null;
 }
 
-/** What can be done with the draft of a topology. */
-export function topologyActions({ store, ...does }: TopologyActionsRequest): readonly Action[] {
+export function topologyActions({ store, ...request }: TopologyActionsRequest): readonly Action[] {
   const state = store.getState();
-  const { notNow } = text.palette;
+  const { disabled } = text.palette;
   const group = 'do';
   return [
     {
@@ -37,7 +37,7 @@ export function topologyActions({ store, ...does }: TopologyActionsRequest): rea
       group,
       title: text.topology.undo,
       keys: 'Ctrl Z',
-      refusal: state.undo.length === 0 ? notNow.nothingToUndo : undefined,
+      disabledReason: state.undo.length === 0 ? disabled.nothingToUndo : undefined,
       run: () => undo(store),
     },
     {
@@ -45,47 +45,46 @@ export function topologyActions({ store, ...does }: TopologyActionsRequest): rea
       group,
       title: text.topology.redo,
       keys: 'Ctrl Shift Z',
-      refusal: state.redo.length === 0 ? notNow.nothingToRedo : undefined,
+      disabledReason: state.redo.length === 0 ? disabled.nothingToRedo : undefined,
       run: () => redo(store),
     },
     {
       id: 'topology.save',
       group,
       title: text.topology.save,
-      say: text.palette.draft,
+      detail: text.palette.draft,
       keys: 'Ctrl S',
-      refusal: does.refusal ?? undefined,
-      run: does.onSave,
+      disabledReason: request.refusal ?? undefined,
+      run: request.onSave,
     },
     {
       id: 'topology.plan',
       group,
       title: text.topology.plan,
       keys: 'Ctrl Enter',
-      refusal: does.refusal ?? undefined,
-      run: does.onPlan,
+      disabledReason: request.refusal ?? undefined,
+      run: request.onPlan,
     },
-    ...templateActions(does.onTemplates, does.onTemplate),
+    ...templateActions(request.onTemplates, request.onTemplate),
     {
       id: 'topology.settings',
       group,
       title: text.topology.cluster.open,
-      words: 'cluster version artifacts bundle remove',
-      run: () => store.setState({ asked: 'settings' }),
+      keywords: 'cluster version artifacts bundle remove',
+      run: () => store.setState({ dialog: 'settings' }),
     },
-    ...chosenActions({ store, ...does }),
+    ...selectionActions({ store, ...request }),
     {
       id: 'topology.file',
       group,
       title: text.topology.siteFile,
-      refusal: does.isDrawn ? notNow.notRecorded : undefined,
-      run: does.onSiteFile,
+      disabledReason: request.hasUnsavedChanges ? disabled.unsaved : undefined,
+      run: request.onSiteFile,
     },
-    { id: 'topology.whole', group, title: text.topology.wholeSheet, keys: '0', run: does.onWholeSheet },
+    { id: 'topology.fit', group, title: text.topology.fitToView, keys: '0', run: request.onFitToView },
   ];
 }
 
-/** With shapes to start from. */
 function templateActions(
   onTemplates: () => void,
   onTemplate: (template: Template) => void,
@@ -104,27 +103,31 @@ function templateActions(
   ];
 }
 
-/** With the hosts that are chosen. */
-function chosenActions({ store, chosen, moves, removalRefusal }: TopologyActionsRequest): readonly Action[] {
+function selectionActions({
+  store,
+  selection,
+  moves,
+  removalRefusal,
+}: TopologyActionsRequest): readonly Action[] {
   const group = 'do';
   return [
     {
       id: 'topology.remove',
       group,
-      title: text.palette.removeHosts(chosen || text.palette.chosenHosts),
-      words: 'forget delete host',
-      refusal: removalRefusal ?? undefined,
-      run: () => store.setState({ asked: 'removal' }),
+      title: text.palette.removeHosts(selection || text.palette.selectedHosts),
+      keywords: 'forget delete host',
+      disabledReason: removalRefusal ?? undefined,
+      run: () => store.setState({ dialog: 'removal' }),
     },
     ...moves.map(
-      ({ key, label, hint, disabled, act }): Action => ({
+      ({ key, label, hint, disabled, run }): Action => ({
         id: `topology.move ${key}`,
         group,
         title: isZone(key) ? text.palette.moveTo(label) : label,
-        say: chosen,
+        detail: selection,
         ...(hint !== null && { keys: hint }),
-        refusal: disabled ? text.palette.notNow.thereAlready : undefined,
-        run: act,
+        disabledReason: disabled ? text.palette.disabled.alreadyThere : undefined,
+        run: run,
       }),
     ),
   ];
@@ -132,4 +135,34 @@ function chosenActions({ store, chosen, moves, removalRefusal }: TopologyActions
 
 function isZone(key: string): boolean {
   return zones.some((zone) => zone === key);
+}
+
+/** One action per grid square of the canvas that contains hosts, so `#C2` finds them. Grouped agents are listed by group name. */
+export function squareActions(): readonly Action[] {
+  const canvas = document.querySelector('[data-sheet]')?.getBoundingClientRect();
+  if (canvas === undefined) return [];
+  const bySquare = new Map<string, { readonly names: string[]; readonly first: DOMStringMap }>();
+  const selector = '[data-sheet] [data-host], [data-sheet] [data-square]';
+  for (const element of document.querySelectorAll<HTMLElement>(selector)) {
+    const square = gridCellOf(canvas, element.getBoundingClientRect());
+    const { dataset } = element;
+    if (square === null) continue;
+    const entry = bySquare.get(square) ?? { names: [], first: dataset };
+    entry.names.push(dataset.hostname ?? dataset.square ?? '');
+    bySquare.set(square, entry);
+  }
+  return [...bySquare].map(([square, { names, first }]) => ({
+    id: `square ${square}`,
+    group: 'square',
+    name: `#${square}`,
+    title: names.join(', '),
+    keywords: square,
+    run: () => focusWhenShown(selectorOf(first)),
+  }));
+}
+
+function selectorOf({ host, square = '' }: DOMStringMap): string {
+  return host === undefined
+    ? `[data-square="${CSS.escape(square)}"]`
+    : `[data-host="${CSS.escape(host)}"] [data-card]`;
 }

@@ -1,68 +1,64 @@
 import { useDeferredValue, useEffect, useMemo, useRef, useState } from 'react';
-import type { AddHosts, LoginChoice } from '../../../shared/contract/hosts.ts';
+import { type AddHosts, type LoginChoice, loginMethodSchema } from '../../../shared/contract/hosts.ts';
 import type { WireError } from '../../../shared/model/error.ts';
 import type { SiteId } from '../../../shared/model/ids.ts';
 import type { Site } from '../../../shared/model/site.ts';
-import { readHostLines, type TakenHost } from '../../../shared/rules/host-lines.ts';
-import { visible } from '../../../shared/rules/plain-text.ts';
+import { type ExistingHost, parseHostLines } from '../../../shared/rules/hosts/host-lines.ts';
+import { visible } from '../../../shared/rules/text/plain-text.ts';
 import { text } from '../../../shared/words/text.ts';
 import { emptyDraft, type HostsDraft } from '../../stores/view/hosts-draft.ts';
-import { Dialog } from '../../ui/dialog.tsx';
-import { DialogFoot } from '../../ui/dialog-foot.tsx';
-import { ErrorNote } from '../../ui/error-note.tsx';
-import { Choice, Field } from '../../ui/field.tsx';
+import { Dialog, DialogFooter } from '../../ui/dialog.tsx';
+import { Choice, Field } from '../../ui/forms/field.tsx';
+import { ErrorNote } from '../../ui/notes/note.tsx';
 import { type Missing, missingIn, requestOf } from './draft.ts';
-import { HostList } from './host-list.tsx';
-import { LoginFields } from './login-fields.tsx';
+import { HostList, TypedHosts } from './host-lines.tsx';
 import { ScanDialog } from './scan-dialog.tsx';
-import { linesOf, type Scan } from './scanning.ts';
-import { TypedHosts } from './typed-hosts.tsx';
+import { linesOf, type Scan } from './scan-state.ts';
 import './add-hosts.css';
 
 export interface AddHostsDialogProps {
   readonly sites: readonly Site[];
-  /** Hosts recorded at a site: their names are taken, and they can be gone through. */
-  readonly hostsOf: (siteId: SiteId) => readonly TakenHost[];
+  /** The saved hosts of a site. Their names are taken, and they can be jump hosts. */
+  readonly hostsOf: (siteId: SiteId) => readonly ExistingHost[];
   readonly loginsOf: (siteId: SiteId) => readonly LoginChoice[];
   readonly error: WireError | null;
   readonly adding: boolean;
   readonly scan: Scan;
-  readonly onTable: (take: (content: string) => void) => void;
+  readonly onImportCsv: (onText: (content: string) => void) => void;
   readonly onAdd: (request: AddHosts) => void;
   readonly onClose: () => void;
-  /** What was typed when it was closed last; null for nothing. */
-  readonly kept: HostsDraft | null;
-  /** Told when it goes, whatever made it go. */
-  readonly onKeep: (draft: HostsDraft) => void;
+  /** The input from when the dialog was last closed, or null. */
+  readonly previousDraft: HostsDraft | null;
+  /** Called whenever the dialog unmounts. */
+  readonly onKeepDraft: (draft: HostsDraft) => void;
 }
 
-/** Hosts as lines of text on the left, what was understood of each on the right, and below where they belong and who logs in. */
 export function AddHostsDialog(props: AddHostsDialogProps) {
   const { sites, error } = props;
   const [isScanning, setScanning] = useState(false);
   const [draft, setDraft] = useDraft(props);
   const { siteId } = draft;
   const logins = siteId === null ? noLogins : props.loginsOf(siteId);
-  // Until somebody chooses, the site's own login stands there; it may come after the dialog has opened.
+  // Show the site's first login until the user chooses one. Logins can load after the dialog opens.
   const shown = draft.isLoginChosen ? draft : { ...draft, credential: logins[0]?.name ?? null };
-  const taken = siteId === null ? nobody : props.hostsOf(siteId);
-  // Typing must not wait for 5,000 lines to be read.
+  const taken = siteId === null ? noHosts : props.hostsOf(siteId);
+  // Parsing 5,000 lines must not block typing.
   const typed = useDeferredValue(draft.text);
-  const lines = useMemo(() => readHostLines(typed, taken), [typed, taken]);
+  const lines = useMemo(() => parseHostLines(typed, taken), [typed, taken]);
   const change = (part: Partial<HostsDraft>) => setDraft((before) => ({ ...before, ...part }));
   const missing = missingIn(shown, lines);
   const request = requestOf(shown, lines);
-  const good = lines.filter(({ host }) => host !== null).length;
-  const words = text.addHosts;
+  const validCount = lines.filter(({ host }) => host !== null).length;
+  const labels = text.addHosts;
   return (
     <Dialog
-      label={words.title}
+      label={labels.title}
       onClose={props.onClose}
-      head={<Head good={good} bad={lines.length - good} />}
+      head={<Header validCount={validCount} invalidCount={lines.length - validCount} />}
       foot={
-        <Foot
+        <Footer
           {...props}
-          good={good}
+          validCount={validCount}
           missing={missing}
           ready={request !== null && typed === draft.text}
           onAdd={() => request !== null && props.onAdd(request)}
@@ -74,7 +70,7 @@ export function AddHostsDialog(props: AddHostsDialogProps) {
           <ScanDialog
             scan={props.scan}
             taken={new Set([...taken.map(({ address }) => address), ...addressesIn(lines)])}
-            onTake={(addresses, port) => {
+            onAdd={(addresses, port) => {
               setDraft((before) => ({ ...before, text: linesOf(before.text, addresses, port) }));
               setScanning(false);
             }}
@@ -87,8 +83,8 @@ export function AddHostsDialog(props: AddHostsDialogProps) {
             value={draft.text}
             onType={(content) => change({ text: content })}
             onScan={() => setScanning(true)}
-            onTable={() =>
-              props.onTable((content) =>
+            onImportCsv={() =>
+              props.onImportCsv((content) =>
                 setDraft((before) => ({ ...before, text: joined(before.text, content) })),
               )
             }
@@ -111,13 +107,13 @@ export function AddHostsDialog(props: AddHostsDialogProps) {
             }}
           />
           <fieldset>
-            <legend className="cap">{words.port}</legend>
-            <Field label={words.port} value={draft.port} mono onType={(port) => change({ port })} />
+            <legend className="cap">{labels.port}</legend>
+            <Field label={labels.port} value={draft.port} mono onType={(port) => change({ port })} />
             <Choice
-              label={words.jump}
+              label={labels.jump}
               value={draft.jump ?? ''}
               onChoose={(jump) => change({ jump: jump === '' ? null : jump })}
-              options={[['', words.noJump], ...jumpsIn(taken, lines).map((name) => [name, name] as const)]}
+              options={[['', labels.noJump], ...jumpsIn(taken, lines).map((name) => [name, name] as const)]}
             />
           </fieldset>
         </div>
@@ -126,17 +122,24 @@ export function AddHostsDialog(props: AddHostsDialogProps) {
   );
 }
 
-/** The draft goes on where it was left, unless its site is gone. */
-function useDraft({ kept, onKeep, sites }: Pick<AddHostsDialogProps, 'kept' | 'onKeep' | 'sites'>) {
+/** Restores the previous input. If its site no longer exists, another site is selected. */
+function useDraft({
+  previousDraft,
+  onKeepDraft,
+  sites,
+}: Pick<AddHostsDialogProps, 'previousDraft' | 'onKeepDraft' | 'sites'>) {
   const state = useState<HostsDraft>(() => {
-    const siteId = sites.find(({ id }) => id === kept?.siteId)?.id ?? sites[0]?.id ?? null;
-    if (kept === null) return { ...emptyDraft, siteId };
-    const isThere = kept.siteId === null ? kept.newSite !== '' || sites.length === 0 : siteId === kept.siteId;
-    return isThere ? kept : { ...kept, siteId, isLoginChosen: false };
+    const siteId = sites.find(({ id }) => id === previousDraft?.siteId)?.id ?? sites[0]?.id ?? null;
+    if (previousDraft === null) return { ...emptyDraft, siteId };
+    const isThere =
+      previousDraft.siteId === null
+        ? previousDraft.newSite !== '' || sites.length === 0
+        : siteId === previousDraft.siteId;
+    return isThere ? previousDraft : { ...previousDraft, siteId, isLoginChosen: false };
   });
-  const last = useRef({ draft: state[0], onKeep });
-  last.current = { draft: state[0], onKeep };
-  useEffect(() => () => last.current.onKeep(last.current.draft), []);
+  const last = useRef({ draft: state[0], onKeepDraft: onKeepDraft });
+  last.current = { draft: state[0], onKeepDraft: onKeepDraft };
+  useEffect(() => () => last.current.onKeepDraft(last.current.draft), []);
   return state;
 }
 
@@ -147,24 +150,24 @@ interface SiteFieldsProps {
 }
 
 function SiteFields({ sites, draft, onDraft }: SiteFieldsProps) {
-  const words = text.addHosts;
+  const labels = text.addHosts;
   const { siteId, newSite } = draft;
   return (
     <fieldset>
-      <legend className="cap">{words.site}</legend>
+      <legend className="cap">{labels.site}</legend>
       {sites.length === 0 ? null : (
         <Choice
-          label={words.site}
+          label={labels.site}
           value={siteId ?? ''}
           onChoose={(id) => onDraft({ siteId: sites.find((site) => site.id === id)?.id ?? null, jump: null })}
-          options={[...sites.map(({ id, name }) => [id, visible(name)] as const), ['', words.newSite]]}
+          options={[...sites.map(({ id, name }) => [id, visible(name)] as const), ['', labels.newSite]]}
         />
       )}
       {siteId === null ? (
         <Field
-          label={words.siteName}
+          label={labels.siteName}
           value={newSite}
-          placeholder={words.siteExample}
+          placeholder={labels.siteExample}
           onType={(typed) => onDraft({ newSite: typed })}
         />
       ) : null}
@@ -173,16 +176,19 @@ function SiteFields({ sites, draft, onDraft }: SiteFieldsProps) {
 }
 
 const noLogins: readonly LoginChoice[] = [];
-const nobody: readonly TakenHost[] = [];
-/** Hosts offered to go through; a longer list is typed as `jump=`. */
+const noHosts: readonly ExistingHost[] = [];
+/** The most jump hosts to offer. Others can be typed as `jump=`. */
 const JUMP_LIMIT = 50;
 
-function jumpsIn(taken: readonly TakenHost[], lines: ReturnType<typeof readHostLines>): readonly string[] {
+function jumpsIn(
+  taken: readonly ExistingHost[],
+  lines: ReturnType<typeof parseHostLines>,
+): readonly string[] {
   const typed = lines.slice(0, JUMP_LIMIT).flatMap(({ host }) => host?.hostname ?? []);
   return [...new Set([...taken.slice(0, JUMP_LIMIT).map(({ hostname }) => hostname), ...typed])];
 }
 
-function addressesIn(lines: ReturnType<typeof readHostLines>): readonly string[] {
+function addressesIn(lines: ReturnType<typeof parseHostLines>): readonly string[] {
   return lines.flatMap(({ host }) => host?.address ?? []);
 }
 
@@ -190,35 +196,98 @@ function joined(before: string, content: string): string {
   return before === '' || before.endsWith('\n') ? before + content : `${before}\n${content}`;
 }
 
-function Head({ good, bad }: { good: number; bad: number }) {
-  const words = text.addHosts;
+function Header({ validCount, invalidCount }: { validCount: number; invalidCount: number }) {
+  const labels = text.addHosts;
   return (
     <>
-      <h1>{words.title}</h1>
-      <span className="quiet">{good === 0 ? '' : words.good(good)}</span>
-      <span className="add-hosts-bad">{bad === 0 ? '' : words.bad(bad)}</span>
+      <h1>{labels.title}</h1>
+      <span className="quiet">{validCount === 0 ? '' : labels.validCount(validCount)}</span>
+      <span className="add-hosts-bad">{invalidCount === 0 ? '' : labels.invalidCount(invalidCount)}</span>
     </>
   );
 }
 
-interface FootProps extends Pick<AddHostsDialogProps, 'adding' | 'onClose'> {
-  readonly good: number;
+interface FooterProps extends Pick<AddHostsDialogProps, 'adding' | 'onClose'> {
+  readonly validCount: number;
   readonly missing: Missing | null;
   readonly ready: boolean;
   readonly onAdd: () => void;
 }
 
-function Foot({ adding, good, missing, ready, onAdd, onClose }: FootProps) {
-  const words = text.addHosts;
-  const say = missing === null ? words.safe : words.missing[missing];
+function Footer({ adding, validCount, missing, ready, onAdd, onClose }: FooterProps) {
+  const labels = text.addHosts;
+  const hint = missing === null ? labels.safetyNote : labels.missing[missing];
   return (
-    <DialogFoot
-      say={adding ? words.adding : say}
-      leave={words.keep}
-      onLeave={onClose}
-      act={words.add(good)}
+    <DialogFooter
+      message={adding ? labels.adding : hint}
+      cancelLabel={adding ? text.close : labels.cancel}
+      onCancel={onClose}
+      submitLabel={labels.add(validCount)}
       disabled={!ready || adding}
-      onAct={onAdd}
+      onSubmit={onAdd}
     />
+  );
+}
+
+const methods = loginMethodSchema.options.map(({ shape }) => shape.method.value);
+
+interface LoginFieldsProps {
+  readonly draft: HostsDraft;
+  readonly logins: readonly LoginChoice[];
+  readonly onDraft: (change: Partial<HostsDraft>) => void;
+}
+
+/** Passwords and keys are not entered here. The secrets dialog asks for them after the login is saved. */
+function LoginFields({ draft, logins, onDraft }: LoginFieldsProps) {
+  const labels = text.addHosts;
+  return (
+    <fieldset>
+      <legend className="cap">{labels.login}</legend>
+      {logins.length === 0 ? null : (
+        <Choice
+          label={labels.login}
+          value={draft.credential ?? ''}
+          onChoose={(value) => onDraft({ credential: value === '' ? null : value })}
+          options={[
+            ...logins.map(({ name, user }) => [name, labels.choice(visible(name), visible(user))] as const),
+            ['', labels.newLogin],
+          ]}
+        />
+      )}
+      {draft.credential === null ? <NewLogin draft={draft} onDraft={onDraft} /> : null}
+    </fieldset>
+  );
+}
+
+function NewLogin({ draft, onDraft }: Omit<LoginFieldsProps, 'logins'>) {
+  const labels = text.addHosts;
+  return (
+    <>
+      <div className="field-pair">
+        <Field label={labels.user} value={draft.user} onType={(user) => onDraft({ user })} />
+        <Field
+          label={labels.loginName}
+          value={draft.newCredential}
+          onType={(newCredential) => onDraft({ newCredential })}
+        />
+      </div>
+      <Choice
+        label={labels.authentication}
+        value={draft.method}
+        onChoose={(value) => onDraft({ method: methods.find((method) => method === value) ?? 'agent' })}
+        options={methods.map((method) => [method, labels.methods[method]] as const)}
+      />
+      {draft.method === 'key-file' ? (
+        <Field label={labels.keyPath} value={draft.keyPath} onType={(keyPath) => onDraft({ keyPath })} mono />
+      ) : null}
+      <label className="row">
+        <input
+          type="checkbox"
+          checked={draft.sudoAsks}
+          onChange={(event) => onDraft({ sudoAsks: event.target.checked })}
+        />
+        {labels.sudoAsks}
+      </label>
+    </>
   );
 }

@@ -1,12 +1,11 @@
 import type { AddHosts, LoginMethod } from '../../../shared/contract/hosts.ts';
-import type { HostLine } from '../../../shared/rules/host-lines.ts';
-import { isFullPath } from '../../../shared/rules/laptop-paths.ts';
+import type { HostLine } from '../../../shared/rules/hosts/host-lines.ts';
+import { isFullPath } from '../../../shared/rules/text/laptop-paths.ts';
 import type { HostsDraft } from '../../stores/view/hosts-draft.ts';
 
-/** What is still missing before hosts can be added. */
 export type Missing = 'hosts' | 'problems' | 'site' | 'loginName' | 'user' | 'path' | 'port';
 
-/** The first thing that is missing, or null. Pure. */
+/** The first missing input, or null. */
 export function missingIn(draft: HostsDraft, lines: readonly HostLine[]): Missing | null {
   if (lines.length === 0) return 'hosts';
   if (lines.some(({ host }) => host === null)) return 'problems';
@@ -26,7 +25,7 @@ function portOf(text: string): number | null {
   return port >= 1 && port <= 65535 ? port : null;
 }
 
-/** What is asked of the app; null while something is missing. Pure. */
+/** Null while an input is missing. */
 export function requestOf(draft: HostsDraft, lines: readonly HostLine[]): AddHosts | null {
   const port = portOf(draft.port);
   if (missingIn(draft, lines) !== null || port === null) return null;
@@ -40,7 +39,7 @@ export function requestOf(draft: HostsDraft, lines: readonly HostLine[]): AddHos
             hostname: host.hostname,
             address: host.address,
             port: host.port ?? port,
-            // The host that the others go through goes through nobody.
+            // The jump host itself is reached directly.
             jump: host.jump ?? (draft.jump === host.hostname ? null : draft.jump),
           },
     ),
@@ -57,10 +56,10 @@ function loginOf({
 }: HostsDraft): AddHosts['login'] {
   if (credential !== null) return { credential };
   const login: LoginMethod = method === 'key-file' ? { method, path: keyPath.trim() } : { method };
-  return { newCredential: newCredential.trim(), user: user.trim(), login, sudoAsks };
+  return { newCredential: newCredential.trim(), user: user.trim(), login, sudoNeedsPassword: sudoAsks };
 }
 
-/** A host typed by hand, as one more line. Whatever is typed stays a word: blanks and commas would make it two. */
+/** Appends a line. Separators within a field are replaced, so that it stays one field. */
 export function withLine(
   text: string,
   { address, name }: { readonly address: string; readonly name: string },

@@ -4,27 +4,26 @@ import { type Distribution, distributionSchema } from '../../../shared/model/clu
 import type { WireError } from '../../../shared/model/error.ts';
 import type { SiteId } from '../../../shared/model/ids.ts';
 import type { Site } from '../../../shared/model/site.ts';
-import { traitsOf } from '../../../shared/rules/distributions.ts';
-import { isFullPath } from '../../../shared/rules/laptop-paths.ts';
-import { plainNameProblem } from '../../../shared/rules/names.ts';
-import { visible } from '../../../shared/rules/plain-text.ts';
-import { versionProblem } from '../../../shared/rules/versions.ts';
+import { traitsOf } from '../../../shared/rules/cluster/distributions.ts';
+import { versionProblem } from '../../../shared/rules/cluster/versions.ts';
+import { plainNameProblem } from '../../../shared/rules/hosts/names.ts';
+import { isFullPath } from '../../../shared/rules/text/laptop-paths.ts';
+import { visible } from '../../../shared/rules/text/plain-text.ts';
 import { text } from '../../../shared/words/text.ts';
-import { Dialog } from '../../ui/dialog.tsx';
-import { DialogFoot } from '../../ui/dialog-foot.tsx';
-import { ErrorNote } from '../../ui/error-note.tsx';
-import { Choice, Field } from '../../ui/field.tsx';
+import { Dialog, DialogFooter } from '../../ui/dialog.tsx';
+import { Choice, Field } from '../../ui/forms/field.tsx';
+import { ErrorNote } from '../../ui/notes/note.tsx';
 
 export interface NewClusterDialogProps {
   readonly sites: readonly Site[];
   readonly loginsOf: (siteId: SiteId) => readonly LoginChoice[];
   readonly error: WireError | null;
-  readonly making: boolean;
-  readonly onMake: (wanted: NewCluster) => void;
+  readonly creating: boolean;
+  readonly onCreate: (cluster: NewCluster) => void;
   readonly onClose: () => void;
 }
 
-/** What is typed and chosen so far; null for a new site, and for no login. */
+/** A null `siteId` means a new site. A null `credential` means no default login. */
 interface ClusterDraft {
   readonly siteId: SiteId | null;
   readonly newSite: string;
@@ -35,7 +34,7 @@ interface ClusterDraft {
   readonly credential: string | null;
 }
 
-function wantedIn(draft: ClusterDraft): NewCluster {
+function clusterOf(draft: ClusterDraft): NewCluster {
   const { siteId, newSite, name, distribution, version, bundle, credential } = draft;
   return {
     site: siteId === null ? { newSite: newSite.trim() } : { siteId },
@@ -47,9 +46,8 @@ function wantedIn(draft: ClusterDraft): NewCluster {
   };
 }
 
-/** A cluster without hosts yet: what it is called and what it is made from. */
 export function NewClusterDialog(props: NewClusterDialogProps) {
-  const { sites, loginsOf, error, making, onMake, onClose } = props;
+  const { sites, loginsOf, error, creating, onCreate, onClose } = props;
   const [draft, setDraft] = useState<ClusterDraft>({
     siteId: sites[0]?.id ?? null,
     newSite: '',
@@ -60,30 +58,30 @@ export function NewClusterDialog(props: NewClusterDialogProps) {
     credential: null,
   });
   const change = (part: Partial<ClusterDraft>) => setDraft((before) => ({ ...before, ...part }));
-  const words = text.newCluster;
-  const wanted = wantedIn(draft);
-  const problem = problemOf(wanted);
+  const labels = text.newCluster;
+  const cluster = clusterOf(draft);
+  const problem = problemOf(cluster);
   return (
     <Dialog
-      label={words.title}
+      label={labels.title}
       onClose={onClose}
-      head={<h1>{words.title}</h1>}
+      head={<h1>{labels.title}</h1>}
       foot={
-        <DialogFoot
-          say={making ? words.making : (problem ?? words.safe)}
-          leave={text.addHosts.keep}
-          onLeave={onClose}
-          act={words.make}
-          disabled={problem !== null || making}
-          onAct={() => onMake(wanted)}
+        <DialogFooter
+          message={creating ? labels.creating : (problem ?? labels.safetyNote)}
+          cancelLabel={creating ? text.close : text.addHosts.cancel}
+          onCancel={onClose}
+          submitLabel={labels.create}
+          disabled={problem !== null || creating}
+          onSubmit={() => onCreate(cluster)}
         />
       }
     >
       <ErrorNote error={error} />
-      <p className="say">{words.say}</p>
+      <p className="say">{labels.intro}</p>
       <div className="new-cluster">
-        <WhereFields draft={draft} sites={sites} onDraft={change} />
-        <WhatFields draft={draft} onDraft={change} />
+        <NameFields draft={draft} sites={sites} onDraft={change} />
+        <VersionFields draft={draft} onDraft={change} />
         <LoginField
           logins={draft.siteId === null ? [] : loginsOf(draft.siteId)}
           credential={draft.credential}
@@ -99,7 +97,7 @@ interface PartProps {
   readonly onDraft: (part: Partial<ClusterDraft>) => void;
 }
 
-function WhereFields({ draft, sites, onDraft }: PartProps & Pick<NewClusterDialogProps, 'sites'>) {
+function NameFields({ draft, sites, onDraft }: PartProps & Pick<NewClusterDialogProps, 'sites'>) {
   const { siteId, name, newSite } = draft;
   return (
     <div className="field-pair">
@@ -131,29 +129,29 @@ function WhereFields({ draft, sites, onDraft }: PartProps & Pick<NewClusterDialo
   );
 }
 
-function WhatFields({ draft, onDraft }: PartProps) {
-  const words = text.newCluster;
+function VersionFields({ draft, onDraft }: PartProps) {
+  const labels = text.newCluster;
   const { distribution, version, bundle } = draft;
   return (
     <>
       <div className="field-pair">
         <Choice
-          label={words.distribution}
+          label={labels.distribution}
           value={distribution}
           onChoose={(value) => {
-            const chosen = distributionSchema.parse(value);
-            // A version of the other one would be refused: it begins with an example of this one's.
-            onDraft({ distribution: chosen, version: traitsOf(chosen).exampleVersion });
+            const selected = distributionSchema.parse(value);
+            // The other distribution's version would be invalid, so replace it with an example.
+            onDraft({ distribution: selected, version: traitsOf(selected).exampleVersion });
           }}
           options={distributionSchema.options.map((id) => [id, text.distribution[id]] as const)}
         />
-        <Field label={words.version} value={version} onType={(typed) => onDraft({ version: typed })} mono />
+        <Field label={labels.version} value={version} onType={(typed) => onDraft({ version: typed })} mono />
       </div>
       <Field
-        label={words.bundle}
+        label={labels.bundle}
         value={bundle}
         onType={(typed) => onDraft({ bundle: typed })}
-        say={words.bundleSay}
+        hint={labels.bundleHint}
         mono
       />
     </>
@@ -182,13 +180,13 @@ function LoginField({ logins, credential, onDraft }: LoginFieldProps) {
   );
 }
 
-/** What keeps it from being made, as a sentence; the app judges the rest. */
+/** Checks what can be checked here. The main process validates the rest. */
 function problemOf({ site, name, distribution, version, bundle }: NewCluster): string | null {
-  const words = text.newCluster.problems;
+  const labels = text.newCluster.problems;
   if ('newSite' in site && site.newSite === '') return text.addHosts.missing.site;
   const named = plainNameProblem(name);
-  if (named !== null) return words.name(named);
+  if (named !== null) return labels.name(named);
   const versioned = versionProblem(distribution, version);
-  if (versioned !== null) return words.version(versioned, traitsOf(distribution).exampleVersion);
-  return bundle === null || isFullPath(bundle) ? null : words.bundle;
+  if (versioned !== null) return labels.version(versioned, traitsOf(distribution).exampleVersion);
+  return bundle === null || isFullPath(bundle) ? null : labels.bundle;
 }

@@ -1,91 +1,98 @@
+import { useVirtualizer } from '@tanstack/react-virtual';
 import { type FormEvent, useEffect, useMemo, useRef, useState } from 'react';
 import { text } from '../../../shared/words/text.ts';
-import { Dialog } from '../../ui/dialog.tsx';
-import { DialogFoot } from '../../ui/dialog-foot.tsx';
-import { ErrorNote } from '../../ui/error-note.tsx';
-import { Field } from '../../ui/field.tsx';
+import { Dialog, DialogFooter } from '../../ui/dialog.tsx';
+import { Field } from '../../ui/forms/field.tsx';
 import { Mark } from '../../ui/mark.tsx';
-import { FoundList } from './found-list.tsx';
-import { begun, ended, notScanning, readFields, type Scan, type Scanning, withItem } from './scanning.ts';
+import { ErrorNote } from '../../ui/notes/note.tsx';
+import {
+  type FoundHost,
+  notScanning,
+  readFields,
+  type Scan,
+  type Scanning,
+  scanEnded,
+  scanStarted,
+  withItem,
+} from './scan-state.ts';
 import './scan.css';
 
 export interface ScanDialogProps {
   readonly scan: Scan;
-  /** Addresses that are recorded already. */
+  /** Addresses that the site already has. */
   readonly taken: ReadonlySet<string>;
-  readonly onTake: (addresses: readonly string[], port: number) => void;
+  readonly onAdd: (addresses: readonly string[], port: number) => void;
   readonly onClose: () => void;
 }
 
-/** A range is typed and looked through for SSH, and which of the hosts that answered are wanted is chosen. */
-export function ScanDialog({ scan, taken, onTake, onClose }: ScanDialogProps) {
+export function ScanDialog({ scan, taken, onAdd, onClose }: ScanDialogProps) {
   const [typed, setTyped] = useState('');
   const [portTyped, setPortTyped] = useState('22');
   const [mayBePublic, setMayBePublic] = useState(false);
-  const [left, setLeft] = useState<ReadonlySet<string>>(new Set());
-  const { scanning, look, stop } = useScan(scan);
-  const words = text.scan;
+  const [excluded, setExcluded] = useState<ReadonlySet<string>>(new Set());
+  const { scanning, startScan, stop } = useScan(scan);
+  const labels = text.scan;
   const fields = useMemo(() => readFields(typed, portTyped), [typed, portTyped]);
   const { range, port } = fields;
-  const asks = range?.isPublic === true;
-  const ready = range !== null && port !== null && (!asks || mayBePublic);
-  const looking = scanning.state === 'looking';
+  const isPublic = range?.isPublic === true;
+  const ready = range !== null && port !== null && (!isPublic || mayBePublic);
+  const isScanning = scanning.state === 'scanning';
   const typeRange = (next: string) => {
     setTyped(next);
-    // It was said of the range that stood there.
+    // The confirmation applied to the previous range.
     setMayBePublic(false);
   };
-  const begin = (event: FormEvent) => {
+  const submit = (event: FormEvent) => {
     event.preventDefault();
-    if (!ready || looking) return;
-    setLeft(new Set());
-    look({ range: typed.trim(), port, mayBePublic });
+    if (!ready || isScanning) return;
+    setExcluded(new Set());
+    startScan({ range: typed.trim(), port, mayBePublic });
   };
-  const chosen = scanning.found
+  const selected = scanning.found
     .map(({ address }) => address)
-    .filter((address) => !taken.has(address) && !left.has(address));
+    .filter((address) => !taken.has(address) && !excluded.has(address));
   return (
     <Dialog
-      label={words.title}
+      label={labels.title}
       onClose={onClose}
-      head={<h1>{words.title}</h1>}
+      head={<h1>{labels.title}</h1>}
       foot={
-        <DialogFoot
-          say={words.safe}
-          leave={text.addHosts.keep}
-          onLeave={onClose}
-          act={words.take(chosen.length)}
-          disabled={chosen.length === 0 || looking}
-          onAct={() => onTake(chosen, scanning.port)}
+        <DialogFooter
+          message={labels.safetyNote}
+          cancelLabel={text.addHosts.cancel}
+          onCancel={onClose}
+          submitLabel={labels.add(selected.length)}
+          disabled={selected.length === 0 || isScanning}
+          onSubmit={() => onAdd(selected, scanning.port)}
         />
       }
     >
-      <form className="scan" onSubmit={begin}>
+      <form className="scan" onSubmit={submit}>
         <div className="scan-where">
-          <Field label={words.range} value={typed} onType={typeRange} placeholder="10.0.0.0/24" mono first />
+          <Field label={labels.range} value={typed} onType={typeRange} placeholder="10.0.0.0/24" mono first />
           <Field label={text.addHosts.port} value={portTyped} onType={setPortTyped} mono />
-          {/* Each is an element of its own: one that turned into the other under a click would send the form. */}
-          {looking ? (
+          {/* Separate keys: if React reused the button, a click on Stop would submit the form. */}
+          {isScanning ? (
             <button key="stop" type="button" className="btn" onClick={stop}>
-              {words.stop}
+              {labels.stop}
             </button>
           ) : (
-            <button key="look" type="submit" className="btn" disabled={!ready}>
-              {words.look}
+            <button key="scan" type="submit" className="btn" disabled={!ready}>
+              {labels.start}
             </button>
           )}
         </div>
         <p className="small quiet" data-scan-say>
-          {fields.say}
+          {fields.hint}
         </p>
-        {asks ? (
+        {isPublic ? (
           <label className="accept">
             <input
               type="checkbox"
               checked={mayBePublic}
               onChange={(event) => setMayBePublic(event.target.checked)}
             />
-            <Mark name="warns" size={16} label="" /> {words.mayBePublic}
+            <Mark name="warns" size={16} label="" /> {labels.mayBePublic}
           </label>
         ) : null}
       </form>
@@ -95,24 +102,23 @@ export function ScanDialog({ scan, taken, onTake, onClose }: ScanDialogProps) {
         <FoundList
           found={scanning.found}
           taken={taken}
-          left={left}
-          onToggle={(address) => setLeft((before) => toggled(before, address))}
+          excluded={excluded}
+          onToggle={(address) => setExcluded((before) => toggled(before, address))}
         />
       )}
     </Dialog>
   );
 }
 
-/** How many were asked, and how many answered: counts, which is all that is known. */
 function Progress({ scanning }: { scanning: Scanning }) {
   const { state, asked, of, found } = scanning;
-  if (state === 'typing') return null;
-  const words = text.scan;
+  if (state === 'idle') return null;
+  const labels = text.scan;
   return (
     <p className="row scan-progress" role="status">
-      <Mark name={state === 'looking' ? 'running' : state === 'done' ? 'done' : 'interrupted'} label="" />
-      {words.progress(asked, of)} <b>{words.answered(found.length)}</b>
-      {state === 'stopped' ? words.stopped : ''}
+      <Mark name={state === 'scanning' ? 'running' : state === 'done' ? 'done' : 'interrupted'} label="" />
+      {labels.progress(asked, of)} <b>{labels.found(found.length)}</b>
+      {state === 'stopped' ? labels.stopped : ''}
     </p>
   );
 }
@@ -127,17 +133,71 @@ function useScan(scan: Scan) {
   const [scanning, setScanning] = useState(notScanning);
   const end = useRef<(() => void) | null>(null);
   useEffect(() => () => end.current?.(), []);
-  const look = (request: Parameters<Scan>[0]) => {
+  const startScan = (request: Parameters<Scan>[0]) => {
     end.current?.();
-    setScanning(begun(request));
+    setScanning(scanStarted(request));
     end.current = scan(request, {
       onItem: (item) => setScanning((before) => withItem(before, item)),
-      onEnd: (error) => setScanning((before) => ended(before, error === null ? 'done' : 'stopped', error)),
+      onEnd: (error) =>
+        setScanning((before) => scanEnded(before, error === null ? 'done' : 'stopped', error)),
     });
   };
   const stop = () => {
     end.current?.();
-    setScanning((before) => ended(before, 'stopped', null));
+    setScanning((before) => scanEnded(before, 'stopped', null));
   };
-  return { scanning, look, stop };
+  return { scanning, startScan, stop };
+}
+
+/** In pixels. */
+const ROW = 32;
+
+interface FoundListProps {
+  readonly found: readonly FoundHost[];
+  /** Addresses that the site already has. */
+  readonly taken: ReadonlySet<string>;
+  readonly excluded: ReadonlySet<string>;
+  readonly onToggle: (address: string) => void;
+}
+
+/** Only visible rows are rendered. */
+function FoundList({ found, taken, excluded, onToggle }: FoundListProps) {
+  const scroller = useRef<HTMLElement>(null);
+  const rows = useVirtualizer({
+    count: found.length,
+    getScrollElement: () => scroller.current,
+    estimateSize: () => ROW,
+    overscan: 8,
+  });
+  const labels = text.scan;
+  return (
+    // biome-ignore lint/a11y/noNoninteractiveTabindex: keyboard users must be able to scroll it.
+    <section className="found-list" ref={scroller} aria-label={labels.list} tabIndex={0}>
+      <ul style={{ height: rows.getTotalSize() }}>
+        {rows.getVirtualItems().map(({ index, start }) => {
+          const host = found[index];
+          if (host === undefined) return null;
+          const { address, greeting } = host;
+          const isTaken = taken.has(address);
+          return (
+            <li key={address} style={{ transform: `translateY(${start}px)` }} data-found={address}>
+              <label>
+                <input
+                  type="checkbox"
+                  checked={!isTaken && !excluded.has(address)}
+                  disabled={isTaken}
+                  onChange={() => onToggle(address)}
+                />
+                <span className="host">{address}</span>
+                <span className="mono quiet" title={greeting}>
+                  {greeting}
+                </span>
+                <span className="small quiet">{isTaken ? labels.alreadyAdded : ''}</span>
+              </label>
+            </li>
+          );
+        })}
+      </ul>
+    </section>
+  );
 }

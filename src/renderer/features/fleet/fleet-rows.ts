@@ -1,23 +1,21 @@
 import type { FleetCluster, FleetNode, FleetRun, FleetSnapshot } from '../../../shared/contract/fleet.ts';
 import type { NodeId } from '../../../shared/model/ids.ts';
+import { isBusy, needsAttention } from '../../../shared/model/run.ts';
 import type { Site } from '../../../shared/model/site.ts';
-import type { Glance } from '../../stores/view/fleet-filter.ts';
+import { type Health, healthStatuses } from '../../stores/view/fleet-filter.ts';
 import type { MarkName } from '../../ui/mark.tsx';
-import { glanceMarks, glanceOf } from './glance.ts';
 
-/** A cluster with all that a row says of it. */
 export interface ClusterRow {
   readonly cluster: FleetCluster;
   readonly servers: readonly FleetNode[];
   readonly agents: readonly FleetNode[];
   readonly run: FleetRun | null;
-  /** The state of the whole, at a glance. */
+  /** The overall status. */
   readonly mark: MarkName;
-  /** The same in a word. */
-  readonly glance: Glance;
-  /** When a host of it was last looked at, or null. */
+  readonly health: Health;
+  /** When facts were last collected from any of its hosts. */
   readonly seenAt: string | null;
-  /** Its hosts that a filter has left; null for all. */
+  /** The hosts that match the filter. Null means all. */
   readonly shown: ReadonlySet<NodeId> | null;
 }
 
@@ -33,7 +31,7 @@ export interface FleetRows {
   readonly cleanups: FleetSnapshot['cleanups'];
 }
 
-/** The fleet by site and cluster. Nodes that were removed are left out. Pure. */
+/** Groups the fleet by site and cluster. Omits removed nodes. */
 export function fleetRows(fleet: FleetSnapshot): FleetRows {
   const nodes = fleet.nodes.filter(({ status, clusterId }) => clusterId === null || status !== 'removed');
   const byCluster = Map.groupBy(nodes, ({ clusterId }) => clusterId ?? spareKey);
@@ -53,7 +51,6 @@ export function fleetRows(fleet: FleetSnapshot): FleetRows {
   return { sites, spare, nodeCount: nodes.length - spare.length, cleanups: fleet.cleanups };
 }
 
-/** Where hosts without a cluster are kept while the fleet is divided. */
 const spareKey = Symbol('spare');
 
 function clusterRow(cluster: FleetCluster, nodes: readonly FleetNode[], run: FleetRun | null): ClusterRow {
@@ -69,12 +66,12 @@ function clusterRow(cluster: FleetCluster, nodes: readonly FleetNode[], run: Fle
     seenAt: seen.at(-1) ?? null,
     shown: null,
   };
-  const glance = glanceOf(row);
-  return { ...row, glance, mark: clusterMark(glance, nodes, run) };
+  const health = healthOf(row);
+  return { ...row, health, mark: clusterMark(health, nodes, run) };
 }
 
-/** What is under way first, then what needs a person, then the word that stands beside it. */
-function clusterMark(glance: Glance, nodes: readonly FleetNode[], run: FleetRun | null): MarkName {
+/** The status of the run takes priority, then failed nodes, then the cluster's health. */
+function clusterMark(health: Health, nodes: readonly FleetNode[], run: FleetRun | null): MarkName {
   const status = run?.run.status;
   if (status === 'running')
     return run?.steps.some((step) => step.status === 'waiting') ? 'waiting' : 'running';
@@ -83,15 +80,14 @@ function clusterMark(glance: Glance, nodes: readonly FleetNode[], run: FleetRun 
   if (status === 'paused') return 'waiting';
   if (status === 'interrupted') return 'interrupted';
   if (nodes.some((node) => node.status === 'failed')) return 'failed';
-  return glanceMarks[glance];
+  return healthMarks[health];
 }
 
 /** How many servers may fail while etcd keeps its majority (etcd documentation, "Failure tolerance"). */
-export function failuresSurvived(servers: number): number {
+export function faultTolerance(servers: number): number {
   return servers === 0 ? 0 : Math.floor((servers - 1) / 2);
 }
 
-/** How often each node status stands in the fleet. */
 export function statusCounts(rows: FleetRows): ReadonlyMap<MarkName, number> {
   const usual: MarkName[] = ['active', 'installing', 'pending', 'failed', 'draining'];
   const counts = new Map<MarkName, number>(usual.map((mark) => [mark, 0]));
@@ -102,11 +98,57 @@ export function statusCounts(rows: FleetRows): ReadonlyMap<MarkName, number> {
   return counts;
 }
 
-/** Clusters left by a filter: those with a node of that status. */
+/** Keeps only clusters that have a node with this status. */
 export function onlyStatus(rows: FleetRows, status: string | null): FleetRows {
   if (status === null) return rows;
   const shows = ({ servers, agents }: ClusterRow) =>
     [...servers, ...agents].some((node) => node.status === status);
   const sites = rows.sites.map((site) => ({ ...site, clusters: site.clusters.filter(shows) }));
   return { ...rows, sites: sites.filter(({ clusters }) => clusters.length > 0), spare: [] };
+}
+
+export interface HealthInput {
+  readonly cluster: FleetCluster;
+  readonly servers: readonly FleetNode[];
+  readonly agents: readonly FleetNode[];
+  readonly run: FleetRun | null;
+}
+
+/** Each health status has a different shape. */
+export const healthMarks: Readonly<Record<Health, MarkName>> = {
+  attention: 'warns',
+  partial: 'interrupted',
+  degraded: 'waiting',
+  running: 'running',
+  planned: 'pending',
+  healthy: 'active',
+};
+
+const connectionProblems: ReadonlySet<FleetNode['connection']> = new Set(['unreachable', 'refused']);
+
+/** Problems take priority, then runs in progress, then the state of the nodes. */
+function healthOf({ cluster, servers, agents, run }: HealthInput): Health {
+  const nodes = [...servers, ...agents];
+  if (run !== null && needsAttention(run.run.status)) return 'attention';
+  if (run !== null && isBusy(run.run)) return 'running';
+  if (nodes.some(({ status, connection }) => status === 'failed' || connection === 'changed'))
+    return 'attention';
+  if (cluster.installStage === 'none') return 'planned';
+  // No run is in progress, so the cluster stays this way until the user acts.
+  if (cluster.installStage !== 'completed') return 'partial';
+  const isHealthy = nodes.every(
+    ({ status, connection }) => status === 'active' && !connectionProblems.has(connection),
+  );
+  return isHealthy && nodes.length > 0 ? 'healthy' : 'degraded';
+}
+
+/** The number of clusters per health status, worst first. Omits zeros. */
+export function healthCounts({
+  clusters,
+}: {
+  readonly clusters: readonly { readonly health: Health }[];
+}): readonly (readonly [Health, number])[] {
+  return healthStatuses
+    .map((health) => [health, clusters.filter((row) => row.health === health).length] as const)
+    .filter(([, count]) => count > 0);
 }

@@ -8,16 +8,16 @@ import type { Site } from '../../../shared/model/site.ts';
 import { text } from '../../../shared/words/text.ts';
 import type { Live } from '../../stores/projections/live.ts';
 import { toggleMark, type ViewStore } from '../../stores/view/view-store.ts';
-import { Fresh } from '../../ui/fresh.tsx';
-import { Fix, Legend, Note } from '../../ui/parts.tsx';
+import { Freshness } from '../../ui/freshness.tsx';
+import { Legend } from '../../ui/mark.tsx';
+import { Fix, Note } from '../../ui/notes/note.tsx';
 import { useNow } from '../../ui/time.ts';
-import { EmptySheet } from './empty-sheet.tsx';
+import { EmptyScreen } from './empty-screen.tsx';
 import { filterRows, racksIn } from './filter-rows.ts';
 import { type FleetRows, fleetRows, onlyStatus, statusCounts } from './fleet-rows.ts';
 import { FleetTable } from './fleet-table.tsx';
 import { FleetTools } from './fleet-tools.tsx';
-import { Needs } from './needs.tsx';
-import { needsOf } from './needs-of.ts';
+import { ProblemList, problemsOf } from './problem-list.tsx';
 import { SpareHosts } from './spare-hosts.tsx';
 import './fleet.css';
 
@@ -28,15 +28,14 @@ export interface FleetScreenProps {
   readonly onOpenRun: (runId: RunId) => void;
   readonly onInstall: (clusterId: ClusterId) => void;
   readonly onTopology: (clusterId: ClusterId) => void;
-  readonly onReadFile: () => void;
+  readonly onImportFile: () => void;
   readonly onAddHosts: () => void;
-  readonly onContact: (nodes: readonly FleetNode[]) => void;
+  readonly onVerifyKeys: (nodes: readonly FleetNode[]) => void;
   readonly onTerminal: (node: FleetNode) => void;
   readonly onNewCluster: () => void;
   readonly onSecrets: (site: Site) => void;
 }
 
-/** All sites, their clusters and nodes as recorded, and what needs a person. */
 export function FleetScreen(props: FleetScreenProps) {
   const { live, view } = props;
   const now = useNow();
@@ -44,34 +43,34 @@ export function FleetScreen(props: FleetScreenProps) {
   const fleet = live.known;
   if (fleet?.sites.length === 0)
     return (
-      <EmptySheet
+      <EmptyScreen
         about={props.about}
         live={live}
         nowMs={now}
-        onReadFile={props.onReadFile}
+        onImportFile={props.onImportFile}
         onAddHosts={props.onAddHosts}
       />
     );
-  return <Recorded {...props} fleet={fleet} now={now} mark={mark} />;
+  return <FleetOverview {...props} fleet={fleet} now={now} mark={mark} />;
 }
 
-interface RecordedProps extends FleetScreenProps {
-  /** Null before the first answer. */
+interface FleetOverviewProps extends FleetScreenProps {
+  /** Null until loaded. */
   readonly fleet: FleetSnapshot | null;
   readonly now: number;
   readonly mark: string | null;
 }
 
-function Recorded({ fleet, now, mark, ...props }: RecordedProps) {
+function FleetOverview({ fleet, now, mark, ...props }: FleetOverviewProps) {
   const { live, view } = props;
   const scroller = useRef<HTMLElement>(null);
   const filter = useStore(view, (state) => state.fleet);
   const touch = useStore(view, (state) => state.touch);
-  const known = fleet ?? nothingRecorded;
+  const known = fleet ?? emptyFleet;
   const rows = useMemo(() => fleetRows(known), [known]);
   const racks = useMemo(() => racksIn(known.nodes), [known]);
-  const left = useMemo(() => filterRows(onlyStatus(rows, mark), filter), [rows, mark, filter]);
-  const { sites, spare } = left.rows;
+  const filtered = useMemo(() => filterRows(onlyStatus(rows, mark), filter), [rows, mark, filter]);
+  const { sites, spare } = filtered.rows;
   const isEmpty = fleet !== null && sites.length + spare.length === 0;
   return (
     <>
@@ -81,7 +80,7 @@ function Recorded({ fleet, now, mark, ...props }: RecordedProps) {
             <h1>{text.fleet.title}</h1>
             <span className="quiet">{fleet === null ? '' : summaryOf(rows)}</span>
             <span className="push" />
-            <button type="button" className="btn" onClick={props.onReadFile}>
+            <button type="button" className="btn" onClick={props.onImportFile}>
               {text.siteFile.button}
             </button>
             <button type="button" className="btn" onClick={props.onNewCluster}>
@@ -91,53 +90,53 @@ function Recorded({ fleet, now, mark, ...props }: RecordedProps) {
               {text.addHosts.button}
             </button>
           </header>
-          {live.error === null ? null : <Refusal error={live.error} />}
+          {live.error === null ? null : <LoadError error={live.error} />}
           <FleetTools
             view={view}
             sites={known.sites}
             racks={racks}
-            found={left.hosts}
+            found={filtered.hosts}
             all={rows.nodeCount + rows.spare.length}
           />
           {fleet === null || isEmpty ? null : (
-            <FleetTable {...props} rows={left.rows} scroller={scroller} now={now} />
+            <FleetTable {...props} rows={filtered.rows} scroller={scroller} now={now} />
           )}
-          {isEmpty ? <Nothing /> : null}
+          {isEmpty ? <NoResults /> : null}
           {spare.length === 0 ? null : (
             <SpareHosts
               key={touch ? 'touch' : 'fine'}
               hosts={spare}
               scroller={scroller}
               touch={touch}
-              onContact={props.onContact}
+              onVerifyKeys={props.onVerifyKeys}
               onTerminal={props.onTerminal}
             />
           )}
         </section>
-        <Needs
-          needs={needsOf(rows)}
-          asked={fleet !== null}
+        <ProblemList
+          problems={problemsOf(rows)}
+          isLoaded={fleet !== null}
           onOpenRun={props.onOpenRun}
-          onContact={props.onContact}
+          onVerifyKeys={props.onVerifyKeys}
         />
       </main>
       <Legend counts={statusCounts(rows)} only={mark} onToggle={(name) => toggleMark(view, name)}>
-        <Fresh live={live} takenAt={fleet?.takenAt ?? null} nowMs={now} />
+        <Freshness live={live} takenAt={fleet?.takenAt ?? null} nowMs={now} />
       </Legend>
     </>
   );
 }
 
-function Nothing() {
+function NoResults() {
   return (
     <p className="say fleet-nothing">
-      <b>{text.fleetTools.nothing}</b> {text.fleetTools.nothingSay}
+      <b>{text.fleetTools.noResults}</b> {text.fleetTools.noResultsHint}
     </p>
   );
 }
 
-/** Stands for the fleet before the first answer, so that the frame is there at once. */
-const nothingRecorded: FleetSnapshot = {
+/** A placeholder while loading, so that the layout appears immediately. */
+const emptyFleet: FleetSnapshot = {
   takenAt: '',
   sites: [],
   clusters: [],
@@ -146,8 +145,7 @@ const nothingRecorded: FleetSnapshot = {
   cleanups: [],
 };
 
-/** What the app said instead of an answer. */
-function Refusal({ error }: { error: WireError }) {
+function LoadError({ error }: { error: WireError }) {
   return (
     <div className="fleet-error">
       <Note tone="red" mark="blocks" title={error.message} tag={error.code}>

@@ -8,20 +8,24 @@ import { describeRunStatus } from '../../../shared/words/status.ts';
 import { text } from '../../../shared/words/text.ts';
 import type { ViewStore } from '../../stores/view/view-store.ts';
 import { Mark, type MarkName } from '../../ui/mark.tsx';
-import { moment, wordSpan } from '../../ui/time.ts';
-import { ClusterSheet } from './cluster-sheet.tsx';
-import { type ClusterRow, type FleetRows, failuresSurvived, type SiteRows } from './fleet-rows.ts';
-import { glanceMarks, glancesOf } from './glance.ts';
-import { type TableItem, tableItems, usualHeights } from './table-items.ts';
-import { useWindow } from './use-window.ts';
+import { formatDuration, formatTime } from '../../ui/time.ts';
+import { ClusterCard } from './cluster-card.tsx';
+import {
+  type ClusterRow,
+  type FleetRows,
+  faultTolerance,
+  healthCounts,
+  healthMarks,
+  type SiteRows,
+} from './fleet-rows.ts';
+import { useVirtualRows } from './use-virtual-rows.ts';
 
-/** Marks in a row; more nodes than that are counted by state. */
-const STRIP_LIMIT = 12;
+/** With more nodes than this, a row shows counts by status instead of one mark each. */
+const MARK_LIMIT = 12;
 const COLUMNS = 7;
 
 export interface FleetTableProps {
   readonly rows: FleetRows;
-  /** What scrolls the table. */
   readonly scroller: RefObject<HTMLElement | null>;
   readonly view: ViewStore;
   readonly now: number;
@@ -29,29 +33,29 @@ export interface FleetTableProps {
   readonly onInstall: (clusterId: ClusterId) => void;
   readonly onTopology: (clusterId: ClusterId) => void;
   readonly onSecrets: (site: Site) => void;
-  readonly onContact: (nodes: readonly FleetNode[]) => void;
+  readonly onVerifyKeys: (nodes: readonly FleetNode[]) => void;
   readonly onTerminal: (node: FleetNode) => void;
 }
 
-/** More rows than this, and columns keep one width: those that come and go would change it. */
+/** With more rows than this, column widths are fixed. Otherwise they would change while scrolling. */
 const MANY_ROWS = 40;
 
-/** Clusters by site; the chosen one shows its nodes below. Only the rows in sight are drawn. */
+/** Clusters by site, with the selected one expanded. Only visible rows are rendered. */
 export function FleetTable(props: FleetTableProps) {
   const { rows, scroller, view } = props;
-  const chosen = useStore(view, (state) => state.clusterId) ?? chosenByItself(rows);
-  const items = useMemo(() => tableItems(rows, chosen), [rows, chosen]);
+  const selected = useStore(view, (state) => state.clusterId) ?? defaultCluster(rows);
+  const items = useMemo(() => tableItems(rows, selected), [rows, selected]);
   const body = useRef<HTMLTableSectionElement>(null);
-  const { rows: seen, margin } = useWindow({
+  const { rows: virtualizer, margin } = useVirtualRows({
     scroller,
     body,
     count: items.length,
-    size: (index) => usualHeights[items[index]?.kind ?? 'cluster'],
+    size: (index) => estimatedHeights[items[index]?.kind ?? 'cluster'],
     keyOf: (index) => items[index]?.key ?? String(index),
   });
-  const drawn = seen.getVirtualItems();
-  const above = (drawn[0]?.start ?? margin) - margin;
-  const below = seen.getTotalSize() - ((drawn.at(-1)?.end ?? margin) - margin);
+  const rendered = virtualizer.getVirtualItems();
+  const above = (rendered[0]?.start ?? margin) - margin;
+  const below = virtualizer.getTotalSize() - ((rendered.at(-1)?.end ?? margin) - margin);
   const { columns } = text.fleet;
   return (
     <table
@@ -62,10 +66,10 @@ export function FleetTable(props: FleetTableProps) {
         <tr>
           {[
             columns.cluster,
-            columns.what,
+            columns.version,
             columns.servers,
             columns.agents,
-            columns.survives,
+            columns.tolerance,
             columns.run,
             columns.seen,
           ].map((title) => (
@@ -77,7 +81,7 @@ export function FleetTable(props: FleetTableProps) {
       </thead>
       <tbody ref={body}>
         <Gap height={above} />
-        {drawn.map(({ index }) => {
+        {rendered.map(({ index }) => {
           const item = items[index];
           if (item === undefined) return null;
           return (
@@ -85,8 +89,8 @@ export function FleetTable(props: FleetTableProps) {
               key={item.key}
               item={item}
               index={index}
-              measure={seen.measureElement}
-              chosen={chosen}
+              measure={virtualizer.measureElement}
+              selected={selected}
               {...props}
             />
           );
@@ -97,7 +101,7 @@ export function FleetTable(props: FleetTableProps) {
   );
 }
 
-/** The room of rows that are out of sight. */
+/** Takes up the space of the rows that are not rendered. */
 function Gap({ height }: { height: number }) {
   if (height <= 0) return null;
   return (
@@ -111,13 +115,13 @@ interface TableRowProps extends FleetTableProps {
   readonly item: TableItem;
   readonly index: number;
   readonly measure: (element: HTMLElement | null) => void;
-  readonly chosen: ClusterId | undefined;
+  readonly selected: ClusterId | undefined;
 }
 
-function TableRow({ item, index, measure, chosen, ...props }: TableRowProps) {
-  const place = useRef<HTMLTableRowElement>(null);
-  useLayoutEffect(() => measure(place.current), [measure]);
-  const row = { ref: place, 'data-index': index };
+function TableRow({ item, index, measure, selected, ...props }: TableRowProps) {
+  const element = useRef<HTMLTableRowElement>(null);
+  useLayoutEffect(() => measure(element.current), [measure]);
+  const row = { ref: element, 'data-index': index };
   switch (item.kind) {
     case 'site':
       return (
@@ -130,34 +134,33 @@ function TableRow({ item, index, measure, chosen, ...props }: TableRowProps) {
     case 'cluster':
       return (
         <tr
-          className={item.row.cluster.id === chosen ? 'chosen' : ''}
+          className={item.row.cluster.id === selected ? 'chosen' : ''}
           data-cluster={item.row.cluster.name}
           {...row}
         >
-          <ClusterCells row={item.row} chosen={item.row.cluster.id === chosen} {...props} />
+          <ClusterCells row={item.row} selected={item.row.cluster.id === selected} {...props} />
         </tr>
       );
-    case 'sheet':
+    case 'card':
       return (
         <tr className="opened" {...row}>
           <td colSpan={COLUMNS}>
-            <ClusterSheet {...props} row={item.row} />
+            <ClusterCard {...props} row={item.row} />
           </td>
         </tr>
       );
   }
 }
 
-/** A site, how its clusters are in words, and how many of its hosts were looked at. */
 function SiteHead({ rows, onSecrets }: { rows: SiteRows } & Pick<FleetTableProps, 'onSecrets'>) {
   const { site } = rows;
   return (
     <>
       <h2 className="site-name">{site.name}</h2> <span className="quiet small">{site.notes}</span>
       <span className="site-glance">
-        {glancesOf(rows).map(([glance, count]) => (
-          <span key={glance} className="row">
-            <Mark name={glanceMarks[glance]} size={16} label="" /> {count} {text.glance[glance]}
+        {healthCounts(rows).map(([health, count]) => (
+          <span key={health} className="row">
+            <Mark name={healthMarks[health]} size={16} label="" /> {count} {text.health[health]}
           </span>
         ))}
       </span>
@@ -168,31 +171,31 @@ function SiteHead({ rows, onSecrets }: { rows: SiteRows } & Pick<FleetTableProps
   );
 }
 
-/** The cluster with a run under way, else the first. */
-function chosenByItself({ sites }: FleetRows): ClusterId | undefined {
+/** The cluster with a run in progress, or else the first. */
+function defaultCluster({ sites }: FleetRows): ClusterId | undefined {
   const all = sites.flatMap(({ clusters }) => clusters);
   return (all.find(({ run }) => run !== null && isBusy(run.run)) ?? all[0])?.cluster.id;
 }
 
 function ClusterCells({
   row,
-  chosen,
+  selected,
   view,
   now,
-}: FleetTableProps & { readonly row: ClusterRow; readonly chosen: boolean }) {
-  const { cluster, servers, agents, mark, glance, seenAt } = row;
+}: FleetTableProps & { readonly row: ClusterRow; readonly selected: boolean }) {
+  const { cluster, servers, agents, mark, health, seenAt } = row;
   return (
     <>
       <td>
         <button
           type="button"
           className="cluster-name"
-          aria-expanded={chosen}
+          aria-expanded={selected}
           onClick={() => view.setState({ clusterId: cluster.id })}
         >
           <Mark name={mark} />
           <span className="host">{cluster.name}</span>
-          <span className="glance">{text.glance[glance]}</span>
+          <span className="glance">{text.health[health]}</span>
         </button>
       </td>
       <td className="what">
@@ -200,21 +203,21 @@ function ClusterCells({
         <span className="roomy">, {text.origin[cluster.origin]}</span>
       </td>
       <td>
-        <Strip nodes={servers} />
+        <NodeMarks nodes={servers} />
       </td>
       <td>
-        <Strip nodes={agents} />
+        <NodeMarks nodes={agents} />
       </td>
-      <td>{survivesText(row)}</td>
+      <td>{toleranceText(row)}</td>
       <td className="run-text">{runText(row, now)}</td>
       <td className="quiet">{seenAt === null ? text.fleet.neverSeen : seenText(seenAt, now)}</td>
     </>
   );
 }
 
-/** A mark for each node, or counts by state where there are too many. */
-function Strip({ nodes }: { nodes: readonly FleetNode[] }) {
-  if (nodes.length <= STRIP_LIMIT) {
+/** One mark per node, or counts by status if there are too many. */
+function NodeMarks({ nodes }: { nodes: readonly FleetNode[] }) {
+  if (nodes.length <= MARK_LIMIT) {
     return (
       <span className="mark-strip">
         {nodes.map(({ id, status, hostname }) => (
@@ -236,14 +239,14 @@ function Strip({ nodes }: { nodes: readonly FleetNode[] }) {
   );
 }
 
-function survivesText({ cluster, servers }: ClusterRow): string {
+function toleranceText({ cluster, servers }: ClusterRow): string {
   if (servers.length === 0) return '';
-  const whole = failuresSurvived(servers.length);
-  if (cluster.installStage === 'none') return text.fleet.survivesLater(whole);
-  if (whole === 0) return text.fleet.survivesByDesign;
-  return text.fleet.survivesNow(
-    failuresSurvived(servers.filter(({ status }) => status === 'active').length),
-    whole,
+  const full = faultTolerance(servers.length);
+  if (cluster.installStage === 'none') return text.fleet.toleranceWhenInstalled(full);
+  if (full === 0) return text.fleet.noTolerance;
+  return text.fleet.toleranceNow(
+    faultTolerance(servers.filter(({ status }) => status === 'active').length),
+    full,
   );
 }
 
@@ -257,7 +260,7 @@ function runText({ run }: ClusterRow, now: number) {
   if (status !== 'running') {
     return (
       <>
-        {state} {moment(finishedAt ?? startedAt, now)}
+        {state} {formatTime(finishedAt ?? startedAt, now)}
       </>
     );
   }
@@ -271,8 +274,33 @@ function runText({ run }: ClusterRow, now: number) {
 
 function seenText(seenAt: string, now: number): string {
   const ms = now - Date.parse(seenAt);
-  if (ms < 60_000) return text.fresh.now;
+  if (ms < 60_000) return text.fleet.justNow;
   return ms < 3_600_000
-    ? text.fleet.ago(wordSpan(Math.floor(ms / 60_000) * 60_000).replace(' 0 s', ''))
-    : moment(seenAt, now);
+    ? text.fleet.ago(formatDuration(Math.floor(ms / 60_000) * 60_000).replace(' 0 s', ''))
+    : formatTime(seenAt, now);
 }
+
+/** A table row: a site heading, a cluster, or the expanded card of the cluster above. */
+type TableItem =
+  | { readonly kind: 'site'; readonly key: string; readonly site: SiteRows }
+  | { readonly kind: 'cluster'; readonly key: string; readonly row: ClusterRow }
+  | { readonly kind: 'card'; readonly key: string; readonly row: ClusterRow };
+
+/** Flattens the fleet into one list, so that it can be virtualized. */
+export function tableItems({ sites }: FleetRows, selected: ClusterId | undefined): readonly TableItem[] {
+  return sites.flatMap((site): TableItem[] => [
+    { kind: 'site', key: site.site.id, site },
+    ...site.clusters.flatMap((row): TableItem[] => {
+      const line: TableItem = { kind: 'cluster', key: row.cluster.id, row };
+      const { id } = row.cluster;
+      return id === selected ? [line, { kind: 'card', key: `${id} card`, row }] : [line];
+    }),
+  ]);
+}
+
+/** In pixels, used until a row is measured. */
+const estimatedHeights: Readonly<Record<TableItem['kind'], number>> = {
+  site: 46,
+  cluster: 37,
+  card: 320,
+};

@@ -2,33 +2,32 @@ import { type RefObject, useLayoutEffect, useRef, useState } from 'react';
 import type { FleetNode } from '../../../shared/contract/fleet.ts';
 import { sshAddressOf } from '../../../shared/model/node.ts';
 import { text } from '../../../shared/words/text.ts';
-import { HostName } from '../../ui/host-name.tsx';
-import { hostSize } from '../../ui/host-size.ts';
+import { HostName } from '../../ui/hosts/host-name.tsx';
+import { hostSize } from '../../ui/hosts/host-size.ts';
+import { TerminalButton } from '../../ui/hosts/terminal-button.tsx';
 import { Mark, type MarkName } from '../../ui/mark.tsx';
-import { TerminalButton } from '../../ui/terminal-button.tsx';
-import { useWindow } from './use-window.ts';
+import { useVirtualRows } from './use-virtual-rows.ts';
 import './spare-hosts.css';
 
-/** Height of a row, px; larger in touch mode. */
+/** Row heights in pixels. */
 const ROW = 34;
 const TOUCH_ROW = 64;
-/** Width that a host needs, px. */
+/** The minimum column width in pixels. */
 const COLUMN = 420;
 
 export interface SpareHostsProps {
   readonly hosts: readonly FleetNode[];
-  /** What scrolls them. */
   readonly scroller: RefObject<HTMLElement | null>;
   readonly touch: boolean;
-  readonly onContact: (nodes: readonly FleetNode[]) => void;
+  readonly onVerifyKeys: (nodes: readonly FleetNode[]) => void;
   readonly onTerminal: (node: FleetNode) => void;
 }
 
-/** Hosts that are recorded and have no role in a cluster; only those in sight are drawn. */
-export function SpareHosts({ hosts, scroller, touch, onContact, onTerminal }: SpareHostsProps) {
+/** Only visible rows are rendered. */
+export function SpareHosts({ hosts, scroller, touch, onVerifyKeys, onTerminal }: SpareHostsProps) {
   const body = useRef<HTMLUListElement>(null);
   const columns = useColumns(body);
-  const { rows, margin } = useWindow({
+  const { rows, margin } = useVirtualRows({
     scroller,
     body,
     count: Math.ceil(hosts.length / columns),
@@ -38,9 +37,9 @@ export function SpareHosts({ hosts, scroller, touch, onContact, onTerminal }: Sp
     <section className="spare" aria-label={text.fleet.spareTitle}>
       <header>
         <h2 className="spare-name">{text.fleet.spareTitle}</h2>{' '}
-        <span className="small quiet">{text.fleet.spareSay(hosts.length)}</span>
-        <button type="button" className="btn slim site-do" onClick={() => onContact(hosts)}>
-          {text.contact.button}
+        <span className="small quiet">{text.fleet.spareCount(hosts.length)}</span>
+        <button type="button" className="btn slim site-do" onClick={() => onVerifyKeys(hosts)}>
+          {text.hostKeys.button}
         </button>
       </header>
       <ul className="spare-hosts" ref={body} style={{ height: rows.getTotalSize() }}>
@@ -66,37 +65,36 @@ export function SpareHosts({ hosts, scroller, touch, onContact, onTerminal }: Sp
 }
 
 function SpareHost({ host, onTerminal }: { host: FleetNode } & Pick<SpareHostsProps, 'onTerminal'>) {
-  const [mark, say] = standing(host);
+  const [mark, hint] = statusOf(host);
   return (
     <>
       <Mark name={mark} label="" />
       <HostName name={host.hostname} />
       <span className="mono quiet">{sshAddressOf(host)}</span>
-      <span className="small quiet">{say}</span>
+      <span className="small quiet">{hint}</span>
       <span className="push" />
       <TerminalButton hostname={host.hostname} onOpen={() => onTerminal(host)} />
     </>
   );
 }
 
-/** What went wrong when it was asked last, else what it has, else that nobody has looked. */
-function standing({ meeting, facts }: FleetNode): readonly [MarkName, string] {
-  const say = text.meeting[meeting];
-  if (meeting === 'changed') return ['blocks', say];
-  if (meeting === 'silent') return ['failed', say];
-  if (meeting === 'refused') return ['warns', say];
-  if (facts === null) return [meeting === 'known' ? 'done' : 'unseen', say];
+/** The last connection problem, or else the host's size, or else that it has not been checked. */
+function statusOf({ connection, facts }: FleetNode): readonly [MarkName, string] {
+  const hint = text.hostStatus[connection];
+  if (connection === 'changed') return ['blocks', hint];
+  if (connection === 'unreachable') return ['failed', hint];
+  if (connection === 'refused') return ['warns', hint];
+  if (facts === null) return [connection === 'known' ? 'done' : 'unseen', hint];
   return ['pending', hostSize(facts)];
 }
 
-/** How many hosts fit beside each other. */
 function useColumns(body: RefObject<HTMLElement | null>): number {
   const [columns, setColumns] = useState(2);
   useLayoutEffect(() => {
     const element = body.current;
     if (element === null) return;
-    const look = () => setColumns(Math.max(1, Math.min(4, Math.floor(element.clientWidth / COLUMN))));
-    const observer = new ResizeObserver(look);
+    const measure = () => setColumns(Math.max(1, Math.min(4, Math.floor(element.clientWidth / COLUMN))));
+    const observer = new ResizeObserver(measure);
     observer.observe(element);
     return () => observer.disconnect();
   }, [body]);

@@ -1,15 +1,15 @@
 import type { OutputOf } from '../../../shared/contract/contract.ts';
 import type { AuditResult } from '../../../shared/model/audit.ts';
 import type { WireError } from '../../../shared/model/error.ts';
-import { visible } from '../../../shared/rules/plain-text.ts';
+import { visible } from '../../../shared/rules/text/plain-text.ts';
 import { text } from '../../../shared/words/text.ts';
-import { ErrorNote } from '../../ui/error-note.tsx';
 import { Mark, type MarkName } from '../../ui/mark.tsx';
-import { moment } from '../../ui/time.ts';
+import { ErrorNote } from '../../ui/notes/note.tsx';
+import { formatTime } from '../../ui/time.ts';
 import './history.css';
 
 export interface AuditScreenProps {
-  /** Null before the first answer. */
+  /** Null until loaded. */
   readonly audit: OutputOf<'app.audit'> | null;
   readonly error: WireError | null;
   readonly nowMs: number;
@@ -27,27 +27,27 @@ const marks: Readonly<Record<AuditResult, MarkName>> = {
 
 /** Who did what, when, and with which result. */
 export function AuditScreen({ audit, error, nowMs, search, onSearch }: AuditScreenProps) {
-  const words = text.audit;
+  const labels = text.audit;
   const entries = audit?.entries ?? [];
   return (
     <>
-      <main className="history" aria-label={words.title}>
+      <main className="history" aria-label={labels.title}>
         <header className="screen-head history-head" data-region="head">
-          <h1>{words.title}</h1>
+          <h1>{labels.title}</h1>
           <span className="push" />
           <input
             type="search"
-            aria-label={words.search}
-            placeholder={words.search}
+            aria-label={labels.search}
+            placeholder={labels.search}
             value={search}
             onChange={({ target }) => onSearch(target.value)}
           />
         </header>
-        <section className="history-list" data-region="audit" aria-label={words.list}>
+        <section className="history-list" data-region="audit" aria-label={labels.list}>
           <ErrorNote error={error} />
           {entries.length === 0 ? null : <Entries entries={entries} nowMs={nowMs} />}
-          {audit?.more === true ? <p className="say quiet">{words.newest(entries.length)}</p> : null}
-          {audit !== null && entries.length === 0 ? <p className="say quiet">{words.none}</p> : null}
+          {audit?.more === true ? <p className="say quiet">{labels.newest(entries.length)}</p> : null}
+          {audit !== null && entries.length === 0 ? <p className="say quiet">{labels.none}</p> : null}
         </section>
       </main>
       <footer className="legend" />
@@ -74,7 +74,7 @@ function Entries({
         {entries.map(({ id, at, who, what, subject, result, detail }) => (
           <tr key={id} data-audit={id}>
             <td className="mono">
-              <time dateTime={at}>{moment(at, nowMs)}</time>
+              <time dateTime={at}>{formatTime(at, nowMs)}</time>
             </td>
             <td>{visible(who)}</td>
             <td className="why">{visible(what)}</td>

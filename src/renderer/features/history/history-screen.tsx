@@ -4,71 +4,69 @@ import type { WireError } from '../../../shared/model/error.ts';
 import type { RunId } from '../../../shared/model/ids.ts';
 import { isBusy } from '../../../shared/model/run.ts';
 import { operationInfo } from '../../../shared/operations/index.ts';
-import { visible } from '../../../shared/rules/plain-text.ts';
+import { visible } from '../../../shared/rules/text/plain-text.ts';
 import { describeRunStatus } from '../../../shared/words/status.ts';
 import { text } from '../../../shared/words/text.ts';
-import { ErrorNote } from '../../ui/error-note.tsx';
 import { Mark, runMark } from '../../ui/mark.tsx';
-import { moment, wordSpan } from '../../ui/time.ts';
-import type { Comparison } from './compare-runs.ts';
-import { ComparisonView } from './comparison-view.tsx';
+import { ErrorNote } from '../../ui/notes/note.tsx';
+import { formatDuration, formatTime } from '../../ui/time.ts';
+import type { Comparison } from './run-comparison.tsx';
+import { ComparisonView } from './run-comparison.tsx';
 import './history.css';
 
-/** A run as the list has it. */
 export type ListedRun = RunHeader & { readonly clusterName: string };
 
 export interface HistoryScreenProps {
-  /** Newest first; null before the first answer. */
+  /** Newest first. Null until loaded. */
   readonly runs: readonly ListedRun[] | null;
-  /** Whether there are older ones than these. */
+  /** There are older runs than these. */
   readonly more: boolean;
   readonly error: WireError | null;
   readonly nowMs: number;
   /** At most two. */
-  readonly chosen: readonly RunId[];
-  readonly onChoose: (runId: RunId) => void;
-  /** Null while fewer than two are chosen or known. */
+  readonly selected: readonly RunId[];
+  readonly onSelect: (runId: RunId) => void;
+  /** Null until two runs are selected and loaded. */
   readonly comparison: Comparison | null;
   readonly hrefOf: (runId: RunId) => string;
 }
 
-/** Runs that fit what was typed: a part of the cluster's name, of the operation or of the state. Pure. */
-export function fitting(runs: readonly ListedRun[], typed: string): readonly ListedRun[] {
-  const wanted = typed.trim().toLowerCase();
+/** Matches part of the cluster name, operation, status or id. */
+export function filterRuns(runs: readonly ListedRun[], typed: string): readonly ListedRun[] {
+  const query = typed.trim().toLowerCase();
   return runs.filter(({ clusterName, operation, status, error, id }) =>
     [clusterName, operationInfo(operation).title, describeRunStatus({ status, error }), id].some((part) =>
-      part.toLowerCase().includes(wanted),
+      part.toLowerCase().includes(query),
     ),
   );
 }
 
-/** Every run of this laptop, and two of them beside each other. */
 export function HistoryScreen(props: HistoryScreenProps) {
   const { runs, more, error, comparison } = props;
   const [typed, setTyped] = useState('');
-  const words = text.history;
-  const shown = fitting(runs ?? [], typed);
+  const labels = text.history;
+  const shown = filterRuns(runs ?? [], typed);
   return (
     <>
-      <main className="history" aria-label={words.title}>
+      <main className="history" aria-label={labels.title}>
         <header className="screen-head history-head" data-region="head">
-          <h1>{words.title}</h1>
-          <span className="quiet">{runs === null ? '' : words.found(shown.length, runs.length)}</span>
+          <h1>{labels.title}</h1>
+          <span className="quiet">{runs === null ? '' : labels.found(shown.length, runs.length)}</span>
           <span className="push" />
           <a href="#/audit">{text.audit.title}</a>
           <input
             type="search"
-            aria-label={words.filter}
-            placeholder={words.filter}
+            aria-label={labels.filter}
+            placeholder={labels.filter}
             value={typed}
             onChange={({ target }) => setTyped(target.value)}
           />
         </header>
-        <section className="history-list" data-region="runs" aria-label={words.list}>
+        <section className="history-list" data-region="runs" aria-label={labels.list}>
           <ErrorNote error={error} />
           {shown.length === 0 ? null : <Runs {...props} shown={shown} />}
-          {runs !== null && more ? <p className="say quiet">{words.newest(runs.length)}</p> : null}
-          <p className="say quiet">{listWords(props, shown.length)}</p>
+          {runs !== null && more ? <p className="say quiet">{labels.newest(runs.length)}</p> : null}
+          <p className="say quiet">{listHint(props, shown.length)}</p>
         </section>
         {comparison === null ? null : <ComparisonView comparison={comparison} nowMs={props.nowMs} />}
       </main>
@@ -77,22 +75,21 @@ export function HistoryScreen(props: HistoryScreenProps) {
   );
 }
 
-/** What is to be said below the list. */
-function listWords({ runs, error, comparison }: HistoryScreenProps, shown: number): string {
-  const words = text.history;
-  if (runs === null) return error === null ? words.asking : '';
-  if (shown === 0) return runs.length === 0 ? words.empty : words.noneFits;
-  return comparison === null && runs.length > 1 ? words.chooseTwo : '';
+function listHint({ runs, error, comparison }: HistoryScreenProps, shown: number): string {
+  const labels = text.history;
+  if (runs === null) return error === null ? labels.loading : '';
+  if (shown === 0) return runs.length === 0 ? labels.empty : labels.noResults;
+  return comparison === null && runs.length > 1 ? labels.selectTwo : '';
 }
 
 function Runs({
   shown,
-  chosen,
-  onChoose,
+  selected,
+  onSelect,
   hrefOf,
   nowMs,
 }: HistoryScreenProps & { readonly shown: readonly ListedRun[] }) {
-  const { columns, choose } = text.history;
+  const { columns, select } = text.history;
   return (
     <table>
       <thead>
@@ -106,13 +103,13 @@ function Runs({
       </thead>
       <tbody>
         {shown.map((run) => (
-          <tr key={run.id} data-run={run.id} className={chosen.includes(run.id) ? 'chosen' : ''}>
+          <tr key={run.id} data-run={run.id} className={selected.includes(run.id) ? 'chosen' : ''}>
             <td>
               <input
                 type="checkbox"
-                aria-label={choose(run.id)}
-                checked={chosen.includes(run.id)}
-                onChange={() => onChoose(run.id)}
+                aria-label={select(run.id)}
+                checked={selected.includes(run.id)}
+                onChange={() => onSelect(run.id)}
               />
             </td>
             <td>
@@ -126,8 +123,8 @@ function Runs({
                 <Mark name={runMark(run)} size={16} label="" /> {describeRunStatus(run)}
               </span>
             </td>
-            <td className="mono">{moment(run.startedAt, nowMs)}</td>
-            <td className="mono">{tookWords(run, nowMs)}</td>
+            <td className="mono">{formatTime(run.startedAt, nowMs)}</td>
+            <td className="mono">{durationText(run, nowMs)}</td>
             <td className="quiet why">{visible(run.error?.message ?? '')}</td>
           </tr>
         ))}
@@ -136,8 +133,8 @@ function Runs({
   );
 }
 
-function tookWords(run: ListedRun, nowMs: number): string {
+function durationText(run: ListedRun, nowMs: number): string {
   const end = isBusy(run) ? nowMs : Date.parse(run.finishedAt ?? '');
   const ms = end - Date.parse(run.startedAt);
-  return Number.isNaN(ms) ? '' : wordSpan(ms);
+  return Number.isNaN(ms) ? '' : formatDuration(ms);
 }

@@ -8,7 +8,7 @@ export interface HostSelectionProps {
   readonly onLimit: (limit: string[] | undefined) => void;
 }
 
-/** Chooses the hosts that a run may change. */
+/** Limits a run to the selected hosts. */
 export function HostSelection({ hosts, limit, onLimit }: HostSelectionProps) {
   if (hosts.length < 2 && limit === undefined) return null;
   const words = text.plan.limit;

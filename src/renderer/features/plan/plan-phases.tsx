@@ -1,5 +1,5 @@
 import { useState } from 'react';
-import type { RunWishesInput } from '../../../shared/contract/runs.ts';
+import type { RunOptionsInput } from '../../../shared/contract/runs.ts';
 import type { NodeId } from '../../../shared/model/ids.ts';
 import { text } from '../../../shared/words/text.ts';
 import { Mark } from '../../ui/mark.tsx';
@@ -8,13 +8,13 @@ import { type PlanRow, stepLines } from './plan-rows.ts';
 export interface PlanPhasesProps {
   readonly rows: readonly PlanRow[];
   readonly hostOf: (id: NodeId) => string;
-  /** What a person is asked who leaves a phase out; phases that are not in here have to be done. */
+  /** The question to show when a phase is skipped, by phase id. Other phases cannot be skipped. */
   readonly questions: ReadonlyMap<string, string>;
-  readonly wishes: RunWishesInput;
-  readonly onWishes: (wishes: RunWishesInput) => void;
+  readonly options: RunOptionsInput;
+  readonly onOptions: (options: RunOptionsInput) => void;
 }
 
-/** The phases in order, each with what it does, where, for how long, and whether it can be undone; unfolded, its steps and wishes. */
+/** One row per phase. An expanded row shows its steps and options. */
 export function PlanPhases(props: PlanPhasesProps) {
   const [open, setOpen] = useState<string | null>(null);
   return (
@@ -40,12 +40,15 @@ interface PhaseRowProps extends PlanPhasesProps {
 
 function PhaseRow(props: PhaseRowProps) {
   const { row, isOpen, onToggle } = props;
-  const { phase, number, where, time, isNoReturn } = row;
+  const { phase, number, where, time, isFirstIrreversible } = row;
   const words = text.plan;
   const isFinal = phase.reversal === 'irreversible' && phase.skip === null;
   return (
-    <li className={`${isFinal ? 'final' : ''} ${isNoReturn ? 'no-return' : ''}`} data-phase={phase.id}>
-      {isNoReturn ? (
+    <li
+      className={`${isFinal ? 'final' : ''} ${isFirstIrreversible ? 'no-return' : ''}`}
+      data-phase={phase.id}
+    >
+      {isFirstIrreversible ? (
         <p className="no-return-say row">
           <Mark name="blocks" label="" /> <b>{words.noReturn(phase.title)}</b>
         </p>
@@ -58,7 +61,7 @@ function PhaseRow(props: PhaseRowProps) {
         <span className="small quiet plan-where">{where}</span>
         <span className={`small plan-back ${isFinal ? 'tone-red' : 'quiet'}`}>
           {phase.reversal === 'reversible' ? '↩ ' : ''}
-          {phase.skip === null ? words.back[phase.reversal] : words.leftOut}
+          {phase.skip === null ? words.reversal[phase.reversal] : words.skipped}
         </span>
       </button>
       {phase.pauseBefore ? (
@@ -83,28 +86,28 @@ function PhaseDetails(props: PhaseRowProps) {
         ))}
       </ul>
       <p className="small quiet">
-        {text.plan.undo}: {phase.undo}
+        {text.plan.rollback}: {phase.undo}
       </p>
-      <PhaseWishes {...props} />
+      <PhaseOptions {...props} />
     </div>
   );
 }
 
-function PhaseWishes({ row, wishes, onWishes, questions }: PhaseRowProps) {
+function PhaseOptions({ row, options, onOptions, questions }: PhaseRowProps) {
   const { id } = row.phase;
   const words = text.plan;
   const question = questions.get(id);
-  const skip = wishes.skip.find(({ phaseId }) => phaseId === id);
-  const without = wishes.skip.filter(({ phaseId }) => phaseId !== id);
-  const pauses = wishes.pauseBefore.includes(id);
-  const others = wishes.pauseBefore.filter((other) => other !== id);
+  const skip = options.skip.find(({ phaseId }) => phaseId === id);
+  const without = options.skip.filter(({ phaseId }) => phaseId !== id);
+  const pauses = options.pauseBefore.includes(id);
+  const others = options.pauseBefore.filter((other) => other !== id);
   return (
     <div className="plan-wishes">
       <label className="accept">
         <input
           type="checkbox"
           checked={pauses}
-          onChange={() => onWishes({ ...wishes, pauseBefore: pauses ? others : [...others, id] })}
+          onChange={() => onOptions({ ...options, pauseBefore: pauses ? others : [...others, id] })}
         />
         {words.pauseBefore}
       </label>
@@ -115,13 +118,13 @@ function PhaseWishes({ row, wishes, onWishes, questions }: PhaseRowProps) {
               type="checkbox"
               checked={skip !== undefined}
               onChange={() =>
-                onWishes({
-                  ...wishes,
+                onOptions({
+                  ...options,
                   skip: skip === undefined ? [...without, { phaseId: id, reason: '' }] : without,
                 })
               }
             />
-            {words.leaveOut}
+            {words.skip}
           </label>
           <span className="small quiet">{question}</span>
         </>
@@ -134,7 +137,7 @@ function PhaseWishes({ row, wishes, onWishes, questions }: PhaseRowProps) {
           value={skip.reason}
           maxLength={500}
           onChange={({ target }) =>
-            onWishes({ ...wishes, skip: [...without, { phaseId: id, reason: target.value }] })
+            onOptions({ ...options, skip: [...without, { phaseId: id, reason: target.value }] })
           }
         />
       )}

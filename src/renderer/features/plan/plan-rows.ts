@@ -1,36 +1,34 @@
-import type { RunSpans, RunWishesInput } from '../../../shared/contract/runs.ts';
+import type { RunDurations, RunOptionsInput } from '../../../shared/contract/runs.ts';
 import type { NodeId } from '../../../shared/model/ids.ts';
 import type { Plan, PlannedPhase } from '../../../shared/model/plan.ts';
 import { operationInfo } from '../../../shared/operations/index.ts';
-import { limitText } from '../../../shared/rules/limit-text.ts';
-import { visible } from '../../../shared/rules/plain-text.ts';
+import { visible } from '../../../shared/rules/text/plain-text.ts';
 import { fixLines } from '../../../shared/words/fixes.ts';
+import { limitText } from '../../../shared/words/limit.ts';
 import { text } from '../../../shared/words/text.ts';
-import { clockSpan } from '../../ui/time.ts';
+import { clockDuration } from '../../ui/time.ts';
 
-/** A phase as a row of the plan. */
 export interface PlanRow {
   readonly phase: PlannedPhase;
-  /** Counts from 1. */
+  /** Starts at 1. */
   readonly number: number;
-  /** On how many nodes, and in which order. */
+  /** For example "3 nodes, one at a time". */
   readonly where: string;
-  /** From the shortest to the longest of earlier runs; null where it is not known. */
+  /** The range of earlier runs; null if there are none. */
   readonly time: string | null;
-  /** Whether the line of no return is drawn before it. */
-  readonly isNoReturn: boolean;
+  /** Whether this is the first irreversible phase. */
+  readonly isFirstIrreversible: boolean;
 }
 
-/** A plan as rows. Pure. */
-export function planRows({ phases }: Plan, spans: RunSpans | null): readonly PlanRow[] {
-  const times = new Map(spans?.phases.map((range) => [range.phaseId, range]));
+export function planRows({ phases }: Plan, durations: RunDurations | null): readonly PlanRow[] {
+  const times = new Map(durations?.phases.map((range) => [range.phaseId, range]));
   const first = phases.find(({ reversal, skip }) => reversal === 'irreversible' && skip === null);
   return phases.map((phase, index) => ({
     phase,
     number: index + 1,
     where: whereOf(phase),
     time: rangeText(times.get(phase.id) ?? null),
-    isNoReturn: phase === first,
+    isFirstIrreversible: phase === first,
   }));
 }
 
@@ -42,16 +40,13 @@ function whereOf({ batches }: PlannedPhase): string {
   return `${count}, ${oneByOne ? text.plan.oneByOne : text.plan.batches(batches.length)}`;
 }
 
-/** `0:20 to 0:55`, or one time where both are the same. */
-export function rangeText(
-  range: { readonly leastMs: number; readonly mostMs: number } | null,
-): string | null {
+/** `0:20 to 0:55`, or one time if both are the same. */
+export function rangeText(range: { readonly minMs: number; readonly maxMs: number } | null): string | null {
   if (range === null) return null;
-  const [least, most] = [clockSpan(range.leastMs), clockSpan(range.mostMs)];
-  return least === most ? least : text.plan.time.between(least, most);
+  const [min, max] = [clockDuration(range.minMs), clockDuration(range.maxMs)];
+  return min === max ? min : text.plan.time.between(min, max);
 }
 
-/** Steps of a phase in plain words, each with its host, in their order. */
 export function stepLines(
   { batches }: PlannedPhase,
   hostOf: (id: NodeId) => string,
@@ -65,23 +60,22 @@ export function stepLines(
   );
 }
 
-/** What belongs to a plan that is told as text. */
-export interface TextOfPlan {
+export interface PlanTextInput {
   readonly rows: readonly PlanRow[];
-  readonly wishes: RunWishesInput;
+  readonly options: RunOptionsInput;
   readonly hostOf: (id: NodeId) => string;
 }
 
-/** A plan as text, for a file: with what a person wishes otherwise of it. */
-export function planAsText(plan: Plan, { rows, wishes, hostOf }: TextOfPlan): string {
+/** The plan and its options as a text file. */
+export function planAsText(plan: Plan, { rows, options, hostOf }: PlanTextInput): string {
   const head = `${text.plan.heading(operationInfo(plan.operation).title, plan.clusterName)}\n${plan.madeAt}\n`;
   const limit = plan.limit === undefined ? [] : [limitText(plan.limit), ''];
-  const phases = rows.map(({ phase, number, where, time, isNoReturn }) =>
+  const phases = rows.map(({ phase, number, where, time, isFirstIrreversible }) =>
     [
-      ...(isNoReturn ? [`--- ${text.plan.noReturn(phase.title)}`] : []),
+      ...(isFirstIrreversible ? [`--- ${text.plan.noReturn(phase.title)}`] : []),
       `${number}. ${phase.title} (${where}${time === null ? '' : `, ${time}`}): ${phase.purpose}`,
-      ...wishLines(phase.id, wishes),
-      `   ${text.plan.back[phase.reversal]}. ${text.plan.undo}: ${phase.undo}`,
+      ...optionLines(phase.id, options),
+      `   ${text.plan.reversal[phase.reversal]}. ${text.plan.rollback}: ${phase.undo}`,
       ...stepLines(phase, hostOf).map(({ host, title }) => `   - ${host === '' ? '' : `${host}: `}${title}`),
     ].join('\n'),
   );
@@ -90,15 +84,14 @@ export function planAsText(plan: Plan, { rows, wishes, hostOf }: TextOfPlan): st
     .map(({ rule, subject, fact, why, fix }) =>
       [`${rule} ${subject.name}: ${fact} ${why}`, ...fixLines(fix, 'cli')].join('\n   '),
     );
-  // What hosts wrote may stand in findings and reasons: in the file nothing of it can hide or turn the text.
+  // Findings and reasons can contain output from hosts, so escape control characters.
   return visible(`${[head, ...limit, ...phases, '', ...findings].join('\n')}\n`);
 }
 
-/** What a person wishes otherwise of a phase. */
-function wishLines(phaseId: string, { pauseBefore, skip }: RunWishesInput): readonly string[] {
-  const left = skip.find((one) => one.phaseId === phaseId);
+function optionLines(phaseId: string, { pauseBefore, skip }: RunOptionsInput): readonly string[] {
+  const skipped = skip.find((one) => one.phaseId === phaseId);
   return [
     ...(pauseBefore.includes(phaseId) ? [`   ${text.plan.pauses}`] : []),
-    ...(left === undefined ? [] : [`   ${text.plan.leftOut}: ${left.reason}`]),
+    ...(skipped === undefined ? [] : [`   ${text.plan.skipped}: ${skipped.reason}`]),
   ];
 }

@@ -1,17 +1,17 @@
-import type { RunSpans, RunWishesInput } from '../../../shared/contract/runs.ts';
+import type { RunDurations, RunOptionsInput } from '../../../shared/contract/runs.ts';
 import type { WireError } from '../../../shared/model/error.ts';
 import type { NodeId } from '../../../shared/model/ids.ts';
 import type { Plan } from '../../../shared/model/plan.ts';
 import type { OperationId } from '../../../shared/operations/index.ts';
 import { operationInfo, operationList } from '../../../shared/operations/index.ts';
-import type { QuickFix } from '../../../shared/rules/fix.ts';
-import type { VotesRow } from '../../../shared/rules/votes.ts';
+import type { VotersRow } from '../../../shared/rules/cluster/voters.ts';
+import type { QuickFix } from '../../../shared/rules/runs/quick-fix.ts';
 import { text } from '../../../shared/words/text.ts';
-import { Stamp } from '../../ui/parts.tsx';
+import { Stamp } from '../../ui/mark.tsx';
 import { timeOfDay } from '../../ui/time.ts';
+import { DryRunPanel } from './dry-run-panel.tsx';
+import type { DryRunState } from './dry-run-verdict.ts';
 import type { HostSelectionProps } from './host-selection.tsx';
-import type { Look } from './look-verdict.ts';
-import { PlanLook } from './plan-look.tsx';
 import { PlanPhases } from './plan-phases.tsx';
 import { planAsText, planRows } from './plan-rows.ts';
 import { PlanSide, PlanStart } from './plan-side.tsx';
@@ -21,27 +21,27 @@ export interface PlanScreenProps {
   readonly clusterName: string;
   readonly operation: OperationId;
   readonly onOperation: (operation: OperationId) => void;
-  /** Null while it is being made. */
+  /** Null while it is being created. */
   readonly plan: Plan | null;
   /** Changes whenever the plan does, which clears the typed cluster name. */
   readonly planKey: string | null;
   readonly error: WireError | null;
-  readonly spans: RunSpans | null;
-  readonly votes: readonly VotesRow[];
+  readonly durations: RunDurations | null;
+  readonly votes: readonly VotersRow[];
   readonly questions: ReadonlyMap<string, string>;
   /** Hosts that the run can be limited to. */
   readonly hosts: HostSelectionProps['hosts'];
-  readonly wishes: RunWishesInput;
-  readonly onWishes: (wishes: RunWishesInput) => void;
+  readonly options: RunOptionsInput;
+  readonly onOptions: (options: RunOptionsInput) => void;
   readonly hostOf: (id: NodeId) => string;
-  readonly look: Look | null;
-  readonly onLook: () => void;
-  readonly onStopLook: () => void;
+  readonly dryRun: DryRunState | null;
+  readonly onDryRun: () => void;
+  readonly onStopDryRun: () => void;
   readonly nowMs: number;
-  /** Whether the plan shown is about to be replaced by one of what is asked for now. */
-  readonly making: boolean;
+  /** Whether a new plan is being created to replace the one shown. */
+  readonly updating: boolean;
   readonly starting: boolean;
-  /** Whether a run has the cluster now. */
+  /** Whether another run is in progress on the cluster. */
   readonly busy: boolean;
   /** Opens the form that fixes a finding. */
   readonly onFix: (quickFix: QuickFix) => void;
@@ -50,38 +50,43 @@ export interface PlanScreenProps {
   readonly onLeave: () => void;
 }
 
-/** The frozen plan, read before anything is changed: what will happen, what speaks against it, what a dry run says, then Start. */
+/** Lets the user review the plan, its findings and a dry run before starting. */
 export function PlanScreen(props: PlanScreenProps) {
-  const { plan, error, spans, votes, wishes, onWishes, hostOf, starting, onLeave } = props;
-  const rows = plan === null ? [] : planRows(plan, spans);
+  const { plan, error, durations, votes, options, onOptions, hostOf, starting, onLeave } = props;
+  const rows = plan === null ? [] : planRows(plan, durations);
   return (
     <>
       <main
-        className={props.look === null ? 'plan-screen' : 'plan-screen looked'}
+        className={props.dryRun === null ? 'plan-screen' : 'plan-screen looked'}
         aria-label={text.plan.title}
       >
         <PlanHead {...props} />
         <section className="plan-sheet" data-region="plan" aria-label={text.plan.phases}>
-          {plan === null && error === null ? <p className="say plan-wait">{text.plan.making}</p> : null}
+          {plan === null && error === null ? <p className="say plan-wait">{text.plan.creating}</p> : null}
           {plan === null ? null : (
             <PlanPhases
               rows={rows}
               hostOf={hostOf}
               questions={props.questions}
-              wishes={wishes}
-              onWishes={onWishes}
+              options={options}
+              onOptions={onOptions}
             />
           )}
         </section>
-        <PlanLook look={props.look} nowMs={props.nowMs} onLook={props.onLook} onStop={props.onStopLook} />
+        <DryRunPanel
+          dryRun={props.dryRun}
+          nowMs={props.nowMs}
+          onDryRun={props.onDryRun}
+          onStop={props.onStopDryRun}
+        />
         <aside className="plan-side" data-region="side" aria-label={text.plan.findings}>
           <div className="plan-notes">
             <PlanSide
               plan={plan}
               error={error}
-              spans={spans}
+              durations={durations}
               votes={votes}
-              look={props.look}
+              dryRun={props.dryRun}
               onFix={props.onFix}
             />
           </div>
@@ -89,12 +94,12 @@ export function PlanScreen(props: PlanScreenProps) {
             plan={plan}
             planKey={props.planKey}
             error={error}
-            look={props.look}
+            dryRun={props.dryRun}
             busy={props.busy}
             hosts={props.hosts}
-            wishes={wishes}
-            onWishes={onWishes}
-            making={props.making}
+            options={options}
+            onOptions={onOptions}
+            updating={props.updating}
             starting={starting}
             onStart={props.onStart}
             onLeave={onLeave}
@@ -110,14 +115,14 @@ export function PlanScreen(props: PlanScreenProps) {
 }
 
 function PlanHead(props: PlanScreenProps) {
-  const { clusterName, operation, onOperation, plan, spans, wishes, hostOf, onSave } = props;
+  const { clusterName, operation, onOperation, plan, durations, options, hostOf, onSave } = props;
   const words = text.plan;
   return (
     <header className="screen-head plan-head" data-region="head">
       <h1>{words.heading(operationInfo(operation).title, clusterName)}</h1>
       {plan === null ? null : (
         <>
-          <Stamp tone="ink">{words.frozen(timeOfDay(plan.madeAt).slice(0, 5))}</Stamp>
+          <Stamp tone="ink">{words.planned(timeOfDay(plan.madeAt).slice(0, 5))}</Stamp>
           <span className="quiet">{summaryOf(plan)}</span>
         </>
       )}
@@ -140,7 +145,7 @@ function PlanHead(props: PlanScreenProps) {
         className="btn"
         disabled={plan === null}
         onClick={() =>
-          plan !== null && onSave(planAsText(plan, { rows: planRows(plan, spans), wishes, hostOf }))
+          plan !== null && onSave(planAsText(plan, { rows: planRows(plan, durations), options, hostOf }))
         }
       >
         {words.save}

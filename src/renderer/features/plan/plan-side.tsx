@@ -1,36 +1,34 @@
-import type { RunSpans, RunWishesInput } from '../../../shared/contract/runs.ts';
+import type { RunDurations, RunOptionsInput } from '../../../shared/contract/runs.ts';
 import type { WireError } from '../../../shared/model/error.ts';
 import type { Plan } from '../../../shared/model/plan.ts';
 import { operationInfo } from '../../../shared/operations/index.ts';
-import { type QuickFix, quickFixForFinding } from '../../../shared/rules/fix.ts';
-import type { VotesRow } from '../../../shared/rules/votes.ts';
+import type { VotersRow } from '../../../shared/rules/cluster/voters.ts';
+import { type QuickFix, quickFixForFinding } from '../../../shared/rules/runs/quick-fix.ts';
 import { text } from '../../../shared/words/text.ts';
-import { ErrorNote } from '../../ui/error-note.tsx';
-import { FindingNote } from '../../ui/finding-note.tsx';
-import { FixIt } from '../../ui/fix-it.tsx';
-import { useKeptFor } from '../../ui/kept-for.ts';
+import { ConfirmName, isNameTyped } from '../../ui/forms/confirm-name.tsx';
+import { useKeyedState } from '../../ui/forms/use-keyed-state.ts';
 import { Mark } from '../../ui/mark.tsx';
-import { sameFindings } from '../../ui/same-findings.ts';
-import { wordSpan } from '../../ui/time.ts';
-import { isNameTyped, TypedName } from '../../ui/typed-name.tsx';
+import { FindingNote, groupFindings } from '../../ui/notes/finding-note.tsx';
+import { FixButton } from '../../ui/notes/fix-button.tsx';
+import { ErrorNote } from '../../ui/notes/note.tsx';
+import { formatDuration } from '../../ui/time.ts';
+import type { DryRunState } from './dry-run-verdict.ts';
+import { dryRunVerdict, mergeFindings } from './dry-run-verdict.ts';
 import { HostSelection, type HostSelectionProps } from './host-selection.tsx';
-import type { Look } from './look-verdict.ts';
-import { lookVerdict, spokenFindings } from './look-verdict.ts';
 
 export interface PlanSideProps {
   readonly plan: Plan | null;
   readonly error: WireError | null;
-  readonly spans: RunSpans | null;
-  readonly votes: readonly VotesRow[];
-  readonly look: Look | null;
+  readonly durations: RunDurations | null;
+  readonly votes: readonly VotersRow[];
+  readonly dryRun: DryRunState | null;
   readonly onFix: (quickFix: QuickFix) => void;
 }
 
-/** What speaks for and against the plan: findings with fixes, votes on the way, time. */
-export function PlanSide({ plan, error, spans, votes, look, onFix }: PlanSideProps) {
-  const looked = look?.end ?? null;
-  const spoken = spokenFindings(plan?.findings ?? [], looked?.findings ?? []);
-  const blocks = spoken.filter(({ severity }) => severity === 'block').length;
+export function PlanSide({ plan, error, durations, votes, dryRun, onFix }: PlanSideProps) {
+  const dryRunResult = dryRun?.end ?? null;
+  const findings = mergeFindings(plan?.findings ?? [], dryRunResult?.findings ?? []);
+  const blocks = findings.filter(({ severity }) => severity === 'block').length;
   const words = text.plan;
   return (
     <>
@@ -38,12 +36,14 @@ export function PlanSide({ plan, error, spans, votes, look, onFix }: PlanSidePro
       {plan === null ? null : (
         <section>
           <h2 className="cap side-head">
-            {words.findings} <span className="push" /> {words.findingCount(blocks, spoken.length - blocks)}
+            {words.findings} <span className="push" /> {words.findingCount(blocks, findings.length - blocks)}
           </h2>
-          {spoken.length === 0 ? (
-            <p className="say quiet">{looked === null ? words.noFindings : words.noFindingsLooked}</p>
+          {findings.length === 0 ? (
+            <p className="say quiet">
+              {dryRunResult === null ? words.noFindings : words.noFindingsAfterDryRun}
+            </p>
           ) : null}
-          {sameFindings(spoken).map((same) => {
+          {groupFindings(findings).map((same) => {
             const [finding] = same;
             const subjects = same.map(({ subject }) => subject.name);
             const quickFix = quickFixForFinding(finding, subjects);
@@ -54,7 +54,7 @@ export function PlanSide({ plan, error, spans, votes, look, onFix }: PlanSidePro
                 subjects={subjects}
               >
                 {/* A new cluster is confirmed when the blocked run is resumed. */}
-                <FixIt quickFix={quickFix?.kind === 'new-cluster' ? null : quickFix} onFix={onFix} />
+                <FixButton quickFix={quickFix?.kind === 'new-cluster' ? null : quickFix} onFix={onFix} />
               </FindingNote>
             );
           })}
@@ -63,21 +63,21 @@ export function PlanSide({ plan, error, spans, votes, look, onFix }: PlanSidePro
       <Votes rows={votes} />
       <section>
         <h2 className="cap">{words.time.title}</h2>
-        <p className="say">{timeWords(spans)}</p>
+        <p className="say">{estimateText(durations)}</p>
       </section>
     </>
   );
 }
 
-function timeWords(spans: RunSpans | null): string {
-  if (spans === null) return '';
-  if (spans.whole === null) return text.plan.time.unknown;
-  const [least, most] = [wordSpan(spans.whole.leastMs), wordSpan(spans.whole.mostMs)];
-  return text.plan.time.range(least === most ? least : text.plan.time.between(least, most), spans.runs);
+function estimateText(durations: RunDurations | null): string {
+  if (durations === null) return '';
+  if (durations.total === null) return text.plan.time.unknown;
+  const [min, max] = [formatDuration(durations.total.minMs), formatDuration(durations.total.maxMs)];
+  return text.plan.time.range(min === max ? min : text.plan.time.between(min, max), durations.runs);
 }
 
-/** What the servers can bear after each step that changes who votes. */
-function Votes({ rows }: { readonly rows: readonly VotesRow[] }) {
+/** Fault tolerance after each step that changes the etcd voters. */
+function Votes({ rows }: { readonly rows: readonly VotersRow[] }) {
   if (rows.length === 0) return null;
   const words = text.plan.votes;
   const danger = rows.find(({ isDangerous }) => isDangerous);
@@ -106,7 +106,7 @@ function Votes({ rows }: { readonly rows: readonly VotesRow[] }) {
           ))}
         </tbody>
       </table>
-      {danger?.host == null ? null : <p className="small">{words.dangerSay(danger.host)}</p>}
+      {danger?.host == null ? null : <p className="small">{words.dangerBody(danger.host)}</p>}
     </section>
   );
 }
@@ -115,34 +115,34 @@ export interface PlanStartProps {
   readonly plan: Plan | null;
   /** Changes whenever the plan does, which clears the typed cluster name. */
   readonly planKey: string | null;
-  readonly look: Look | null;
+  readonly dryRun: DryRunState | null;
   readonly error: WireError | null;
-  /** Whether a run has the cluster now. */
+  /** Whether another run is in progress on the cluster. */
   readonly busy: boolean;
   /** Hosts that the run can be limited to. */
   readonly hosts: HostSelectionProps['hosts'];
-  readonly wishes: RunWishesInput;
-  readonly onWishes: (wishes: RunWishesInput) => void;
-  readonly making: boolean;
+  readonly options: RunOptionsInput;
+  readonly onOptions: (options: RunOptionsInput) => void;
+  readonly updating: boolean;
   readonly starting: boolean;
   readonly onStart: (typedName: string) => void;
   readonly onLeave: () => void;
 }
 
-/** Start, which asks for the cluster's name only where data is lost. */
+/** Asks for the cluster's name only if the operation deletes data. */
 export function PlanStart(props: PlanStartProps) {
-  const { plan, wishes, onWishes, starting, onStart, onLeave } = props;
-  const [typed, onTyped] = useKeptFor(props.planKey, '');
+  const { plan, options, onOptions, starting, onStart, onLeave } = props;
+  const [typed, onTyped] = useKeyedState(props.planKey, '');
   const words = text.plan;
   const asksName = plan !== null && operationInfo(plan.operation).confirmation === 'cluster-name';
   const isTyped = !asksName || isNameTyped(typed, plan.clusterName);
-  const held = whyHeld(props);
-  const disabled = held !== null || starting || !isTyped;
+  const blocker = whyCannotStart(props);
+  const disabled = blocker !== null || starting || !isTyped;
   return (
     <form
       className="plan-start"
       onKeyDown={(event) => {
-        // Browsers submit a form on Enter in a checkbox. That would change the host that the user meant to deselect.
+        // Browsers submit a form on Enter in a checkbox. That would start a run on the host that the user meant to deselect.
         const { key, target } = event;
         if (key === 'Enter' && target instanceof HTMLInputElement && target.type === 'checkbox')
           event.preventDefault();
@@ -154,30 +154,32 @@ export function PlanStart(props: PlanStartProps) {
     >
       <HostSelection
         hosts={props.hosts}
-        limit={wishes.limit}
-        onLimit={(limit) => onWishes({ ...wishes, limit })}
+        limit={options.limit}
+        onLimit={(limit) => onOptions({ ...options, limit })}
       />
       <label className="accept">
         <input
           type="checkbox"
-          checked={wishes.pauseBetween}
-          onChange={() => onWishes({ ...wishes, pauseBetween: !wishes.pauseBetween })}
+          checked={options.pauseBetween}
+          onChange={() => onOptions({ ...options, pauseBetween: !options.pauseBetween })}
         />
         {words.pauseBetween}
       </label>
-      <p className="say">{starting ? words.starting : (held ?? (asksName ? '' : saysOf(props.look)))}</p>
+      <p className="say">
+        {starting ? words.starting : (blocker ?? (asksName ? '' : startHint(props.dryRun)))}
+      </p>
       {asksName ? (
-        <TypedName
+        <ConfirmName
           label={words.typeName(plan.clusterName)}
           typed={typed}
           onTyped={onTyped}
-          isGrave
+          isDestructive
           data-start
         />
       ) : null}
       <div className="row">
         <button type="button" className="btn" onClick={onLeave}>
-          {starting ? text.close : words.notNow}
+          {starting ? text.close : words.cancel}
         </button>
         <span className="push" />
         <button type="submit" data-start className={asksName ? 'btn bad' : 'btn primary'} disabled={disabled}>
@@ -188,24 +190,23 @@ export function PlanStart(props: PlanStartProps) {
   );
 }
 
-/** What keeps the plan from being started; null where nothing does. */
-export function whyHeld({
+/** Null if the plan can be started. */
+export function whyCannotStart({
   plan,
   error,
-  wishes,
-  making,
+  options,
+  updating,
   busy,
-}: Pick<PlanStartProps, 'plan' | 'error' | 'wishes' | 'making' | 'busy'>): string | null {
+}: Pick<PlanStartProps, 'plan' | 'error' | 'options' | 'updating' | 'busy'>): string | null {
   const words = text.plan;
-  if (plan === null) return error === null ? words.making : words.noPlan;
+  if (plan === null) return error === null ? words.creating : words.noPlan;
   if (busy) return words.busy;
   if (plan.findings.some(({ severity }) => severity === 'block')) return words.blocked;
-  if (wishes.skip.some(({ reason }) => reason.trim() === '')) return words.reasonMissing;
-  return making ? words.makingAnew : null;
+  if (options.skip.some(({ reason }) => reason.trim() === '')) return words.reasonMissing;
+  return updating ? words.updating : null;
 }
 
-/** What starting comes to, after what a dry run saw. */
-function saysOf(look: Look | null): string {
-  const isBad = look !== null && look.endedAtMs !== null && lookVerdict(look, '').tone === 'red';
-  return isBad ? text.plan.lookedBad : text.plan.safe;
+function startHint(dryRun: DryRunState | null): string {
+  const isBad = dryRun !== null && dryRun.endedAtMs !== null && dryRunVerdict(dryRun, '').tone === 'red';
+  return isBad ? text.plan.dryRunFailed : text.plan.safe;
 }

@@ -1,31 +1,31 @@
 import { useMemo, useState } from 'react';
 import { useStore } from 'zustand';
-import type { RunSpans } from '../../../shared/contract/runs.ts';
-import type { QuickFix } from '../../../shared/rules/fix.ts';
+import type { RunDurations } from '../../../shared/contract/runs.ts';
+import type { QuickFix } from '../../../shared/rules/runs/quick-fix.ts';
 import { text } from '../../../shared/words/text.ts';
 import type { Live } from '../../stores/projections/live.ts';
 import type { RunView } from '../../stores/projections/run-projection.ts';
 import { toggleMark, type ViewStore } from '../../stores/view/view-store.ts';
-import { Fresh } from '../../ui/fresh.tsx';
+import { Freshness } from '../../ui/freshness.tsx';
 import type { MarkName } from '../../ui/mark.tsx';
-import { Fix, Legend, Note } from '../../ui/parts.tsx';
+import { Legend } from '../../ui/mark.tsx';
+import { Fix, Note } from '../../ui/notes/note.tsx';
 import { useNow } from '../../ui/time.ts';
 import type { LogServices } from './log/log-services.ts';
 import { RunLog } from './log/run-log.tsx';
-import { marginOf } from './margin.ts';
-import { MarginNotes } from './margin-notes.tsx';
-import { isProved, markCounts, matrixOf } from './matrix.ts';
-import { MatrixTable } from './matrix-table.tsx';
-import { RunHead } from './run-head.tsx';
-import { WaitBand } from './wait-band.tsx';
-import './matrix.css';
+import { isDone, markCounts, matrixOf } from './matrix/matrix.ts';
+import { MatrixTable } from './matrix/matrix-table.tsx';
+import { NoteList, notesOf } from './note-list.tsx';
+import { RunHead } from './run-header.tsx';
+import { StatusBand } from './status-band.tsx';
+import './matrix/matrix.css';
 import './run.css';
 
 export interface RunScreenProps {
   readonly live: Live<RunView>;
   readonly view: ViewStore;
   readonly log: LogServices;
-  readonly spans: RunSpans | null;
+  readonly durations: RunDurations | null;
   readonly pausing: boolean;
   readonly onPause: () => void;
   readonly onCancel: () => void;
@@ -33,28 +33,27 @@ export interface RunScreenProps {
   readonly onReport: () => void;
   readonly onResume: () => void;
   readonly onRollBack: () => void;
-  /** Opens the form that fixes what a note says. */
+  /** Opens the form for a quick fix. */
   readonly onFix: (quickFix: QuickFix) => void;
   readonly onLeave: () => void;
 }
 
-/** A run as a route with milestones: phases by nodes, what it waits for, what was found, and what was said. */
 export function RunScreen(props: RunScreenProps) {
   const { live, view, log } = props;
   const now = useNow();
-  const chosen = useStore(view);
+  const selected = useStore(view);
   const [open, setOpen] = useState<string | null>(null);
   const [tall, setTall] = useState(false);
   const run = live.known;
-  // Worked out when something has happened, and not at every second.
-  const { matrix, margin, counts } = useMemo(() => sheetOf(run), [run]);
-  if (run === null || matrix === null) return <RunUnknown {...props} now={now} />;
+  // Recomputed when the run changes, not on every clock tick.
+  const { matrix, runNotes, counts } = useMemo(() => deriveRun(run), [run]);
+  if (run === null || matrix === null) return <RunPlaceholder {...props} now={now} />;
   const appNow = now + live.clockOffsetMs;
   return (
     <>
       <main className={tall ? 'run tall' : 'run'} aria-label={text.run.nav}>
         <RunHead run={run} appNow={appNow} {...props} />
-        <WaitBand run={run} columns={matrix.columns} spans={props.spans} appNow={appNow} />
+        <StatusBand run={run} columns={matrix.columns} durations={props.durations} appNow={appNow} />
         <MatrixTable
           matrix={matrix}
           findings={run.snapshot.findings}
@@ -64,8 +63,8 @@ export function RunScreen(props: RunScreenProps) {
         />
         <RunLog
           run={run}
-          cell={chosen.cell}
-          follow={chosen.follow}
+          cell={selected.cell}
+          follow={selected.follow}
           view={view}
           services={log}
           appNow={appNow}
@@ -78,12 +77,12 @@ export function RunScreen(props: RunScreenProps) {
               <Fix of={live.error} />
             </Note>
           )}
-          <MarginNotes run={run} margin={margin} open={open} onOpen={setOpen} onFix={props.onFix} />
+          <NoteList run={run} runNotes={runNotes} open={open} onOpen={setOpen} onFix={props.onFix} />
           <RunSummary run={run} />
         </aside>
       </main>
-      <Legend counts={counts} only={chosen.mark} onToggle={(mark) => toggleMark(view, mark)}>
-        <Fresh live={live} takenAt={run.snapshot.takenAt} nowMs={now} />
+      <Legend counts={counts} only={selected.mark} onToggle={(mark) => toggleMark(view, mark)}>
+        <Freshness live={live} takenAt={run.snapshot.takenAt} nowMs={now} />
       </Legend>
     </>
   );
@@ -93,22 +92,21 @@ function RunSummary({ run: { snapshot } }: { readonly run: RunView }) {
   const { steps, run } = snapshot;
   return (
     <p className="small quiet run-summary">
-      <span>{text.run.stepsDone(steps.filter(isProved).length, steps.length)}</span>
+      <span>{text.run.stepsDone(steps.filter(isDone).length, steps.length)}</span>
       <span className="mono">{run.id}</span>
     </p>
   );
 }
 
-/** What the sheet shows of a run, however long that takes. */
-function sheetOf(run: RunView | null) {
+function deriveRun(run: RunView | null) {
   if (run === null)
-    return { matrix: null, margin: { notes: [], held: 0 }, counts: new Map<MarkName, number>() };
+    return { matrix: null, runNotes: { notes: [], passed: 0 }, counts: new Map<MarkName, number>() };
   const matrix = matrixOf(run.snapshot);
-  return { matrix, margin: marginOf(run), counts: markCounts(matrix) };
+  return { matrix, runNotes: notesOf(run), counts: markCounts(matrix) };
 }
 
-/** Before the first answer, and where there is none. */
-function RunUnknown({ live, now, onLeave }: RunScreenProps & { readonly now: number }) {
+/** Shown while the run loads, or if loading failed. */
+function RunPlaceholder({ live, now, onLeave }: RunScreenProps & { readonly now: number }) {
   return (
     <>
       <main className="run-unknown">
@@ -116,13 +114,13 @@ function RunUnknown({ live, now, onLeave }: RunScreenProps & { readonly now: num
           <Note tone="red" mark="blocks" title={live.error.message}>
             <Fix of={live.error} />
             <button type="button" className="btn" onClick={onLeave}>
-              {text.run.notFound}
+              {text.run.toFleet}
             </button>
           </Note>
         )}
       </main>
       <Legend counts={new Map()} only={null} onToggle={() => undefined}>
-        <Fresh live={live} takenAt={null} nowMs={now} />
+        <Freshness live={live} takenAt={null} nowMs={now} />
       </Legend>
     </>
   );

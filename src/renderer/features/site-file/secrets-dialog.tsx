@@ -1,23 +1,23 @@
 import { type FormEvent, useState } from 'react';
-import type { WantedSecret } from '../../../shared/contract/sites.ts';
+import type { RequiredSecret } from '../../../shared/contract/sites.ts';
 import type { WireError } from '../../../shared/model/error.ts';
-import { visible } from '../../../shared/rules/plain-text.ts';
+import { visible } from '../../../shared/rules/text/plain-text.ts';
 import { text } from '../../../shared/words/text.ts';
 import { Dialog } from '../../ui/dialog.tsx';
-import { ErrorNote } from '../../ui/error-note.tsx';
 import { Mark } from '../../ui/mark.tsx';
+import { ErrorNote } from '../../ui/notes/note.tsx';
 
 export interface SecretsDialogProps {
   readonly siteName: string;
-  readonly secrets: readonly WantedSecret[];
+  readonly secrets: readonly RequiredSecret[];
   readonly error: WireError | null;
-  /** Resolves when it was given, or the error is told. The field forgets what was typed either way. */
-  readonly onGive: (secret: WantedSecret, value: string) => void;
+  /** The field is cleared whether or not this succeeds. */
+  readonly onSubmit: (secret: RequiredSecret, value: string) => void;
   readonly onClose: () => void;
 }
 
-/** The secrets a site needs from a person. What is typed is sent once and kept nowhere in the window. */
-export function SecretsDialog({ siteName, secrets, error, onGive, onClose }: SecretsDialogProps) {
+/** Each value is sent once and not kept in the window. */
+export function SecretsDialog({ siteName, secrets, error, onSubmit, onClose }: SecretsDialogProps) {
   const title = text.secrets.title(visible(siteName));
   const open = secrets.filter(({ isGiven }) => !isGiven).length;
   return (
@@ -27,7 +27,9 @@ export function SecretsDialog({ siteName, secrets, error, onGive, onClose }: Sec
       head={<h1>{title}</h1>}
       foot={
         <>
-          <span className="say">{open === 0 ? text.secrets.all : text.secrets.open(open)}</span>
+          <span className="say">
+            {open === 0 ? text.secrets.noneMissing : text.secrets.missingCount(open)}
+          </span>
           <span className="push" />
           <button type="button" className={open === 0 ? 'btn primary' : 'btn'} onClick={onClose}>
             {open === 0 ? text.secrets.done : text.secrets.later}
@@ -35,24 +37,27 @@ export function SecretsDialog({ siteName, secrets, error, onGive, onClose }: Sec
         </>
       }
     >
-      <p className="say">{text.secrets.say}</p>
+      <p className="say">{text.secrets.intro}</p>
       <ErrorNote error={error} />
       {secrets.map((secret) => (
-        <SecretField key={`${secret.kind} ${secret.id}`} secret={secret} onGive={onGive} />
+        <SecretField key={`${secret.kind} ${secret.id}`} secret={secret} onSubmit={onSubmit} />
       ))}
     </Dialog>
   );
 }
 
-function SecretField({ secret, onGive }: { secret: WantedSecret } & Pick<SecretsDialogProps, 'onGive'>) {
+function SecretField({
+  secret,
+  onSubmit,
+}: { secret: RequiredSecret } & Pick<SecretsDialogProps, 'onSubmit'>) {
   const [typed, setTyped] = useState('');
-  const { kind, of, isKept, isGiven } = secret;
-  const words = text.secrets;
-  const label = words.kinds[kind](visible(of));
-  const give = (event: FormEvent) => {
+  const { kind, of, isStored, isGiven } = secret;
+  const labels = text.secrets;
+  const label = labels.kinds[kind](visible(of));
+  const submit = (event: FormEvent) => {
     event.preventDefault();
     if (typed === '') return;
-    onGive(secret, typed);
+    onSubmit(secret, typed);
     setTyped('');
   };
   const field = {
@@ -63,12 +68,12 @@ function SecretField({ secret, onGive }: { secret: WantedSecret } & Pick<Secrets
     ...(isGiven ? {} : { 'data-first': true }),
   };
   return (
-    <form className="secret" onSubmit={give} data-secret={kind}>
+    <form className="secret" onSubmit={submit} data-secret={kind}>
       <div className="row">
         <Mark name={isGiven ? 'done' : 'warns'} label="" />
         <b>{label}</b>
         <span className="small quiet">
-          {isGiven ? words.given : words.missing}, {isKept ? words.kept : words.notKept}
+          {isGiven ? labels.entered : labels.missing}, {isStored ? labels.stored : labels.notStored}
         </span>
       </div>
       <div className="row">
@@ -77,14 +82,14 @@ function SecretField({ secret, onGive }: { secret: WantedSecret } & Pick<Secrets
             {...field}
             className="mono covered"
             rows={3}
-            placeholder={words.keyHint}
+            placeholder={labels.keyHint}
             onChange={(event) => setTyped(event.target.value)}
           />
         ) : (
           <input {...field} type="password" onChange={(event) => setTyped(event.target.value)} />
         )}
         <button type="submit" className="btn" disabled={typed === ''}>
-          {isKept ? words.give : words.giveOnce}
+          {isStored ? labels.save : labels.use}
         </button>
       </div>
     </form>

@@ -1,30 +1,29 @@
 import { useState } from 'react';
-import type { SitePreview } from '../../../shared/contract/sites.ts';
+import type { SiteChange, SitePreview, SiteProblem } from '../../../shared/contract/sites.ts';
 import type { WireError } from '../../../shared/model/error.ts';
-import { looksAbsolute } from '../../../shared/rules/laptop-paths.ts';
+import { looksAbsolute } from '../../../shared/rules/text/laptop-paths.ts';
+import { visible } from '../../../shared/rules/text/plain-text.ts';
 import { text } from '../../../shared/words/text.ts';
 import { Dialog } from '../../ui/dialog.tsx';
-import { ErrorNote } from '../../ui/error-note.tsx';
-import { ChangeList } from './change-list.tsx';
-import { Problems } from './problems.tsx';
+import { Mark, type MarkName } from '../../ui/mark.tsx';
+import { ErrorNote, Note } from '../../ui/notes/note.tsx';
 import './site-file.css';
 
 export interface SiteFileDialogProps {
   readonly fileName: string;
-  /** Where the file lies, where that is known. */
+  /** The file's directory, if known. */
   readonly directory: string | null;
-  /** Null while it is being read. */
+  /** Null while loading. */
   readonly preview: SitePreview | null;
-  /** Why the file is refused or could not be recorded. */
+  /** Why the file was rejected or could not be saved. */
   readonly error: Pick<WireError, 'message' | 'fix'> | null;
-  readonly recording: boolean;
-  /** @param directory where the file lies, or null where nothing in it is beside it. */
-  readonly onRecord: (directory: string | null) => void;
+  readonly saving: boolean;
+  /** @param directory null if the file has no relative paths. */
+  readonly onSave: (directory: string | null) => void;
   readonly onChoose: () => void;
   readonly onClose: () => void;
 }
 
-/** What reading a site file in would change, shown before it is recorded. */
 export function SiteFileDialog(props: SiteFileDialogProps) {
   const { fileName, preview } = props;
   const [typed, setTyped] = useState<string | null>(null);
@@ -34,8 +33,8 @@ export function SiteFileDialog(props: SiteFileDialogProps) {
     <Dialog
       label={text.siteFile.title}
       onClose={props.onClose}
-      head={<Head fileName={fileName} read={read} />}
-      foot={<Foot {...props} read={read} directory={directory.trim()} />}
+      head={<Header fileName={fileName} read={read} />}
+      foot={<Footer {...props} read={read} directory={directory.trim()} />}
     >
       <ErrorNote error={props.error ?? read?.refused ?? null} />
       {read === null ? (
@@ -43,27 +42,26 @@ export function SiteFileDialog(props: SiteFileDialogProps) {
       ) : (
         <>
           <ChangeList preview={read} />
-          <Place besideIt={read.besideIt} directory={directory} onType={setTyped} />
+          <DirectoryField besideIt={read.relativePaths} directory={directory} onType={setTyped} />
         </>
       )}
     </Dialog>
   );
 }
 
-/** Before it is read, or where it cannot be. */
 function Unread({ fileName, preview, error }: SiteFileDialogProps) {
   if (preview?.read === false) return <Problems fileName={fileName} problems={preview.problems} />;
   return error === null ? <p className="say">{text.siteFile.reading(fileName)}</p> : null;
 }
 
-interface PlaceProps {
+interface DirectoryFieldProps {
   readonly besideIt: readonly string[];
   readonly directory: string;
   readonly onType: (directory: string) => void;
 }
 
-/** Asks where the file lies; a window is not told, and paths beside it would mean nothing. */
-function Place({ besideIt, directory, onType }: PlaceProps) {
+/** Asks for the file's directory to resolve relative paths. The browser does not reveal it. */
+function DirectoryField({ besideIt, directory, onType }: DirectoryFieldProps) {
   if (besideIt.length === 0) return null;
   return (
     <label className="site-directory">
@@ -75,49 +73,152 @@ function Place({ besideIt, directory, onType }: PlaceProps) {
         spellCheck={false}
         onChange={(event) => onType(event.target.value)}
       />
-      <span className="say">{text.siteFile.directorySay(besideIt)}</span>
+      <span className="say">{text.siteFile.directoryHint(besideIt)}</span>
     </label>
   );
 }
 
 type Read = Extract<SitePreview, { read: true }>;
 
-function Head({ fileName, read }: { fileName: string; read: Read | null }) {
-  const words = text.siteFile;
+function Header({ fileName, read }: { fileName: string; read: Read | null }) {
+  const labels = text.siteFile;
   return (
     <>
-      <h1>{read === null ? words.title : words.heading(fileName)}</h1>
-      <span className="quiet">{read === null ? '' : words.summary(read.hosts, read.clusters.length)}</span>
+      <h1>{read === null ? labels.title : labels.heading(fileName)}</h1>
+      <span className="quiet">{read === null ? '' : labels.summary(read.hosts, read.clusters.length)}</span>
     </>
   );
 }
 
-function Foot(props: SiteFileDialogProps & { readonly read: Read | null; readonly directory: string }) {
-  const { read, directory, recording } = props;
-  const words = text.siteFile;
-  const beside = read !== null && read.besideIt.length > 0;
-  const ready = read !== null && read.refused === null && (!beside || looksAbsolute(directory));
+function Footer(props: SiteFileDialogProps & { readonly read: Read | null; readonly directory: string }) {
+  const { read, directory, saving } = props;
+  const labels = text.siteFile;
+  const hasRelativePaths = read !== null && read.relativePaths.length > 0;
+  const ready = read !== null && read.refused === null && (!hasRelativePaths || looksAbsolute(directory));
   return (
     <>
-      <span className="say">{recording ? words.recording : read === null ? '' : words.safe}</span>
+      <span className="say">{saving ? labels.saving : read === null ? '' : labels.safetyNote}</span>
       <span className="push" />
       <button type="button" className="btn" data-first onClick={props.onClose}>
-        {words.keep}
+        {saving ? text.close : labels.cancel}
       </button>
       {read === null ? (
         <button type="button" className="btn" onClick={props.onChoose}>
-          {words.again}
+          {labels.chooseAnother}
         </button>
       ) : (
         <button
           type="button"
           className="btn primary"
-          disabled={!ready || recording}
-          onClick={() => props.onRecord(beside ? directory : null)}
+          disabled={!ready || saving}
+          onClick={() => props.onSave(hasRelativePaths ? directory : null)}
         >
-          {read.changes.some(({ kind }) => kind === 'trusts') ? words.acceptAndSave : words.record}
+          {read.changes.some(({ kind }) => kind === 'trusts') ? labels.acceptAndSave : labels.save}
         </button>
       )}
     </>
+  );
+}
+
+/** Further names in a group are only counted. */
+const NAME_LIMIT = 24;
+
+const marks: Readonly<Record<SiteChange['kind'], MarkName>> = {
+  adds: 'adds',
+  changes: 'warns',
+  leaves: 'leaves',
+  stays: 'unchanged',
+  trusts: 'blocks',
+};
+
+/** Groups the changes by kind. Those that affect trust come first. */
+function ChangeList({ preview }: { preview: Extract<SitePreview, { read: true }> }) {
+  const { siteName, isNew, changes, notes } = preview;
+  const labels = text.siteFile;
+  const groups = groupsOf(changes);
+  return (
+    <>
+      <p className="say">
+        <b>{(isNew ? labels.isNew : labels.isKnown)(visible(siteName))}</b>{' '}
+        {changes.length === 0 && preview.refused === null ? labels.nothing : ''}
+      </p>
+      {changes.some(({ kind }) => kind === 'trusts') ? <p className="say">{labels.accept}</p> : null}
+      <ul className="site-changes">
+        {groups.map(([key, group]) => (
+          <ChangeGroup key={key} group={group} />
+        ))}
+      </ul>
+      {notes.length === 0 ? null : (
+        <Note tone="ochre" mark="warns" title={labels.notes}>
+          <ProblemList problems={notes} />
+        </Note>
+      )}
+    </>
+  );
+}
+
+function ChangeGroup({ group }: { group: readonly SiteChange[] }) {
+  const [first] = group;
+  if (first === undefined) return null;
+  const { kind, what } = first;
+  const labels = text.siteFile;
+  // The user must see everything they accept.
+  const limit = kind === 'trusts' ? group.length : NAME_LIMIT;
+  const more = group.length - limit;
+  return (
+    <li data-change={`${kind}-${what}`}>
+      <Mark name={marks[kind]} label="" />
+      <div>
+        <b>{labels.groups(labels.kinds[kind], labels.subjects[what], group.length)}</b>
+        <ul>
+          {group.slice(0, limit).map(({ name, details }) => (
+            <li key={`${name} ${details.join(' ')}`}>
+              <span className="host">{visible(name)}</span>
+              {details.map((detail) => (
+                <span key={detail} className="mono quiet">
+                  {visible(detail)}
+                </span>
+              ))}
+            </li>
+          ))}
+          {more > 0 ? <li className="quiet">{labels.more(more)}</li> : null}
+        </ul>
+      </div>
+    </li>
+  );
+}
+
+const order: readonly SiteChange['kind'][] = ['trusts', 'leaves', 'stays', 'changes', 'adds'];
+
+function groupsOf(changes: readonly SiteChange[]): readonly (readonly [string, readonly SiteChange[]])[] {
+  const groups = new Map<string, SiteChange[]>();
+  for (const change of changes.toSorted((a, b) => order.indexOf(a.kind) - order.indexOf(b.kind))) {
+    const key = `${change.kind} ${change.what}`;
+    groups.set(key, [...(groups.get(key) ?? []), change]);
+  }
+  return [...groups];
+}
+
+function Problems({ fileName, problems }: { fileName: string; problems: readonly SiteProblem[] }) {
+  return (
+    <Note tone="red" mark="blocks" title={text.siteFile.problems(fileName, problems.length)}>
+      <p className="say">{text.siteFile.problemsFix}</p>
+      <ProblemList problems={problems} />
+    </Note>
+  );
+}
+
+function ProblemList({ problems }: { problems: readonly SiteProblem[] }) {
+  return (
+    <ul className="site-problems">
+      {problems.map(({ line, column, message, fix }) => (
+        <li key={`${line}:${column}:${message}`}>
+          <span className="mono">{text.siteFile.line(line)}</span>
+          <span className="say">
+            <b>{visible(message)}</b> {visible(fix)}
+          </span>
+        </li>
+      ))}
+    </ul>
   );
 }

@@ -13,20 +13,20 @@ export interface BroadcastBarProps {
   readonly receivers: readonly TerminalId[];
   readonly excluded: ReadonlyMap<TerminalId, string | null>;
   readonly nodeOf: (id: NodeId) => FleetNode | undefined;
-  /** A host that asks for a password: then nobody but the pane in front receives keys. */
-  readonly asking: string | null;
+  /** The host that shows a password prompt, if any. Input then goes only to the active pane. */
+  readonly promptingHost: string | null;
   readonly onExcludePane: () => void;
 }
 
-/** Who receives what is typed, always in sight while more than one does. */
+/** Shows which panes receive input. Always visible during a broadcast. */
 export function BroadcastBar(props: BroadcastBarProps) {
-  const { layout, panes, receivers, excluded, asking } = props;
-  const say = receivers.length === 0 ? words.nobodyReceives : words.broadcasting(receivers.length);
+  const { layout, panes, receivers, excluded, promptingHost } = props;
+  const status = receivers.length === 0 ? words.noReceivers : words.broadcasting(receivers.length);
   return (
     <section className="broadcast" data-region="broadcast" aria-label={words.broadcast}>
       <Mark name="warns" size={22} label="" />
       <b className="broadcast-say" role="status">
-        {asking === null ? say : words.asksPassword(asking)}
+        {promptingHost === null ? status : words.asksPassword(promptingHost)}
       </b>
       <div className="targets">
         {panes.map(({ id, hostname, nodeId }) =>
@@ -38,7 +38,7 @@ export function BroadcastBar(props: BroadcastBarProps) {
               aria-label={words.include(hostname)}
               onClick={() => include(layout, id)}
             >
-              <s>{hostname}</s> <span className="small">{outText(excluded.get(id) ?? null)}</span>
+              <s>{hostname}</s> <span className="small">{excludedText(excluded.get(id) ?? null)}</span>
             </button>
           ) : (
             <button
@@ -65,6 +65,6 @@ export function BroadcastBar(props: BroadcastBarProps) {
   );
 }
 
-function outText(why: string | null): string {
+function excludedText(why: string | null): string {
   return why === null ? words.excluded : words.excludedFor(why);
 }

@@ -3,39 +3,39 @@ import { type ReactNode, useRef, useState } from 'react';
 import type { FleetNode } from '../../../shared/contract/fleet.ts';
 import type { NodeId } from '../../../shared/model/ids.ts';
 import { text } from '../../../shared/words/text.ts';
-import { HostName } from '../../ui/host-name.tsx';
+import { HostName } from '../../ui/hosts/host-name.tsx';
 import { Mark } from '../../ui/mark.tsx';
-import type { Place } from './place.ts';
+import type { Scope } from './scope.ts';
 
 const words = text.terminals;
 
-/** More hosts than this are looked for by name, and only those in sight are drawn. */
-const MANY = 40;
-/** Height of a row until it is measured, px. */
-const ROW = 33;
+/** With more hosts than this, the list gets a search field and is virtualized. */
+const LONG_LIST_HOSTS = 40;
+/** Used until a row is measured. */
+const ROW_PX = 33;
 
 export interface HostListProps {
-  readonly place: Place;
-  /** The only mark that is shown, or null for all. */
+  readonly scope: Scope;
+  /** The legend filter, or null. */
   readonly only: string | null;
-  /** Numbers of the panes in sight that a host has. */
+  /** The numbers of each host's visible panes. */
   readonly panes: ReadonlyMap<NodeId, readonly number[]>;
-  /** How many terminals of a host are open and have no pane in this window. */
+  /** How many of each host's open terminals have no pane in this window. */
   readonly hidden: ReadonlyMap<NodeId, number>;
   readonly broadcasting: boolean;
-  /** @param anew in a tab of its own, even if there is one already. */
-  readonly onOpen: (host: FleetNode, anew: boolean) => void;
+  /** @param inNewTab open a new tab even if the host already has a terminal. */
+  readonly onOpen: (host: FleetNode, inNewTab: boolean) => void;
   readonly onShow: (host: FleetNode) => void;
 }
 
-/** The hosts on which a terminal can be opened, in whatever state they are. */
+/** Lists hosts of any status: a terminal can be opened on all of them. */
 export function HostList(props: HostListProps) {
-  const { place, only } = props;
-  const [searched, setSearched] = useState('');
+  const { scope, only } = props;
+  const [query, setQuery] = useState('');
   const scroller = useRef<HTMLElement>(null);
-  const all = place.nodes.length + place.others.length;
-  const isLong = all > MANY;
-  const hosts = listed(place, only, isLong ? searched : '');
+  const all = scope.nodes.length + scope.others.length;
+  const isLong = all > LONG_LIST_HOSTS;
+  const hosts = filterHosts(scope, only, isLong ? query : '');
   const entries: readonly (FleetNode | null)[] =
     hosts.others.length === 0 ? hosts.nodes : [...hosts.nodes, null, ...hosts.others];
   const row = (entry: FleetNode | null) =>
@@ -47,19 +47,19 @@ export function HostList(props: HostListProps) {
       <HostRow key={entry.id} host={entry} {...props} />
     );
   return (
-    <aside className="hosts" data-region="hosts" aria-label={words.hostsOf(place.name)} ref={scroller}>
-      <h2 className="cap hosts-head">{words.hostsOf(place.name)}</h2>
+    <aside className="hosts" data-region="hosts" aria-label={words.hostsOf(scope.name)} ref={scroller}>
+      <h2 className="cap hosts-head">{words.hostsOf(scope.name)}</h2>
       {isLong ? (
         <div className="hosts-search">
           <input
             type="search"
             aria-label={words.searchHosts}
             placeholder={words.searchHosts}
-            value={searched}
-            onChange={({ target }) => setSearched(target.value)}
+            value={query}
+            onChange={({ target }) => setQuery(target.value)}
           />
           <span className="small quiet" role="status">
-            {searched === '' ? '' : words.hostsFound(hosts.nodes.length + hosts.others.length, all)}
+            {query === '' ? '' : words.hostsFound(hosts.nodes.length + hosts.others.length, all)}
           </span>
         </div>
       ) : null}
@@ -75,13 +75,13 @@ export function HostList(props: HostListProps) {
   );
 }
 
-/** Hosts of a place that have the mark and all the words of the search in their names. Pure. */
-export function listed(place: Place, only: string | null, searched: string): Omit<Place, 'name'> {
-  const parts = searched.toLowerCase().split(/\s+/);
+/** The hosts that match the legend filter and have every search word in their name. */
+export function filterHosts(scope: Scope, only: string | null, query: string): Omit<Scope, 'name'> {
+  const parts = query.toLowerCase().split(/\s+/);
   const fits = ({ hostname }: FleetNode) => parts.every((part) => hostname.toLowerCase().includes(part));
   return {
-    nodes: place.nodes.filter((node) => (only === null || node.status === only) && fits(node)),
-    others: only === null ? place.others.filter(fits) : [],
+    nodes: scope.nodes.filter((node) => (only === null || node.status === only) && fits(node)),
+    others: only === null ? scope.others.filter(fits) : [],
   };
 }
 
@@ -95,7 +95,7 @@ function LongList({ scroller, entries, row }: LongListProps) {
   const rows = useVirtualizer({
     count: entries.length,
     getScrollElement: () => scroller.current,
-    estimateSize: () => ROW,
+    estimateSize: () => ROW_PX,
     getItemKey: (index) => entries[index]?.id ?? 'others',
     overscan: 12,
   });

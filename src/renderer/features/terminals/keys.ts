@@ -1,4 +1,4 @@
-/** What keys do while a terminal has them; all others are the shell's. */
+/** Shortcuts that work while a terminal has the focus. All other keys go to the shell. */
 export type TerminalAction =
   | 'split-right'
   | 'split-down'
@@ -35,8 +35,8 @@ const withCtrl: Readonly<Record<string, TerminalAction>> = {
 };
 
 /**
- * What a key does here. `leave`: it is the window's (palette, regions); null: it is the shell's. Ctrl D, E and R without Shift belong to
- * the shell: they end it, go to the end of the line and search its history.
+ * Returns `leave` for a global shortcut (command palette, regions), and null for a key that goes to the shell. Ctrl D, E and R
+ * without Shift belong to the shell: exit, end of line and history search.
  */
 export function actionOf({ key, ctrlKey, shiftKey, altKey, metaKey }: Key): TerminalAction | 'leave' | null {
   if (key === 'F6' || (altKey && /^[1-5]$/.test(key))) return 'leave';
@@ -45,14 +45,13 @@ export function actionOf({ key, ctrlKey, shiftKey, altKey, metaKey }: Key): Term
   return (shiftKey ? withShift[key.toUpperCase()] : undefined) ?? withCtrl[key] ?? null;
 }
 
-/** How soon the second Esc must follow the first, milliseconds. */
-const TWICE_MS = 700;
+const DOUBLE_ESCAPE_MS = 700;
 
-/** Notices Esc that is pressed twice with nothing between. */
-export function createTwice(nowMs: () => number): (key: string) => boolean {
+/** Returns a function that is true for the second of two consecutive Esc presses. */
+export function createDoubleEscape(nowMs: () => number): (key: string) => boolean {
   let last: number | null = null;
   return (key) => {
-    const isSecond = key === 'Escape' && last !== null && nowMs() - last <= TWICE_MS;
+    const isSecond = key === 'Escape' && last !== null && nowMs() - last <= DOUBLE_ESCAPE_MS;
     last = key === 'Escape' && !isSecond ? nowMs() : null;
     return isSecond;
   };

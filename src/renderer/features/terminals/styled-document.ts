@@ -1,12 +1,13 @@
 /**
- * The page's document for xterm, which writes style elements and style attributes. The page's policy forbids both, and stays as it is:
- * the same rules are put into a constructed sheet and into the element's own style, which only a script of this page can do.
+ * A document for xterm, which writes style elements and style attributes. The Content Security Policy forbids both. Instead of
+ * relaxing it, this puts the same rules into a constructed stylesheet and `element.style`, which only the page's own scripts can
+ * do.
  */
 export function styledDocument(page: Document): Document {
   HTMLSpanElement.prototype.setAttribute = setAttribute;
   const createElement = (name: string) => {
     const element = page.createElement(name);
-    // Style elements come from several documents, but all go into one of these.
+    // xterm creates style elements from several documents, but always appends them to one of these divs.
     if (name === 'div') element.appendChild = appendChild;
     return element;
   };
@@ -20,13 +21,13 @@ export function styledDocument(page: Document): Document {
 }
 
 function appendChild<T extends Node>(this: HTMLElement, child: T): T {
-  if (child instanceof HTMLStyleElement) holdStyle(child);
+  if (child instanceof HTMLStyleElement) adoptStyle(child);
   else Node.prototype.appendChild.call(this, child);
   return child;
 }
 
-/** Keeps a style element out of the page, and hands its text to a sheet of the page until it is removed. */
-function holdStyle(element: HTMLStyleElement): void {
+/** Keeps a style element out of the page, and mirrors its text in a constructed stylesheet until it is removed. */
+function adoptStyle(element: HTMLStyleElement): void {
   const page = element.ownerDocument;
   const sheet = new CSSStyleSheet();
   sheet.replaceSync(element.textContent);
@@ -42,7 +43,7 @@ function holdStyle(element: HTMLStyleElement): void {
   };
 }
 
-/** Colours beyond the palette come as the style attribute of spans, which are made with the page's own document. */
+/** xterm sets colors outside the palette as a style attribute, on spans created with the real document. */
 function setAttribute(this: HTMLElement, name: string, value: string): void {
   if (name === 'style') this.style.cssText = value;
   else Element.prototype.setAttribute.call(this, name, value);

@@ -12,15 +12,13 @@ export interface TabBarProps {
   readonly tabs: readonly Tab[];
   readonly shown: Tab | null;
   readonly known: ReadonlyMap<TerminalId, Terminal>;
-  /** The terminal that has the keys. */
   readonly focused: Terminal | null;
   readonly isBroadcasting: boolean;
   readonly onAction: (action: TerminalAction) => void;
-  /** Lets somebody choose a file for the host of the pane in front. */
+  /** Lets the user choose a file for the host of the active pane. */
   readonly onSend: () => void;
 }
 
-/** Tabs, and what can be done with the pane in front. */
 export function TabBar({
   layout,
   tabs,
@@ -101,7 +99,7 @@ export function TabBar({
   );
 }
 
-/** Named after its first host; how many panes there are beside it is a number. */
+/** The first two host names, and the number of panes. */
 function TabName({ ids, known }: { ids: readonly TerminalId[]; known: TabBarProps['known'] }) {
   const names = [...new Set(ids.map((id) => known.get(id)?.hostname ?? ''))];
   return (

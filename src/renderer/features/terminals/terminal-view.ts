@@ -1,20 +1,19 @@
+import '@xterm/xterm/css/xterm.css';
 import { FitAddon } from '@xterm/addon-fit';
 import { SearchAddon } from '@xterm/addon-search';
-import { Terminal } from '@xterm/xterm';
-import '@xterm/xterm/css/xterm.css';
+import { type ITerminalOptions, Terminal } from '@xterm/xterm';
 import type { TerminalSize } from '../../../shared/contract/terminals.ts';
 import { asksForPassword } from './broadcast.ts';
 import { actionOf, type TerminalAction } from './keys.ts';
 import { styledDocument } from './styled-document.ts';
-import { xtermTheme } from './xterm-theme.ts';
 
 const SCROLLBACK_LINES = 10_000;
 const FONT = '"JetBrains Mono", "DejaVu Sans Mono", monospace';
 /**
- * Sequences of a host that would reach beyond its pane: title and icon (0-2), links (8), notifications (9, 99, 777), colours of the pane
- * itself (4, 5, 10-19 and their resets), clipboard (52), other programs' own (1337).
+ * OSC sequences that would let a host affect more than its output: title and icon (0-2), links (8), notifications (9, 99, 777),
+ * pane colors (4, 5, 10-19 and their resets), clipboard (52), vendor extensions (1337).
  */
-const SWALLOWED = [
+const IGNORED_OSC_CODES = [
   0, 1, 2, 4, 5, 8, 9, 10, 11, 12, 17, 19, 52, 99, 104, 105, 110, 111, 112, 117, 119, 777, 1337,
 ];
 
@@ -25,23 +24,23 @@ export interface TerminalViewOptions {
   readonly onSize: (size: TerminalSize) => void;
   readonly onPaste: (text: string) => void;
   readonly onAction: (action: TerminalAction) => void;
-  /** @returns whether the key was taken. */
+  /** @returns whether the key was handled. */
   readonly onKey: (key: string) => boolean;
   readonly onFocus: () => void;
 }
 
-/** One xterm with an element of its own, which outlives the pane that shows it: panes come and go, what was printed stays. */
+/** An xterm with its own element. It outlives the pane that shows it, so output survives layout changes. */
 export class TerminalView {
   readonly element = document.createElement('div');
   readonly #xterm: Terminal;
   readonly #fit = new FitAddon();
   readonly #search = new SearchAddon();
   readonly #options: TerminalViewOptions;
-  readonly #watching = new ResizeObserver(() => this.#fitSoon());
+  readonly #resizeObserver = new ResizeObserver(() => this.#fitSoon());
   #replaying = 0;
   #opened = false;
   #wantsFocus = false;
-  #fitting: ReturnType<typeof setTimeout> | undefined;
+  #fitTimer: ReturnType<typeof setTimeout> | undefined;
 
   constructor(options: TerminalViewOptions) {
     this.#options = options;
@@ -60,29 +59,31 @@ export class TerminalView {
     });
     this.#xterm.loadAddon(this.#fit);
     this.#xterm.loadAddon(this.#search);
-    for (const code of SWALLOWED) this.#xterm.parser.registerOscHandler(code, () => true);
+    for (const code of IGNORED_OSC_CODES) this.#xterm.parser.registerOscHandler(code, () => true);
     const encoder = new TextEncoder();
-    this.#xterm.onData((data) => this.#typed(encoder.encode(data)));
-    this.#xterm.onBinary((data) => this.#typed(Uint8Array.from(data, (one) => one.charCodeAt(0))));
+    this.#xterm.onData((data) => this.#onInput(encoder.encode(data)));
+    this.#xterm.onBinary((data) => this.#onInput(Uint8Array.from(data, (one) => one.charCodeAt(0))));
     this.#xterm.onResize(({ cols, rows }) => options.onSize({ columns: cols, rows }));
     this.#xterm.attachCustomKeyEventHandler((event) => this.#isForShell(event));
-    this.element.addEventListener('paste', (event) => this.#pasted(event), true);
+    this.element.addEventListener('paste', (event) => this.#onPaste(event), true);
     this.element.addEventListener('focusin', options.onFocus);
-    this.#watching.observe(this.element);
+    this.#resizeObserver.observe(this.element);
   }
 
   get size(): TerminalSize {
     return { columns: this.#xterm.cols, rows: this.#xterm.rows };
   }
 
-  /** Whether the line with the cursor asks for a password. */
   get asks(): boolean {
     const { active } = this.#xterm.buffer;
     const line = active.getLine(active.baseY + active.cursorY)?.translateToString(false, 0, active.cursorX);
     return asksForPassword(line ?? '');
   }
 
-  /** Draws; resolves when it is drawn, which is when the host may print more. @param replayed what it answers to this was answered before. */
+  /**
+   * Resolves once the output is rendered, which gives the host back-pressure.
+   * @param replayed true for old output. xterm's replies to it were already sent and are dropped.
+   */
   write(bytes: Uint8Array, replayed: boolean): Promise<void> {
     if (replayed) this.#replaying += 1;
     return new Promise((resolve) => {
@@ -93,12 +94,12 @@ export class TerminalView {
     });
   }
 
-  /** Forgets what it shows, because all of it comes again. */
+  /** Clears the terminal before its output is replayed. */
   reset(): void {
     this.#xterm.reset();
   }
 
-  /** Shows it in a pane. xterm measures its letters, so it is opened only where it can be seen and once its face is there. */
+  /** xterm measures its characters, so it is opened only once it is visible and the font has loaded. */
   async mount(pane: HTMLElement): Promise<void> {
     pane.append(this.element);
     if (this.#opened) return this.fit();
@@ -120,13 +121,13 @@ export class TerminalView {
     this.#xterm.focus();
   }
 
-  /** Types a text as if it was pasted; in brackets where the shell wants it so. */
+  /** Uses bracketed paste if the shell has enabled it. */
   paste(text: string): void {
     this.#xterm.paste(text);
   }
 
   copy(): void {
-    // The clipboard's own way, which asks for no permission: xterm puts its selection into it.
+    // Unlike the Clipboard API, this needs no permission. xterm supplies its selection.
     if (this.#xterm.hasSelection()) document.execCommand('copy');
   }
 
@@ -139,7 +140,7 @@ export class TerminalView {
     Object.assign(this.#xterm.options, xtermTheme());
   }
 
-  /** @returns whether it is there. */
+  /** @returns whether the text was found. */
   find(text: string, direction: 'next' | 'previous'): boolean {
     if (text === '') this.#search.clearDecorations();
     else if (direction === 'next') return this.#search.findNext(text, { incremental: true });
@@ -148,13 +149,13 @@ export class TerminalView {
   }
 
   dispose(): void {
-    clearTimeout(this.#fitting);
-    this.#watching.disconnect();
+    clearTimeout(this.#fitTimer);
+    this.#resizeObserver.disconnect();
     this.#xterm.dispose();
     this.element.remove();
   }
 
-  #typed(bytes: Uint8Array): void {
+  #onInput(bytes: Uint8Array): void {
     if (this.#replaying === 0) this.#options.onKeys(bytes);
   }
 
@@ -174,14 +175,55 @@ export class TerminalView {
     return false;
   }
 
-  #pasted(event: ClipboardEvent): void {
+  #onPaste(event: ClipboardEvent): void {
     event.preventDefault();
     event.stopPropagation();
     this.#options.onPaste(event.clipboardData?.getData('text/plain') ?? '');
   }
 
   #fitSoon(): void {
-    clearTimeout(this.#fitting);
-    this.#fitting = setTimeout(() => this.fit(), 40);
+    clearTimeout(this.#fitTimer);
+    this.#fitTimer = setTimeout(() => this.fit(), 40);
   }
+}
+
+/** Maps the theme's CSS variables to xterm options. xterm adjusts colors from hosts to reach the minimum contrast. */
+function xtermTheme(): Pick<ITerminalOptions, 'theme' | 'minimumContrastRatio'> {
+  const style = getComputedStyle(document.documentElement);
+  const token = (name: string) => style.getPropertyValue(`--${name}`).trim();
+  const ink = token('ink');
+  const named = {
+    black: ink,
+    red: token('red'),
+    green: token('green'),
+    yellow: token('ochre'),
+    blue: token('blue'),
+    magenta: token('plum'),
+    cyan: token('blue'),
+    white: token('ink3'),
+  };
+  return {
+    minimumContrastRatio: document.documentElement.dataset.theme === 'sun' ? 7 : 4.5,
+    theme: {
+      background: token('sheet'),
+      foreground: ink,
+      cursor: ink,
+      cursorAccent: token('sheet'),
+      selectionBackground: token('bluew'),
+      selectionForeground: ink,
+      selectionInactiveBackground: token('selw'),
+      scrollbarSliderBackground: token('rule'),
+      scrollbarSliderHoverBackground: token('edge'),
+      scrollbarSliderActiveBackground: token('edge'),
+      ...named,
+      brightBlack: token('ink2'),
+      brightRed: named.red,
+      brightGreen: named.green,
+      brightYellow: named.yellow,
+      brightBlue: named.blue,
+      brightMagenta: named.magenta,
+      brightCyan: named.cyan,
+      brightWhite: ink,
+    },
+  };
 }

@@ -1,4 +1,4 @@
-/** Gives the focus to something, where what was pressed is gone by the next picture or cannot be pressed any more. Who has it elsewhere keeps it. */
+/** Moves the focus on the next frame if the focused element was removed or disabled. Focus elsewhere is left alone. */
 export function focusAfter(find: () => HTMLElement | null | undefined): void {
   requestAnimationFrame(() => {
     const { activeElement: at, body } = document;

@@ -1,4 +1,14 @@
-import { type RefObject, useEffect, useMemo, useRef } from 'react';
+import './groups/squares.css';
+import './canvas/grid.css';
+import './editing/host-menu.css';
+import './canvas/joins.css';
+import './properties/properties.css';
+import './canvas/endpoints.css';
+import './editing/templates.css';
+import './canvas/voter-ring.css';
+import './topology.css';
+import './canvas/host-cards.css';
+import { type ReactNode, type RefObject, useEffect, useMemo, useRef } from 'react';
 import { useStore } from 'zustand';
 import type { FleetSnapshot } from '../../../shared/contract/fleet.ts';
 import type { ClusterId } from '../../../shared/model/ids.ts';
@@ -6,30 +16,26 @@ import { text } from '../../../shared/words/text.ts';
 import type { Live } from '../../stores/projections/live.ts';
 import { redo, type TopologyStore, undo } from '../../stores/view/topology-store.ts';
 import { toggleMark, type ViewStore } from '../../stores/view/view-store.ts';
-import { Fresh } from '../../ui/fresh.tsx';
-import { Missing } from '../../ui/missing.tsx';
-import { Legend } from '../../ui/parts.tsx';
+import { Freshness } from '../../ui/freshness.tsx';
+import { Legend } from '../../ui/mark.tsx';
+import { NotFound } from '../../ui/not-found.tsx';
 import { useNow } from '../../ui/time.ts';
-import { AgentZone } from './agent-zone.tsx';
-import type { TopologyAsks } from './asks.ts';
+import { buildCanvas, type Canvas, hasChanges, joinAddress, markCounts } from './canvas/canvas.ts';
+import { gridColumns, gridRows } from './canvas/grid.ts';
+import { Joins } from './canvas/joins.tsx';
+import { VoterRing } from './canvas/voter-ring.tsx';
+import { ZoneBox } from './canvas/zone.tsx';
 import { ClusterSettings } from './cluster-settings.tsx';
-import { DraftBox } from './draft-box.tsx';
-import { Graticule } from './graticule.tsx';
-import { HostMenu } from './host-menu.tsx';
-import { InHand } from './in-hand.tsx';
-import { joinAddress } from './join-address.ts';
-import { Joins } from './joins.tsx';
-import { Properties } from './properties.tsx';
-import { isDrawn, markCounts, type Sheet, sheetOf } from './sheet.ts';
-import { showWholeSheet } from './square-moves.ts';
-import { BalancerStation, RegistryStation } from './stations.tsx';
-import { Templates } from './templates.tsx';
-import { useEditing } from './use-editing.ts';
-import { useGroups } from './use-groups.ts';
-import { VoterRing } from './voter-ring.tsx';
-import { ZoneBox } from './zone.tsx';
-import './topology.css';
-import './host-cards.css';
+import { DragPreview } from './editing/drag-preview.tsx';
+import { HostMenu } from './editing/host-menu.tsx';
+import { fitToView } from './editing/selection.ts';
+import { Templates } from './editing/templates.tsx';
+import { useEditing } from './editing/use-editing.ts';
+import { AgentZone } from './groups/agent-zone.tsx';
+import { useGroups } from './groups/groups.ts';
+import { DraftBox } from './properties/draft-box.tsx';
+import { Properties } from './properties/properties.tsx';
+import type { TopologyRequests } from './requests.ts';
 
 export interface TopologyScreenProps {
   readonly live: Live<FleetSnapshot>;
@@ -40,59 +46,59 @@ export interface TopologyScreenProps {
   readonly onPlan: () => void;
   readonly onSiteFile: () => void;
   readonly onLeave: () => void;
-  readonly ask: TopologyAsks;
+  readonly requests: TopologyRequests;
 }
 
-/** The map of a cluster: hosts as cards in the zones of their roles, moved by hand, by keys or by the menu. */
+/** The topology editor: host cards in one zone per role, moved by mouse, touch, keyboard or menu. */
 export function TopologyScreen(props: TopologyScreenProps) {
   const { live, clusterId, store, view } = props;
   const now = useNow();
   const only = useStore(view, (state) => state.mark);
-  const wishes = useStore(store, (state) => state.wishes);
+  const placements = useStore(store, (state) => state.placements);
   const edits = useStore(store, (state) => state.edits);
   const { known } = live;
-  const sheet = useMemo(
-    () => (known === null ? null : sheetOf(known, clusterId, { wishes, edits })),
-    [known, clusterId, wishes, edits],
+  const canvas = useMemo(
+    () => (known === null ? null : buildCanvas(known, clusterId, { placements, edits })),
+    [known, clusterId, placements, edits],
   );
-  const counts = useMemo(() => (sheet === null ? new Map() : markCounts(sheet)), [sheet]);
+  const counts = useMemo(() => (canvas === null ? new Map() : markCounts(canvas)), [canvas]);
   return (
     <>
-      {sheet === null ? (
-        <Missing
+      {canvas === null ? (
+        <NotFound
           title={text.topology.title}
-          say={known === null ? null : text.topology.notFound}
+          message={known === null ? null : text.topology.notFound}
           onLeave={props.onLeave}
         />
       ) : (
-        <Drawn {...props} sheet={sheet} only={only} now={now} />
+        <Editor {...props} canvas={canvas} only={only} now={now} />
       )}
       <Legend counts={counts} only={only} onToggle={(mark) => toggleMark(view, mark)}>
-        <Fresh live={live} takenAt={live.known?.takenAt ?? null} nowMs={now} />
+        <Freshness live={live} takenAt={live.known?.takenAt ?? null} nowMs={now} />
       </Legend>
     </>
   );
 }
 
-type DrawnProps = TopologyScreenProps & {
-  readonly sheet: Sheet;
+type EditorProps = TopologyScreenProps & {
+  readonly canvas: Canvas;
   readonly only: string | null;
   readonly now: number;
 };
 
-function Drawn(props: DrawnProps) {
-  const { sheet, store, only, now, view, ask, onSave, onPlan, onSiteFile, onLeave } = props;
-  const settings = useStore(store, (state) => state.asked === 'settings');
-  // Who goes away from the sheet has answered nothing.
-  useEffect(() => () => store.setState({ asked: null }), [store]);
+function Editor(props: EditorProps) {
+  const { canvas, store, only, now, view, requests, onSave, onPlan, onSiteFile, onLeave } = props;
+  const settings = useStore(store, (state) => state.dialog === 'settings');
+  // Leaving the screen cancels an open dialog.
+  useEffect(() => () => store.setState({ dialog: null }), [store]);
   const root = useRef<HTMLElement>(null);
-  const place = useRef<{ x: number; y: number }>({ x: 0, y: 0 });
-  const grouping = useGroups(sheet, store, only);
+  const pointer = useRef<{ x: number; y: number }>({ x: 0, y: 0 });
+  const grouping = useGroups(canvas, store, only);
   const theme = useStore(view, (state) => state.theme);
   const touch = useStore(view, (state) => state.touch);
-  useEditing(root, { sheet, grouping, store, touch, place });
-  const zone = { sheet, store, only, touch };
-  const spare = sheet.zones.unassigned.length;
+  useEditing(root, { canvas, grouping, store, touch, pointer });
+  const zone = { canvas, store, only, touch };
+  const spare = canvas.zones.unassigned.length;
   const words = text.topology;
   return (
     <main className="topology" aria-label={words.title} ref={root}>
@@ -101,43 +107,43 @@ function Drawn(props: DrawnProps) {
         zone="unassigned"
         head={
           <header className="tray-head">
-            <h2 className="cap">{words.tray}</h2>
-            <span className="small quiet">{words.traySay(spare)}</span>
+            <h2 className="cap">{words.unassigned}</h2>
+            <span className="small quiet">{words.unassignedCount(spare)}</span>
           </header>
         }
       >
-        <Templates sheet={sheet} store={store} ask={ask} />
+        <Templates canvas={canvas} store={store} requests={requests} />
       </ZoneBox>
-      <div className={grouping.folded ? 'map far' : 'map'}>
-        <SheetHead
-          sheet={sheet}
+      <div className={grouping.collapsed ? 'map far' : 'map'}>
+        <CanvasHeader
+          canvas={canvas}
           store={store}
           root={root}
           onSiteFile={onSiteFile}
-          onSettings={() => store.setState({ asked: 'settings' })}
+          onSettings={() => store.setState({ dialog: 'settings' })}
         />
-        <Graticule>
+        <GridFrame>
           <ZoneBox {...zone} zone="server" head={<ZoneName name="server" />}>
-            <VoterRing sheet={sheet} store={store} />
+            <VoterRing canvas={canvas} store={store} />
           </ZoneBox>
-          <BalancerStation sheet={sheet} />
+          <LoadBalancerBox canvas={canvas} />
           <AgentZone {...zone} grouping={grouping} theme={theme} head={<ZoneName name="agent" />} />
-          <Joins sheet={sheet} store={store} only={only} root={root} />
-          <SheetFoot sheet={sheet} />
-        </Graticule>
+          <Joins canvas={canvas} store={store} only={only} root={root} />
+          <CanvasFooter canvas={canvas} />
+        </GridFrame>
       </div>
       <aside className="properties" data-region="margin" aria-label={words.properties}>
-        <Properties sheet={sheet} store={store} grouping={grouping} ask={ask} nowMs={now} />
-        <DraftBox sheet={sheet} store={store} onSave={onSave} onPlan={onPlan} />
+        <Properties canvas={canvas} store={store} grouping={grouping} requests={requests} nowMs={now} />
+        <DraftBox canvas={canvas} store={store} onSave={onSave} onPlan={onPlan} />
       </aside>
-      <InHand sheet={sheet} store={store} place={place} />
-      <HostMenu sheet={sheet} store={store} root={root} onTerminal={ask.terminal} />
+      <DragPreview canvas={canvas} store={store} pointer={pointer} />
+      <HostMenu canvas={canvas} store={store} root={root} onTerminal={requests.terminal} />
       {settings ? (
         <ClusterSettings
-          cluster={sheet.cluster}
-          revision={sheet.revision}
-          ask={ask}
-          onClose={() => store.setState({ asked: null })}
+          cluster={canvas.cluster}
+          revision={canvas.revision}
+          requests={requests}
+          onClose={() => store.setState({ dialog: null })}
           onRemoved={onLeave}
           onFailed={(error) => store.setState({ error })}
         />
@@ -149,20 +155,20 @@ function Drawn(props: DrawnProps) {
 function ZoneName({ name }: { name: 'server' | 'agent' }) {
   return (
     <h2 className="zone-name">
-      {text.topology.zones[name]} <span className="small quiet zone-say">{text.topology.zoneSay[name]}</span>
+      {text.topology.zones[name]} <span className="small quiet zone-say">{text.topology.zoneHint[name]}</span>
     </h2>
   );
 }
 
-type SheetHeadProps = Pick<DrawnProps, 'sheet' | 'store' | 'onSiteFile'> & {
+type CanvasHeaderProps = Pick<EditorProps, 'canvas' | 'store' | 'onSiteFile'> & {
   readonly root: RefObject<HTMLElement | null>;
   readonly onSettings: () => void;
 };
 
-function SheetHead({ sheet, store, root, onSiteFile, onSettings }: SheetHeadProps) {
-  const back = useStore(store, (state) => state.undo.length);
-  const forth = useStore(store, (state) => state.redo.length);
-  const { cluster, zones } = sheet;
+function CanvasHeader({ canvas, store, root, onSiteFile, onSettings }: CanvasHeaderProps) {
+  const undoCount = useStore(store, (state) => state.undo.length);
+  const redoCount = useStore(store, (state) => state.redo.length);
+  const { cluster, zones } = canvas;
   const nodes = [...zones.server, ...zones.agent].filter(({ kind }) => kind !== 'ghost').length;
   return (
     <header className="sheet-head" data-region="head">
@@ -171,10 +177,10 @@ function SheetHead({ sheet, store, root, onSiteFile, onSettings }: SheetHeadProp
       </h1>
       <span className="quiet sheet-what">{text.topology.nodes(nodes)}</span>
       <span className="push" />
-      <button type="button" className="btn slim" disabled={back === 0} onClick={() => undo(store)}>
+      <button type="button" className="btn slim" disabled={undoCount === 0} onClick={() => undo(store)}>
         {text.topology.undo} <kbd>Ctrl Z</kbd>
       </button>
-      <button type="button" className="btn slim" disabled={forth === 0} onClick={() => redo(store)}>
+      <button type="button" className="btn slim" disabled={redoCount === 0} onClick={() => redo(store)}>
         {text.topology.redo}
       </button>
       <button type="button" className="btn slim" onClick={onSettings}>
@@ -183,15 +189,15 @@ function SheetHead({ sheet, store, root, onSiteFile, onSettings }: SheetHeadProp
       <button
         type="button"
         className="btn slim"
-        onClick={() => root.current !== null && showWholeSheet(store, root.current)}
+        onClick={() => root.current !== null && fitToView(store, root.current)}
       >
-        {text.topology.wholeSheet} <kbd>0</kbd>
+        {text.topology.fitToView} <kbd>0</kbd>
       </button>
       <button
         type="button"
         className="btn slim"
-        disabled={isDrawn(sheet)}
-        title={isDrawn(sheet) ? text.topology.fileOfDraft : undefined}
+        disabled={hasChanges(canvas)}
+        title={hasChanges(canvas) ? text.topology.saveDraftFirst : undefined}
         onClick={onSiteFile}
       >
         {text.topology.siteFile}
@@ -201,23 +207,73 @@ function SheetHead({ sheet, store, root, onSiteFile, onSettings }: SheetHeadProp
 }
 
 /** Cluster settings that no host card shows. */
-function SheetFoot({ sheet }: { readonly sheet: Sheet }) {
+function CanvasFooter({ canvas }: { readonly canvas: Canvas }) {
   const words = text.topology;
   return (
     <div className="map-foot">
       <dl className="corner-block map-block">
         <div>
           <dt className="cap">{words.joinAddress}</dt>
-          <dd className="mono">{joinAddress(sheet) ?? words.unknown}</dd>
+          <dd className="mono">{joinAddress(canvas) ?? words.unknown}</dd>
         </div>
         <div>
           <dt className="cap">{words.version}</dt>
           <dd>
-            {text.distribution[sheet.cluster.distribution]} {sheet.cluster.version}
+            {text.distribution[canvas.cluster.distribution]} {canvas.cluster.version}
           </dd>
         </div>
       </dl>
-      <RegistryStation hosts={sheet.cluster.registries} />
+      <RegistryBox hosts={canvas.cluster.registries} />
     </div>
+  );
+}
+
+/** The frame of the canvas, with the grid references that the command palette finds (`#C2`). Screen readers skip them. */
+function GridFrame({ children }: { children: ReactNode }) {
+  return (
+    <div className="neat" data-sheet>
+      <div className="grid-columns" aria-hidden="true">
+        {gridColumns.map((name) => (
+          <span key={name}>{name}</span>
+        ))}
+      </div>
+      <div className="grid-rows" aria-hidden="true">
+        {gridRows.map((name) => (
+          <span key={name}>{name}</span>
+        ))}
+      </div>
+      {children}
+    </div>
+  );
+}
+
+/** Shown only if the cluster has an API address. */
+function LoadBalancerBox({ canvas }: { canvas: Canvas }) {
+  if (canvas.cluster.apiAddress === null) return null;
+  return (
+    <section className="map-station" data-station="balancer" aria-label={text.topology.endpoints.balancer}>
+      <h2 className="zone-name">{text.topology.endpoints.balancer}</h2>
+      <span className="mono map-station-name">{joinAddress(canvas)}</span>
+      <span className="small quiet">{text.topology.endpoints.balancerHint}</span>
+    </section>
+  );
+}
+
+const MAX_REGISTRIES = 1;
+
+/** Registries that provide images in addition to the bundle. */
+function RegistryBox({ hosts }: { hosts: readonly string[] }) {
+  if (hosts.length === 0) return null;
+  const more = hosts.length - MAX_REGISTRIES;
+  return (
+    <section
+      className="map-station map-station-foot"
+      aria-label={text.topology.endpoints.registry}
+      title={hosts.join(', ')}
+    >
+      <h2 className="zone-name">{text.topology.endpoints.registry}</h2>
+      <span className="mono map-station-name">{hosts.slice(0, MAX_REGISTRIES).join(', ')}</span>
+      {more > 0 ? <span className="small quiet">{text.topology.andMore(more)}</span> : null}
+    </section>
   );
 }

@@ -8,13 +8,13 @@ import {
 import type { WireError } from '../../../shared/model/error.ts';
 import { text } from '../../../shared/words/text.ts';
 import { Dialog } from '../../ui/dialog.tsx';
-import { ErrorNote } from '../../ui/error-note.tsx';
+import { ErrorNote } from '../../ui/notes/note.tsx';
 import './vault-dialog.css';
 
 export interface VaultDialogProps {
   readonly status: VaultStatus;
   readonly error: WireError | null;
-  /** A change is under way: deriving a key from a passphrase takes about a second. */
+  /** A change is in progress. Deriving a key from a passphrase takes about a second. */
   readonly busy: boolean;
   readonly onUnlock: (passphrase: string) => void;
   readonly onSet: (request: NewPassphrase) => void;
@@ -22,16 +22,16 @@ export interface VaultDialogProps {
   readonly onClose: () => void;
 }
 
-const words = text.vault;
+const labels = text.vault;
 
-/** Shows what opens the stored secrets, and unlocks or changes it. */
+/** Shows how the stored secrets are protected, and lets the user unlock them or change the passphrase. */
 export function VaultDialog({ status, error, onClose, ...actions }: VaultDialogProps) {
   const isLocked = status.state === 'locked';
   return (
     <Dialog
-      label={words.title}
+      label={labels.title}
       onClose={onClose}
-      head={<h1>{words.title}</h1>}
+      head={<h1>{labels.title}</h1>}
       foot={
         <>
           <span className="push" />
@@ -47,7 +47,7 @@ export function VaultDialog({ status, error, onClose, ...actions }: VaultDialogP
         {isLocked ? (
           status.opensWithPassphrase && <UnlockForm {...actions} />
         ) : (
-          // A new form after each change: what was typed is gone, and the choices are those of the new status.
+          // The key resets the form after each change, which clears the typed passphrase.
           <PassphraseForm key={status.keyStorage.join()} status={status} {...actions} />
         )}
       </div>
@@ -59,10 +59,10 @@ function KeyStorageList({ status }: Pick<VaultDialogProps, 'status'>) {
   const { keyStorage, keyFile, hasKeychain, hasOldKeyFile } = status;
   return (
     <>
-      <p className="say">{keyStorage.length === 0 ? words.empty : words.opensWith}</p>
+      <p className="say">{keyStorage.length === 0 ? labels.empty : labels.opensWith}</p>
       <dl>
         {keyStorage.map((kind) => {
-          const [name, opens] = words.storage[kind];
+          const [name, opens] = labels.storage[kind];
           return (
             <div key={kind}>
               <dt>{name}</dt>
@@ -73,11 +73,11 @@ function KeyStorageList({ status }: Pick<VaultDialogProps, 'status'>) {
           );
         })}
       </dl>
-      {hasKeychain ? null : <p className="small quiet">{words.noKeychain}</p>}
-      {canMoveToKeychain(status) ? <p className="say">{words.moveToKeychain}</p> : null}
+      {hasKeychain ? null : <p className="small quiet">{labels.noKeychain}</p>}
+      {canMoveToKeychain(status) ? <p className="say">{labels.moveToKeychain}</p> : null}
       {hasOldKeyFile ? (
         <p className="say">
-          {words.oldKeyFile} <span className="mono">{keyFile}</span>
+          {labels.oldKeyFile} <span className="mono">{keyFile}</span>
         </p>
       ) : null}
     </>
@@ -93,9 +93,9 @@ function UnlockForm({ busy, onUnlock }: Pick<VaultDialogProps, 'busy' | 'onUnloc
   };
   return (
     <form onSubmit={unlock}>
-      <PassphraseField label={words.unlock.field} value={typed} onType={setTyped} first />
+      <PassphraseField label={labels.unlock.field} value={typed} onType={setTyped} first />
       <button type="submit" className="btn primary" disabled={busy || typed === ''}>
-        {busy ? words.unlock.busy : words.unlock.button}
+        {busy ? labels.unlock.busy : labels.unlock.button}
       </button>
     </form>
   );
@@ -108,7 +108,7 @@ function PassphraseForm({ status, busy, onSet, onRemove }: PassphraseFormProps) 
   const [typed, setTyped] = useState('');
   const [again, setAgain] = useState('');
   const [keepKeyFile, setKeepKeyFile] = useState(hasPassphrase && status.keyStorage.includes('key-file'));
-  const title = hasPassphrase ? words.set.change : words.set.first;
+  const title = hasPassphrase ? labels.set.change : labels.set.first;
   const set = (event: FormEvent) => {
     event.preventDefault();
     onSet({ passphrase: typed, keepKeyFile });
@@ -116,22 +116,22 @@ function PassphraseForm({ status, busy, onSet, onRemove }: PassphraseFormProps) 
   return (
     <form onSubmit={set} aria-label={title}>
       <h2>{title}</h2>
-      <p className="say">{words.set.why}</p>
+      <p className="say">{labels.set.why}</p>
       <PassphraseField
-        label={words.set.field(MIN_PASSPHRASE_LENGTH)}
+        label={labels.set.field(MIN_PASSPHRASE_LENGTH)}
         value={typed}
         onType={setTyped}
         first={!hasPassphrase}
       />
-      <PassphraseField label={words.set.again} value={again} onType={setAgain} />
-      {again === '' || typed.startsWith(again) ? null : <p className="say">{words.set.differs}</p>}
+      <PassphraseField label={labels.set.again} value={again} onType={setAgain} />
+      {again === '' || typed.startsWith(again) ? null : <p className="say">{labels.set.differs}</p>}
       <label>
         <input
           type="checkbox"
           checked={keepKeyFile}
           onChange={(event) => setKeepKeyFile(event.target.checked)}
         />{' '}
-        {words.set.keepKeyFile}
+        {labels.set.keepKeyFile}
       </label>
       <div className="row">
         <button
@@ -139,11 +139,11 @@ function PassphraseForm({ status, busy, onSet, onRemove }: PassphraseFormProps) 
           className="btn primary"
           disabled={busy || typed !== again || typed.length < MIN_PASSPHRASE_LENGTH}
         >
-          {busy ? words.set.busy : title}
+          {busy ? labels.set.busy : title}
         </button>
         {hasPassphrase ? (
           <button type="button" className="btn" disabled={busy} onClick={onRemove}>
-            {words.remove}
+            {labels.remove}
           </button>
         ) : null}
       </div>

@@ -1,22 +1,22 @@
 import { createStore, type StoreApi } from 'zustand/vanilla';
-import { type FleetRun, type FleetSnapshot, isTelling } from '../../../shared/contract/fleet.ts';
+import { type FleetRun, type FleetSnapshot, isNotableStep } from '../../../shared/contract/fleet.ts';
 import type { RunEvent, RunEventBody } from '../../../shared/model/event.ts';
 import { isBusy } from '../../../shared/model/run.ts';
-import { votesAfter } from '../../../shared/rules/votes-seen.ts';
+import { votersAfter } from '../../../shared/rules/cluster/voters.ts';
 import { type Client, isConnectionLost } from '../../api/client.ts';
 import type { Connection } from '../../api/connection.ts';
-import { askLater, cutOff, freshlyKnown, type Later, type Live, nothingKnown } from './live.ts';
+import { disconnected, type Later, type Live, loadedLive, notLoaded, retryLater } from './live.ts';
 import { phaseRowAfter, stepAfter } from './run-projection.ts';
 
 export type FleetStore = StoreApi<Live<FleetSnapshot>>;
 
-/** The fleet as the app records it, for as long as the window lives. Read-only for everybody else. */
+/** Follows the fleet for the lifetime of the window. Other code must only read this store. */
 export function createFleetStore(
   connection: Connection,
   nowMs: () => number,
-  later: Later = askLater,
+  later: Later = retryLater,
 ): FleetStore {
-  const store = createStore<Live<FleetSnapshot>>(() => nothingKnown());
+  const store = createStore<Live<FleetSnapshot>>(() => notLoaded());
   const follow = (client: Client) => {
     const whileOpen = (work: () => void) => {
       const state = connection.state();
@@ -37,73 +37,66 @@ export function createFleetStore(
 interface Following {
   readonly client: Client;
   readonly nowMs: () => number;
-  /** Does something after a while, if this client is still the one. */
+  /** Schedules a retry, which is dropped if the client has been replaced by then. */
   readonly later: Later;
 }
 
-/** Opens the stream first, so that nothing falls between snapshot and stream; what comes early waits for the snapshot. */
+/** Opens the stream before loading the snapshot, so no event is missed. Early events are queued until the snapshot arrives. */
 function followFleet(store: FleetStore, following: Following): void {
   const { client, nowMs, later } = following;
   let early: RunEvent[] = [];
-  let asking = false;
-  /** Something was recorded after a question had gone out: its answer may not know of it. */
-  let askAgain = false;
+  let isLoading = false;
+  /** Something was saved while the snapshot was loading, so the snapshot may be stale. */
+  let isStale = false;
 
-  const ask = async () => {
-    askAgain = asking;
-    if (asking) return;
-    asking = true;
+  const load = async () => {
+    isStale = isLoading;
+    if (isLoading) return;
+    isLoading = true;
     try {
       const snapshot = await client.call('fleet.snapshot', {});
       const events = early;
       early = [];
-      asking = false;
-      store.setState(freshlyKnown(snapshot, snapshot.takenAt, nowMs()));
-      take(events);
-      if (askAgain) void ask();
+      isLoading = false;
+      store.setState(loadedLive(snapshot, snapshot.takenAt, nowMs()));
+      apply(events);
+      if (isStale) void load();
     } catch (error) {
-      asking = false;
-      store.setState((live) => cutOff(live, error));
-      if (!isConnectionLost(error)) later(() => void ask());
+      isLoading = false;
+      store.setState((live) => disconnected(live, error));
+      if (!isConnectionLost(error)) later(() => void load());
     }
   };
-  const take = (events: readonly RunEvent[]) => {
+  const apply = (events: readonly RunEvent[]) => {
     const { known } = store.getState();
-    if (asking || known === null) {
+    if (isLoading || known === null) {
       early.push(...events);
       return;
     }
     const next = applyFleetEvents(known, events);
-    if (next === null) void ask();
-    else store.setState({ known: next, newsAtMs: nowMs() });
-    // What a run leaves on hosts that do not answer is in no event.
-    if (next !== null && events.some(({ body }) => body.type === 'run' && !isBusy(body))) void ask();
+    if (next === null) void load();
+    else store.setState({ known: next, updatedAtMs: nowMs() });
+    // No event reports the cleanup that a run leaves on unreachable hosts, so reload.
+    if (next !== null && events.some(({ body }) => body.type === 'run' && !isBusy(body))) void load();
   };
 
-  const recorded = client.stream(
-    'topology.recorded',
-    {},
-    { onItem: () => void ask(), onEnd: () => undefined },
-  );
+  const saves = client.stream('sites.saved', {}, { onItem: () => void load(), onEnd: () => undefined });
   client.stream(
     'runs.events',
     { runId: null, afterSequence: 0 },
     {
-      onItem: take,
+      onItem: apply,
       onEnd: (error) => {
-        recorded.close();
-        store.setState((live) => cutOff(live, error));
+        saves.close();
+        store.setState((live) => disconnected(live, error));
         if (error !== null) later(() => followFleet(store, following));
       },
     },
   );
-  void ask();
+  void load();
 }
 
-/**
- * Lays events of any runs over what is known of the fleet.
- * @returns null when an event speaks of something unknown: then only a new snapshot helps.
- */
+/** @returns null if an event refers to something unknown. The caller must then load a new snapshot. */
 export function applyFleetEvents(fleet: FleetSnapshot, events: readonly RunEvent[]): FleetSnapshot | null {
   let next = fleet;
   for (const event of events) {
@@ -146,14 +139,14 @@ function votesOf(
   body: Extract<RunEventBody, { type: 'step' }>,
   at: string,
 ): Pick<FleetRun, 'votes'> {
-  const after = votesAfter(votes, body, at);
+  const after = votersAfter(votes, body, at);
   return { votes: after === null ? null : { ...after, nodeIds: [...after.nodeIds] } };
 }
 
-/** Only steps that have something to say are kept; the others are at rest. */
+/** Keeps only the steps that the fleet screen reports on. */
 function stepsAfter(fleetRun: FleetRun, body: Extract<RunEventBody, { type: 'step' }>, at: string): FleetRun {
   const others = fleetRun.steps.filter(({ stepId }) => stepId !== body.stepId);
-  if (!isTelling(body)) return { ...fleetRun, steps: others };
+  if (!isNotableStep(body)) return { ...fleetRun, steps: others };
   const before = fleetRun.steps.find(({ stepId }) => stepId === body.stepId) ?? {
     runId: fleetRun.run.id,
     stepId: body.stepId,

@@ -2,43 +2,47 @@ import { toWireError, type WireError } from '../../../shared/model/error.ts';
 import { isConnectionLost } from '../../api/client.ts';
 
 /**
- * What a screen knows, and how fresh it is. `known` stays through every trouble: a screen always shows the last recorded values.
- * Times are of this window's clock, milliseconds.
+ * Data and its freshness. `known` survives errors, so a screen always shows the last values. Times are milliseconds by this
+ * window's clock.
  */
 export interface Live<T> {
   readonly known: T | null;
-  /** When the app last said something, or null before its first word. */
-  readonly newsAtMs: number | null;
-  /** Whether the stream is open, so that silence means that nothing happens. */
+  /** When the last update arrived. Null until loaded. */
+  readonly updatedAtMs: number | null;
+  /** The stream is open, so no updates means no changes. */
   readonly connected: boolean;
   readonly error: WireError | null;
-  /** The app's clock minus this window's, milliseconds. */
+  /** The main process's clock minus this window's. */
   readonly clockOffsetMs: number;
 }
 
-/** How long a screen waits before it asks again where the app answered with an error, milliseconds. */
-const ASK_AGAIN_MS = 2000;
+const RETRY_MS = 2000;
 
-/** Does something after a while; tests hand in a shorter one. */
+/** Runs `work` after a delay. Tests pass a shorter one. */
 export type Later = (work: () => void) => void;
 
-/** After the pause in which whatever was in the app's way may have gone. */
-export const askLater: Later = (work) => {
-  setTimeout(work, ASK_AGAIN_MS);
+/** Waits long enough for a temporary error to clear. */
+export const retryLater: Later = (work) => {
+  setTimeout(work, RETRY_MS);
 };
 
-/** Nothing known yet. */
-export function nothingKnown<T>(): Live<T> {
-  return { known: null, newsAtMs: null, connected: false, error: null, clockOffsetMs: 0 };
+export function notLoaded<T>(): Live<T> {
+  return { known: null, updatedAtMs: null, connected: false, error: null, clockOffsetMs: 0 };
 }
 
-/** After a first answer. `takenAt` is the app's time (ISO 8601). */
-export function freshlyKnown<T>(known: T, takenAt: string, nowMs: number): Live<T> {
-  return { known, newsAtMs: nowMs, connected: true, error: null, clockOffsetMs: Date.parse(takenAt) - nowMs };
+/** @param takenAt by the main process's clock (ISO 8601). */
+export function loadedLive<T>(known: T, takenAt: string, nowMs: number): Live<T> {
+  return {
+    known,
+    updatedAtMs: nowMs,
+    connected: true,
+    error: null,
+    clockOffsetMs: Date.parse(takenAt) - nowMs,
+  };
 }
 
-/** After the connection went away or the app said no; what is known stays. That the connection is gone is no error of the sheet: its age says it. */
-export function cutOff<T>(live: Live<T>, error: unknown): Live<T> {
-  const said = error === null || isConnectionLost(error) ? null : toWireError(error);
-  return { ...live, connected: false, error: said };
+/** Keeps the data after an error. A lost connection is not stored as an error, because the freshness indicator shows it. */
+export function disconnected<T>(live: Live<T>, error: unknown): Live<T> {
+  const wireError = error === null || isConnectionLost(error) ? null : toWireError(error);
+  return { ...live, connected: false, error: wireError };
 }

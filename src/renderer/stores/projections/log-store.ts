@@ -1,114 +1,111 @@
 import { createStore, type StoreApi } from 'zustand/vanilla';
-import { LOG_LINES_AT_ONCE } from '../../../shared/contract/log.ts';
+import { MAX_LOG_LINES } from '../../../shared/contract/log.ts';
 import { toWireError, type WireError } from '../../../shared/model/error.ts';
 import type { RunEvent } from '../../../shared/model/event.ts';
 import type { RunId } from '../../../shared/model/ids.ts';
 import type { LogFilter, SequenceRange } from '../../../shared/model/log-filter.ts';
 import { type Client, isConnectionLost, type OpenStream } from '../../api/client.ts';
 import type { Connection } from '../../api/connection.ts';
-import { askLater, type Later } from './live.ts';
-import { createLogIndex, type LogIndex } from './log-index.ts';
+import { type Later, retryLater } from './live.ts';
 
-/** How far a log is known. */
 export interface LogState {
-  /** Lines that fit the filter, so far. */
+  /** The number of matching lines so far. */
   readonly count: number;
   readonly scannedTo: number;
-  /** Number of the newest event; older ones are still looked through while `scannedTo` is less. Null before the first answer. */
+  /** The newest event. The search is still in progress while `scannedTo` is lower. Null until loaded. */
   readonly lastSequence: number | null;
   readonly error: WireError | null;
 }
 
-/** The log of a run through a filter. Numbers of lines are held, the lines themselves are asked for. */
+/** The filtered log of a run. Only sequence numbers are kept in memory; lines are loaded on demand. */
 export interface FollowedLog {
   readonly store: StoreApi<LogState>;
-  /** Some lines from a place on; null where the app cannot be asked now. @throws MusterError of the app. */
-  lines(place: number, count: number): Promise<readonly RunEvent[] | null>;
-  /** The place of the first line with this number or a greater one. */
-  placeOf(sequence: number): number;
-  /** How many lines fit among all that stand in the log now: it waits until they are looked through. Null when the log is left before. */
+  /** @returns null while disconnected. @throws MusterError */
+  lines(position: number, count: number): Promise<readonly RunEvent[] | null>;
+  /** The position of the first line with this sequence number or a higher one. */
+  positionOf(sequence: number): number;
+  /** Waits until all current lines are searched, then returns the number of matches. Null if stopped before that. */
   counted(): Promise<number | null>;
-  /** The number of the line at a place; null where there is none. */
-  sequenceAt(place: number): number | null;
+  /** Null if there is no line at that position. */
+  sequenceAt(position: number): number | null;
   stop(): void;
 }
 
-/** Opens the log of one run through a filter. */
 export type OpenLog = (filter: LogFilter) => FollowedLog;
 
-const nothing: LogState = { count: 0, scannedTo: 0, lastSequence: null, error: null };
+const initialState: LogState = { count: 0, scannedTo: 0, lastSequence: null, error: null };
 
-/** Follows the log of a run until `stop`; after a lost connection it is looked through anew. */
+/** Follows the log until `stop` is called. After a reconnect, the search starts again. */
 export function followLog(
   connection: Connection,
   request: { readonly runId: RunId; readonly filter: LogFilter },
-  later: Later = askLater,
+  later: Later = retryLater,
 ): FollowedLog {
-  const store = createStore<LogState>(() => nothing);
+  const store = createStore<LogState>(() => initialState);
   let index: LogIndex = createLogIndex();
-  const leaving = new AbortController();
+  const stopping = new AbortController();
   let open: OpenStream | null = null;
-  const begin = (client: Client) => {
+  const start = (client: Client) => {
     let fresh: LogIndex | null = createLogIndex();
     open?.close();
     open = client.stream('log.matches', request, {
       onItem: ({ ranges, scannedTo, lastSequence }) => {
-        // What is shown stays until there is something to take its place.
+        // Keep showing the old index until the new one has data.
         if (fresh !== null) index = fresh;
         fresh = null;
         index.add(ranges);
         store.setState({ count: index.count(), scannedTo, lastSequence, error: null });
       },
       onEnd: (error) => {
-        if (leaving.signal.aborted || error === null || isConnectionLost(error)) return;
+        if (stopping.signal.aborted || error === null || isConnectionLost(error)) return;
         store.setState({ error: toWireError(error) });
-        if (error.code !== 'not-found') later(() => again(client));
+        if (error.code !== 'not-found') later(() => retry(client));
       },
     });
   };
-  const again = (client: Client) => {
+  const retry = (client: Client) => {
     const state = connection.state();
-    if (!leaving.signal.aborted && state.status === 'open' && state.client === client) begin(client);
+    if (!stopping.signal.aborted && state.status === 'open' && state.client === client) start(client);
   };
   const onState = () => {
     const state = connection.state();
-    if (state.status === 'open') begin(state.client);
+    if (state.status === 'open') start(state.client);
   };
   const unlisten = connection.onDidChange(onState);
   onState();
   return {
     store,
-    lines: (place, count) =>
-      linesAt(connection, request.runId, index.ranges(place, Math.min(count, LOG_LINES_AT_ONCE))),
-    placeOf: (sequence) => index.placeOf(sequence),
-    counted: () => countedTo(store, leaving.signal),
-    sequenceAt: (place) => index.ranges(place, 1)[0]?.[0] ?? null,
+    lines: (position, count) =>
+      linesAt(connection, request.runId, index.ranges(position, Math.min(count, MAX_LOG_LINES))),
+    positionOf: (sequence) => index.positionOf(sequence),
+    counted: () => countedTo(store, stopping.signal),
+    sequenceAt: (position) => index.ranges(position, 1)[0]?.[0] ?? null,
     stop: () => {
-      leaving.abort();
+      stopping.abort();
       unlisten();
       open?.close();
     },
   };
 }
 
-/** @returns how many lines fit up to the event that is the newest one now; null where `left` aborts before they are looked through. */
-export function countedTo(store: StoreApi<LogState>, left: AbortSignal): Promise<number | null> {
+/** @returns the number of matches up to the currently newest event, or null if aborted first. */
+export function countedTo(store: StoreApi<LogState>, signal: AbortSignal): Promise<number | null> {
   const newest = store.getState().lastSequence ?? 0;
   return new Promise((resolve) => {
-    const look = ({ scannedTo, count }: LogState) => {
-      if (!left.aborted && scannedTo < newest) return;
+    const check = ({ scannedTo, count }: LogState) => {
+      if (!signal.aborted && scannedTo < newest) return;
       unlisten();
-      left.removeEventListener('abort', onLeft);
-      resolve(left.aborted ? null : count);
+      signal.removeEventListener('abort', onAbort);
+      resolve(signal.aborted ? null : count);
     };
-    const onLeft = () => look(store.getState());
-    const unlisten = store.subscribe(look);
-    left.addEventListener('abort', onLeft);
-    onLeft();
+    const onAbort = () => check(store.getState());
+    const unlisten = store.subscribe(check);
+    signal.addEventListener('abort', onAbort);
+    onAbort();
   });
 }
 
-/** @returns null where the app cannot be asked now. @throws MusterError of the app. */
+/** @returns null while disconnected. @throws MusterError */
 async function linesAt(
   connection: Connection,
   runId: RunId,
@@ -123,4 +120,69 @@ async function linesAt(
     if (isConnectionLost(error)) return null;
     throw error;
   }
+}
+
+/** Maps between the position of a line in the filtered log (from 0) and its event's sequence number. Stores only ranges. */
+interface LogIndex {
+  /** The ranges must come after all earlier ones. */
+  add(ranges: readonly SequenceRange[]): void;
+  count(): number;
+  /** The sequence numbers of up to `count` lines. */
+  ranges(position: number, count: number): readonly SequenceRange[];
+  /** The position of the first line with this sequence number or a higher one. `count()` if there is none. */
+  positionOf(sequence: number): number;
+}
+
+export function createLogIndex(): LogIndex {
+  const stored: [number, number][] = [];
+  /** The position of the first line of each range. */
+  const positions: number[] = [];
+  const count = () => {
+    const last = stored.at(-1);
+    return last === undefined ? 0 : (positions.at(-1) ?? 0) + last[1] - last[0] + 1;
+  };
+  /** The index of the last range whose key is at most `target`, or -1. */
+  const rangeAt = (target: number, key: (index: number) => number) => {
+    let [low, high] = [0, stored.length];
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if (key(middle) <= target) low = middle + 1;
+      else high = middle;
+    }
+    return low - 1;
+  };
+  return {
+    add: (ranges) => {
+      for (const [from, to] of ranges) {
+        const last = stored.at(-1);
+        if (last !== undefined && from === last[1] + 1) last[1] = to;
+        else {
+          positions.push(count());
+          stored.push([from, to]);
+        }
+      }
+    },
+    count,
+    ranges: (position, target) => {
+      const found: [number, number][] = [];
+      let remaining = target;
+      let at = Math.max(0, position);
+      for (let index = rangeAt(at, (i) => positions[i] ?? 0); remaining > 0; index += 1) {
+        const range = stored[index];
+        if (range === undefined) break;
+        const from = range[0] + at - (positions[index] ?? 0);
+        const to = Math.min(range[1], from + remaining - 1);
+        if (from <= to) found.push([from, to]);
+        remaining -= to - from + 1;
+        at += to - from + 1;
+      }
+      return found;
+    },
+    positionOf: (sequence) => {
+      const index = rangeAt(sequence, (i) => stored[i]?.[0] ?? 0);
+      const range = stored[index];
+      if (range === undefined) return 0;
+      return (positions[index] ?? 0) + Math.min(sequence, range[1] + 1) - range[0];
+    },
+  };
 }

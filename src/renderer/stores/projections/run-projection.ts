@@ -1,26 +1,25 @@
-import type { RunNews, RunSnapshot } from '../../../shared/contract/runs.ts';
+import type { RunSnapshot, RunUpdate } from '../../../shared/contract/runs.ts';
 import type { RunEvent, RunEventBody } from '../../../shared/model/event.ts';
 import type { Finding } from '../../../shared/model/finding.ts';
 import type { StepId } from '../../../shared/model/ids.ts';
 import { isBusy, type RunStep, type StepStatus } from '../../../shared/model/run.ts';
 
-/** One run as this window knows it: a snapshot, moved on by events. */
+/** A snapshot of a run, updated by events. */
 export interface RunView {
   readonly snapshot: RunSnapshot;
-  /** Since when a waiting step waits for what it waits for now; by the app's clock. */
+  /** When each waiting step started its current wait, by the main process's clock. */
   readonly waitingSince: ReadonlyMap<StepId, string>;
 }
 
-/** The view a snapshot gives, before any event. */
 export function runViewOf(snapshot: RunSnapshot): RunView {
   return { snapshot, waitingSince: new Map(snapshot.waits.map(({ stepId, since }) => [stepId, since])) };
 }
 
 /**
- * Lays news over a view, in order. Events that the snapshot already holds are passed over.
- * @returns null when something was left out: then only a new snapshot helps.
+ * Applies events in order, skipping those that the snapshot already includes.
+ * @returns null if events are missing. The caller must then load a new snapshot.
  */
-export function applyRunNews(view: RunView, { after, events, lastSequence }: RunNews): RunView | null {
+export function applyRunUpdate(view: RunView, { after, events, lastSequence }: RunUpdate): RunView | null {
   if (after > view.snapshot.lastSequence) return null;
   const fresh = events.filter(({ sequence }) => sequence > view.snapshot.lastSequence);
   const next = fresh.reduce(applyOne, view);
@@ -84,32 +83,31 @@ function phaseAfter<P extends Omit<PhaseRow, 'runId'>>(
   return { ...phase, status: body.status, finishedAt: body.status === 'pending' ? null : at };
 }
 
-/** A phase row after an event about it. */
 export const phaseRowAfter = phaseAfter;
 
 type StepBody = Extract<RunEventBody, { type: 'step' }>;
 
-/** A step row after an event about it. `startedAt` is when its newest attempt began; taking back leaves it and has times of its own. */
+/** `startedAt` is the start of the latest attempt. A rollback does not change it and has its own timestamps. */
 export function stepAfter<S extends Omit<RunStep, 'output'>>(step: S, body: StepBody, at: string): S {
   const { status, attempt, waitingFor, lastReason, error } = body;
-  const back = status === 'rolling-back' || status === 'rolled-back' || status === 'rollback-failed';
-  const times = back ? timesBack(step, status, at) : timesThere(step, body, at);
+  const isRollback = status === 'rolling-back' || status === 'rolled-back' || status === 'rollback-failed';
+  const times = isRollback ? rollbackTimes(step, status, at) : forwardTimes(step, body, at);
   return { ...step, status, attempt, waitingFor, lastReason, error, ...times };
 }
 
 type StepTimes = Pick<RunStep, 'status' | 'attempt' | 'startedAt' | 'undoStartedAt'>;
 
-function timesThere(step: StepTimes, { status, attempt }: StepBody, at: string) {
-  const began = status === 'running' && (step.status !== 'waiting' || attempt !== step.attempt);
+function forwardTimes(step: StepTimes, { status, attempt }: StepBody, at: string) {
+  const started = status === 'running' && (step.status !== 'waiting' || attempt !== step.attempt);
   const moving = status === 'pending' || status === 'running' || status === 'waiting';
   return {
-    startedAt: began ? at : (step.startedAt ?? (status === 'pending' ? null : at)),
+    startedAt: started ? at : (step.startedAt ?? (status === 'pending' ? null : at)),
     finishedAt: moving ? null : at,
   };
 }
 
-/** A way back that waits tells of each reason, and stays the same way back. */
-function timesBack(step: StepTimes, status: StepStatus, at: string) {
+/** A rollback that waits sends an event for each reason. These must not reset its start time. */
+function rollbackTimes(step: StepTimes, status: StepStatus, at: string) {
   return {
     undoStartedAt: step.status === 'rolling-back' ? step.undoStartedAt : at,
     undoFinishedAt: status === 'rolling-back' ? null : at,

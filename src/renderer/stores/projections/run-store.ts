@@ -3,63 +3,62 @@ import { MusterError } from '../../../shared/model/error.ts';
 import type { RunId } from '../../../shared/model/ids.ts';
 import { type Client, isConnectionLost, type OpenStream } from '../../api/client.ts';
 import type { Connection } from '../../api/connection.ts';
-import { askLater, cutOff, freshlyKnown, type Later, type Live, nothingKnown } from './live.ts';
-import { applyRunNews, type RunView, runViewOf } from './run-projection.ts';
+import { disconnected, type Later, type Live, loadedLive, notLoaded, retryLater } from './live.ts';
+import { applyRunUpdate, type RunView, runViewOf } from './run-projection.ts';
 
 export type RunStore = StoreApi<Live<RunView>>;
 
-/** A run that a screen shows. */
 export interface FollowedRun {
   readonly store: RunStore;
   stop(): void;
 }
 
-/** One run as the app records it, until `stop`. A gap in the numbers or a lost connection leads to a new snapshot. */
+/** Follows a run until `stop` is called. Loads a new snapshot after a gap in the events or a reconnect. */
 export function followRun(
   connection: Connection,
   runId: RunId,
   nowMs: () => number,
-  later: Later = askLater,
+  later: Later = retryLater,
 ): FollowedRun {
-  const store: RunStore = createStore<Live<RunView>>(() => nothingKnown());
+  const store: RunStore = createStore<Live<RunView>>(() => notLoaded());
   let stopped = false;
   let open: OpenStream | null = null;
 
-  const begin = async (client: Client) => {
+  const start = async (client: Client) => {
     try {
       const snapshot = await client.call('runs.snapshot', { runId });
       if (stopped) return;
-      store.setState(freshlyKnown(runViewOf(snapshot), snapshot.takenAt, nowMs()));
+      store.setState(loadedLive(runViewOf(snapshot), snapshot.takenAt, nowMs()));
       open = client.stream(
         'runs.follow',
         { runId, afterSequence: snapshot.lastSequence },
         {
-          onItem: (news) => {
+          onItem: (update) => {
             const { known } = store.getState();
-            const next = known === null ? null : applyRunNews(known, news);
-            if (next !== null) return store.setState({ known: next, newsAtMs: nowMs() });
+            const next = known === null ? null : applyRunUpdate(known, update);
+            if (next !== null) return store.setState({ known: next, updatedAtMs: nowMs() });
             open?.close();
-            void begin(client);
+            void start(client);
           },
           onEnd: (error) => {
-            store.setState((live) => cutOff(live, error));
-            if (error !== null) later(() => again(client));
+            store.setState((live) => disconnected(live, error));
+            if (error !== null) later(() => retry(client));
           },
         },
       );
     } catch (error) {
-      store.setState((live) => cutOff(live, error));
-      if (!isFinal(error)) later(() => again(client));
+      store.setState((live) => disconnected(live, error));
+      if (!isFinal(error)) later(() => retry(client));
     }
   };
-  /** A connection that was lost comes back by itself; a stream that was ended over a good one does not. */
-  const again = (client: Client) => {
+  /** A reconnect restarts the stream automatically. A stream that failed on a working connection needs this retry. */
+  const retry = (client: Client) => {
     const state = connection.state();
-    if (!stopped && state.status === 'open' && state.client === client) void begin(client);
+    if (!stopped && state.status === 'open' && state.client === client) void start(client);
   };
   const onState = () => {
     const state = connection.state();
-    if (state.status === 'open') void begin(state.client);
+    if (state.status === 'open') void start(state.client);
     else store.setState((live) => ({ ...live, connected: false }));
   };
   const unlisten = connection.onDidChange(onState);
@@ -74,7 +73,7 @@ export function followRun(
   };
 }
 
-/** A run that is not there will not come, and a connection comes back by itself. */
+/** Retrying does not help for a missing run, and a reconnect restarts the stream anyway. */
 function isFinal(error: unknown): boolean {
   return isConnectionLost(error) || (error instanceof MusterError && error.code === 'not-found');
 }

@@ -1,15 +1,15 @@
 import type { LoginMethod } from '../../../shared/contract/hosts.ts';
 import type { SiteId } from '../../../shared/model/ids.ts';
 
-/** What somebody has typed and chosen so far. */
+/** The input in the Add hosts dialog. */
 export interface HostsDraft {
   readonly text: string;
   /** Null for a new site. */
   readonly siteId: SiteId | null;
   readonly newSite: string;
-  /** Name of a login of the site; null for a new one. */
+  /** The name of an existing login, or null for a new one. */
   readonly credential: string | null;
-  /** Whether somebody has chosen the login; until then the site's own stands there. */
+  /** Until the user chooses a login, the site's first one is shown. */
   readonly isLoginChosen: boolean;
   readonly newCredential: string;
   readonly user: string;
@@ -17,7 +17,7 @@ export interface HostsDraft {
   readonly keyPath: string;
   readonly sudoAsks: boolean;
   readonly port: string;
-  /** Host that all go through whose line names none. */
+  /** The jump host for lines that do not name one. */
   readonly jump: string | null;
 }
 

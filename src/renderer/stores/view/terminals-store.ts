@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { createStore, type StoreApi } from 'zustand/vanilla';
 import { type TerminalId, terminalIdSchema } from '../../../shared/model/ids.ts';
 import {
-  onlyThose,
+  filterPanes,
   paneOf,
   type Split,
   splitAt,
@@ -12,19 +12,19 @@ import {
 } from './terminal-layout.ts';
 
 export const fontSizes = [10, 11, 12, 13, 14, 16, 18, 20, 24] as const;
-const usualFontSize = 13;
+const defaultFontSize = 13;
 
-/** Keys for several terminals at once. Who is left out stays named. */
+/** Sends keystrokes to several terminals at once. */
 export interface Broadcast {
-  /** Left out, and why; null where somebody did it with a click. */
+  /** The reason for each exclusion. Null if the user excluded the terminal. */
   readonly excluded: ReadonlyMap<TerminalId, string | null>;
 }
 
-/** How a person has laid out their terminals, in this window. */
+/** The terminal layout of this window. */
 export interface TerminalsState {
   readonly tabs: readonly Tab[];
   readonly tabId: string | null;
-  /** The pane that keys go to. */
+  /** The pane that receives keystrokes. */
   readonly focused: TerminalId | null;
   readonly broadcast: Broadcast | null;
   readonly fontSize: number;
@@ -32,33 +32,37 @@ export interface TerminalsState {
 
 export type TerminalsStore = StoreApi<TerminalsState>;
 
-/** Where a layout survives a reload of the window. */
-export interface LayoutMemory {
+/** Keeps the layout across a reload. */
+export interface LayoutStorage {
   read(): string | null;
   write(text: string): void;
 }
 
-const keptSchema = z.object({
+const storedSchema = z.object({
   tabs: tabsSchema,
   tabId: z.string().nullable(),
   focused: terminalIdSchema.nullable(),
-  fontSize: z.number().min(8).max(32).catch(usualFontSize),
+  fontSize: z.number().min(8).max(32).catch(defaultFontSize),
 });
 
-/** A broadcast does not survive a reload: who comes back to the page has not chosen it. */
-export function createTerminalsStore(memory: LayoutMemory): TerminalsStore {
-  const nothing = { tabs: [], tabId: null, focused: null, fontSize: usualFontSize };
-  const store = createStore<TerminalsState>(() => ({ ...nothing, ...kept(memory.read()), broadcast: null }));
+/** A reload ends the broadcast, so the user never types on several hosts unknowingly. */
+export function createTerminalsStore(storage: LayoutStorage): TerminalsStore {
+  const empty = { tabs: [], tabId: null, focused: null, fontSize: defaultFontSize };
+  const store = createStore<TerminalsState>(() => ({
+    ...empty,
+    ...parseLayout(storage.read()),
+    broadcast: null,
+  }));
   store.subscribe(({ tabs, tabId, focused, fontSize }) =>
-    memory.write(JSON.stringify({ tabs, tabId, focused, fontSize })),
+    storage.write(JSON.stringify({ tabs, tabId, focused, fontSize })),
   );
   return store;
 }
 
-/** What another version of this window kept is no layout. */
-function kept(text: string | null): Partial<TerminalsState> {
+/** Ignores data that does not parse, such as a layout from another version. */
+function parseLayout(text: string | null): Partial<TerminalsState> {
   try {
-    const parsed = keptSchema.safeParse(JSON.parse(text ?? 'null'));
+    const parsed = storedSchema.safeParse(JSON.parse(text ?? 'null'));
     return parsed.success ? parsed.data : {};
   } catch (error) {
     if (error instanceof SyntaxError) return {};
@@ -66,7 +70,6 @@ function kept(text: string | null): Partial<TerminalsState> {
   }
 }
 
-/** The tab that is shown. */
 export function shownTab({ tabs, tabId }: TerminalsState): Tab | null {
   return tabs.find(({ id }) => id === tabId) ?? tabs[0] ?? null;
 }
@@ -76,14 +79,14 @@ export function laidOut({ tabs }: Pick<TerminalsState, 'tabs'>): readonly Termin
   return tabs.flatMap(({ root }) => terminalsOf(root));
 }
 
-/** Shows a terminal in a tab of its own, or several in one. */
+/** Adds a tab and switches to it. */
 export function addTab(store: TerminalsStore, root: Split): void {
   const [focused = null] = terminalsOf(root);
   const id = `tab-${focused}`;
   store.setState(({ tabs }) => ({ tabs: [...tabs, { id, root }], tabId: id, focused, broadcast: null }));
 }
 
-/** Shows a terminal beside the one that has the keys, or in a tab of its own where there is none. */
+/** Adds a pane next to the focused one, or in a new tab if there is none. */
 export function addPane(store: TerminalsStore, kind: 'right' | 'down', added: TerminalId): void {
   const state = store.getState();
   const tab = shownTab(state);
@@ -101,7 +104,7 @@ export function addPane(store: TerminalsStore, kind: 'right' | 'down', added: Te
   });
 }
 
-/** What comes into sight while keys are broadcast gets none of them until somebody includes it. */
+/** Panes added during a broadcast are excluded until the user includes them. */
 function withoutAdded(
   broadcast: Broadcast | null,
   before: readonly TerminalId[],
@@ -112,7 +115,6 @@ function withoutAdded(
   return { excluded: new Map([...broadcast.excluded, ...added.map((id) => [id, null] as const)]) };
 }
 
-/** Lays the panes of a tab out anew. */
 export function setPanes(store: TerminalsStore, tabId: string, root: Split, focused: TerminalId): void {
   store.setState(({ tabs, broadcast }) => ({
     tabs: tabs.map((tab) => (tab.id === tabId ? { ...tab, root } : tab)),
@@ -121,11 +123,11 @@ export function setPanes(store: TerminalsStore, tabId: string, root: Split, focu
   }));
 }
 
-/** Takes panes away that `keep` does not want, and tabs without any. */
+/** Removes the panes that `keep` rejects, and tabs that become empty. */
 export function keepPanes(store: TerminalsStore, keep: (id: TerminalId) => boolean): void {
   store.setState((state) => {
     const tabs = state.tabs.flatMap((tab) => {
-      const root = onlyThose(tab.root, keep);
+      const root = filterPanes(tab.root, keep);
       return root === null ? [] : [{ ...tab, root }];
     });
     const shown = shownTab({ ...state, tabs });
@@ -135,7 +137,7 @@ export function keepPanes(store: TerminalsStore, keep: (id: TerminalId) => boole
   });
 }
 
-/** Goes to a tab, and to its first pane. A broadcast ends: its targets would be out of sight. */
+/** Switches to a tab and focuses its first pane. Ends the broadcast, because its targets would be hidden. */
 export function showTab(store: TerminalsStore, id: string): void {
   store.setState((state) => {
     if (shownTab(state)?.id === id) return {};
@@ -148,7 +150,7 @@ export function showTab(store: TerminalsStore, id: string): void {
   });
 }
 
-/** Goes to a terminal wherever it is. @returns whether it has a pane. */
+/** Focuses a terminal in any tab. @returns whether it has a pane. */
 export function focusPane(store: TerminalsStore, id: TerminalId): boolean {
   const tab = store.getState().tabs.find(({ root }) => terminalsOf(root).includes(id));
   if (tab === undefined) return false;
@@ -165,11 +167,11 @@ export function stopBroadcast(store: TerminalsStore): void {
   if (store.getState().broadcast !== null) store.setState({ broadcast: null });
 }
 
-/** Leaves a terminal out. @param why what has happened to it; null where somebody wants it. */
-export function exclude(store: TerminalsStore, id: TerminalId, why: string | null): void {
+/** Excludes a terminal from the broadcast. @param reason null if the user excluded it. */
+export function exclude(store: TerminalsStore, id: TerminalId, reason: string | null): void {
   store.setState(({ broadcast }) => {
     if (broadcast === null || broadcast.excluded.has(id)) return {};
-    return { broadcast: { excluded: new Map([...broadcast.excluded, [id, why]]) } };
+    return { broadcast: { excluded: new Map([...broadcast.excluded, [id, reason]]) } };
   });
 }
 
@@ -182,10 +184,10 @@ export function include(store: TerminalsStore, id: TerminalId): void {
   });
 }
 
-/** One step larger or smaller, or as usual. */
+/** A step of 0 restores the default size. */
 export function stepFont(store: TerminalsStore, step: -1 | 0 | 1): void {
   store.setState(({ fontSize }) => {
-    if (step === 0) return { fontSize: usualFontSize };
+    if (step === 0) return { fontSize: defaultFontSize };
     const at = fontSizes.findIndex((size) => size >= fontSize);
     return { fontSize: fontSizes[at + step] ?? fontSize };
   });

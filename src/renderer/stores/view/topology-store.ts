@@ -1,14 +1,13 @@
 import { z } from 'zod';
 import { createStore, type StoreApi } from 'zustand/vanilla';
-import { hostEditSchema, placeSchema } from '../../../shared/contract/topology.ts';
+import { hostEditSchema, roleAssignmentSchema } from '../../../shared/contract/topology.ts';
 import type { WireError } from '../../../shared/model/error.ts';
 import { type ClusterId, type NodeId, nodeIdSchema } from '../../../shared/model/ids.ts';
 import type { NodeRole } from '../../../shared/model/node.ts';
-import type { Place, Wishes } from '../../../shared/rules/placing/place.ts';
-import type { Refusal } from '../../../shared/rules/placing/refusal.ts';
-import type { HostEdit } from '../../../shared/rules/placing/settings.ts';
+import type { HostPlacement, PlacementChanges } from '../../../shared/rules/placement/placement.ts';
+import type { Refusal } from '../../../shared/rules/placement/refusal.ts';
+import type { HostEdit } from '../../../shared/rules/placement/settings.ts';
 
-/** Where a host can be put. */
 export const zones = ['unassigned', 'server', 'agent'] as const;
 export type Zone = (typeof zones)[number];
 
@@ -20,136 +19,138 @@ export function zoneOf(role: NodeRole | null): Zone {
   return role ?? 'unassigned';
 }
 
-/** Hosts that somebody holds, and the zone they are held over. `menu`: a button says what it would do; `touch`: taps take and hold them. */
-export interface Hand {
+/**
+ * The hosts being moved and the zone under them. `menu`: a button previews the move. `touch`: taps pick the hosts up and choose the
+ * zone.
+ */
+export interface Drag {
   readonly ids: ReadonlySet<NodeId>;
   readonly by: 'mouse' | 'keys' | 'menu' | 'touch';
   readonly over: Zone | null;
 }
 
-/** The pennant of the initial server in somebody's hand, and the host it is held over. */
-export interface Pennant {
+/** The initial server's flag while it is dragged, and the host under it. */
+export interface FlagDrag {
   readonly over: NodeId | null;
 }
 
-/** A drop that was refused, or what was asked and is told; it stays until it is dismissed or another drop is made. */
+/** A rejected drop, or an explanation that the user asked for. It stays until dismissed or until the next drop. */
 export interface Refused {
-  /** Whether it only answers a question. */
-  readonly isTold: boolean;
+  /** True for an explanation. */
+  readonly isInfo: boolean;
   readonly zone: Zone;
   readonly who: string;
-  /** ISO 8601, this window's clock. */
+  /** ISO 8601, by this window's clock. */
   readonly at: string;
   readonly refusal: Refusal;
 }
 
-/** Settings of a host that are to change, beside what was recorded when they were drawn. */
+/** Edited settings of a host, and their saved values at the time of the edit. */
 export interface Edit {
-  readonly was: HostEdit;
-  readonly wanted: HostEdit;
+  readonly base: HostEdit;
+  readonly desired: HostEdit;
 }
 
-/** A draft: what is wanted, and over what it was drawn. */
-export interface Drawing {
-  readonly wishes: Wishes;
-  /** Where the hosts of the wishes stood when they were drawn. */
-  readonly was: ReadonlyMap<NodeId, Place>;
+/** The unsaved changes, and the saved state they are based on. */
+export interface DraftState {
+  readonly placements: PlacementChanges;
+  /** The saved placement of each moved host at the time of the move. */
+  readonly base: ReadonlyMap<NodeId, HostPlacement>;
   readonly edits: ReadonlyMap<NodeId, Edit>;
 }
 
-/** Nothing is wanted otherwise than it is recorded. */
-export const nothingDrawn: Drawing = { wishes: new Map(), was: new Map(), edits: new Map() };
+export const noChanges: DraftState = { placements: new Map(), base: new Map(), edits: new Map() };
 
-/** What somebody draws and has not saved, and what they hold and look at while drawing. */
-export interface TopologyState extends Drawing {
-  readonly undo: readonly Drawing[];
-  readonly redo: readonly Drawing[];
-  readonly chosen: ReadonlySet<NodeId>;
-  /** The host that keys act on. */
+/** The draft, plus the selection and interaction state of the editor. */
+export interface TopologyState extends DraftState {
+  readonly undo: readonly DraftState[];
+  readonly redo: readonly DraftState[];
+  readonly selected: ReadonlySet<NodeId>;
+  /** The host that keyboard shortcuts apply to. */
   readonly at: NodeId | null;
-  /** The label that divides the agents; null lets the sheet choose. */
+  /** The label by which agents are grouped. Null chooses automatically. */
   readonly grouping: string | null;
-  /** The square of agents that is looked at from near. */
+  /** The group of agents that is zoomed in. */
   readonly square: string | null;
-  /** The dialog that is open on the sheet: the settings of the cluster, or whether the chosen hosts are to be forgotten. */
-  readonly asked: 'settings' | 'removal' | null;
-  readonly hand: Hand | null;
-  readonly pennant: Pennant | null;
+  /** The open dialog: cluster settings, or the confirmation for removing the selected hosts. */
+  readonly dialog: 'settings' | 'removal' | null;
+  readonly drag: Drag | null;
+  readonly flagDrag: FlagDrag | null;
   readonly refused: Refused | null;
   readonly saving: boolean;
-  /** Whether what is recorded was drawn here and not kept as a site file since: one on disk still says what it said before. */
+  /** Changes were saved and the site file has not been exported since, so a file on disk is out of date. */
   readonly saved: boolean;
-  /** What kept from saving, or from keeping the site file. */
+  /** The last error from saving or exporting. */
   readonly error: WireError | null;
 }
 
 export type TopologyStore = StoreApi<TopologyState>;
 
-/** Where a draft survives a reload of the window. */
-export interface DraftMemory {
+/** Keeps the draft across a reload. */
+export interface DraftStorage {
   read(): string | null;
   write(text: string): void;
 }
 
-const keptSchema = z.object({
-  places: z.array(z.tuple([nodeIdSchema, placeSchema, placeSchema])),
+const storedSchema = z.object({
+  places: z.array(z.tuple([nodeIdSchema, roleAssignmentSchema, roleAssignmentSchema])),
   hosts: z.array(z.tuple([nodeIdSchema, hostEditSchema, hostEditSchema])),
 });
 
-/** More steps back than anybody remembers. */
-const mostSteps = 200;
+/** The length of the undo history. */
+const MAX_UNDO_STEPS = 200;
 
-export function createTopologyStore(memory: DraftMemory): TopologyStore {
+export function createTopologyStore(storage: DraftStorage): TopologyStore {
   const store = createStore<TopologyState>(() => ({
-    ...keptDrawing(memory.read()),
+    ...parseDraft(storage.read()),
     undo: [],
     redo: [],
-    chosen: new Set(),
+    selected: new Set(),
     at: null,
     grouping: null,
     square: null,
-    asked: null,
-    hand: null,
-    pennant: null,
+    dialog: null,
+    drag: null,
+    flagDrag: null,
     refused: null,
     saving: false,
     saved: false,
     error: null,
   }));
   store.subscribe((state, before) => {
-    if (state.wishes !== before.wishes || state.edits !== before.edits || state.was !== before.was)
-      memory.write(keptText(state));
+    if (state.placements !== before.placements || state.edits !== before.edits || state.base !== before.base)
+      storage.write(serializeDraft(state));
   });
   return store;
 }
 
-function keptText({ wishes, was, edits }: Drawing): string {
-  const places = [...wishes].map(([id, place]) => [id, was.get(id) ?? place, place]);
-  const hosts = [...edits].map(([id, edit]) => [id, edit.was, edit.wanted]);
+function serializeDraft({ placements, base, edits }: DraftState): string {
+  const places = [...placements].map(([id, place]) => [id, base.get(id) ?? place, place]);
+  const hosts = [...edits].map(([id, edit]) => [id, edit.base, edit.desired]);
   return JSON.stringify({ places, hosts });
 }
 
-/** The drafts of a window, one for each cluster, made when it is asked for first. */
+/** One draft per cluster, created on first use. */
 export function createDrafts(
-  memoryOf: (clusterId: ClusterId) => DraftMemory,
+  storageOf: (clusterId: ClusterId) => DraftStorage,
 ): (clusterId: ClusterId) => TopologyStore {
   const drafts = new Map<ClusterId, TopologyStore>();
   return (clusterId) => {
-    const draft = drafts.get(clusterId) ?? createTopologyStore(memoryOf(clusterId));
+    const draft = drafts.get(clusterId) ?? createTopologyStore(storageOf(clusterId));
     drafts.set(clusterId, draft);
     return draft;
   };
 }
 
-/** What another version of this window kept, or somebody else wrote there, is no draft. */
-function keptDrawing(text: string | null): Drawing {
-  const kept = keptSchema.safeParse(parsed(text ?? 'null'));
-  if (!kept.success) return nothingDrawn;
-  const { places, hosts } = kept.data;
+/** Ignores data that does not parse, such as a draft from another version. */
+function parseDraft(text: string | null): DraftState {
+  const stored = storedSchema.safeParse(parsed(text ?? 'null'));
+  if (!stored.success) return noChanges;
+  const { places, hosts } = stored.data;
   return {
-    wishes: new Map(places.map(([id, , wanted]) => [id, wanted])),
-    was: new Map(places.map(([id, was]) => [id, was])),
-    edits: new Map(hosts.map(([id, was, wanted]) => [id, { was, wanted }])),
+    placements: new Map(places.map(([id, , desired]) => [id, desired])),
+    base: new Map(places.map(([id, base]) => [id, base])),
+    edits: new Map(hosts.map(([id, base, desired]) => [id, { base, desired }])),
   };
 }
 
@@ -162,86 +163,83 @@ function parsed(text: string): unknown {
   }
 }
 
-/** The draft as it stands. */
-export function drawingOf({ wishes, was, edits }: Drawing): Drawing {
-  return { wishes, was, edits };
+export function draftStateOf({ placements, base, edits }: DraftState): DraftState {
+  return { placements, base, edits };
 }
 
-/** Draws: one step that can be taken back. */
-export function draw(store: TopologyStore, drawing: Drawing): void {
+/** Replaces the draft, as one undo step. */
+export function updateDraft(store: TopologyStore, draft: DraftState): void {
   store.setState((state) => ({
-    ...drawing,
-    undo: [...state.undo, drawingOf(state)].slice(-mostSteps),
+    ...draft,
+    undo: [...state.undo, draftStateOf(state)].slice(-MAX_UNDO_STEPS),
     redo: [],
     refused: null,
     error: null,
   }));
 }
 
-/** What was drawn is recorded now; only what differs from that is still a draft, and steps over the old record lead nowhere. */
-export function settle(store: TopologyStore, left: Drawing): void {
-  store.setState({ ...left, undo: [], redo: [], refused: null, saved: true });
+/** Keeps only the changes that are still unsaved. Clears the undo history, which refers to the old saved state. */
+export function markSaved(store: TopologyStore, remaining: DraftState): void {
+  store.setState({ ...remaining, undo: [], redo: [], refused: null, saved: true });
 }
 
-/** Takes the last step back. */
 export function undo(store: TopologyStore): void {
   store.setState((state) => {
     const last = state.undo.at(-1);
     if (last === undefined) return state;
-    return { ...last, undo: state.undo.slice(0, -1), redo: [...state.redo, drawingOf(state)], ...calm };
+    return { ...last, undo: state.undo.slice(0, -1), redo: [...state.redo, draftStateOf(state)], ...idle };
   });
 }
 
-/** Makes the step again that was taken back last. */
 export function redo(store: TopologyStore): void {
   store.setState((state) => {
     const next = state.redo.at(-1);
     if (next === undefined) return state;
-    return { ...next, redo: state.redo.slice(0, -1), undo: [...state.undo, drawingOf(state)], ...calm };
+    return { ...next, redo: state.redo.slice(0, -1), undo: [...state.undo, draftStateOf(state)], ...idle };
   });
 }
 
-const calm = { refused: null, error: null, hand: null, pennant: null } as const;
+const idle = { refused: null, error: null, drag: null, flagDrag: null } as const;
 
-/** Chooses one host; with `add` beside the others, a second time not any more. */
-export function choose(store: TopologyStore, id: NodeId, add: boolean): void {
-  store.setState(({ chosen }) => {
-    if (!add) return { chosen: new Set([id]), at: id };
-    const next = new Set(chosen);
+/** Selects only this host. With `add`, toggles it and keeps the others. */
+export function selectHost(store: TopologyStore, id: NodeId, add: boolean): void {
+  store.setState(({ selected }) => {
+    if (!add) return { selected: new Set([id]), at: id };
+    const next = new Set(selected);
     if (!next.delete(id)) next.add(id);
-    return { chosen: next, at: id };
+    return { selected: next, at: id };
   });
 }
 
-/** Chooses all from the host that was used last up to this one, beside what is chosen; where that one stands elsewhere, this one alone. */
-export function chooseUpTo(store: TopologyStore, id: NodeId, order: readonly NodeId[]): void {
+/** Adds all hosts from the active one to this one. If the active host is not in `order`, adds only this one. */
+export function selectRange(store: TopologyStore, id: NodeId, order: readonly NodeId[]): void {
   const { at } = store.getState();
   const from = at === null ? -1 : order.indexOf(at);
   const to = order.indexOf(id);
   const range = from === -1 ? [id] : order.slice(Math.min(from, to), Math.max(from, to) + 1);
-  store.setState(({ chosen }) => ({ chosen: new Set([...chosen, ...range]), at: id }));
+  store.setState(({ selected }) => ({ selected: new Set([...selected, ...range]), at: id }));
 }
 
-/** Takes a host into the hand; with all that are chosen, if it is one of them. */
-export function pickUp(store: TopologyStore, id: NodeId, by: Hand['by']): void {
-  store.setState(({ chosen }) => {
-    const ids = chosen.has(id) ? chosen : new Set([id]);
-    return { chosen: ids, at: id, hand: { ids, by, over: null }, refused: null };
+/** Drags the whole selection if it includes this host, otherwise only this host. */
+export function beginDrag(store: TopologyStore, id: NodeId, by: Drag['by']): void {
+  store.setState(({ selected }) => {
+    const ids = selected.has(id) ? selected : new Set([id]);
+    return { selected: ids, at: id, drag: { ids, by, over: null }, refused: null };
   });
 }
 
-/** Holds what is in the hand over a zone, or over none. */
-export function holdOver(store: TopologyStore, over: Zone | null): void {
-  store.setState(({ hand }) => (hand === null || hand.over === over ? {} : { hand: { ...hand, over } }));
+/** Null means that the hosts are over no zone. */
+export function setDragTarget(store: TopologyStore, over: Zone | null): void {
+  store.setState(({ drag }) => (drag === null || drag.over === over ? {} : { drag: { ...drag, over } }));
 }
 
-/** Puts back what is in the hand; nothing has changed. */
-export function putBack(store: TopologyStore): void {
-  const { hand, pennant } = store.getState();
-  if (hand !== null || pennant !== null) store.setState({ hand: null, pennant: null });
+/** Ends the drag without changing the draft. */
+export function cancelDrag(store: TopologyStore): void {
+  const { drag, flagDrag } = store.getState();
+  if (drag !== null || flagDrag !== null) store.setState({ drag: null, flagDrag: null });
 }
 
-/** Takes the pennant into the hand, or holds it over another host. */
-export function holdPennant(store: TopologyStore, over: NodeId | null): void {
-  if (store.getState().pennant?.over !== over) store.setState({ pennant: { over }, refused: null });
+/** Starts dragging the flag, or moves it over another host. */
+export function setFlagTarget(store: TopologyStore, over: NodeId | null): void {
+  if (store.getState().flagDrag?.over !== over) store.setState({ flagDrag: { over }, refused: null });
 }

@@ -1,73 +1,71 @@
 import { createStore, type StoreApi } from 'zustand/vanilla';
 import type { ClusterId, NodeId, RunId } from '../../../shared/model/ids.ts';
 import type { RunOutcome } from '../../../shared/model/run.ts';
-import { type FleetFilter, wholeFleet } from './fleet-filter.ts';
+import { type FleetFilter, noFilter } from './fleet-filter.ts';
 import type { HostsDraft } from './hosts-draft.ts';
 
 export const themes = ['paper', 'slate', 'sun'] as const;
 export type Theme = (typeof themes)[number];
 
-/** One cell of a run's matrix; the cluster's own row has no node. */
+/** A cell of the run matrix. `nodeId` is null in the cluster's row. */
 export interface SelectedCell {
   readonly nodeId: NodeId | null;
   readonly phaseId: string;
 }
 
-/** A run, and whose it is. */
 export interface ShownRun extends RunOutcome {
   readonly runId: RunId;
   readonly clusterId: ClusterId;
 }
 
-/** What a person has chosen to see. Nothing of it is known to the app. */
+/** Display state of this window. The main process never sees it. */
 export interface ViewState {
   readonly theme: Theme;
-  /** For gloves: larger things, nothing that depends on a pointer hovering. */
+  /** For gloves: larger controls, and nothing depends on hovering. */
   readonly touch: boolean;
-  /** Whether a run shows also the phases that are passed, where there is no room for all. */
+  /** Show completed phases even if not all phases fit. */
   readonly allPhases: boolean;
-  /** The cluster whose nodes the fleet shows; null lets the fleet choose. */
+  /** The cluster expanded on the fleet screen. Null chooses automatically. */
   readonly clusterId: ClusterId | null;
   readonly cell: SelectedCell | null;
-  /** The run whose screen is open. Also one that the fleet does not hold any more: it has the newest of each cluster alone. */
+  /** The run whose screen is open. It may be missing from the fleet, which has only the latest run of each cluster. */
   readonly shownRun: ShownRun | null;
-  /** The only mark shown, or null for all. */
+  /** The mark to filter by, or null. */
   readonly mark: string | null;
-  /** What of the fleet is shown. */
   readonly fleet: FleetFilter;
-  /** Whether the log stays at its end. */
+  /** The log scrolls to new lines. */
   readonly follow: boolean;
-  /** Hosts that were typed and are not added yet: who looks something up in between finds them again. */
+  /** Kept so that closing the Add hosts dialog does not lose its input. */
   readonly hostsDraft: HostsDraft | null;
 }
 
 export type ViewStore = StoreApi<ViewState>;
 
-/** Where the theme is kept between two starts. */
-export interface ThemeMemory {
+/** Keeps the theme across restarts. */
+export interface ThemeStorage {
   read(): string | null;
   write(theme: Theme): void;
 }
 
-/** Where a choice of yes or no is kept between two starts. */
-export interface FlagMemory {
+/** Keeps a boolean setting across restarts. */
+export interface FlagStorage {
   read(): boolean;
   write(on: boolean): void;
 }
 
-const noMemory: FlagMemory = { read: () => false, write: () => undefined };
+const noStorage: FlagStorage = { read: () => false, write: () => undefined };
 
-/** @param prefersDark decides where nobody has chosen yet. */
+/** @param prefersDark used if no theme is saved. */
 export function createViewStore(
-  memory: ThemeMemory,
+  storage: ThemeStorage,
   prefersDark: boolean,
-  flags: { readonly touch: FlagMemory; readonly allPhases: FlagMemory } = {
-    touch: noMemory,
-    allPhases: noMemory,
+  flags: { readonly touch: FlagStorage; readonly allPhases: FlagStorage } = {
+    touch: noStorage,
+    allPhases: noStorage,
   },
 ): ViewStore {
-  const kept = themes.find((theme) => theme === memory.read());
-  const theme = kept ?? (prefersDark ? 'slate' : 'paper');
+  const stored = themes.find((theme) => theme === storage.read());
+  const theme = stored ?? (prefersDark ? 'slate' : 'paper');
   const store = createStore<ViewState>(() => ({
     theme,
     touch: flags.touch.read(),
@@ -76,24 +74,23 @@ export function createViewStore(
     cell: null,
     shownRun: null,
     mark: null,
-    fleet: wholeFleet,
+    fleet: noFilter,
     follow: true,
     hostsDraft: null,
   }));
   store.subscribe((state, before) => {
-    if (state.theme !== before.theme) memory.write(state.theme);
+    if (state.theme !== before.theme) storage.write(state.theme);
     if (state.touch !== before.touch) flags.touch.write(state.touch);
     if (state.allPhases !== before.allPhases) flags.allPhases.write(state.allPhases);
   });
   return store;
 }
 
-/** The theme after this one. */
 export function nextTheme(theme: Theme): Theme {
   return themes[(themes.indexOf(theme) + 1) % themes.length] ?? 'paper';
 }
 
-/** A second click on the same mark shows all again. */
+/** Selecting the same mark again clears the filter. */
 export function toggleMark(store: ViewStore, mark: string): void {
   store.setState((state) => ({ mark: state.mark === mark ? null : mark }));
 }

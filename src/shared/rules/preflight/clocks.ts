@@ -1,53 +1,51 @@
-import type { PreflightInput, Rule, SeenNode } from './rule.ts';
-import { block, clusterSubject, nodeSubject, seenNodes, warn } from './rule.ts';
-import { seconds } from './units.ts';
+import { seconds } from '../../words/units.ts';
+import type { InspectedNode, PreflightInput, Rule } from './rule.ts';
+import { block, clusterSubject, inspectedNodes, nodeSubject, warn } from './rule.ts';
 
-/** Distance between two clocks from which certificates and bootstrap data are refused (K3s: bootstrap comparison), milliseconds. */
+/** At this skew, certificates and bootstrap data are rejected (K3s: bootstrap comparison). */
 export const blockingSkewMs = 3000;
-/** Distance between two clocks that is worth a word, milliseconds. */
 export const warningSkewMs = 1000;
 
-/** The clock the others are compared with: the initial server's, because it makes the certificates. */
-function reference(input: PreflightInput): SeenNode | undefined {
-  const seen = seenNodes(input);
-  return seen.find(({ node }) => node.isInitial) ?? seen[0];
+/** The initial server's clock is the reference, because that server issues the certificates. */
+function reference(input: PreflightInput): InspectedNode | undefined {
+  const inspected = inspectedNodes(input);
+  return inspected.find(({ node }) => node.isInitial) ?? inspected[0];
 }
 
 const amongHosts: Rule = {
   number: 'F136',
-  title: "The hosts' clocks agree",
-  why: 'A node whose clock is off refuses certificates, and servers refuse to start with data "from the future".',
-  looksAt: 'facts',
-  judge: (input) => {
+  title: 'Host clocks are in sync',
+  why: 'A node with a wrong clock rejects certificates, and servers do not start with data dated in the future.',
+  needs: 'facts',
+  check: (input) => {
     const first = reference(input);
     if (first === undefined) return [];
-    return seenNodes(input).flatMap(({ node, facts }) => {
+    return inspectedNodes(input).flatMap(({ node, facts }) => {
       const skew = facts.clockSkewMs - first.facts.clockSkewMs;
       if (Math.abs(skew) < warningSkewMs) return [];
-      const seen = `${seconds(skew)} ${skew > 0 ? 'ahead of' : 'behind'} ${first.node.hostname}`;
-      const fix = 'Let chrony or another time service run on all hosts, with one source they all reach.';
-      const verdict = Math.abs(skew) >= blockingSkewMs ? block(seen, fix) : warn(seen, fix);
-      return [{ ...verdict, subject: nodeSubject(node) }];
+      const fact = `the clock is ${seconds(skew)} ${skew > 0 ? 'ahead of' : 'behind'} ${first.node.hostname}`;
+      const fix = 'Run chrony or another time service on all hosts, with the same time source.';
+      const violation = Math.abs(skew) >= blockingSkewMs ? block(fact, fix) : warn(fact, fix);
+      return [{ ...violation, subject: nodeSubject(node) }];
     });
   },
 };
 
-/** Distance from the laptop's clock that is worth a word: the report's times would mislead, milliseconds. */
+/** At this skew, the times in the report would be misleading. */
 const laptopSkewMs = 60_000;
 
 const laptop: Rule = {
   number: 'F137',
-  title: "The laptop's clock agrees with the hosts'",
-  why: "Times in the report come from the laptop, and the cluster's new certificates are not valid before the hosts' present.",
-  looksAt: 'facts',
-  judge: (input) => {
+  title: "The laptop's clock is in sync with the hosts",
+  why: "Reports use the laptop's time, but the cluster's certificates are valid from the hosts' time.",
+  needs: 'facts',
+  check: (input) => {
     const first = reference(input);
     if (first === undefined || Math.abs(first.facts.clockSkewMs) < laptopSkewMs) return [];
     const skew = first.facts.clockSkewMs;
-    const seen = `the laptop is ${seconds(skew)} ${skew > 0 ? 'behind' : 'ahead of'} ${first.node.hostname}`;
-    return [{ ...warn(seen, 'Set the clock that is wrong.'), subject: clusterSubject(input) }];
+    const fact = `the laptop's clock is ${seconds(skew)} ${skew > 0 ? 'behind' : 'ahead of'} ${first.node.hostname}`;
+    return [{ ...warn(fact, 'Correct the clock that is wrong.'), subject: clusterSubject(input) }];
   },
 };
 
-/** Clocks, compared over all hosts. */
 export const clockRules: readonly Rule[] = [amongHosts, laptop];

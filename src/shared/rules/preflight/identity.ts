@@ -1,28 +1,28 @@
-import { sharedValues } from '../topology.ts';
-import type { Judgement, PreflightInput, Rule, SeenNode } from './rule.ts';
-import { block, clusterSubject, hostRule, seenNodes, warn } from './rule.ts';
+import { findDuplicates } from '../cluster/topology.ts';
+import type { InspectedNode, PreflightInput, Rule, SubjectViolation } from './rule.ts';
+import { block, clusterSubject, hostRule, inspectedNodes, warn } from './rule.ts';
 
-/** `server-1 and server-2 (10.0.0.1)`. */
+/** Returns each shared value with the hosts that have it: `server-1 and server-2`. */
 function sharing(
   input: PreflightInput,
-  value: (seen: SeenNode) => string | null,
+  value: (host: InspectedNode) => string | null,
 ): readonly [string, string][] {
-  const shared = sharedValues(seenNodes(input), { value, name: ({ node }) => node.hostname });
+  const shared = findDuplicates(inspectedNodes(input), { value, name: ({ node }) => node.hostname });
   return [...shared].map(([text, names]) => [text, names.join(' and ')]);
 }
 
 const machineIds: Rule = {
   number: 'F140',
-  title: 'Each host is a machine of its own',
-  why: 'Two entries with one machine id are one machine reached twice, or a clone that will be mistaken for the other.',
-  looksAt: 'facts',
-  judge: (input) =>
+  title: 'Machine IDs are unique',
+  why: 'Two hosts with the same machine ID are either one machine listed twice, or clones that will be confused with each other.',
+  needs: 'facts',
+  check: (input) =>
     sharing(input, ({ facts }) => facts.machineId || null).map(
-      ([id, names]): Judgement => ({
+      ([id, names]): SubjectViolation => ({
         ...block(
-          `${names} have machine id ${id}`,
-          'Check that the addresses in the site file lead to different machines.',
-          'On a clone: empty /etc/machine-id, run systemd-machine-id-setup, reboot.',
+          `${names} have the same machine ID ${id}`,
+          'Check that the addresses in the site file belong to different machines.',
+          'On a clone: empty /etc/machine-id, run `systemd-machine-id-setup`, then reboot.',
         ),
         subject: clusterSubject(input),
       }),
@@ -31,19 +31,19 @@ const machineIds: Rule = {
 
 const macAddresses: Rule = {
   number: 'F141',
-  title: 'Each network card has its own address',
-  why: 'Two hosts with one MAC address in one network take the traffic from each other; clones have that.',
-  looksAt: 'facts',
-  judge: (input) => {
-    const cards = seenNodes(input).flatMap(({ node, facts }) =>
+  title: 'MAC addresses are unique',
+  why: "Hosts with the same MAC address on one network receive each other's traffic. This is common with clones.",
+  needs: 'facts',
+  check: (input) => {
+    const cards = inspectedNodes(input).flatMap(({ node, facts }) =>
       [...new Set(facts.macAddresses.map((mac) => mac.toLowerCase()))].map((mac) => ({
         mac,
         name: node.hostname,
       })),
     );
-    const shared = sharedValues(cards, { value: ({ mac }) => mac, name: ({ name }) => name });
+    const shared = findDuplicates(cards, { value: ({ mac }) => mac, name: ({ name }) => name });
     return [...shared].map(([mac, names]) => ({
-      ...warn(`${names.join(' and ')} have ${mac}`, 'Give the clone a MAC address of its own.'),
+      ...warn(`${names.join(' and ')} have the same MAC address ${mac}`, 'Give the clone a new MAC address.'),
       subject: clusterSubject(input),
     }));
   },
@@ -51,20 +51,19 @@ const macAddresses: Rule = {
 
 const hostname = hostRule({
   number: 'F142',
-  title: 'The host calls itself as the site file does',
-  why: 'The node gets the name of the site file; people looking for it on the host find another one, and a swapped address stays unseen.',
-  judgeHost: ({ node, facts }) => {
+  title: 'Hostnames match the site file',
+  why: 'The node gets its name from the site file. A different hostname is confusing and can mean that two addresses are swapped.',
+  checkHost: ({ node, facts }) => {
     const own = facts.hostname.toLowerCase();
     const same = own === node.hostname || own.split('.')[0] === node.hostname;
     return same
       ? null
       : warn(
-          `the host calls itself ${facts.hostname}`,
-          'Check that the address leads to the host that is meant.',
-          `If it does: hostnamectl set-hostname ${node.hostname}`,
+          `the hostname on the host is ${facts.hostname}`,
+          'Check that the address belongs to the right host.',
+          `If it does, run on the host: hostnamectl set-hostname ${node.hostname}`,
         );
   },
 });
 
-/** Who the hosts are. */
 export const identityRules: readonly Rule[] = [machineIds, macAddresses, hostname];

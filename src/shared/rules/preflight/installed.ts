@@ -1,19 +1,32 @@
 import type { Cluster } from '../../model/cluster.ts';
+import type { InstalledDistribution } from '../../model/facts.ts';
 import type { Finding } from '../../model/finding.ts';
 import { commandStep, type Fix } from '../../model/fix.ts';
 import type { Node } from '../../model/node.ts';
-import { traitsOf } from '../distributions.ts';
-import { block, findingOf, nodeSubject, type Rule, type Verdict, warn } from './rule.ts';
+import { traitsOf } from '../cluster/distributions.ts';
+import {
+  block,
+  findingOf,
+  hostRule,
+  type InspectedNode,
+  isOwnInstall,
+  isResidue,
+  nodeSubject,
+  type PreflightInput,
+  type Rule,
+  type Violation,
+  warn,
+} from './rule.ts';
 
-/** A setting that an installed node has otherwise than the site file says. Values are texts to show; a secret is never one. */
+/** A setting of an installed node that differs from the site file. The values are for display and never contain a secret. */
 export interface SettingDifference {
   /** As the site file names it, such as `tlsSans` or `labels.zone`. */
   readonly setting: string;
   readonly actual: string;
   readonly desired: string;
   /**
-   * `api`: kubectl can change it at once. `overridden`: Muster's own file is right, but a drop-in file says otherwise. `extra`: the site file does
-   * not set it. `secret`: the values are not shown. `unreadable`: there is nothing to compare, and `actual` says why.
+   * `api`: kubectl can change it immediately. `overridden`: Muster's file is correct, but a drop-in file overrides it. `extra`: the
+   * site file does not set it. `secret`: the values are not shown. `unreadable`: it cannot be compared, and `actual` says why.
    */
   readonly kind: 'file' | 'api' | 'overridden' | 'extra' | 'secret' | 'unreadable';
 }
@@ -34,8 +47,8 @@ const settingsRule: Heading = {
 };
 
 /**
- * Whether a node was in its cluster before, as the database tells. The initial server also counts once others could join: a later run may have
- * found it down and marked it failed.
+ * Whether the database says that a node has joined its cluster. The initial server also counts once others could join, because a
+ * later run may have found it down and marked it failed.
  */
 export function isInstalled(node: Node, { installStage }: Pick<Cluster, 'installStage'>): boolean {
   const isBootstrapped = installStage !== 'none' && installStage !== 'initial-server';
@@ -43,19 +56,19 @@ export function isInstalled(node: Node, { installStage }: Pick<Cluster, 'install
 }
 
 /**
- * A node whose service was started once and that has, or runs, another version than the site file names. Null where all are the same.
- * @param running version of its kubelet; null where the Kubernetes API does not tell.
+ * Reports a previously started node whose installed or running version differs from the site file. Returns null if all match.
+ * @param running the kubelet's version; null if the Kubernetes API does not report it.
  */
-export function judgeInstalledVersion(node: Node, cluster: Cluster, running: string | null): Finding | null {
+export function checkInstalledVersion(node: Node, cluster: Cluster, running: string | null): Finding | null {
   const own = node.facts?.installed.find(({ distribution }) => distribution === cluster.distribution);
   const isTouched = node.status !== 'pending' && node.status !== 'removed';
   if (!isTouched || own === undefined || own.version === null || own.units.length === 0) return null;
   const { version } = own;
   if (version === cluster.version && (running ?? version) === version) return null;
   const title = traitsOf(cluster.distribution).title;
-  const seen = `${title} ${version} is installed${runningText(version, running)}; the site file says ${cluster.version}`;
-  const verdict = block(seen, ...versionFixes(version, cluster, running));
-  return findingOf(versionRule, { ...verdict, subject: nodeSubject(node) });
+  const fact = `${title} ${version} is installed${runningText(version, running)}; the site file says ${cluster.version}`;
+  const violation = block(fact, ...versionFixes(version, cluster, running));
+  return findingOf(versionRule, { ...violation, subject: nodeSubject(node) });
 }
 
 function runningText(installed: string, running: string | null): string {
@@ -76,57 +89,60 @@ function versionFixes(installed: string, cluster: Cluster, running: string | nul
   ];
 }
 
-/** One finding for each difference of a node. */
-export function judgeSettings(
+/** Returns one finding per difference. */
+export function checkSettings(
   node: Node,
   cluster: Cluster,
   differences: readonly SettingDifference[],
 ): readonly Finding[] {
   const subject = nodeSubject(node);
   return differences.map((difference) =>
-    findingOf(settingsRule, { ...verdictOn(difference, cluster), subject }),
+    findingOf(settingsRule, { ...settingViolation(difference, cluster), subject }),
   );
 }
 
-/** That labels, taints and running versions could not be read. */
+/** Warns that labels, taints and running versions could not be read. */
 export function unknownSettings(cluster: Cluster, reason: string): Finding {
-  const verdict = warn(
+  const violation = warn(
     `labels, taints and running versions are unknown: ${reason.replace(/\.$/, '')}`,
-    'Check that the Kubernetes API answers, then run the command again.',
+    'Check that the Kubernetes API is reachable, then try again.',
   );
-  return findingOf(settingsRule, { ...verdict, subject: { kind: 'cluster', name: cluster.name } });
+  return findingOf(settingsRule, { ...violation, subject: { kind: 'cluster', name: cluster.name } });
 }
 
-/** That the files of an installed node could not be read. */
+/** Blocks because the files of an installed node could not be read. */
 export function unreadableSettings(node: Node, reason: string): Finding {
-  const verdict = block(
+  const violation = block(
     `its settings cannot be read: ${reason}`,
-    'Fix the login or sudo on this host, then run the command again.',
+    'Fix the login or sudo on this host, then try again.',
   );
-  return findingOf(settingsRule, { ...verdict, subject: nodeSubject(node) });
+  return findingOf(settingsRule, { ...violation, subject: nodeSubject(node) });
 }
 
-function verdictOn({ setting, actual, desired, kind }: SettingDifference, cluster: Cluster): Verdict {
+function settingViolation(
+  { setting, actual, desired, kind }: SettingDifference,
+  cluster: Cluster,
+): Violation {
   const { configDirectory } = traitsOf(cluster.distribution);
   const dropIns = `${configDirectory}/config.yaml.d`;
-  const wanted =
+  const expected =
     desired === NOT_SET ? 'but the site file does not set it' : `but the site file says ${desired}`;
   const accept = 'To keep the current value, put it in the site file.';
   const change = `To change it, edit the files in ${configDirectory} on every host named here and restart the service, one server at a time.`;
   switch (kind) {
     case 'file':
-      return block(`${setting} is ${actual} on the host, ${wanted}`, accept, change);
+      return block(`${setting} is ${actual} on the host, ${expected}`, accept, change);
     case 'extra':
       return block(
-        `${setting} is ${actual} on the host, ${wanted}`,
+        `${setting} is ${actual} on the host, ${expected}`,
         `${accept} Or move it to a file in ${dropIns}: Muster does not change those.`,
         change,
       );
     case 'overridden':
-      return block(`${setting} is ${actual} in ${dropIns} on the host, ${wanted}`, accept, change);
+      return block(`${setting} is ${actual} in ${dropIns} on the host, ${expected}`, accept, change);
     case 'api':
       return block(
-        `${setting} is ${actual} on the node, ${wanted}`,
+        `${setting} is ${actual} on the node, ${expected}`,
         accept,
         'To change it, use kubectl label or kubectl taint.',
       );
@@ -143,3 +159,66 @@ function verdictOn({ setting, actual, desired, kind }: SettingDifference, cluste
       );
   }
 }
+
+function nameOf({ distribution, version }: InstalledDistribution): string {
+  const known =
+    distribution === 'rke2' || distribution === 'k3s' ? traitsOf(distribution).title : distribution;
+  return version === null ? known : `${known} ${version}`;
+}
+
+/** Formats `RKE2 v1.36.4+rke2r1 (/usr/local/bin/rke2; rke2-server active)`. */
+function describe(found: InstalledDistribution): string {
+  const units = found.units.map(({ name, active }) => `${name} ${active}`);
+  const evidence = [...found.paths.slice(0, 4), ...units].join('; ');
+  return evidence === '' ? nameOf(found) : `${nameOf(found)} (${evidence})`;
+}
+
+function fixFor({ distribution, version, paths }: InstalledDistribution): string {
+  if (distribution !== 'rke2' && distribution !== 'k3s') {
+    return 'Remove the other Kubernetes installation (run `kubeadm reset`, then remove its packages), or use another host.';
+  }
+  const { uninstallScripts } = traitsOf(distribution);
+  const scripts = [...new Set(Object.values(uninstallScripts))].join(' or ');
+  return version === null
+    ? `If it is no longer needed, run ${scripts} if the script still exists, then delete ${paths.join(' ')}`
+    : `If it is no longer needed, run ${scripts} on the host. This deletes that cluster's data on the host.`;
+}
+
+function checkLeftovers(host: InspectedNode, input: PreflightInput): Violation | null {
+  if (isOwnInstall(host, input)) return null;
+  const found = host.facts.installed;
+  const installations = found.filter((entry) => !isResidue(entry));
+  if (
+    installations.length > 0 &&
+    host.facts.dataDirectory?.owned === true &&
+    host.node.installationStartedAt === null
+  ) {
+    return block(
+      `${installations.map(describe).join(', ')} was installed by Muster, but not from this database`,
+      'If the cluster is in use, work from the laptop that installed it, or restore a backup of its database here.',
+      commandStep('To make that backup on the other laptop', 'db backup', 'FILE'),
+      ...installations.map(fixFor),
+    );
+  }
+  if (installations.length > 0)
+    return block(
+      `an earlier installation exists: ${installations.map(describe).join(', ')}`,
+      ...installations.map(fixFor),
+    );
+  const paths = found.flatMap((entry) => entry.paths);
+  return paths.length === 0
+    ? null
+    : warn(
+        `files from an earlier cluster remain: ${paths.join(', ')}`,
+        'Check these files. Delete them if the host is a clone or was in another cluster before.',
+      );
+}
+
+const leftovers = hostRule({
+  number: 'F143',
+  title: 'No earlier installation',
+  why: 'Old data, certificates and units can make a new node join the wrong cluster or fail to start.',
+  checkHost: checkLeftovers,
+});
+
+export const leftoverRules: readonly Rule[] = [leftovers];

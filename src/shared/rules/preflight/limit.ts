@@ -1,6 +1,6 @@
 import type { Finding } from '../../model/finding.ts';
-import { clusterDataOf } from '../existing-cluster.ts';
-import { serverCountAdvice } from '../quorum.ts';
+import { clusterDataOf } from '../cluster/existing-cluster.ts';
+import { serverCountAdvice } from '../cluster/quorum.ts';
 import { isInstalled } from './installed.ts';
 import { block, clusterSubject, findingOf, type PreflightInput, warn } from './rule.ts';
 
@@ -10,7 +10,7 @@ const rule = {
 } as const;
 
 /** Checks the servers that a limited run does not change. @param limit names of the selected hosts; undefined for all. */
-export function judgeLimit(input: PreflightInput, limit: readonly string[] | undefined): readonly Finding[] {
+export function checkLimit(input: PreflightInput, limit: readonly string[] | undefined): readonly Finding[] {
   if (limit === undefined) return [];
   const { cluster } = input;
   const servers = input.nodes.filter(({ node }) => node.role === 'server');
@@ -23,7 +23,7 @@ export function judgeLimit(input: PreflightInput, limit: readonly string[] | und
       return { name: node.hostname, wasInstalled, hasData };
     });
   const empty = others.filter(({ hasData }) => !hasData);
-  const verdicts = empty
+  const violations = empty
     .filter(({ wasInstalled }) => wasInstalled)
     .map(({ name }) =>
       block(
@@ -33,6 +33,6 @@ export function judgeLimit(input: PreflightInput, limit: readonly string[] | und
     );
   const advice = empty.length === 0 ? null : serverCountAdvice(servers.length - empty.length);
   if (advice !== null)
-    verdicts.push(warn(advice, 'Select the other servers too, or install them in the next run.'));
-  return verdicts.map((verdict) => findingOf(rule, { ...verdict, subject: clusterSubject(input) }));
+    violations.push(warn(advice, 'Select the other servers too, or install them in the next run.'));
+  return violations.map((violation) => findingOf(rule, { ...violation, subject: clusterSubject(input) }));
 }

@@ -2,12 +2,17 @@ import type { Cluster, Distribution } from '../../model/cluster.ts';
 import type { HostFacts } from '../../model/facts.ts';
 import type { Finding } from '../../model/finding.ts';
 import { commandStep, type Fix } from '../../model/fix.ts';
-import { traitsOf } from '../distributions.ts';
-import { type AskedHost, clusterDataOf, existingClusters, type FoundCluster } from '../existing-cluster.ts';
-import type { PreflightInput, Rule, SeenNode, Verdict } from './rule.ts';
-import { block, clusterSubject, findingOf, seenNodes, warn } from './rule.ts';
+import { traitsOf } from '../cluster/distributions.ts';
+import {
+  clusterDataOf,
+  existingClusters,
+  type FoundCluster,
+  type InspectedHost,
+} from '../cluster/existing-cluster.ts';
+import type { InspectedNode, PreflightInput, Rule, Violation } from './rule.ts';
+import { block, clusterSubject, findingOf, inspectedNodes, warn } from './rule.ts';
 
-/** The finding that is answered by typing the cluster's name. */
+/** The user overrides this finding by typing the cluster's name. */
 export const NEW_CLUSTER_RULE = 'F147';
 
 /** `server-2, server-3 and agent-1`. */
@@ -18,7 +23,7 @@ function membersText({ servers, agents }: FoundCluster): string {
     .join(' and ');
 }
 
-/** Whether the unit of a server is up or comes up at boot. */
+/** Whether the server unit is active or starting. */
 function runsServer(distribution: Distribution, facts: HostFacts): boolean {
   const unit = traitsOf(distribution).units.server;
   return facts.installed.some(({ units }) =>
@@ -27,7 +32,10 @@ function runsServer(distribution: Distribution, facts: HostFacts): boolean {
 }
 
 /** Blocks if the hosts belong to more than one cluster; null otherwise. */
-export function severalClusters(distribution: Distribution, hosts: readonly AskedHost[]): Verdict | null {
+export function checkSingleCluster(
+  distribution: Distribution,
+  hosts: readonly InspectedHost[],
+): Violation | null {
   const clusters = existingClusters(distribution, hosts).clusters.filter(({ id }) => id !== null);
   if (clusters.length < 2) return null;
   const { uninstallScripts } = traitsOf(distribution);
@@ -41,17 +49,17 @@ export function severalClusters(distribution: Distribution, hosts: readonly Aske
 }
 
 /** The initial server has no data, although other hosts belong to a cluster. */
-function initialServerIsNew(initial: SeenNode, found: FoundCluster, input: PreflightInput): Verdict {
+function initialServerIsNew(initial: InspectedNode, found: FoundCluster, input: PreflightInput): Violation {
   const { distribution, name } = input.cluster;
   const { hostname } = initial.node;
   if (found.servers.length === 0) {
     return block(
       `${membersText(found)} ${found.agents.length === 1 ? 'belongs' : 'belong'} to a cluster, but no server has its data`,
-      'If the disk of a server is not mounted, mount it and start again.',
+      "If a server's disk is not mounted, mount it and try again.",
       ...replaceClusterFix(name),
     );
   }
-  const isRunning = seenNodes(input).some(
+  const isRunning = inspectedNodes(input).some(
     ({ node, facts }) => found.servers.includes(node.hostname) && runsServer(distribution, facts),
   );
   const servers = found.servers.join(', ');
@@ -69,7 +77,7 @@ function initialServerIsNew(initial: SeenNode, found: FoundCluster, input: Prefl
 }
 
 /** A new server writes its certificates first. Its datastore follows after the images are imported, which can take minutes. */
-function isBootstrapping({ node: initial }: SeenNode, { cluster, nodes }: PreflightInput): boolean {
+function isBootstrapping({ node: initial }: InspectedNode, { cluster, nodes }: PreflightInput): boolean {
   const others = nodes.filter(({ node }) => node.id !== initial.id);
   return (
     cluster.installStage === 'none' &&
@@ -81,36 +89,36 @@ function isBootstrapping({ node: initial }: SeenNode, { cluster, nodes }: Prefli
 function replaceClusterFix(cluster: string): Fix {
   return [
     commandStep('To remove the old cluster instead', 'down', cluster),
-    'Then start again to install a new one.',
+    'Then install the cluster again.',
   ];
 }
 
-function judgeMembership(input: PreflightInput): Verdict | null {
+function checkMembership(input: PreflightInput): Violation | null {
   const { cluster } = input;
-  const seen = seenNodes(input);
+  const inspected = inspectedNodes(input);
   const hosts = input.nodes.map(({ node, facts }) => ({ hostname: node.hostname, facts }));
-  const split = severalClusters(cluster.distribution, hosts);
+  const split = checkSingleCluster(cluster.distribution, hosts);
   if (split !== null) return split;
   const { clusters, unknown } = existingClusters(cluster.distribution, hosts);
-  const initial = seen.find(({ node }) => node.isInitial);
+  const initial = inspected.find(({ node }) => node.isInitial);
   if (initial === undefined || clusterDataOf(cluster.distribution, initial.facts)?.hasDatastore) return null;
   const [found] = clusters;
   if (found !== undefined)
     return isBootstrapping(initial, input) ? null : initialServerIsNew(initial, found, input);
   if (cluster.installStage === 'none' || unknown.length > 0) return null;
   return block(
-    `${cluster.name} was installed here, but no server has its data`,
-    'If a disk is not mounted, mount it and start again.',
+    `${cluster.name} was installed on these hosts, but no server has its data`,
+    'If a disk is not mounted, mount it and try again.',
     ...replaceClusterFix(cluster.name),
   );
 }
 
 /**
- * A new cluster that hosts may run already, although they cannot be asked.
+ * Blocks creating a cluster that unreachable hosts may already run.
  * @param input hosts without facts are those that the run continues without.
- * @returns null where every host was asked, or where the cluster exists.
+ * @returns null if all hosts were inspected, or if the cluster exists.
  */
-export function judgeNewCluster(input: PreflightInput): Finding | null {
+export function checkNewCluster(input: PreflightInput): Finding | null {
   const { distribution, name } = input.cluster;
   const hosts = input.nodes.map(({ node, facts }) => ({ hostname: node.hostname, facts }));
   const { clusters, unknown } = existingClusters(distribution, hosts);
@@ -118,16 +126,16 @@ export function judgeNewCluster(input: PreflightInput): Finding | null {
   return findingOf(newCluster, { ...mayExist(name, unknown), subject: clusterSubject(input) });
 }
 
-/** A host without a role. If it could not be asked now, `facts` are the last known ones. */
-export interface AskedSpareHost extends AskedHost {
+/** A host without a role. If it is unreachable, `facts` are the last known ones. */
+export interface SpareHost extends InspectedHost {
   readonly answered: boolean;
 }
 
 /**
- * A site file that lost its servers must not lead to a second cluster. Spare hosts are often switched off, so one that cannot be asked blocks
- * only if it was a server when it was last seen.
+ * A site file that lost its servers must not lead to a second cluster. Spare hosts are often switched off, so an unreachable one
+ * blocks only if it was a server when it was last inspected.
  */
-export function judgeSpareHosts(input: PreflightInput, hosts: readonly AskedSpareHost[]): Finding | null {
+export function spareHostsFinding(input: PreflightInput, hosts: readonly SpareHost[]): Finding | null {
   const { distribution, name } = input.cluster;
   const subject = clusterSubject(input);
   // The data directory is visible to root only; the service is visible to every user.
@@ -136,32 +144,32 @@ export function judgeSpareHosts(input: PreflightInput, hosts: readonly AskedSpar
       facts !== null && (clusterDataOf(distribution, facts)?.hasDatastore || runsServer(distribution, facts)),
   );
   if (servers.length > 0) {
-    const verdict = block(
+    const violation = block(
       `${name} would be created, but a cluster exists on hosts without a role: ${someNames(servers)}`,
       `If that cluster is ${name}, add these hosts to its servers.`,
       commandStep('If it is another cluster', 'up', 'site.yaml', '--new-cluster', name),
     );
-    return findingOf(newCluster, { ...verdict, subject });
+    return findingOf(newCluster, { ...violation, subject });
   }
   const unknown = hosts.filter(({ answered }) => !answered);
   if (unknown.length === 0) return null;
-  const verdict = warn(
-    `${name} will be created; these hosts without a role could not be asked whether they run it: ${someNames(unknown)}`,
+  const violation = warn(
+    `${name} will be created, but these hosts without a role could not be checked for an existing cluster: ${someNames(unknown)}`,
     `If ${name} exists on one of them, add that host to its servers.`,
   );
-  return findingOf(newCluster, { ...verdict, subject });
+  return findingOf(newCluster, { ...violation, subject });
 }
 
-function someNames(hosts: readonly AskedHost[]): string {
+function someNames(hosts: readonly InspectedHost[]): string {
   const names = hosts.slice(0, 5).map(({ hostname }) => hostname);
   return names.join(', ') + (hosts.length > names.length ? ` and ${hosts.length - names.length} more` : '');
 }
 
-/** What speaks against creating a cluster while hosts cannot be asked. */
-export function mayExist(name: string, hosts: readonly string[]): Verdict {
+/** Blocks creating a cluster while some hosts cannot be inspected. */
+export function mayExist(name: string, hosts: readonly string[]): Violation {
   return block(
-    `${name} would be created, but ${hosts.join(', ')} cannot be asked and may run it already`,
-    `If ${name} exists, start one of its servers, then start again.`,
+    `${name} would be created, but ${hosts.join(', ')} cannot be checked and may already run it`,
+    `If ${name} exists, start one of its servers, then try again.`,
     {
       action: 'resume',
       target: name,
@@ -171,13 +179,13 @@ export function mayExist(name: string, hosts: readonly string[]): Verdict {
   );
 }
 
-/** The servers have another certificate authority than the cluster that was installed. */
+/** Reports that the servers have a different certificate authority than the installed cluster. */
 export function replacedCluster({ name, dataDir }: Cluster, server: string): Finding {
   const rule = {
     number: 'F148',
     why: 'A server that starts without its data creates a new, empty cluster.',
   } as const;
-  const verdict = block(
+  const violation = block(
     `${server} no longer runs the installed cluster ${name}: its certificate authority has changed`,
     `Check that the disk with ${dataDir} is mounted on ${server}. If it is not, stop the service, mount the disk and start the service again.`,
     commandStep(
@@ -188,24 +196,23 @@ export function replacedCluster({ name, dataDir }: Cluster, server: string): Fin
       name,
     ),
   );
-  return findingOf(rule, { ...verdict, subject: { kind: 'cluster', name } });
+  return findingOf(rule, { ...violation, subject: { kind: 'cluster', name } });
 }
 
 const newCluster = {
   number: NEW_CLUSTER_RULE,
-  why: 'A second cluster at the address that all nodes join through takes the nodes of the first one, and their data is lost.',
+  why: 'A second cluster at the same join address takes over the nodes of the first one, and their data is lost.',
 } as const;
 
 const membership: Rule = {
   number: 'F144',
-  title: 'The hosts belong to one cluster at most',
+  title: 'The hosts belong to at most one cluster',
   why: newCluster.why,
-  looksAt: 'facts',
-  judge: (input) => {
-    const verdict = judgeMembership(input);
-    return verdict === null ? [] : [{ ...verdict, subject: clusterSubject(input) }];
+  needs: 'facts',
+  check: (input) => {
+    const violation = checkMembership(input);
+    return violation === null ? [] : [{ ...violation, subject: clusterSubject(input) }];
   },
 };
 
-/** Which cluster the hosts belong to. */
 export const membershipRules: readonly Rule[] = [membership];

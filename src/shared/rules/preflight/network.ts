@@ -1,11 +1,11 @@
-import { normaliseAddress } from '../addresses.ts';
-import { type PortNeed, portsOf } from '../ports.ts';
-import { block, hostRule, isOwnInstall, type Rule, type SeenNode, warn } from './rule.ts';
+import { type PortNeed, portsOf } from '../cluster/ports.ts';
+import { normalizeAddress } from '../hosts/addresses.ts';
+import { block, hostRule, type InspectedNode, isOwnInstall, type Rule, warn } from './rule.ts';
 import { serviceName } from './system.ts';
 
-type Listener = SeenNode['facts']['listeners'][number];
+type Listener = InspectedNode['facts']['listeners'][number];
 
-function takes(listener: Listener, need: PortNeed): boolean {
+function usesPort(listener: Listener, need: PortNeed): boolean {
   const within = listener.port >= need.first && listener.port <= need.last;
   return within && listener.protocol === need.protocol;
 }
@@ -17,73 +17,73 @@ function describe({ port, protocol, process }: Listener): string {
 
 const freePorts = hostRule({
   number: 'F130',
-  title: 'Needed ports are free',
-  why: 'The distribution does not start when another program listens on one of its ports.',
-  judgeHost: (seen, input) => {
-    const { node, facts } = seen;
-    if (node.role === null || isOwnInstall(seen, input)) return null;
+  title: 'Required ports are free',
+  why: 'RKE2 and K3s do not start if another program listens on one of their ports.',
+  checkHost: (host, input) => {
+    const { node, facts } = host;
+    if (node.role === null || isOwnInstall(host, input)) return null;
     const { distribution, cni } = input.cluster;
     const needs = portsOf({ distribution, role: node.role, cni }).filter((need) => need.mustBeFree);
-    const taken = facts.listeners.filter((listener) => needs.some((need) => takes(listener, need)));
+    const taken = facts.listeners.filter((listener) => needs.some((need) => usesPort(listener, need)));
     const listed = [...new Set(taken.map(describe))];
     return listed.length === 0
       ? null
       : block(
-          `taken: ${listed.join(', ')}`,
-          'Stop and disable the program that listens there; if it is an earlier cluster, uninstall that.',
+          `required ports are in use: ${listed.join(', ')}`,
+          'Stop and disable the program that uses the port. If it belongs to an earlier cluster, uninstall that cluster.',
         );
   },
 });
 
 const defaultRoute = hostRule({
   number: 'F131',
-  title: 'Default route',
-  why: 'Without one the distribution finds no address for the node and service addresses are not routed.',
-  judgeHost: ({ facts }) =>
+  title: 'A default route exists',
+  why: 'Without a default route, the node cannot select an address and service addresses are not routed.',
+  checkHost: ({ facts }) =>
     facts.defaultRoute === null
       ? block(
-          'no default route',
-          'Set a default route that survives a reboot; a dummy interface is enough where the site has no gateway.',
+          'the host has no default route',
+          'Add a persistent default route. If the site has no gateway, a dummy interface is enough.',
         )
       : null,
 });
 
 const ownAddress = hostRule({
   number: 'F132',
-  title: 'The address is on the host',
-  why: 'The node announces this address to the others; it must be one of its own.',
-  judgeHost: ({ node, facts }) => {
-    const wanted = normaliseAddress(node.internalIp);
+  title: 'The address is assigned to the host',
+  why: "The node advertises this address to other nodes, so it must be on one of the host's interfaces.",
+  checkHost: ({ node, facts }) => {
+    const desired = normalizeAddress(node.internalIp);
     const present = facts.addresses.map(({ address }) => address);
-    if (present.some((address) => normaliseAddress(address) === wanted)) return null;
-    const seen = `${node.internalIp} is not among ${present.join(', ') || 'none'}`;
+    if (present.some((address) => normalizeAddress(address) === desired)) return null;
+    const fact = `${node.internalIp} is not an address of this host (found: ${present.join(', ') || 'none'})`;
     return block(
-      seen,
-      "Put the host's own address into the site file; one that a router translates goes to externalAddress with useExternalAddress.",
+      fact,
+      "Set address to the host's own address in the site file. For a NAT address, use externalAddress and useExternalAddress.",
     );
   },
 });
 
 const firewall = hostRule({
   number: 'F133',
-  title: 'No firewall in the way',
-  why: "A firewall's rules and the pod network's rules overwrite each other; joins and pod traffic then hang.",
-  judgeHost: ({ facts }) => {
+  title: 'No firewall is active',
+  why: 'Firewall rules and CNI rules overwrite each other, which makes joins and pod traffic hang.',
+  checkHost: ({ facts }) => {
     const active = facts.activeServices.filter((unit) => ['firewalld', 'ufw'].includes(serviceName(unit)));
     return active.length === 0
       ? null
       : warn(
-          `active: ${active.join(', ')}`,
-          'Disable it, or open the ports of the distribution and trust the pod and service networks.',
+          `a firewall is active: ${active.join(', ')}`,
+          "Disable the firewall, or open the cluster's ports and trust the pod and service networks.",
         );
   },
 });
 
 const cloudSetup = hostRule({
   number: 'F134',
-  title: 'No nm-cloud-setup',
-  why: 'Its routing policies take the answers of pods away.',
-  judgeHost: ({ facts }) =>
+  title: 'nm-cloud-setup is not active',
+  why: 'Its routing rules break pod traffic.',
+  checkHost: ({ facts }) =>
     facts.activeServices.some((unit) => serviceName(unit) === 'nm-cloud-setup')
       ? warn(
           'nm-cloud-setup is active',
@@ -94,19 +94,20 @@ const cloudSetup = hostRule({
 
 const nameservers = hostRule({
   number: 'F135',
-  title: 'Name servers that pods can use',
-  why: 'With only loopback name servers the distribution writes 8.8.8.8 for pods, which no air-gapped site reaches.',
-  judgeHost: ({ facts }, { cluster }) => {
+  title: 'Pods have a usable name server',
+  why: 'If the host has only loopback name servers, pods get 8.8.8.8, which an air-gapped site cannot reach.',
+  checkHost: ({ facts }, { cluster }) => {
     const usable = facts.nameservers.some((address) => !/^127\.|^::1$|^169\.254\.|^fe80:/i.test(address));
     if (usable || 'resolv-conf' in cluster.variables) return null;
     return warn(
-      facts.nameservers.length === 0 ? 'no name server' : `only ${facts.nameservers.join(', ')}`,
-      'If pods need names from outside the cluster, set the variable resolv-conf to a file with a reachable name server.',
+      facts.nameservers.length === 0
+        ? 'the host has no name server'
+        : `the host has only local name servers: ${facts.nameservers.join(', ')}`,
+      'If pods must resolve names outside the cluster, set the variable resolv-conf to a file that lists a reachable name server.',
     );
   },
 });
 
-/** The network as one host sees it. */
 export const networkRules: readonly Rule[] = [
   freePorts,
   defaultRoute,

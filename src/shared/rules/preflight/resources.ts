@@ -1,15 +1,20 @@
 import type { Cluster } from '../../model/cluster.ts';
 import type { HostFacts } from '../../model/facts.ts';
-import { bundleBytes } from '../bundle-needs.ts';
-import { dataDirProblem } from '../data-dir.ts';
-import { minimumFreeDiskBytes, traitsOf, wishedDiskBytes } from '../distributions.ts';
-import { hardwareShortfalls } from '../hardware.ts';
+import { count } from '../../words/count.ts';
+import { gib } from '../../words/units.ts';
+import { bundleBytes } from '../cluster/bundle-needs.ts';
+import {
+  hardwareShortfalls,
+  minimumFreeDiskBytes,
+  recommendedDiskBytes,
+  traitsOf,
+} from '../cluster/distributions.ts';
+import { dataDirProblem } from '../site/data-dir.ts';
 import { block, hostRule, isOwnInstall, type Rule, warn } from './rule.ts';
-import { gib } from './units.ts';
 
 type Mount = HostFacts['mounts'][number];
 
-/** The file system a path lies on: the mount with the longest path above it. */
+/** The mount that contains a path: the one with the longest matching prefix. */
 export function mountOf(facts: HostFacts, path: string): Mount | null {
   const above = facts.mounts.filter((mount) => {
     const root = mount.path.endsWith('/') ? mount.path : `${mount.path}/`;
@@ -18,23 +23,25 @@ export function mountOf(facts: HostFacts, path: string): Mount | null {
   return above.toSorted((a, b) => b.path.length - a.path.length)[0] ?? null;
 }
 
-/** The file system of the data directory, which may be a link. */
+/** The data directory may be a symbolic link to another file system. */
 function dataMountOf(facts: HostFacts, { dataDir }: Cluster): Mount | null {
   return mountOf(facts, facts.dataDirectory?.path ?? dataDir);
 }
 
-const processors = hostRule({
+const cpus = hostRule({
   number: 'F120',
-  title: 'Enough processors',
-  why: 'Fewer than the documented minimum make etcd and the API slow enough to fail under load.',
-  judgeHost: ({ node, facts }, { cluster }) => {
+  title: 'Enough CPUs',
+  why: 'Below the documented minimum, etcd and the API server can fail under load.',
+  checkHost: ({ node, facts }, { cluster }) => {
     const role = node.role ?? 'agent';
-    const short = hardwareShortfalls(cluster.distribution, role, facts).find(({ of }) => of === 'processors');
+    const short = hardwareShortfalls(cluster.distribution, role, facts).find(
+      ({ resource }) => resource === 'cpus',
+    );
     if (short === undefined) return null;
     const { title } = traitsOf(cluster.distribution);
     return warn(
-      `${short.has} of ${short.wants} processors`,
-      `${title} asks for ${short.wants} on a ${role}.`,
+      `the host has ${count(short.actual, 'CPU', 'CPUs')} (minimum: ${short.required})`,
+      `Add CPUs: ${title} requires ${short.required} per ${role}.`,
     );
   },
 });
@@ -42,35 +49,40 @@ const processors = hostRule({
 const memory = hostRule({
   number: 'F121',
   title: 'Enough memory',
-  why: 'Below the documented minimum the kernel kills etcd or the API first.',
-  judgeHost: ({ node, facts }, { cluster }) => {
+  why: 'Below the documented minimum, the kernel may kill etcd or the API server when memory runs out.',
+  checkHost: ({ node, facts }, { cluster }) => {
     const role = node.role ?? 'agent';
-    const short = hardwareShortfalls(cluster.distribution, role, facts).find(({ of }) => of === 'memory');
+    const short = hardwareShortfalls(cluster.distribution, role, facts).find(
+      ({ resource }) => resource === 'memory',
+    );
     if (short === undefined) return null;
     const { title } = traitsOf(cluster.distribution);
-    const wanted = gib(short.wants);
-    return warn(`${gib(short.has)} of ${wanted} memory`, `${title} asks for ${wanted} on a ${role}.`);
+    const desired = gib(short.required);
+    return warn(
+      `the host has ${gib(short.actual)} of memory (minimum: ${desired})`,
+      `Add memory: ${title} requires ${desired} per ${role}.`,
+    );
   },
 });
 
 const disk = hostRule({
   number: 'F122',
   title: 'Enough disk space',
-  why: 'Images, their unpacked layers and etcd fill the data directory; a full disk stops the node.',
-  judgeHost: (seen, input) => {
-    const mount = dataMountOf(seen.facts, input.cluster);
-    if (mount === null || isOwnInstall(seen, input)) return null;
-    const { architecture } = seen.facts;
+  why: 'The data directory holds images, unpacked layers and etcd. A full disk stops the node.',
+  checkHost: (host, input) => {
+    const mount = dataMountOf(host.facts, input.cluster);
+    if (mount === null || isOwnInstall(host, input)) return null;
+    const { architecture } = host.facts;
     const bundle = input.bundle === null ? 0 : bundleBytes(input.bundle, architecture);
-    const free = `${gib(mount.freeBytes)} free on ${mount.path}`;
+    const free = `only ${gib(mount.freeBytes)} is free on ${mount.path}`;
     if (mount.freeBytes < bundle) {
       return block(
-        `${free}, the bundle alone has ${gib(bundle)}`,
-        `Make room on ${mount.path}, or set dataDir to a larger disk.`,
+        `${free}, but the bundle alone needs ${gib(bundle)}`,
+        `Free up space on ${mount.path}, or set dataDir to a larger disk.`,
       );
     }
     if (mount.freeBytes >= minimumFreeDiskBytes) return null;
-    const fix = `Give ${input.cluster.dataDir} at least ${gib(minimumFreeDiskBytes)}; ${gib(wishedDiskBytes)} is a good size.`;
+    const fix = `Provide at least ${gib(minimumFreeDiskBytes)} for ${input.cluster.dataDir} (recommended: ${gib(recommendedDiskBytes)}).`;
     return warn(free, fix);
   },
 });
@@ -78,8 +90,8 @@ const disk = hostRule({
 const executable = hostRule({
   number: 'F123',
   title: 'Programs can run from the data directory',
-  why: 'The distribution unpacks its programs there and runs them.',
-  judgeHost: ({ facts }, { cluster }) => {
+  why: 'RKE2 and K3s unpack their programs into the data directory and run them there.',
+  checkHost: ({ facts }, { cluster }) => {
     const mount = dataMountOf(facts, cluster);
     return mount?.options.includes('noexec')
       ? block(
@@ -94,18 +106,21 @@ const networkFileSystems = ['nfs', 'nfs4', 'cifs', 'smb3', '9p', 'fuse.sshfs'];
 
 const localDisk = hostRule({
   number: 'F124',
-  title: 'The data directory is a local disk',
-  why: 'etcd needs writes that are on disk within milliseconds.',
-  judgeHost: ({ facts }, { cluster }) => {
+  title: 'The data directory is on a local disk',
+  why: 'etcd needs writes to reach the disk within milliseconds.',
+  checkHost: ({ facts }, { cluster }) => {
     const mount = dataMountOf(facts, cluster);
     if (mount === null) return null;
     if (networkFileSystems.includes(mount.type)) {
-      return block(`${mount.path} is ${mount.type}`, 'Set dataDir to a file system on a local disk.');
+      return block(
+        `${mount.path} is a network file system (${mount.type})`,
+        'Set dataDir to a file system on a local disk.',
+      );
     }
     return /^\/dev\/mmcblk/.test(mount.source)
       ? warn(
           `${mount.path} is on ${mount.source}, an SD card or eMMC`,
-          'Put the data directory on an SSD where servers run etcd.',
+          'On servers, put the data directory on an SSD.',
         )
       : null;
   },
@@ -114,21 +129,21 @@ const localDisk = hostRule({
 const ownDirectory = hostRule({
   number: 'F125',
   title: 'The data directory has no other files',
-  why: 'The distribution writes to the whole directory. Other files there could be overwritten or deleted.',
-  judgeHost: (seen, input) => {
-    const found = seen.facts.dataDirectory;
-    if (found === undefined || found.owned || isOwnInstall(seen, input)) return null;
+  why: 'RKE2 and K3s use the whole directory. Other files there could be overwritten or deleted.',
+  checkHost: (host, input) => {
+    const found = host.facts.dataDirectory;
+    if (found === undefined || found.owned || isOwnInstall(host, input)) return null;
     const { dataDir } = input.cluster;
     const problem = dataDirProblem(found.path);
     if (problem !== null && found.path !== dataDir) {
       return block(
         `${dataDir} is a link to ${found.path}: ${problem}`,
-        'Set dataDir to a directory of its own.',
+        'Set dataDir to a dedicated directory.',
       );
     }
     if (found.otherFile === null) return null;
     return block(
-      `${dataDir} already holds other files, such as ${found.otherFile}`,
+      `${dataDir} already contains other files, such as ${found.otherFile}`,
       'Set dataDir to an empty directory, or move these files away.',
     );
   },
@@ -138,20 +153,19 @@ const rootOnly = hostRule({
   number: 'F126',
   title: 'Only root can change the data directory',
   why: 'A user who can write there can add manifests and replace programs that run as root.',
-  judgeHost: (seen, input) => {
-    const found = seen.facts.dataDirectory;
-    if (found === undefined || found.writablePath === null || found.owned || isOwnInstall(seen, input))
+  checkHost: (host, input) => {
+    const found = host.facts.dataDirectory;
+    if (found === undefined || found.writablePath === null || found.owned || isOwnInstall(host, input))
       return null;
     return block(
       `other users can change ${found.writablePath}`,
-      'Make root its owner and remove write access for other users (chown root, chmod go-w), or set dataDir to another directory.',
+      'Make root the owner and remove write access for other users (`chown root`, `chmod go-w`), or set dataDir to another directory.',
     );
   },
 });
 
-/** What a host has to offer. */
 export const resourceRules: readonly Rule[] = [
-  processors,
+  cpus,
   memory,
   disk,
   executable,

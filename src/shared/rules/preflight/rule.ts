@@ -6,78 +6,72 @@ import type { Finding, FindingSubject, Severity } from '../../model/finding.ts';
 import type { Fix } from '../../model/fix.ts';
 import type { Node } from '../../model/node.ts';
 
-/** A node and what was seen of it: facts, or why there are none. */
 export interface PreflightNode {
   readonly node: Node;
   readonly facts: HostFacts | null;
-  /** How the login or the gathering failed. */
+  /** Why the host could not be inspected. */
   readonly error: WireError | null;
 }
 
-/** Everything the rules look at. */
 export interface PreflightInput {
   readonly cluster: Cluster;
   readonly nodes: readonly PreflightNode[];
-  /** Null where none is named or it could not be read. */
+  /** Null if no bundle is set or it could not be read. */
   readonly bundle: Bundle | null;
 }
 
-/** A node that was reached. */
-export interface SeenNode {
+export interface InspectedNode {
   readonly node: Node;
   readonly facts: HostFacts;
 }
 
-/** What a rule says about one subject when it does not hold. */
-export interface Verdict {
+/** The result of a failed check. */
+export interface Violation {
   readonly severity: Exclude<Severity, 'ok'>;
-  /** What was seen, one clause with the value. */
-  readonly seen: string;
+  /** What was found, as one clause that includes the value. */
+  readonly fact: string;
   readonly fix: Fix;
 }
 
-/** A verdict and whom it concerns. */
-export interface Judgement extends Verdict {
+export interface SubjectViolation extends Violation {
   readonly subject: FindingSubject;
 }
 
-/** One numbered check. Pure: the same input gives the same judgements. */
+/** One numbered check. It must be pure. */
 export interface Rule {
-  /** Stable; never given to another rule. */
+  /** Never reused for another rule. */
   readonly number: `F${number}`;
   readonly title: string;
-  /** Why it matters, a sentence. */
+  /** Why it matters, in full sentences. */
   readonly why: string;
-  /** Facts are needed, the description alone will do, or the bundle is looked at. */
-  readonly looksAt: 'facts' | 'description' | 'bundle';
-  judge(input: PreflightInput): readonly Judgement[];
+  /** The input that the rule needs: host facts, only the cluster's configuration, or the bundle. */
+  readonly needs: 'facts' | 'config' | 'bundle';
+  check(input: PreflightInput): readonly SubjectViolation[];
 }
 
-/** The parts of a rule over one host at a time. */
 export interface HostRule {
   readonly number: Rule['number'];
   readonly title: string;
   readonly why: string;
-  judgeHost(seen: SeenNode, input: PreflightInput): Verdict | null;
+  checkHost(host: InspectedNode, input: PreflightInput): Violation | null;
 }
 
-/** A rule that looks at each reached host by itself. */
+/** Creates a rule that checks each inspected host separately. */
 export function hostRule(rule: HostRule): Rule {
   return {
     number: rule.number,
     title: rule.title,
     why: rule.why,
-    looksAt: 'facts',
-    judge: (input) =>
-      seenNodes(input).flatMap((seen) => {
-        const verdict = rule.judgeHost(seen, input);
-        return verdict === null ? [] : [{ ...verdict, subject: nodeSubject(seen.node) }];
+    needs: 'facts',
+    check: (input) =>
+      inspectedNodes(input).flatMap((host) => {
+        const violation = rule.checkHost(host, input);
+        return violation === null ? [] : [{ ...violation, subject: nodeSubject(host.node) }];
       }),
   };
 }
 
-/** The nodes that were reached. */
-export function seenNodes(input: PreflightInput): readonly SeenNode[] {
+export function inspectedNodes(input: PreflightInput): readonly InspectedNode[] {
   return input.nodes.flatMap(({ node, facts }) => (facts === null ? [] : [{ node, facts }]));
 }
 
@@ -89,19 +83,19 @@ export function clusterSubject(input: PreflightInput): FindingSubject {
   return { kind: 'cluster', name: input.cluster.name };
 }
 
-export function block(seen: string, ...fix: Fix): Verdict {
-  return { severity: 'block', seen, fix };
+export function block(fact: string, ...fix: Fix): Violation {
+  return { severity: 'block', fact, fix };
 }
 
-export function warn(seen: string, ...fix: Fix): Verdict {
-  return { severity: 'warn', seen, fix };
+export function warn(fact: string, ...fix: Fix): Violation {
+  return { severity: 'warn', fact, fix };
 }
 
 /**
- * Whether what runs on a host is this cluster's own: Muster has begun to install this node, so its distribution, ports and files are
- * not leftovers. A node that was never touched has status `pending`.
+ * Whether the installation on a host belongs to this cluster. Once Muster has started to install a node, its binary, ports and
+ * files are not leftovers.
  */
-export function isOwnInstall({ node, facts }: SeenNode, input: PreflightInput): boolean {
+export function isOwnInstall({ node, facts }: InspectedNode, input: PreflightInput): boolean {
   const touched = node.status !== 'pending' && node.status !== 'removed';
   const foreign = facts.installed.some(
     (found) => found.distribution !== input.cluster.distribution && !isResidue(found),
@@ -109,12 +103,12 @@ export function isOwnInstall({ node, facts }: SeenNode, input: PreflightInput): 
   return touched && !foreign;
 }
 
-/** Paths that every distribution leaves and that do no harm by themselves. */
+/** Every distribution leaves these paths behind, and they are harmless on their own. */
 const harmlessPaths = ['/etc/rancher/node', '/var/lib/kubelet', '/run/k3s'];
 
 /**
- * Whether what was found is only a rest: no program, no unit, nothing but files that an uninstall leaves (K3s: the node password, right
- * for joining again under the same name, wrong on a cloned disk).
+ * Whether only files remain that an uninstall leaves behind. One example is the K3s node password, which is correct for rejoining
+ * under the same name but wrong on a cloned disk.
  */
 export function isResidue({ version, units, paths }: InstalledDistribution): boolean {
   const harmless = (path: string) =>
@@ -122,8 +116,7 @@ export function isResidue({ version, units, paths }: InstalledDistribution): boo
   return version === null && units.length === 0 && paths.every(harmless);
 }
 
-/** Turns a judgement of a rule into a finding. */
-export function findingOf(rule: Pick<Rule, 'number' | 'why'>, judgement: Judgement): Finding {
-  const { severity, subject, seen, fix } = judgement;
-  return { rule: rule.number, severity, subject, fact: seen, why: rule.why, fix };
+export function findingOf(rule: Pick<Rule, 'number' | 'why'>, violation: SubjectViolation): Finding {
+  const { severity, subject, fact, fix } = violation;
+  return { rule: rule.number, severity, subject, fact: fact, why: rule.why, fix };
 }

@@ -3,19 +3,19 @@ import type { HostFacts, InstalledDistribution } from '../../../../src/shared/mo
 import { mountOf } from '../../../../src/shared/rules/preflight/resources.ts';
 import { sampleFacts } from '../../../support/site-samples.ts';
 import {
-  complaints,
   findingsOf,
   goodBundle,
   goodCluster,
   goodHost,
   goodInput,
   goodMount,
+  problems,
   withFirst,
-} from './world.ts';
+} from './samples.ts';
 
 const gib = 1024 ** 3;
 
-describe('facts that a rule complains of', () => {
+describe('host rules', () => {
   it.each<[string, Partial<HostFacts>, string[]]>([
     ['sudo refused', { sudo: 'denied' }, ['F102 block server-1']],
     ['sudo with a password', { sudo: 'with-password' }, []],
@@ -69,28 +69,29 @@ describe('facts that a rule complains of', () => {
     ['another name', { hostname: 'localhost' }, ['F142 warn server-1']],
     ['its name with a domain', { hostname: 'Server-1.site.internal' }, []],
   ])('%s', (_what, facts, expected) => {
-    expect(complaints(withFirst({ facts }))).toEqual(expected);
+    expect(problems(withFirst({ facts }))).toEqual(expected);
   });
 
-  it('takes a name server file instead of a name server', () => {
+  it('accepts resolv-conf instead of a name server', () => {
     const cluster = goodCluster({ variables: { 'resolv-conf': '/etc/site-resolv.conf' } });
-    expect(complaints(withFirst({ facts: { nameservers: [] } }, { cluster }))).toEqual([]);
+    expect(problems(withFirst({ facts: { nameservers: [] } }, { cluster }))).toEqual([]);
   });
 
-  it('asks an agent of K3s for less', () => {
+  it('requires fewer resources for a K3s agent', () => {
     const small = { cpus: 1, memoryBytes: gib / 2 };
     const cluster = goodCluster({ distribution: 'k3s', version: 'v1.36.4+k3s1', cni: 'flannel' });
     const nodes = [goodHost(1), goodHost(4, { facts: small })];
-    expect(complaints(goodInput({ cluster, nodes })).filter((text) => text.startsWith('F12'))).toEqual([]);
+    expect(problems(goodInput({ cluster, nodes })).filter((text) => text.startsWith('F12'))).toEqual([]);
     const server = [goodHost(1, { facts: small })];
-    expect(
-      complaints(goodInput({ cluster, nodes: server })).filter((text) => text.startsWith('F12')),
-    ).toEqual(['F120 warn server-1', 'F121 warn server-1']);
+    expect(problems(goodInput({ cluster, nodes: server })).filter((text) => text.startsWith('F12'))).toEqual([
+      'F120 warn server-1',
+      'F121 warn server-1',
+    ]);
   });
 });
 
 describe('disks', () => {
-  it('finds the file system a path lies on', () => {
+  it('finds the mount that contains a path', () => {
     const mounts = ['/', '/var', '/var/lib/rancher', '/variety'].map((path) => ({ ...goodMount, path }));
     const facts = sampleFacts({ mounts });
     expect(mountOf(facts, '/var/lib/rancher/rke2')?.path).toBe('/var/lib/rancher');
@@ -108,42 +109,42 @@ describe('disks', () => {
     ['an SD card', { source: '/dev/mmcblk0p2' }, ['F124 warn server-1']],
     ['an overlay', { type: 'overlay', source: 'overlay' }, []],
   ])('%s', (_what, mount, expected) => {
-    expect(complaints(withFirst({ facts: { mounts: [{ ...goodMount, ...mount }] } }))).toEqual(expected);
+    expect(problems(withFirst({ facts: { mounts: [{ ...goodMount, ...mount }] } }))).toEqual(expected);
   });
 
   it.each([
-    ['files of others', { otherFile: '/data/rke2/orders.db' }, ['F125 block server-1']],
-    ['a link to a directory of the system', { path: '/etc/ssh' }, ['F125 block server-1']],
+    ['unrelated files', { otherFile: '/data/rke2/orders.db' }, ['F125 block server-1']],
+    ['a link to a system directory', { path: '/etc/ssh' }, ['F125 block server-1']],
     ['files of an earlier attempt', { otherFile: '/data/rke2/agent/x', owned: true }, []],
     ['a parent that other users can change', { writablePath: '/data' }, ['F126 block server-1']],
     ['volumes of running pods', { writablePath: '/data/rke2/storage/a', owned: true }, []],
-    ['a link to a directory of its own', { path: '/mnt/ssd/rke2' }, []],
+    ['a link to a dedicated directory', { path: '/mnt/ssd/rke2' }, []],
   ])('a data directory with %s', (_what, found, expected) => {
     const dataDirectory = { path: '/data/rke2', owned: false, otherFile: null, writablePath: null, ...found };
     const cluster = goodCluster({ dataDir: '/data/rke2' });
-    expect(complaints(withFirst({ facts: { dataDirectory } }, { cluster }))).toEqual(expected);
+    expect(problems(withFirst({ facts: { dataDirectory } }, { cluster }))).toEqual(expected);
   });
 
-  it('looks at the disk of the data directory only', () => {
+  it('checks only the disk of the data directory', () => {
     const mounts = [
       { ...goodMount, freeBytes: 0, options: ['noexec'] },
       { ...goodMount, path: '/data' },
     ];
     const cluster = goodCluster({ dataDir: '/data/rke2' });
-    expect(complaints(withFirst({ facts: { mounts } }, { cluster }))).toEqual([]);
+    expect(problems(withFirst({ facts: { mounts } }, { cluster }))).toEqual([]);
   });
 
-  it('does not count the space that our own installation has taken', () => {
+  it('skips the free space check on an installed node', () => {
     const facts = { mounts: [{ ...goodMount, freeBytes: gib }], installed: [running()] };
-    expect(complaints(withFirst({ facts, node: { status: 'active' } }))).toEqual([]);
+    expect(problems(withFirst({ facts, node: { status: 'active' } }))).toEqual([]);
   });
 
-  it('says how much there is', () => {
+  it('reports the free and the required space', () => {
     const [finding] = findingsOf(
       withFirst({ facts: { mounts: [{ ...goodMount, freeBytes: 1.25 * gib }] } }),
       'F122',
     );
-    expect(finding?.fact).toBe('1.3 GiB free on /, the bundle alone has 2 GiB');
+    expect(finding?.fact).toBe('only 1.3 GiB is free on /, but the bundle alone needs 2 GiB');
   });
 });
 
@@ -170,7 +171,7 @@ describe('ports', () => {
     [[listener(6443, 'x', 'udp')], []],
     [[listener(8472, null, 'udp')], []],
   ])('%j', (listeners, expected) => {
-    expect(complaints(withFirst({ facts: { listeners } }))).toEqual(expected);
+    expect(problems(withFirst({ facts: { listeners } }))).toEqual(expected);
   });
 
   it('names port and program, each once', () => {
@@ -180,22 +181,22 @@ describe('ports', () => {
       listener(2380, null),
     ];
     const [finding] = findingsOf(withFirst({ facts: { listeners } }), 'F130');
-    expect(finding?.fact).toBe('taken: 6443/tcp (haproxy), 2380/tcp (unknown process)');
+    expect(finding?.fact).toBe('required ports are in use: 6443/tcp (haproxy), 2380/tcp (unknown process)');
   });
 
-  it("asks an agent for an agent's ports only", () => {
+  it('checks only agent ports on an agent', () => {
     const nodes = [
       goodHost(1),
       goodHost(4, { facts: { listeners: [listener(2379, 'etcd'), listener(9345, 'x')] } }),
     ];
-    expect(complaints(goodInput({ nodes }))).toEqual([]);
+    expect(problems(goodInput({ nodes }))).toEqual([]);
   });
 
-  it('leaves our own running installation alone', () => {
+  it('ignores ports used by this cluster', () => {
     const facts = { listeners: [listener(6443, 'kube-apiserver')], installed: [running()] };
-    expect(complaints(withFirst({ facts, node: { status: 'active' } }))).toEqual([]);
-    expect(complaints(withFirst({ facts, node: { status: 'failed' } }))).toEqual([]);
-    expect(complaints(withFirst({ facts, node: { status: 'pending' } }))).toEqual([
+    expect(problems(withFirst({ facts, node: { status: 'active' } }))).toEqual([]);
+    expect(problems(withFirst({ facts, node: { status: 'failed' } }))).toEqual([]);
+    expect(problems(withFirst({ facts, node: { status: 'pending' } }))).toEqual([
       'F130 block server-1',
       'F143 block server-1',
     ]);
@@ -218,7 +219,7 @@ describe('leftovers', () => {
       ['F143 warn server-1'],
     ],
     [
-      'rests of nobody knows what',
+      'leftover files of unknown origin',
       [
         running({
           distribution: 'other',
@@ -231,26 +232,26 @@ describe('leftovers', () => {
     ],
     ['nothing', [], []],
   ])('%s on a new host', (_what, installed, expected) => {
-    expect(complaints(withFirst({ facts: { installed } }))).toEqual(expected);
+    expect(problems(withFirst({ facts: { installed } }))).toEqual(expected);
   });
 
   it.each(['installing', 'active', 'failed', 'draining'] as const)(
-    'our own on a node that is %s',
+    'ignores the installation of this cluster on a node that is %s',
     (status) => {
-      expect(complaints(withFirst({ facts: { installed: [running()] }, node: { status } }))).toEqual([]);
+      expect(problems(withFirst({ facts: { installed: [running()] }, node: { status } }))).toEqual([]);
     },
   );
 
-  it('rests beside our own on one of our nodes', () => {
+  it('ignores harmless files next to the installation of this cluster', () => {
     const rest = running({ distribution: 'other', version: null, units: [], paths: ['/run/k3s'] });
     expect(
-      complaints(withFirst({ facts: { installed: [running(), rest] }, node: { status: 'failed' } })),
+      problems(withFirst({ facts: { installed: [running(), rest] }, node: { status: 'failed' } })),
     ).toEqual([]);
   });
 
-  it('another distribution on one of our nodes', () => {
+  it('blocks another distribution on a node of this cluster', () => {
     const facts = { installed: [running({ distribution: 'k3s' })] };
-    expect(complaints(withFirst({ facts, node: { status: 'failed' } }))).toEqual(['F143 block server-1']);
+    expect(problems(withFirst({ facts, node: { status: 'failed' } }))).toEqual(['F143 block server-1']);
   });
 
   it('shows evidence and names the script', () => {
@@ -259,7 +260,7 @@ describe('leftovers', () => {
       'F143',
     );
     expect(finding?.fact).toBe(
-      'K3s v1.30.0+k3s1 (/usr/local/bin/rke2; /var/lib/rancher/rke2; rke2-server active)',
+      'an earlier installation exists: K3s v1.30.0+k3s1 (/usr/local/bin/rke2; /var/lib/rancher/rke2; rke2-server active)',
     );
     expect(finding?.fix[0]).toContain('k3s-uninstall.sh or k3s-agent-uninstall.sh');
   });
@@ -272,23 +273,23 @@ describe('identity', () => {
       goodHost(2, { facts: { machineId: goodHost(1).facts?.machineId ?? '' } }),
       goodHost(3),
     ];
-    expect(complaints(goodInput({ nodes }))).toEqual(['F140 block lab']);
+    expect(problems(goodInput({ nodes }))).toEqual(['F140 block lab']);
     expect(findingsOf(goodInput({ nodes }), 'F140')[0]?.fact).toContain('server-1 and server-2');
   });
 
-  it('does not take missing machine ids for equal ones', () => {
+  it('does not treat missing machine IDs as duplicates', () => {
     const nodes = [1, 2, 3].map((position) => goodHost(position, { facts: { machineId: '' } }));
-    expect(complaints(goodInput({ nodes }))).toEqual([]);
+    expect(problems(goodInput({ nodes }))).toEqual([]);
   });
 
-  it('finds one MAC address on two hosts, in any spelling, and not twice on one', () => {
+  it('finds a MAC address on two hosts regardless of case, but not twice on one host', () => {
     const nodes = [
       goodHost(1, { facts: { macAddresses: ['02:AA:00:00:00:01', '02:aa:00:00:00:01'] } }),
       goodHost(2, { facts: { macAddresses: ['02:aa:00:00:00:01'] } }),
       goodHost(3),
     ];
-    expect(complaints(goodInput({ nodes }))).toEqual(['F141 warn lab']);
-    expect(complaints(goodInput({ nodes: [nodes[0] ?? goodHost(1)] }))).toEqual([]);
+    expect(problems(goodInput({ nodes }))).toEqual(['F141 warn lab']);
+    expect(problems(goodInput({ nodes: [nodes[0] ?? goodHost(1)] }))).toEqual([]);
   });
 });
 
@@ -307,22 +308,22 @@ describe('clocks', () => {
       goodHost(1, { facts: { clockSkewMs: server } }),
       goodHost(4, { facts: { clockSkewMs: agent } }),
     ];
-    expect(complaints(goodInput({ nodes }))).toEqual(expected);
+    expect(problems(goodInput({ nodes }))).toEqual(expected);
   });
 
-  it('says which way', () => {
+  it('reports the direction of the skew', () => {
     const nodes = [goodHost(1), goodHost(4, { facts: { clockSkewMs: -4200 + 3 } })];
-    expect(findingsOf(goodInput({ nodes }), 'F136')[0]?.fact).toBe('4.2 s behind server-1');
+    expect(findingsOf(goodInput({ nodes }), 'F136')[0]?.fact).toBe('the clock is 4.2 s behind server-1');
     const far = [goodHost(1, { facts: { clockSkewMs: 200_000 } })];
     expect(findingsOf(goodInput({ nodes: far }), 'F137')[0]?.fact).toBe(
-      'the laptop is 3 min 20 s behind server-1',
+      "the laptop's clock is 3 min 20 s behind server-1",
     );
   });
 
-  it('compares with another host while the initial server is silent', () => {
-    const silent = { ...goodHost(1), facts: null };
-    const nodes = [silent, goodHost(2), goodHost(3, { facts: { clockSkewMs: 5000 } })];
-    expect(findingsOf(goodInput({ nodes }), 'F136')[0]?.fact).toBe('5 s ahead of server-2');
+  it('compares with another host if the initial server is unreachable', () => {
+    const unreachable = { ...goodHost(1), facts: null };
+    const nodes = [unreachable, goodHost(2), goodHost(3, { facts: { clockSkewMs: 5000 } })];
+    expect(findingsOf(goodInput({ nodes }), 'F136')[0]?.fact).toBe('the clock is 5 s ahead of server-2');
   });
 });
 
@@ -341,14 +342,14 @@ describe('the bundle', () => {
     ],
     ['no pod network', goodInput({ cluster: goodCluster({ cni: 'cilium' }) }), ['F352 block /srv/bundle']],
   ])('%s', (_what, input, expected) => {
-    expect(complaints(input)).toEqual(expected);
+    expect(problems(input)).toEqual(expected);
   });
 
-  it('is judged for the architectures that were seen, once each', () => {
+  it('is checked once for each architecture of the hosts', () => {
     const arm = { facts: { architecture: 'arm64' } };
     const nodes = [goodHost(1), goodHost(2, arm), goodHost(4, arm)];
     const seen = findingsOf(goodInput({ nodes }), 'F352').map((finding) => finding.fact);
     expect(seen).toHaveLength(4);
-    expect(seen.every((text) => text.startsWith('arm64: no '))).toBe(true);
+    expect(seen.every((text) => /^the bundle has no .+ for arm64$/.test(text))).toBe(true);
   });
 });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { ClusterData, HostFacts } from '../../../../src/shared/model/facts.ts';
-import { judgeNewCluster } from '../../../../src/shared/rules/preflight/membership.ts';
-import { complaints, findingsOf, goodCluster, goodHost, goodInput } from './world.ts';
+import { checkNewCluster } from '../../../../src/shared/rules/preflight/membership.ts';
+import { findingsOf, goodCluster, goodHost, goodInput, problems } from './samples.ts';
 
 const first = 'a'.repeat(64);
 const second = 'b'.repeat(64);
@@ -14,7 +14,7 @@ const data = (changes: Partial<ClusterData> = {}): ClusterData => ({
   ...changes,
 });
 
-/** Facts of a server of the cluster `first`, running unless said otherwise. */
+/** Facts of a server. By default it is running and belongs to the cluster `first`. */
 const server = (clusterId: string | null = first, active = 'active'): Partial<HostFacts> => ({
   clusterData: [data({ clusterId })],
   installed: [
@@ -33,48 +33,48 @@ function hosts(facts: readonly Partial<HostFacts>[], installStage: 'none' | 'age
   const cluster = goodCluster({ installStage });
   return goodInput({ cluster, nodes: facts.map((each, at) => goodHost(at + 1, { facts: each })) });
 }
-const seen = (...of: Parameters<typeof hosts>) =>
+const membershipFacts = (...of: Parameters<typeof hosts>) =>
   findingsOf(hosts(...of), 'F144').map(({ severity, fact: text }) => `${severity}: ${text}`);
 
 describe('a new cluster while a host is skipped', () => {
   const withSkipped = (facts: readonly Partial<HostFacts>[]) => {
     const input = hosts([...facts, {}]);
     const nodes = input.nodes.map((node, at) => (at === facts.length ? { ...node, facts: null } : node));
-    return judgeNewCluster({ ...input, nodes });
+    return checkNewCluster({ ...input, nodes });
   };
 
-  it('is refused, because the host may run it already', () => {
+  it('is refused, because the host may already run it', () => {
     expect(withSkipped([{}, {}])).toMatchObject({
       rule: 'F147',
       severity: 'block',
-      fact: expect.stringMatching(/^\S+ would be created, but \S+ cannot be asked and may run it already$/),
+      fact: expect.stringMatching(/^\S+ would be created, but \S+ cannot be checked and may already run it$/),
     });
   });
 
-  it('is no question where another host has the data of the cluster, nor where all were asked', () => {
+  it('is allowed if another host has the cluster data, or if all hosts were inspected', () => {
     expect(withSkipped([{}, server()])).toBeNull();
-    expect(judgeNewCluster(hosts([{}, {}]))).toBeNull();
+    expect(checkNewCluster(hosts([{}, {}]))).toBeNull();
   });
 });
 
 describe('which cluster the hosts belong to', () => {
-  it('does not complain of new hosts, nor of one whole cluster', () => {
-    expect(complaints(hosts([{}, {}, {}, {}], 'none'))).toEqual([]);
-    expect(seen([server(), server(), server(), agent])).toEqual([]);
+  it('accepts new hosts, and one complete cluster', () => {
+    expect(problems(hosts([{}, {}, {}, {}], 'none'))).toEqual([]);
+    expect(membershipFacts([server(), server(), server(), agent])).toEqual([]);
   });
 
-  it('does not complain where only other hosts are new', () => {
-    expect(seen([server(), {}, server(), {}])).toEqual([]);
+  it('accepts new hosts if the initial server has its data', () => {
+    expect(membershipFacts([server(), {}, server(), {}])).toEqual([]);
   });
 
-  it('warns where the initial server is new and the cluster runs on others', () => {
-    expect(seen([{}, server(), server(), agent])).toEqual([
+  it('warns if the initial server is new and the cluster runs on other servers', () => {
+    expect(membershipFacts([{}, server(), server(), agent])).toEqual([
       'warn: server-1 has no cluster data, but the cluster is running on server-2, server-3',
     ]);
   });
 
-  it('blocks where nothing of the cluster runs that the initial server could join', () => {
-    expect(seen([{}, server(first, 'failed'), server(first, 'inactive'), agent])).toEqual([
+  it('blocks if the initial server is new and the cluster is stopped', () => {
+    expect(membershipFacts([{}, server(first, 'failed'), server(first, 'inactive'), agent])).toEqual([
       'block: server-1 has no cluster data, and the cluster is stopped on server-2, server-3',
     ]);
   });
@@ -85,7 +85,7 @@ describe('which cluster the hosts belong to', () => {
     ['was not installed from here', 'pending', 'none', {}, ['block']],
     ['ran the cluster before', 'failed', 'agents', {}, ['block']],
     ['has an agent', 'installing', 'none', agent, ['block']],
-  ] as const)('judges an initial server without a datastore that %s', (...row) => {
+  ] as const)('checks an initial server without a datastore that %s', (...row) => {
     const [, status, stage, other, expected] = row;
     const input = hosts([agent, {}, {}, other], stage);
     const nodes = input.nodes.map((each) =>
@@ -94,28 +94,30 @@ describe('which cluster the hosts belong to', () => {
     expect(findingsOf({ ...input, nodes }, 'F144').map(({ severity }) => severity)).toEqual(expected);
   });
 
-  it('blocks where only agents know the cluster', () => {
-    expect(seen([{}, {}, {}, agent])).toEqual([
+  it('blocks if only agents have cluster data', () => {
+    expect(membershipFacts([{}, {}, {}, agent])).toEqual([
       'block: agent-4 belongs to a cluster, but no server has its data',
     ]);
   });
 
-  it('blocks where an installed cluster has left no data anywhere', () => {
-    expect(seen([{}, {}, {}, {}])).toEqual(['block: lab was installed here, but no server has its data']);
+  it('blocks if no host of an installed cluster has data', () => {
+    expect(membershipFacts([{}, {}, {}, {}])).toEqual([
+      'block: lab was installed on these hosts, but no server has its data',
+    ]);
   });
 
-  it('blocks where hosts belong to two clusters, whoever has the initial server', () => {
-    expect(seen([server(second), server(), server(), agent])).toEqual([
+  it('blocks if the hosts belong to two clusters', () => {
+    expect(membershipFacts([server(second), server(), server(), agent])).toEqual([
       'block: the hosts belong to 2 different clusters: server-2, server-3 and agent-4; server-1',
     ]);
   });
 
-  it('takes a server that is still starting, without a certificate, for no second cluster', () => {
-    expect(seen([server(null), {}, {}, {}], 'none')).toEqual([]);
+  it('does not count a starting server without a certificate as a second cluster', () => {
+    expect(membershipFacts([server(null), {}, {}, {}], 'none')).toEqual([]);
   });
 
-  it('looks only at the distribution of the site file; the other one is a leftover', () => {
+  it('ignores cluster data of the other distribution', () => {
     const other = { clusterData: [data({ distribution: 'k3s', clusterId: second })] };
-    expect(seen([server(), server(), server(), other])).toEqual([]);
+    expect(membershipFacts([server(), server(), server(), other])).toEqual([]);
   });
 });

@@ -1,9 +1,7 @@
 import { getTableConfig, type SQLiteTable } from 'drizzle-orm/sqlite-core';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { EVENTS_AFTER } from '../../../../src/main/store/journal/event-log.ts';
-import * as runTables from '../../../../src/main/store/schema/run-tables.ts';
-import * as siteTables from '../../../../src/main/store/schema/site-tables.ts';
-import * as systemTables from '../../../../src/main/store/schema/system-tables.ts';
+import { EVENTS_AFTER } from '../../../../src/main/store/journal/create-journal.ts';
+import * as drizzleTables from '../../../../src/main/store/tables.ts';
 import { type TestDatabase, testDatabase } from '../../../support/database.ts';
 
 let it: TestDatabase;
@@ -40,10 +38,8 @@ const plan = (sql: string, ...values: readonly (string | number)[]) =>
     .join('; ');
 
 describe('the tables', () => {
-  test('are those that drizzle is told of, column by column', () => {
-    const tables: readonly SQLiteTable[] = [runTables, siteTables, systemTables].flatMap((tables) =>
-      Object.values(tables),
-    );
+  test('match the drizzle definitions, column by column', () => {
+    const tables: readonly SQLiteTable[] = Object.values(drizzleTables);
     expect(tables).toHaveLength(18);
     for (const table of tables) {
       const { name, columns } = getTableConfig(table);
@@ -61,7 +57,7 @@ describe('the tables', () => {
     }
   });
 
-  test('are all there, and strict', () => {
+  test('all exist and are strict', () => {
     const names = it.db.sqlite
       .prepare(
         `SELECT name FROM pragma_table_list WHERE schema = 'main' AND strict AND name NOT LIKE 'sqlite_%' ORDER BY name`,
@@ -91,13 +87,13 @@ describe('the tables', () => {
   });
 });
 
-describe('what the database itself refuses', () => {
+describe('the constraints refuse', () => {
   test.each([
-    ['a status that is none', { status: 'broken' }],
-    ['a role that is none', { role: 'master' }],
+    ['an invalid status', { status: 'broken' }],
+    ['an invalid role', { role: 'master' }],
     ['an agent as initial server', { role: 'agent', is_initial: 1 }],
     ['labels that are not JSON', { labels: '{' }],
-    ['a port that is none', { ssh_port: 0 }],
+    ['an invalid port', { ssh_port: 0 }],
     ['an empty hostname', { hostname: '' }],
     ['a site that is not there', { site_id: 'x' }],
     ['a number that is text', { position: 'first' }],
@@ -122,7 +118,7 @@ describe('what the database itself refuses', () => {
     expect(() => node(second)).not.toThrow();
   });
 
-  test('two runs under way on one cluster', () => {
+  test('two runs in progress on one cluster', () => {
     const run = (id: string, status: string) =>
       exec(`INSERT INTO runs (id, cluster_id, operation, status, plan, owner, started_at)
         VALUES ('${id}', 'c', 'install', '${status}', '{}', '{}', 't')`);
@@ -133,20 +129,20 @@ describe('what the database itself refuses', () => {
     expect(() => exec(`UPDATE run_events SET body = '[]'`)).toThrow(/append-only/);
   });
 
-  test('changing what was audited', () => {
+  test('changes to the audit log', () => {
     exec(`INSERT INTO audit (at, who, what, subject) VALUES ('t', 'w', 'w', 's')`);
     expect(() => exec(`UPDATE audit SET who = 'somebody else'`)).toThrow(/append-only/);
   });
 });
 
-describe('what the database does by itself', () => {
-  test('nodes go with their cluster', () => {
+describe('triggers and cascades', () => {
+  test('delete nodes with their cluster', () => {
     node({});
     exec(`DELETE FROM clusters`);
     expect(it.db.sqlite.prepare('SELECT count(*) FROM nodes').pluck().get()).toBe(0);
   });
 
-  test('notes when a row was changed', () => {
+  test('set updated_at when a row changes', () => {
     node({});
     exec(`UPDATE nodes SET updated_at = '2000-01-01T00:00:00.000Z', created_at = '2000-01-01T00:00:00.000Z'`);
     exec(`UPDATE nodes SET hostname = 'other'`);
@@ -159,7 +155,7 @@ describe('what the database does by itself', () => {
 });
 
 describe('query plans', () => {
-  test('reading on in the events of a run is one walk along the key, without sorting', () => {
+  test('use the primary key to page through the events of a run, without sorting', () => {
     const detail = plan(EVENTS_AFTER, 'r', 5, 100);
     expect(detail).toContain('SEARCH run_events USING PRIMARY KEY (run_id=? AND sequence>?)');
     expect(detail).not.toMatch(/SCAN|TEMP B-TREE/);

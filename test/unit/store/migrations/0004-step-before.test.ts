@@ -16,7 +16,7 @@ afterEach(() => {
 const upTo = (list: readonly Migration[]) =>
   migrate(sqlite, { path, migrations: list, now: new Date(0), onBackup: () => undefined });
 
-test('keeps the steps of earlier runs, of which nobody knows what they found', () => {
+test('keeps the steps of earlier runs, which have no saved state', () => {
   upTo(migrations.slice(0, 3));
   sqlite.exec(`
     INSERT INTO sites (id, name) VALUES ('s', 'north');

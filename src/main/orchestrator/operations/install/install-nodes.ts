@@ -1,25 +1,31 @@
-import type { ChangingPhase, Desired } from '../../engine/phase.ts';
-import { clusterToken, nodeIsIn, runPlaybook, serversAreVoting } from '../../phases/distribution-node.ts';
-import { installedBefore } from '../../phases/installed-before.ts';
-import { initialServerUse, joinAccess, removeReplacedNodes } from '../../phases/join-cluster.ts';
-import { previewPlaybook, TOKEN_TO_COME } from '../../phases/preview-playbook.ts';
+import type { Node } from '../../../../shared/model/node.ts';
+import { isSelected } from '../../engine/limit.ts';
+import type { ChangingPhase, Desired, LiveCluster, ReadOnlyPhase } from '../../engine/phase.ts';
+import { isSkipped } from '../../engine/run-state.ts';
+import { clusterToken, nodeJoined, runPlaybook, serversAreVoting } from '../../phases/distribution-node.ts';
+import { initialServerPlaybook, joinAccess, removeReplacedNodes } from '../../phases/join-cluster.ts';
+import { previewPlaybook, TOKEN_PLACEHOLDER } from '../../phases/preview-playbook.ts';
+import {
+  agentsRollback,
+  initialServerRollback,
+  installedBefore,
+  joiningServersRollback,
+} from '../../phases/roll-back-nodes.ts';
 import { stageBundle } from '../../phases/stage-bundle.ts';
 import {
+  clusterStep,
   inBatches,
   initialServerOf,
   joiningServersOf,
   oneByOne,
   selectedAgentsOf,
 } from '../../phases/steps.ts';
-import {
-  agentsTakeBack,
-  initialServerTakeBack,
-  joiningServersTakeBack,
-} from '../../phases/take-back-nodes.ts';
+import { firstUnmet } from '../../waits/first-unmet.ts';
+import { etcdVoter, findNode, nodeReady } from '../../waits/node-conditions.ts';
 
 /**
- * Creates the cluster on the chosen server. Where the cluster exists already, as after this server got a new disk, the server joins it through
- * another one: a second cluster is never created.
+ * Creates the cluster. If the cluster already exists, for example after this server got a new disk, the server joins it instead. A
+ * second cluster is never created.
  */
 export const installInitialServer: ChangingPhase = {
   kind: 'change',
@@ -27,10 +33,10 @@ export const installInitialServer: ChangingPhase = {
   id: 'install-initial-server',
   // RKE2 itself waits 15 minutes for its API server at the first start.
   timeout: { seconds: 1200 },
-  title: 'Initial server',
+  title: 'Install initial server',
   purpose:
-    'Create the cluster on the initial server, or let the server join the cluster if it exists already.',
-  undo: 'Uninstalls the distribution from the initial server. If no other server has joined, the cluster is gone.',
+    'Create the cluster on the initial server, or join the server to the cluster if it already exists.',
+  undo: 'Uninstalls the initial server. If no other server has joined, this deletes the cluster.',
   nodeStatus: { during: 'installing', after: 'active' },
   installStage: 'joining-servers',
   plan: (desired) =>
@@ -42,48 +48,48 @@ export const installInitialServer: ChangingPhase = {
   gate: async (ctx, batch, tools) =>
     (await tools.liveCluster(ctx)).isReachable
       ? serversAreVoting(ctx, batch, tools)
-      : { state: 'met', evidence: 'no cluster answers yet' },
-  verify: nodeIsIn,
+      : { state: 'met', evidence: 'no cluster is reachable yet' },
+  verify: nodeJoined,
   preview: async (ctx, batch, tools) =>
     previewPlaybook(ctx, batch, tools, {
-      token: tools.vault.open({ kind: 'cluster-token', id: tools.desired.cluster.id }) ?? TOKEN_TO_COME,
-      ...(await initialServerUse(ctx, batch, tools)),
+      token: tools.vault.open({ kind: 'cluster-token', id: tools.desired.cluster.id }) ?? TOKEN_PLACEHOLDER,
+      ...(await initialServerPlaybook(ctx, batch, tools)),
       needs: stageBundle.title,
     }),
   run: async (ctx, batch, tools) => {
-    const use = await initialServerUse(ctx, batch, tools);
-    if (use.playbook === 'install_initial_server')
-      return runPlaybook(ctx, batch, tools, { ...use, token: use.token ?? clusterToken(tools) });
+    const options = await initialServerPlaybook(ctx, batch, tools);
+    if (options.playbook === 'install_initial_server')
+      return runPlaybook(ctx, batch, tools, { ...options, token: options.token ?? clusterToken(tools) });
     await removeReplacedNodes(ctx, batch, tools);
-    return runPlaybook(ctx, batch, tools, use);
+    return runPlaybook(ctx, batch, tools, options);
   },
   before: async (ctx, step, tools) => ({
     ...(await installedBefore(ctx, step, tools)),
     clusterExisted: (await tools.liveCluster(ctx)).isReachable || wasInstalled(tools.desired),
   }),
-  rollback: { ...initialServerTakeBack, installStage: 'none' },
+  rollback: { ...initialServerRollback, installStage: 'none' },
 };
 
-/** With its name typed, the user has declared the earlier cluster gone. */
+/** By typing its name, the user has confirmed that the earlier cluster no longer exists. */
 function wasInstalled({ cluster, mayCreateCluster }: Desired): boolean {
   return cluster.installStage !== 'none' && mayCreateCluster !== true;
 }
 
-/** Joins servers strictly one at a time; the next starts when the last is Ready and a voter. */
 export const joinServers: ChangingPhase = {
   kind: 'change',
   changes: 'hosts',
   id: 'join-servers',
   timeout: { seconds: 60, secondsPerStep: 1200 },
-  title: 'Joining servers',
-  purpose: 'Add the other servers, one at a time, each Ready and voting before the next.',
-  undo: 'Removes the servers again, last first, their etcd members before their data.',
+  title: 'Join servers',
+  purpose:
+    'Join the other servers one at a time. Each must be Ready and an etcd voter before the next starts.',
+  undo: 'Removes the servers in reverse order. Each leaves etcd before its data is deleted.',
   nodeStatus: { during: 'installing', after: 'active' },
   installStage: 'agents',
   plan: (desired) =>
     oneByOne('join-servers', joiningServersOf(desired), (node) => `Join server ${node.hostname}`),
   gate: serversAreVoting,
-  verify: nodeIsIn,
+  verify: nodeJoined,
   preview: async (ctx, batch, tools) =>
     previewPlaybook(ctx, batch, tools, {
       playbook: 'install_joining_servers',
@@ -98,18 +104,17 @@ export const joinServers: ChangingPhase = {
     });
   },
   before: installedBefore,
-  rollback: { ...joiningServersTakeBack, installStage: 'joining-servers' },
+  rollback: { ...joiningServersRollback, installStage: 'joining-servers' },
 };
 
-/** One agent goes first and proves the path for the others. */
 export const joinFirstAgent: ChangingPhase = {
   kind: 'change',
   changes: 'hosts',
   id: 'join-first-agent',
   timeout: { seconds: 900 },
-  title: 'First agent',
-  purpose: 'Let one agent prove the path before the others follow.',
-  undo: 'Takes the agent out of the cluster and uninstalls it.',
+  title: 'Join first agent',
+  purpose: 'Join one agent as a canary before the others.',
+  undo: 'Removes the agent from the cluster and uninstalls it.',
   nodeStatus: { during: 'installing', after: 'active' },
   plan: (desired) =>
     oneByOne(
@@ -118,7 +123,7 @@ export const joinFirstAgent: ChangingPhase = {
       (node) => `Join agent ${node.hostname}`,
     ),
   gate: serversAreVoting,
-  verify: nodeIsIn,
+  verify: nodeJoined,
   preview: async (ctx, batch, tools) =>
     previewPlaybook(ctx, batch, tools, {
       playbook: 'install_agents',
@@ -133,18 +138,18 @@ export const joinFirstAgent: ChangingPhase = {
     });
   },
   before: installedBefore,
-  rollback: { ...agentsTakeBack, installStage: 'agents' },
+  rollback: { ...agentsRollback, installStage: 'agents' },
 };
 
-/** The other agents, in batches: the supervisor serves ten joins at a time and lets the rest try again. */
+/** Agents join in batches, because the supervisor handles ten joins at a time and makes the rest retry. */
 export const joinAgents: ChangingPhase = {
   kind: 'change',
   changes: 'hosts',
   id: 'join-agents',
   timeout: { seconds: 600, secondsPerStep: 120 },
-  title: 'Other agents',
-  purpose: 'Add the remaining agents in batches.',
-  undo: 'Takes the agents out of the cluster and uninstalls them.',
+  title: 'Join other agents',
+  purpose: 'Join the remaining agents in batches.',
+  undo: 'Removes the agents from the cluster and uninstalls them.',
   nodeStatus: { during: 'installing', after: 'active' },
   plan: (desired) =>
     inBatches('join-agents', selectedAgentsOf(desired).slice(1), {
@@ -152,7 +157,7 @@ export const joinAgents: ChangingPhase = {
       title: (node) => `Join agent ${node.hostname}`,
     }),
   gate: serversAreVoting,
-  verify: nodeIsIn,
+  verify: nodeJoined,
   preview: async (ctx, batch, tools) =>
     previewPlaybook(ctx, batch, tools, {
       playbook: 'install_agents',
@@ -167,5 +172,44 @@ export const joinAgents: ChangingPhase = {
     });
   },
   before: installedBefore,
-  rollback: { ...agentsTakeBack, installStage: 'agents' },
+  rollback: { ...agentsRollback, installStage: 'agents' },
 };
+
+/** Nodes that are not in the site file are reported, but do not fail the check. */
+export const verifyCluster: ReadOnlyPhase = {
+  kind: 'observe',
+  id: 'verify-cluster',
+  timeout: { seconds: 300, secondsPerStep: 2 },
+  title: 'Verify cluster',
+  purpose: 'Check that every node is Ready and every server is an etcd voter.',
+  undo: 'Nothing was changed.',
+  skipWarning: 'Is it enough to check each node separately? The cluster will not be marked as complete.',
+  installStage: 'completed',
+  plan: (desired) => clusterStep('verify-cluster', `Verify ${desired.cluster.name}`),
+  verify: async (ctx, _step, tools) => {
+    const { nodes, cluster } = tools.desired;
+    const live = await tools.liveCluster(ctx);
+    // An agent outside the limit may be down, but the cluster needs every server that has joined.
+    const hasJoined = (node: Node) =>
+      node.status === 'active' || (live.isReachable && findNode(live.nodes, node) !== undefined);
+    const reached = nodes
+      .filter(({ id }) => !isSkipped(tools.desired, id))
+      .filter((node) => isSelected(tools.desired, node) || (node.role === 'server' && hasJoined(node)));
+    const servers = reached.filter(({ role }) => role === 'server');
+    const result = await firstUnmet([
+      ...reached.map((node) => () => nodeReady(live, node, cluster)),
+      ...servers.map((server) => () => etcdVoter(live, server)),
+    ]);
+    if (result.state !== 'met') return result;
+    const voters = servers.length === 1 ? '1 voter' : `${servers.length} voters`;
+    const evidence = `${reached.length} nodes Ready, ${voters}, ${cluster.version}${describeExtraNodes(live, nodes)}`;
+    return { state: 'met', evidence };
+  },
+};
+
+function describeExtraNodes(live: LiveCluster, nodes: readonly Node[]): string {
+  if (!live.isReachable) return '';
+  const own = new Set(nodes.map(({ hostname }) => hostname));
+  const others = live.nodes.map(({ name }) => name).filter((name) => !own.has(name));
+  return others.length === 0 ? '' : `; nodes that are not in the site file: ${others.join(', ')}`;
+}

@@ -15,13 +15,13 @@ import type {
 } from '../../engine/phase.ts';
 import { runPlaybook } from '../../phases/distribution-node.ts';
 import { previewPlaybook } from '../../phases/preview-playbook.ts';
-import { nodeOf, targetOf, together } from '../../phases/steps.ts';
+import { inOneBatch, nodeOf, targetOf } from '../../phases/steps.ts';
 import { playbookFinished } from '../../waits/playbook-finished.ts';
 
-/** Written by the playbook `prepare_hosts`, last of its files. */
+/** The last file that the playbook `prepare_hosts` writes. */
 const SYSCTL_FILE = '/etc/sysctl.d/90-muster.conf';
-/** Everything the playbook writes; its records of what it found go last when that is put back. */
-const WRITTEN = [
+/** All files that the playbook writes. A rollback deletes the saved original state last. */
+const WRITTEN_FILES = [
   SYSCTL_FILE,
   '/etc/modules-load.d/90-muster.conf',
   '/etc/NetworkManager/conf.d/90-muster.conf',
@@ -33,8 +33,8 @@ const HOSTS_BEGIN = '# BEGIN Muster:';
 const HOSTS_END = '# END Muster:';
 
 /**
- * Brings a host's own settings to what a node needs. What the host was like before Muster is recorded on the host. A run that adds a node
- * changes the hosts of a running cluster too: there a rollback restores the names of before this run and keeps the kernel settings.
+ * The original settings are saved on the host. A run that adds a node also changes the hosts of the running cluster; on those, a
+ * rollback restores the previous names and keeps the kernel settings.
  */
 export const prepareHosts: ChangingPhase = {
   kind: 'change',
@@ -42,16 +42,16 @@ export const prepareHosts: ChangingPhase = {
   id: 'prepare-hosts',
   timeout: { seconds: 300, secondsPerStep: 20 },
   title: 'Prepare hosts',
-  purpose: 'Set kernel modules and parameters, and name the nodes in the hosts file.',
-  undo: 'Restores the settings and names that the host had before.',
-  skipWarning: 'Do the hosts have their kernel settings and names already, in another way?',
-  plan: (desired) => together('prepare-hosts', desired.nodes, (node) => `Prepare ${node.hostname}`),
+  purpose: 'Set kernel modules and parameters, and add the nodes to /etc/hosts.',
+  undo: "Restores the host's previous kernel settings and /etc/hosts.",
+  skipWarning: 'Are the kernel settings and /etc/hosts already set up on all hosts?',
+  plan: (desired) => inOneBatch('prepare-hosts', desired.nodes, (node) => `Prepare ${node.hostname}`),
   verify: hostIsPrepared,
   preview: (ctx, batch, tools) => previewPlaybook(ctx, batch, tools, { playbook: 'prepare_hosts' }),
   run: (ctx, batch, tools) => runPlaybook(ctx, batch, tools, { playbook: 'prepare_hosts' }),
   before: async (ctx, step, tools) => {
     const runner = await tools.hosts.reader(ctx, targetOf(tools.desired, nodeOf(step)));
-    const written = await runner.read(ctx, presentCommand(WRITTEN));
+    const written = await runner.read(ctx, presentCommand(WRITTEN_FILES));
     const hosts = await runner.read(ctx, catCommand('/etc/hosts'));
     return { prepared: written.stdout.trim() !== '', names: namesIn(hosts.stdout) };
   },
@@ -82,10 +82,10 @@ async function restoreHosts(
   const groups = Map.groupBy(batch, ({ before }) => JSON.stringify(hostBeforeSchema.parse(before)));
   for (const [before, steps] of groups) {
     const { prepared, names } = hostBeforeSchema.parse(JSON.parse(before));
-    const use = prepared
+    const options = prepared
       ? ({ playbook: 'restore_names', names } as const)
       : ({ playbook: 'restore_hosts' } as const);
-    for (const [id, result] of await runPlaybook(ctx, steps, tools, use)) results.set(id, result);
+    for (const [id, result] of await runPlaybook(ctx, steps, tools, options)) results.set(id, result);
   }
   return results;
 }
@@ -104,11 +104,11 @@ async function namesAreRestored(
   return {
     state: 'pending',
     waitingFor: `the node names on ${node.hostname} to be restored`,
-    reason: '/etc/hosts names other nodes',
+    reason: '/etc/hosts lists other nodes',
   };
 }
 
-/** The nodes between Muster's marks in a hosts file. */
+/** The entries between Muster's markers in a hosts file. */
 function namesIn(hostsFile: string): HostsEntry[] {
   const lines = hostsFile.split('\n');
   const begin = lines.findIndex((line) => line.startsWith(HOSTS_BEGIN));
@@ -120,18 +120,18 @@ function namesIn(hostsFile: string): HostsEntry[] {
   });
 }
 
-/** The playbook compares values while it has the record of them; afterwards the absence of the record says that it got through. */
+/** The playbook verifies the restored values before it deletes the saved ones, so their absence shows that it succeeded. */
 async function hostIsRestored(ctx: CallContext, step: Step, tools: ReadTools): Promise<CheckResult> {
   const node = nodeOf(step);
-  const waitingFor = `the settings of ${node.hostname} to be put back`;
+  const waitingFor = `the settings of ${node.hostname} to be restored`;
   const runner = await tools.hosts.reader(ctx, targetOf(tools.desired, node));
-  const present = await runner.read(ctx, presentCommand(WRITTEN));
+  const present = await runner.read(ctx, presentCommand(WRITTEN_FILES));
   const [left] = present.stdout.split('\n').filter((path) => path !== '');
-  if (left !== undefined) return { state: 'pending', waitingFor, reason: `${left} is still there` };
+  if (left !== undefined) return { state: 'pending', waitingFor, reason: `${left} still exists` };
   const hosts = await runner.read(ctx, catCommand('/etc/hosts'));
   if (hosts.stdout.includes(HOSTS_BEGIN))
-    return { state: 'pending', waitingFor, reason: '/etc/hosts still names the nodes' };
-  return { state: 'met', evidence: 'settings and names as they were found' };
+    return { state: 'pending', waitingFor, reason: '/etc/hosts still lists the nodes' };
+  return { state: 'met', evidence: 'kernel settings and /etc/hosts restored' };
 }
 
 async function hostIsPrepared(ctx: CallContext, step: Step, tools: ReadTools): Promise<CheckResult> {
@@ -139,19 +139,19 @@ async function hostIsPrepared(ctx: CallContext, step: Step, tools: ReadTools): P
   const waitingFor = `${node.hostname} to be prepared`;
   const runner = await tools.hosts.reader(ctx, targetOf(tools.desired, node));
   const settings = await runner.read(ctx, existsCommand(SYSCTL_FILE));
-  if (settings.exitCode !== 0) return { state: 'pending', waitingFor, reason: `${SYSCTL_FILE} is not there` };
+  if (settings.exitCode !== 0) return { state: 'pending', waitingFor, reason: `${SYSCTL_FILE} is missing` };
   const forwarding = await runner.read(ctx, catCommand('/proc/sys/net/ipv4/ip_forward'));
   if (forwarding.stdout.trim() !== '1')
     return { state: 'pending', waitingFor, reason: 'IP forwarding is off' };
   const hosts = await runner.read(ctx, catCommand('/etc/hosts'));
-  const missing = missingNames(hosts.stdout, tools.desired);
+  const missing = firstMissingName(hosts.stdout, tools.desired);
   if (missing !== null)
-    return { state: 'pending', waitingFor, reason: `/etc/hosts does not name ${missing}` };
-  return { state: 'met', evidence: 'kernel settings and names in place' };
+    return { state: 'pending', waitingFor, reason: `/etc/hosts does not list ${missing}` };
+  return { state: 'met', evidence: 'kernel settings and /etc/hosts are set' };
 }
 
-/** The first node of the cluster that a hosts file does not name with its address. */
-function missingNames(hostsFile: string, desired: Desired): string | null {
+/** The first node that the hosts file does not list with its address. */
+function firstMissingName(hostsFile: string, desired: Desired): string | null {
   const entries = new Set(
     hostsFile.split('\n').flatMap((line) => {
       const [address, ...names] = line.replace(/#.*/, '').trim().split(/\s+/);

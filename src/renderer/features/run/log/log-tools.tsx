@@ -1,10 +1,10 @@
 import { type KeyboardEvent, useEffect, useRef, useState } from 'react';
+import { MAX_LOG_LINES } from '../../../../shared/contract/log.ts';
 import type { RunSnapshot } from '../../../../shared/contract/runs.ts';
 import { type LogFilter, logDepthSchema } from '../../../../shared/model/log-filter.ts';
 import { text } from '../../../../shared/words/text.ts';
 import type { FollowedLog, LogState } from '../../../stores/projections/log-store.ts';
-import type { LogNames } from './log-line.ts';
-import { COPY_LIMIT, textOf } from './log-text.ts';
+import { type LogNames, plainLine } from './log-line.ts';
 import type { Search } from './use-search.ts';
 
 export interface LogToolsProps {
@@ -12,22 +12,21 @@ export interface LogToolsProps {
   readonly filter: LogFilter;
   readonly onFilter: (filter: LogFilter) => void;
   readonly search: Search;
-  /** How often somebody has asked for the search: its field has the keys each time. */
-  readonly asked: number;
+  /** Increases each time the user opens the search, which focuses the field. */
+  readonly searchRequests: number;
   readonly log: FollowedLog | null;
   readonly state: LogState;
   readonly names: LogNames;
   readonly onSave: (pieces: readonly Blob[]) => void;
 }
 
-/** Which lines are shown, a search in them, and taking them elsewhere. */
 export function LogTools(props: LogToolsProps) {
   return (
     <div className="log-tools">
       <Filters {...props} />
       <SearchField {...props} />
       <span className="push" />
-      <Takeaway {...props} />
+      <ExportButtons {...props} />
     </div>
   );
 }
@@ -78,32 +77,32 @@ function Filters({ snapshot, filter, onFilter }: LogToolsProps) {
   );
 }
 
-/** Letters of a search are taken together: each search looks through the whole log. */
-const TYPED_MS = 200;
+/** Debounces typing, because each search scans the whole log. */
+const DEBOUNCE_MS = 200;
 
-function SearchField({ search, asked }: Pick<LogToolsProps, 'search' | 'asked'>) {
-  const { searched, onSearch, place, found, onStep } = search;
+function SearchField({ search, searchRequests }: Pick<LogToolsProps, 'search' | 'searchRequests'>) {
+  const { query, onSearch, index, found, onStep } = search;
   const words = text.log;
   const field = useRef<HTMLInputElement>(null);
-  const [typed, setTyped] = useState(searched);
-  // biome-ignore lint/correctness/useExhaustiveDependencies: asked for once more, it has the keys once more.
-  useEffect(() => field.current?.focus(), [asked]);
-  // In a busy log everything is drawn anew many times a second: only typing may put a search off.
+  const [typed, setTyped] = useState(query);
+  // biome-ignore lint/correctness/useExhaustiveDependencies: each request focuses the field again.
+  useEffect(() => field.current?.focus(), [searchRequests]);
+  // A busy log renders many times per second, but only typing may restart the timer.
   const latest = useRef(onSearch);
   latest.current = onSearch;
   useEffect(() => {
-    const timer = setTimeout(() => latest.current(typed), TYPED_MS);
+    const timer = setTimeout(() => latest.current(typed), DEBOUNCE_MS);
     return () => clearTimeout(timer);
   }, [typed]);
   const onKeyDown = (event: KeyboardEvent) => {
     if (event.key !== 'Enter') return;
     const by = event.shiftKey ? -1 : 1;
-    // What was found so far is of the search before: the step waits for the lines of this one.
-    if (typed === searched) onStep(by);
+    // The current matches belong to the previous search, so the jump waits for the new ones.
+    if (typed === query) onStep(by);
     else onSearch(typed, by);
   };
-  const looks = found.lastSequence !== null && found.scannedTo < found.lastSequence;
-  const told = words.found(place + 1, found.count);
+  const isSearching = found.lastSequence !== null && found.scannedTo < found.lastSequence;
+  const position = words.found(index + 1, found.count);
   return (
     <>
       <input
@@ -116,10 +115,10 @@ function SearchField({ search, asked }: Pick<LogToolsProps, 'search' | 'asked'>)
         onChange={({ target }) => setTyped(target.value)}
         onKeyDown={onKeyDown}
       />
-      {searched === '' ? null : (
+      {query === '' ? null : (
         <>
           <span className="small quiet" role="status">
-            {looks ? words.looking(found.scannedTo, found.lastSequence ?? 0) : told}
+            {isSearching ? words.searching(found.scannedTo, found.lastSequence ?? 0) : position}
           </span>
           <button type="button" className="btn slim" aria-label={words.previous} onClick={() => onStep(-1)}>
             ↑
@@ -133,22 +132,22 @@ function SearchField({ search, asked }: Pick<LogToolsProps, 'search' | 'asked'>)
   );
 }
 
-/** Copying and saving what fits the filter; what came of it is said beside the buttons and stays until the next time. */
-function Takeaway({ log, state, names, onSave }: LogToolsProps) {
+/** Copies or saves the filtered lines. The result stays beside the buttons until the next export. */
+function ExportButtons({ log, state, names, onSave }: LogToolsProps) {
   const words = text.log;
-  const [said, setSaid] = useState('');
+  const [message, setMessage] = useState('');
   const [reading, setReading] = useState(false);
-  /** The last lines, at most so many; null where not all could be read, which is said. */
+  /** Reads the last lines. On failure, shows a message and returns null. */
   const read = async (atMost: number) => {
     if (log === null) return null;
     setReading(true);
-    // Who saves while older lines are still looked through wants those too.
+    // Wait for the scan to finish, so that older lines are included.
     const to = await log.counted();
     const from = Math.max(0, (to ?? 0) - atMost);
-    const onRead = (lines: number) => setSaid(words.saving(lines, (to ?? 0) - from));
-    const pieces = to === null ? null : await textOf(log, names, { from, to, onRead }).catch(() => null);
+    const onRead = (lines: number) => setMessage(words.saving(lines, (to ?? 0) - from));
+    const pieces = to === null ? null : await readLogText(log, names, { from, to, onRead }).catch(() => null);
     setReading(false);
-    if (pieces === null) setSaid(words.notAll);
+    if (pieces === null) setMessage(words.readFailed);
     return pieces === null || to === null ? null : { pieces, lines: to - from };
   };
   const copy = async () => {
@@ -156,21 +155,21 @@ function Takeaway({ log, state, names, onSave }: LogToolsProps) {
     if (done === null) return;
     const whole = await new Blob([...done.pieces]).text();
     await navigator.clipboard.writeText(whole).then(
-      () => setSaid(words.copied(done.lines)),
-      () => setSaid(words.copyRefused),
+      () => setMessage(words.copied(done.lines)),
+      () => setMessage(words.copyRefused),
     );
   };
   const save = async () => {
     const done = await read(Number.POSITIVE_INFINITY);
     if (done === null) return;
     onSave(done.pieces);
-    setSaid(words.saved(done.lines));
+    setMessage(words.saved(done.lines));
   };
   const disabled = reading || log === null || state.count === 0;
   return (
     <>
       <span className="small quiet" role="status">
-        {said === '' ? words.lines(state.count) : said}
+        {message === '' ? words.lines(state.count) : message}
       </span>
       <button type="button" className="btn slim" disabled={disabled} onClick={() => void copy()}>
         {words.copy}
@@ -180,4 +179,27 @@ function Takeaway({ log, state, names, onSave }: LogToolsProps) {
       </button>
     </>
   );
+}
+
+/** Copy takes at most this many lines, the newest ones. */
+const COPY_LIMIT = 5000;
+
+/**
+ * Reads log lines in chunks, so that a long log is never one string in memory.
+ * @returns null if the main process did not respond.
+ */
+async function readLogText(
+  log: FollowedLog,
+  names: LogNames,
+  { from, to, onRead }: { from: number; to: number; onRead: (lines: number) => void },
+): Promise<readonly Blob[] | null> {
+  const pieces: Blob[] = [];
+  for (let index = from; index < to; ) {
+    const events = await log.lines(index, Math.min(MAX_LOG_LINES, to - index));
+    if (events === null || events.length === 0) return null;
+    pieces.push(new Blob([events.map((event) => `${plainLine(event, names)}\n`).join('')]));
+    index += events.length;
+    onRead(index - from);
+  }
+  return pieces;
 }

@@ -1,20 +1,28 @@
+import './log.css';
 import { useEffect, useMemo, useState } from 'react';
+import type { NodeJournal } from '../../../../shared/contract/log.ts';
+import type { RunSnapshot } from '../../../../shared/contract/runs.ts';
+import { toWireError, type WireError } from '../../../../shared/model/error.ts';
 import type { NodeId } from '../../../../shared/model/ids.ts';
 import type { LogFilter } from '../../../../shared/model/log-filter.ts';
+import type { PlannedPhase } from '../../../../shared/model/plan.ts';
+import type { RunStep } from '../../../../shared/model/run.ts';
+import { visible } from '../../../../shared/rules/text/plain-text.ts';
 import { text } from '../../../../shared/words/text.ts';
 import type { RunView } from '../../../stores/projections/run-projection.ts';
 import type { SelectedCell, ViewStore } from '../../../stores/view/view-store.ts';
-import { useSearchKey } from '../../../ui/typing.ts';
-import { CellAbout } from './cell-about.tsx';
+import { useSearchKey } from '../../../ui/keyboard.ts';
+import { Mark } from '../../../ui/mark.tsx';
+import { ErrorBody, Fix, Note } from '../../../ui/notes/note.tsx';
+import { formatDuration, timeOfDay, useNow } from '../../../ui/time.ts';
+import { stepDurationMs, stepMark } from '../matrix/matrix.ts';
 import { LogBox } from './log-box.tsx';
-import { LogHead, type LogTab } from './log-head.tsx';
+import { LogHead, type LogTab } from './log-header.tsx';
 import { namesOf } from './log-line.ts';
 import type { LogServices } from './log-services.ts';
 import { LogTools } from './log-tools.tsx';
-import { NodeJournalView } from './node-journal-view.tsx';
 import { useFollowedLog, useLogState } from './use-log.ts';
 import { useSearch } from './use-search.ts';
-import './log.css';
 
 export interface RunLogProps {
   readonly run: RunView;
@@ -22,7 +30,7 @@ export interface RunLogProps {
   readonly follow: boolean;
   readonly view: ViewStore;
   readonly services: LogServices;
-  /** The app's clock, milliseconds. */
+  /** The clock of the main process, in milliseconds. */
   readonly appNow: number;
   readonly tall: boolean;
   readonly onTall: (tall: boolean) => void;
@@ -30,13 +38,13 @@ export interface RunLogProps {
 
 const whole: LogFilter = { depth: 'story', nodeId: null, phaseId: null, text: '' };
 
-/** What was said and done, of the whole run or of the chosen cell; of a cell also what it does, and what its host says. */
+/** The log of the whole run or of the selected step. A step also has tabs for its details and the node's journal. */
 export function RunLog(props: RunLogProps) {
   const { run, cell, services, appNow } = props;
   const { snapshot } = run;
   const [tab, setTab] = useState<LogTab>('log');
   const [tools, setTools] = useState(false);
-  const [asked, setAsked] = useState(0);
+  const [searchRequests, setSearchRequests] = useState(0);
   const [filter, setFilter] = useState<LogFilter>(whole);
   const nodeId = cell?.nodeId ?? null;
   const phaseId = cell?.phaseId ?? null;
@@ -47,7 +55,7 @@ export function RunLog(props: RunLogProps) {
   useSearchKey(() => {
     setTab('log');
     setTools(true);
-    setAsked((before) => before + 1);
+    setSearchRequests((before) => before + 1);
   });
   const step = snapshot.steps.find((one) => one.nodeId === nodeId && one.phaseId === phaseId);
   const phase = snapshot.run.plan.phases.find(({ id }) => id === phaseId);
@@ -56,30 +64,46 @@ export function RunLog(props: RunLogProps) {
     <section className="log" data-region="log" aria-label={text.log.title}>
       <LogHead {...head} />
       {tab === 'about' && step !== undefined && phase !== undefined ? (
-        <CellAbout snapshot={snapshot} step={step} phase={phase} appNow={appNow} />
+        <StepDetails snapshot={snapshot} step={step} phase={phase} appNow={appNow} />
       ) : tab === 'journal' && nodeId !== null ? (
         <HostJournal key={nodeId} run={run} nodeId={nodeId} services={services} />
       ) : (
-        <LogSheet {...props} filter={filter} onFilter={setFilter} tools={tools} asked={asked} />
+        <LogPane
+          {...props}
+          filter={filter}
+          onFilter={setFilter}
+          tools={tools}
+          searchRequests={searchRequests}
+        />
       )}
     </section>
   );
 }
 
-interface LogSheetProps extends RunLogProps {
+interface LogPaneProps extends RunLogProps {
   readonly filter: LogFilter;
   readonly onFilter: (filter: LogFilter) => void;
   readonly tools: boolean;
-  /** How often somebody has asked for the search. */
-  readonly asked: number;
+  /** Increases each time the user opens the search. */
+  readonly searchRequests: number;
 }
 
-function LogSheet({ run, cell, view, services, follow, filter, onFilter, tools, asked }: LogSheetProps) {
+function LogPane({
+  run,
+  cell,
+  view,
+  services,
+  follow,
+  filter,
+  onFilter,
+  tools,
+  searchRequests,
+}: LogPaneProps) {
   const { snapshot } = run;
   const { nodes } = snapshot;
   const { plan } = snapshot.run;
-  // A step that moves does not change what anything is called.
-  // biome-ignore lint/correctness/useExhaustiveDependencies: the plan is frozen, and nodes only change their state.
+  // Step updates do not change any name.
+  // biome-ignore lint/correctness/useExhaustiveDependencies: the plan is frozen, and nodes only change their status.
   const names = useMemo(() => namesOf(snapshot), [plan, nodes.length]);
   const log = useFollowedLog(services.openLog, filter);
   const state = useLogState(log);
@@ -87,7 +111,7 @@ function LogSheet({ run, cell, view, services, follow, filter, onFilter, tools, 
     openLog: services.openLog,
     filter,
     open: tools,
-    onGo: () => view.setState({ follow: false }),
+    onJump: () => view.setState({ follow: false }),
   });
   return (
     <>
@@ -97,7 +121,7 @@ function LogSheet({ run, cell, view, services, follow, filter, onFilter, tools, 
           filter={filter}
           onFilter={onFilter}
           search={search}
-          asked={asked}
+          searchRequests={searchRequests}
           log={log}
           state={state}
           names={names}
@@ -107,19 +131,19 @@ function LogSheet({ run, cell, view, services, follow, filter, onFilter, tools, 
       <LogBox
         log={log}
         state={state}
-        isNarrow={isNarrow(filter, cell)}
+        isFiltered={isFiltered(filter, cell)}
         names={names}
         follow={follow}
         view={view}
-        searched={tools ? search.searched : ''}
-        standsAt={search.standsAt}
+        query={tools ? search.query : ''}
+        currentMatch={search.currentMatch}
       />
     </>
   );
 }
 
-/** Whether a person has left out lines of what is shown, of the whole run or of the chosen cell. */
-function isNarrow({ depth, nodeId, phaseId }: LogFilter, cell: SelectedCell | null): boolean {
+/** Whether the user has filtered the log beyond the selected step. */
+function isFiltered({ depth, nodeId, phaseId }: LogFilter, cell: SelectedCell | null): boolean {
   if (depth === 'warnings' || depth === 'errors') return true;
   return nodeId !== (cell?.nodeId ?? null) || phaseId !== (cell?.phaseId ?? null);
 }
@@ -133,4 +157,146 @@ function HostJournal({
   const { readJournal } = services;
   const read = useMemo(() => () => readJournal(nodeId), [readJournal, nodeId]);
   return <NodeJournalView host={host} read={read} />;
+}
+
+export interface StepDetailsProps {
+  readonly snapshot: RunSnapshot;
+  readonly step: RunStep;
+  readonly phase: PlannedPhase;
+  /** The clock of the main process, in milliseconds. */
+  readonly appNow: number;
+}
+
+export function StepDetails({ snapshot, step, phase, appNow }: StepDetailsProps) {
+  const words = text.log.about;
+  const host = snapshot.nodes.find(({ id }) => id === step.nodeId)?.hostname;
+  const found = snapshot.findings.filter(
+    ({ subject, severity }) => subject.name === host && severity !== 'ok',
+  );
+  return (
+    <div className="log-panel cell-about">
+      <section>
+        <h2 className="cap">{words.step}</h2>
+        <p className="say">
+          <b>{step.title}.</b> {phase.purpose}
+        </p>
+        <StepDuration step={step} appNow={appNow} />
+        {phase.skip === null ? null : <p className="say">{visible(words.skip(phase.skip))}</p>}
+      </section>
+      <section>
+        <h2 className="cap">{words.result}</h2>
+        <StepResult step={step} />
+      </section>
+      <section>
+        <h2 className="cap">{words.rollback}</h2>
+        <p className="say">
+          <b className={phase.reversal === 'irreversible' ? 'tone-red' : ''}>
+            {words.reversal[phase.reversal]}
+          </b>{' '}
+          {phase.undo}
+        </p>
+      </section>
+      {found.length === 0 ? null : (
+        <section>
+          <h2 className="cap">{words.findings}</h2>
+          {found.map((finding) => (
+            <p className="say" key={finding.rule}>
+              <Mark name={finding.severity === 'block' ? 'blocks' : 'warns'} size={16} label="" />{' '}
+              <b>{visible(finding.fact)}</b> {visible(finding.why)}
+            </p>
+          ))}
+        </section>
+      )}
+    </div>
+  );
+}
+
+function StepDuration({ step, appNow }: Pick<StepDetailsProps, 'step' | 'appNow'>) {
+  const ms = stepDurationMs(step, appNow);
+  const words = text.log.about;
+  const state = text.marks[stepMark(step, 'running')];
+  if (ms === null) return <p className="quiet">{state}</p>;
+  const duration = formatDuration(ms);
+  return (
+    <p className="quiet">
+      {state}. {step.finishedAt === null ? words.runs(duration) : words.took(duration, step.attempt)}
+    </p>
+  );
+}
+
+function StepResult({ step }: Pick<StepDetailsProps, 'step'>) {
+  const words = text.log.about;
+  const { output, error, waitingFor, lastReason, startedAt } = step;
+  const waits = waitingFor === null ? null : words.waits(waitingFor, lastReason ?? '');
+  return (
+    <>
+      {output === null ? null : <p className="say">{visible(output)}</p>}
+      {waits === null ? null : <p className="say">{visible(waits)}</p>}
+      <ErrorBody error={error} />
+      {startedAt === null && output === null && error === null ? (
+        <p className="quiet">{words.notStarted}</p>
+      ) : null}
+    </>
+  );
+}
+
+export interface NodeJournalViewProps {
+  readonly host: string;
+  readonly read: () => Promise<NodeJournal>;
+}
+
+/** The systemd journal of a node's service. Loads when shown and on Refresh. */
+function NodeJournalView({ host, read }: NodeJournalViewProps) {
+  const [journal, setJournal] = useState<NodeJournal | null>(null);
+  const [error, setError] = useState<WireError | null>(null);
+  const [requestedAt, setRequestedAt] = useState(() => Date.now());
+  const [loading, setLoading] = useState(true);
+  const now = useNow();
+  // biome-ignore lint/correctness/useExhaustiveDependencies: Refresh changes the timestamp to load again.
+  useEffect(() => {
+    let isStale = false;
+    setLoading(true);
+    read()
+      .then(
+        (result) => {
+          if (isStale) return;
+          setJournal(result);
+          setError(null);
+        },
+        (failure: unknown) => isStale || setError(toWireError(failure)),
+      )
+      .finally(() => isStale || setLoading(false));
+    return () => {
+      isStale = true;
+    };
+  }, [read, requestedAt]);
+  const words = text.log.journal;
+  const waitedMs = now - requestedAt;
+  return (
+    <div className="log-panel">
+      <p className="row small quiet">
+        {journal === null ? '' : words.read(journal.unit, journal.host, timeOfDay(journal.readAt))}
+        {loading && waitedMs > 1000 ? ` ${words.reading(host, formatDuration(waitedMs))}` : ''}
+        <span className="push" />
+        <button
+          type="button"
+          className="btn slim"
+          disabled={loading}
+          onClick={() => setRequestedAt(Date.now())}
+        >
+          {words.refresh}
+        </button>
+      </p>
+      {error === null ? null : (
+        <Note tone="red" mark="failed" title={error.message} tag={error.code}>
+          <Fix of={error} />
+        </Note>
+      )}
+      {journal === null ? null : (
+        <pre className="mono">
+          {journal.lines.length === 0 ? words.empty : visible(journal.lines.join('\n'))}
+        </pre>
+      )}
+    </div>
+  );
 }

@@ -3,11 +3,11 @@ import type { RunEvent } from '../../../../shared/model/event.ts';
 import type { LogFilter } from '../../../../shared/model/log-filter.ts';
 import type { FollowedLog, LogState, OpenLog } from '../../../stores/projections/log-store.ts';
 
-/** The log through a filter, for as long as it is shown; null before it is open, and while nothing is searched for. */
+/** Follows the filtered log while mounted. Null until it is open, and if `filter` is null. */
 export function useFollowedLog(openLog: OpenLog, filter: LogFilter | null): FollowedLog | null {
   const [log, setLog] = useState<FollowedLog | null>(null);
   const key = JSON.stringify(filter);
-  // biome-ignore lint/correctness/useExhaustiveDependencies: two filters that say the same are the same.
+  // biome-ignore lint/correctness/useExhaustiveDependencies: filters are compared by value.
   useEffect(() => {
     if (filter === null) return setLog(null);
     const opened = openLog(filter);
@@ -19,7 +19,7 @@ export function useFollowedLog(openLog: OpenLog, filter: LogFilter | null): Foll
 
 const unknown: LogState = { count: 0, scannedTo: 0, lastSequence: null, error: null };
 
-/** How far a log is known; drawn once a frame at most, however much is said. */
+/** Updates at most once per frame. */
 export function useLogState(log: FollowedLog | null): LogState {
   const [state, setState] = useState<LogState>(unknown);
   useEffect(() => {
@@ -41,55 +41,53 @@ export function useLogState(log: FollowedLog | null): LogState {
   return state;
 }
 
-/** Lines at hand, and what the log was when they were asked for. */
-export interface Landed {
+export interface LoadedLines {
   readonly log: FollowedLog | null;
-  /** Place of the first. */
+  /** Index of the first line. */
   readonly from: number;
   readonly events: readonly RunEvent[];
-  /** Lines of the whole log, as it is drawn. */
+  /** Lines in the whole log at the time of the request. */
   readonly count: number;
 }
 
-const nothing: Landed = { log: null, from: 0, events: [], count: 0 };
+const nothing: LoadedLines = { log: null, from: 0, events: [], count: 0 };
 
-export interface Wanted {
+export interface LineRange {
   readonly from: number;
   readonly count: number;
-  /** Lines of the whole log. */
+  /** Lines in the whole log. */
   readonly of: number;
-  /** Whether it is the end that is wanted, wherever it is by then. */
+  /** Whether to follow the end of the log. */
   readonly follows: boolean;
 }
 
-/** Before the same is asked again where the app could not tell it, milliseconds. */
-const ASK_AGAIN_MS = 1000;
+const RETRY_MS = 1000;
 
 /**
- * Keeps the wanted lines at hand. One question is under way at a time, and the next one asks for what is wanted by then: a log that
- * grows faster than lines can be asked for is drawn less often, never late.
+ * Loads the requested lines, one request at a time. The next request uses the latest range, so a fast-growing log renders less
+ * often but never lags.
  */
-export function useLines(log: FollowedLog | null, wanted: Wanted): Landed {
-  const [landed, setLanded] = useState<Landed>(nothing);
-  const [asking, setAsking] = useState(false);
-  const { from, count, of, follows } = wanted;
-  const isNew = !follows || landed.count === of;
-  const isThere = landed.log === log && isNew && covers(landed, wanted);
+export function useLines(log: FollowedLog | null, range: LineRange): LoadedLines {
+  const [loaded, setLoaded] = useState<LoadedLines>(nothing);
+  const [loading, setLoading] = useState(false);
+  const { from, count, of, follows } = range;
+  const isNew = !follows || loaded.count === of;
+  const isLoaded = loaded.log === log && isNew && covers(loaded, range);
   useEffect(() => {
-    if (log === null || asking || isThere) return;
-    if (count === 0) return setLanded({ log, from, events: [], count: of });
-    setAsking(true);
-    // Why it could not be told is said by the log's own state.
-    const told = log.lines(from, count).catch(() => null);
-    void told.then((events) => {
-      if (events !== null) setLanded({ log, from, events, count: of });
-      if (events !== null) setAsking(false);
-      else setTimeout(() => setAsking(false), ASK_AGAIN_MS);
+    if (log === null || loading || isLoaded) return;
+    if (count === 0) return setLoaded({ log, from, events: [], count: of });
+    setLoading(true);
+    // The log's own state reports the error.
+    const request = log.lines(from, count).catch(() => null);
+    void request.then((events) => {
+      if (events !== null) setLoaded({ log, from, events, count: of });
+      if (events !== null) setLoading(false);
+      else setTimeout(() => setLoading(false), RETRY_MS);
     });
-  }, [log, asking, isThere, from, count, of]);
-  return landed.log === log ? landed : nothing;
+  }, [log, loading, isLoaded, from, count, of]);
+  return loaded.log === log ? loaded : nothing;
 }
 
-function covers({ from, events }: Landed, wanted: Wanted): boolean {
-  return from <= wanted.from && from + events.length >= wanted.from + wanted.count;
+function covers({ from, events }: LoadedLines, range: LineRange): boolean {
+  return from <= range.from && from + events.length >= range.from + range.count;
 }

@@ -3,79 +3,77 @@ import type { LogFilter } from '../../../../shared/model/log-filter.ts';
 import type { FollowedLog, LogState, OpenLog } from '../../../stores/projections/log-store.ts';
 import { useFollowedLog, useLogState } from './use-log.ts';
 
-/** To the line before, or to the next one. */
-export type By = 1 | -1;
+/** Previous or next match. */
+export type Direction = 1 | -1;
 
 export interface SearchRequest {
   readonly openLog: OpenLog;
-  /** What is searched in. */
   readonly filter: LogFilter;
-  /** Whether there is a field to search with. */
+  /** Whether the search field is shown. */
   readonly open: boolean;
-  /** Called before it goes to a line. */
-  readonly onGo: () => void;
+  /** Called before jumping to a match. */
+  readonly onJump: () => void;
 }
 
 export interface Search {
-  readonly searched: string;
+  readonly query: string;
   readonly found: LogState;
-  /** Which of the lines found it stands at, from 0; -1 before the first step. */
-  readonly place: number;
-  /** The line it stands at, by its number. */
-  readonly standsAt: number | null;
-  /** @param by where to go as soon as there is a line. */
-  readonly onSearch: (next: string, by?: By) => void;
-  readonly onStep: (by: By) => void;
+  /** Index of the current match; -1 before the first jump. */
+  readonly index: number;
+  /** Sequence number of the current match. */
+  readonly currentMatch: number | null;
+  /** @param by where to jump as soon as there is a match. */
+  readonly onSearch: (next: string, by?: Direction) => void;
+  readonly onStep: (by: Direction) => void;
 }
 
-/** A step that waits for the lines of its own search. */
-interface Owed {
-  readonly by: By;
-  /** The search before, while it may still be there: what that one has found is not what is asked for. */
+/** A jump that waits for the results of its search. */
+interface PendingJump {
+  readonly by: Direction;
+  /** The previous search, whose results must be ignored. */
   readonly before: FollowedLog | null;
 }
 
-/** A search through the lines of a log, and where it stands. */
-export function useSearch({ openLog, filter, open, onGo }: SearchRequest): Search {
-  const [searched, setSearched] = useState('');
-  const [place, setPlace] = useState(-1);
-  const [owed, setOwed] = useState<Owed | null>(null);
-  const wanted = searched === '' || !open ? null : { ...filter, text: searched };
-  const findings = useFollowedLog(openLog, wanted);
-  const found = useLogState(findings);
-  /** @returns whether it is known by now where that leads to. */
-  const go = (by: By): boolean => {
-    const state = findings?.store.getState();
-    if (state === undefined || !isReady(state, by, place)) return false;
+export function useSearch({ openLog, filter, open, onJump }: SearchRequest): Search {
+  const [query, setQuery] = useState('');
+  const [index, setIndex] = useState(-1);
+  const [pending, setPending] = useState<PendingJump | null>(null);
+  const searchFilter = query === '' || !open ? null : { ...filter, text: query };
+  const matches = useFollowedLog(openLog, searchFilter);
+  const found = useLogState(matches);
+  /** @returns false if more results are needed first. */
+  const jump = (by: Direction): boolean => {
+    const state = matches?.store.getState();
+    if (state === undefined || !isReady(state, by, index)) return false;
     if (state.count === 0) return true;
-    onGo();
-    setPlace(nextPlace(place, by, state.count));
+    onJump();
+    setIndex(nextMatch(index, by, state.count));
     return true;
   };
-  const onStep = (by: By) => {
-    setOwed(go(by) ? null : { by, before: null });
+  const onStep = (by: Direction) => {
+    setPending(jump(by) ? null : { by, before: null });
   };
-  // biome-ignore lint/correctness/useExhaustiveDependencies: it looks again whenever more is found.
+  // biome-ignore lint/correctness/useExhaustiveDependencies: retries whenever more matches arrive.
   useEffect(() => {
-    if (owed !== null && findings !== owed.before && go(owed.by)) setOwed(null);
-  }, [owed, findings, found]);
-  const onSearch = (next: string, by?: By) => {
-    if (next === searched) return;
-    setPlace(-1);
-    setSearched(next);
-    setOwed(by === undefined ? null : { by, before: findings });
+    if (pending !== null && matches !== pending.before && jump(pending.by)) setPending(null);
+  }, [pending, matches, found]);
+  const onSearch = (next: string, by?: Direction) => {
+    if (next === query) return;
+    setIndex(-1);
+    setQuery(next);
+    setPending(by === undefined ? null : { by, before: matches });
   };
-  const standsAt = place < 0 ? null : (findings?.sequenceAt(place) ?? null);
-  return { searched, found, place, standsAt, onSearch, onStep };
+  const currentMatch = index < 0 ? null : (matches?.sequenceAt(index) ?? null);
+  return { query, found, index, currentMatch, onSearch, onStep };
 }
 
-/** Where a step leads to; past the last line it begins anew, and before the first step it comes to the first or the last. Pure. */
-export function nextPlace(place: number, by: By, count: number): number {
-  return (Math.max(place, by === 1 ? -1 : 0) + by + count) % count;
+/** Wraps around at both ends. The first jump goes to the first or the last match. */
+export function nextMatch(index: number, by: Direction, count: number): number {
+  return (Math.max(index, by === 1 ? -1 : 0) + by + count) % count;
 }
 
-/** Lines are found from the oldest on: the next is known at once, the last when all is looked through. */
-function isReady({ count, scannedTo, lastSequence }: LogState, by: By, place: number): boolean {
-  if (by === 1 ? count > 0 : place > 0) return true;
+/** Matches arrive oldest first: the next one is known at once, the last one only after the scan. */
+function isReady({ count, scannedTo, lastSequence }: LogState, by: Direction, index: number): boolean {
+  if (by === 1 ? count > 0 : index > 0) return true;
   return lastSequence !== null && scannedTo >= lastSequence;
 }

@@ -1,0 +1,202 @@
+import { open, rm } from 'node:fs/promises';
+import { resolve } from 'node:path';
+import type { Command } from 'commander';
+import { MusterError } from '../../../shared/model/error.ts';
+import { commandStep } from '../../../shared/model/fix.ts';
+import { cleanupText } from '../../../shared/rules/runs/cleanup.ts';
+import { describeLockOwner } from '../../../shared/rules/runs/lock.ts';
+import { oneLine } from '../../../shared/rules/text/plain-text.ts';
+import { help } from '../../../shared/words/cli.ts';
+import { nodeStatusText } from '../../../shared/words/status.ts';
+import { restrictToOwner } from '../../platform/own-directory.ts';
+import { fleetStatus } from '../../use-cases/clusters/status.ts';
+import { type ClusterLockReport, readClusterLock, unlockCluster } from '../../use-cases/clusters/unlock.ts';
+import { clusterNamed, exportSite } from '../../use-cases/sites/sites.ts';
+import type { CommandContext, CommandRunner } from '../command-context.ts';
+import { confirmName } from '../confirm-name.ts';
+import { type ExitCode, exitCodes } from '../exit-codes.ts';
+import { runStatusLine } from '../output/timeline.ts';
+
+export function addClusterCommands(program: Command, run: CommandRunner): void {
+  program
+    .command('status')
+    .description(help.status)
+    .action(() => run(status, 'read-only'));
+  program
+    .command('kubeconfig [cluster]')
+    .description(help.kubeconfig.command)
+    .option('--out <file>', help.kubeconfig.out)
+    .action((cluster: string | undefined, { out }: { out?: string }) =>
+      run((command) => kubeconfig(command, { cluster: cluster ?? null, out: out ?? null }), 'read-only'),
+    );
+  program
+    .command('inventory [cluster]')
+    .description(help.inventory)
+    .action((cluster?: string) =>
+      run((command) => inventory(command, { cluster: cluster ?? null }), 'read-only'),
+    );
+  program
+    .command('export [site]')
+    .description(help.export)
+    .action((site?: string) =>
+      run((command) => exportSiteFile(command, { site: site ?? null }), 'read-only'),
+    );
+  program
+    .command('unlock [cluster]')
+    .description(help.unlock)
+    .option('--yes <name>', help.options.yes)
+    .action((cluster: string | undefined, { yes }: { yes?: string }) =>
+      run((command) => unlock(command, { cluster: cluster ?? null, yes: yes ?? null })),
+    );
+}
+
+async function status(command: CommandContext): Promise<ExitCode> {
+  const clusters = fleetStatus(command.app.deps);
+  if (command.options.json) {
+    command.json({ type: 'status', clusters });
+    return exitCodes.ok;
+  }
+  if (clusters.length === 0) {
+    command.print('No clusters yet. Write a site file, then run `muster up site.yaml`.');
+    return exitCodes.ok;
+  }
+  for (const { cluster, nodes, run, cleanups } of clusters) {
+    command.print(`${cluster.name}  ${cluster.distribution} ${cluster.version}  ${cluster.installStage}`);
+    for (const node of nodes) {
+      const role = node.isInitial ? 'server, initial' : (node.role ?? 'no role');
+      const error = node.installationError === null ? '' : `  ${oneLine(node.installationError)}`;
+      command.print(
+        `  ${node.hostname.padEnd(20)} ${role.padEnd(16)} ${node.internalIp.padEnd(16)} ${nodeStatusText[node.status]}${error}`,
+      );
+    }
+    for (const cleanup of cleanups) command.print(`  To clean up: ${oneLine(cleanupText(cleanup))}`);
+    if (run !== null) command.print(`  last run: ${run.operation} ${runStatusLine(run)}, ${run.startedAt}`);
+  }
+  return exitCodes.ok;
+}
+
+/** The only place where the admin kubeconfig leaves the database. */
+async function kubeconfig(
+  command: CommandContext,
+  args: { readonly cluster: string | null; readonly out: string | null },
+): Promise<ExitCode> {
+  const { app } = command;
+  const cluster = clusterNamed(app.deps, args.cluster);
+  await app.deps.vault.requireKey(command.ctx);
+  const sealed = app.deps.vault.open({ kind: 'cluster-kubeconfig', id: cluster.id });
+  if (sealed === null) {
+    throw new MusterError('not-found', `Cluster ${cluster.name} has no saved kubeconfig yet.`, {
+      fix: [
+        'Muster fetches it at the end of an install.',
+        commandStep('To install the cluster', 'up', 'site.yaml'),
+      ],
+    });
+  }
+  // Older versions saved the host's file without checking its content.
+  const text = app.deps.portableKubeconfig(sealed, cluster, null);
+  if (args.out === null) {
+    command.printDocument('kubeconfig', text);
+    return exitCodes.ok;
+  }
+  const path = resolve(args.out);
+  const file = await open(path, 'wx', 0o600).catch((error: unknown) => {
+    throw new MusterError('bad-input', `Cannot write the kubeconfig to ${path}.`, {
+      fix: 'Choose a new file in an existing directory.',
+      cause: error,
+    });
+  });
+  try {
+    // Windows ignores the mode.
+    if (process.platform === 'win32') restrictToOwner(path);
+    await file.writeFile(text);
+  } catch (error) {
+    await rm(path, { force: true });
+    throw error;
+  } finally {
+    await file.close();
+  }
+  command.print(`Saved to ${path}. Only you can read it.`);
+  command.json({ type: 'kubeconfig', path });
+  return exitCodes.ok;
+}
+
+async function inventory(
+  command: CommandContext,
+  args: { readonly cluster: string | null },
+): Promise<ExitCode> {
+  const { deps } = command.app;
+  const cluster = clusterNamed(deps, args.cluster);
+  command.printDocument('inventory', deps.inventory(cluster, deps.stores.nodes.ofCluster(cluster.id)));
+  return exitCodes.ok;
+}
+
+async function exportSiteFile(
+  command: CommandContext,
+  args: { readonly site: string | null },
+): Promise<ExitCode> {
+  const { deps } = command.app;
+  const sites = deps.stores.sites.list().filter(({ name }) => args.site === null || name === args.site);
+  const [only, second] = sites;
+  if (only === undefined || second !== undefined) {
+    const names = deps.stores.sites.list().map(({ name }) => name);
+    throw new MusterError('not-found', 'Cannot choose a site to export.', {
+      fix:
+        names.length === 0
+          ? [commandStep('There are no sites yet. To install one', 'up', 'site.yaml')]
+          : `Name one of: ${names.join(', ')}.`,
+    });
+  }
+  command.printDocument('site-file', exportSite(deps, only.id));
+  return exitCodes.ok;
+}
+
+interface UnlockArguments {
+  readonly cluster: string | null;
+  /** The value of `--yes`. */
+  readonly yes: string | null;
+}
+
+async function unlock(command: CommandContext, args: UnlockArguments): Promise<ExitCode> {
+  const { app, ctx } = command;
+  const cluster = clusterNamed(app.deps, args.cluster);
+  const { parts, unreachable } = await readClusterLock(ctx, app.deps, cluster);
+  const unknown =
+    unreachable.length === 0
+      ? []
+      : [`Lock status unknown on unreachable servers: ${unreachable.join(', ')}.`];
+  if (parts.length === 0) {
+    command.json({ type: 'unlock', holder: null, servers: [], unreachable, unlocked: false });
+    command.print(`Cluster ${cluster.name} is not locked.`, ...unknown);
+    return exitCodes.ok;
+  }
+  const locks = [...Map.groupBy(parts, ({ found }) => found.id).values()];
+  const lines = locks.flatMap((lock) => lockLines(cluster.name, lock));
+  command.print(...lines, ...unknown);
+  const question = { clusterName: cluster.name, yes: args.yes, warning: lines[0] ?? '' };
+  if (!(await confirmName(command, question))) return exitCodes.cancelled;
+  const unlocked = await unlockCluster(ctx, app.deps, { cluster, parts });
+  const isUnlocked = unlocked.length === parts.length;
+  const holder = locks
+    .flatMap(([first]) => (first === undefined ? [] : [describeLockOwner(first.found)]))
+    .join('; ');
+  command.json({ type: 'unlock', holder, servers: unlocked, unreachable, unlocked: isUnlocked });
+  command.print(
+    isUnlocked
+      ? `Cluster ${cluster.name} is unlocked.`
+      : `The lock changed in the meantime. Unlocked: ${unlocked.join(', ') || 'no server'}. To see the current lock, run \`muster unlock ${cluster.name}\`.`,
+  );
+  return isUnlocked ? exitCodes.ok : exitCodes.stopped;
+}
+
+/** One lock, which has the same id on all its servers. */
+function lockLines(clusterName: string, lock: ClusterLockReport['parts']): readonly string[] {
+  const [first] = lock;
+  if (first === undefined) return [];
+  return [
+    `Cluster ${clusterName} is locked by ${describeLockOwner(first.found)}.`,
+    `Locked servers: ${lock.map(({ server }) => server.name).join(', ')}.`,
+    lock.every(({ found }) => found.stale)
+      ? 'The lock is stale: its run has probably ended. Confirm that with its owner before you remove it.'
+      : 'The lock is being renewed: a run is active. Removing the lock stops that run.',
+  ];
+}

@@ -1,0 +1,219 @@
+import { resolve } from 'node:path';
+import { type Command, InvalidArgumentError, Option } from 'commander';
+import { auditResultSchema } from '../../../shared/model/audit.ts';
+import { MusterError } from '../../../shared/model/error.ts';
+import { type LogLevel, logLevelSchema, type RunEvent } from '../../../shared/model/event.ts';
+import type { RunId } from '../../../shared/model/ids.ts';
+import { type ReportFormat, reportFormatSchema } from '../../../shared/model/report.ts';
+import {
+  type EventLine,
+  eventLine,
+  formatEventLine,
+  isLevelShown,
+} from '../../../shared/rules/runs/event-line.ts';
+import { oneLine } from '../../../shared/rules/text/plain-text.ts';
+import { help } from '../../../shared/words/cli.ts';
+import type { AuditFilter } from '../../ports/stores.ts';
+import { followLog, readLog } from '../../use-cases/runs/read-log.ts';
+import { reportOfRun, writeReportFile } from '../../use-cases/runs/reports.ts';
+import { hostnameOf, runHistory, runNamed, runTimeline } from '../../use-cases/runs/run-history.ts';
+import { clusterNamed } from '../../use-cases/sites/sites.ts';
+import type { CommandContext, CommandRunner } from '../command-context.ts';
+import { type ExitCode, exitCodes } from '../exit-codes.ts';
+import { table } from '../output/table.ts';
+import { runLines, timelineLines } from '../output/timeline.ts';
+
+/** These commands only read the database, so they work while another process runs an operation. */
+export function addHistoryCommands(program: Command, run: CommandRunner): void {
+  program
+    .command('runs [cluster]')
+    .description(help.runs.command)
+    .option('--limit <number>', help.runs.limit, wholeNumber, 20)
+    .action((cluster: string | undefined, { limit }: { limit: number }) =>
+      run((command) => runs(command, { cluster: cluster ?? null, limit }), 'read-only'),
+    );
+  program
+    .command('show [run|cluster]')
+    .description(help.show)
+    .action((name?: string) => run((command) => show(command, { run: name ?? null }), 'read-only'));
+  program
+    .command('logs [run|cluster]')
+    .description(help.logs.command)
+    .option('--follow', help.logs.follow, false)
+    .option('--node <hostname>', help.logs.node)
+    .option('--phase <id>', help.logs.phase)
+    .addOption(
+      new Option('--level <level>', help.logs.level).choices(logLevelSchema.options).default('progress'),
+    )
+    .action((name: string | undefined, { follow, node, phase, level }: LogsOptions) => {
+      const args = { run: name ?? null, follow, node: node ?? null, phase: phase ?? null, level };
+      return run((command) => logs(command, args), 'read-only');
+    });
+  program
+    .command('report [run|cluster]')
+    .description(help.report.command)
+    .addOption(
+      new Option('--format <format>', help.report.format).choices(reportFormatSchema.options).default('html'),
+    )
+    .option('--out <file>', help.report.out)
+    .action((name: string | undefined, { format, out }: { format: ReportFormat; out?: string }) =>
+      run((command) => report(command, { run: name ?? null, format, out: out ?? null }), 'read-only'),
+    );
+  program
+    .command('audit [name]')
+    .description(help.audit.command)
+    .option('--since <time>', help.audit.since, startTime)
+    .option('--until <time>', help.audit.until, endTime)
+    .option('--action <text>', help.audit.action)
+    .addOption(new Option('--result <result>', help.audit.result).choices(auditResultSchema.options))
+    .option('--limit <number>', help.audit.limit, wholeNumber, 50)
+    .action((name: string | undefined, { limit, action, ...times }: AuditOptions) => {
+      const filter = { ...times, ...(name && { name }), ...(action && { what: action }) };
+      return run((command) => audit(command, { filter, limit }), 'read-only');
+    });
+}
+
+interface AuditOptions extends Pick<AuditFilter, 'since' | 'until' | 'result'> {
+  readonly action?: string;
+  readonly limit: number;
+}
+
+interface LogsOptions {
+  readonly follow: boolean;
+  readonly node?: string;
+  readonly phase?: string;
+  readonly level: LogLevel;
+}
+
+const unitsMs = { m: 60_000, h: 3_600_000, d: 86_400_000 } as const;
+
+/** Returns ISO 8601 in UTC, the format of the audit trail. */
+function startTime(text: string): string {
+  const [, count, unit] = /^(\d+)([mhd])$/.exec(text) ?? [];
+  const ms =
+    count === undefined
+      ? Date.parse(/T.*(Z|[+-]\d\d:?\d\d)$/.test(text) || !text.includes('T') ? text : `${text}Z`)
+      : Date.now() - Number(count) * unitsMs[unit as keyof typeof unitsMs];
+  const time = new Date(count !== undefined || /^\d{4}-\d\d-\d\d/.test(text) ? ms : Number.NaN);
+  if (Number.isNaN(time.getTime())) throw new InvalidArgumentError(`Expected ${help.audit.timeFormats}.`);
+  return time.toISOString();
+}
+
+function endTime(text: string): string {
+  return startTime(/^\d{4}-\d\d-\d\d$/.test(text) ? `${text}T23:59:59.999` : text);
+}
+
+function wholeNumber(text: string): number {
+  const number = Number(text);
+  if (Number.isInteger(number) && number > 0) return number;
+  throw new InvalidArgumentError('Expected a whole number greater than 0.');
+}
+
+interface RunsArguments {
+  readonly cluster: string | null;
+  readonly limit: number;
+}
+
+async function runs(command: CommandContext, args: RunsArguments): Promise<ExitCode> {
+  const { deps } = command.app;
+  const cluster = args.cluster === null ? null : clusterNamed(deps, args.cluster).id;
+  const found = runHistory(deps, cluster, args.limit);
+  for (const run of found) command.json({ type: 'run', run });
+  if (found.length === 0) command.print('No runs yet. To start one, run `muster up site.yaml`.');
+  command.print(...runLines(found));
+  return exitCodes.ok;
+}
+
+async function show(command: CommandContext, args: { readonly run: string | null }): Promise<ExitCode> {
+  const { deps } = command.app;
+  const timeline = runTimeline(deps, runNamed(deps, args.run));
+  command.json({ type: 'timeline', ...timeline });
+  command.print(...timelineLines(timeline));
+  return exitCodes.ok;
+}
+
+interface LogsArguments {
+  readonly run: string | null;
+  readonly follow: boolean;
+  readonly node: string | null;
+  readonly phase: string | null;
+  readonly level: LogLevel;
+}
+
+async function logs(command: CommandContext, args: LogsArguments): Promise<ExitCode> {
+  const { app, ctx } = command;
+  const { id: runId } = runNamed(app.deps, args.run);
+  const hostname = hostnameOf(app.deps.stores);
+  checkNames(command, runId, args);
+  const matches = ({ level, phaseId, nodeId }: EventLine) =>
+    isLevelShown(level, args.level) &&
+    (args.phase === null || phaseId === args.phase) &&
+    (args.node === null || (nodeId !== null && hostname(nodeId) === args.node));
+  const printEvent = (event: RunEvent) => {
+    const line = eventLine(event);
+    if (!matches(line)) return;
+    command.json({ type: 'event', event });
+    command.print(formatEventLine(line, hostname));
+  };
+  if (!args.follow) {
+    readLog(app.deps, { runId, after: 0 }, printEvent);
+    return exitCodes.ok;
+  }
+  const end = await followLog(ctx, app.deps, runId, printEvent);
+  if (end === 'owner-gone') {
+    command.print('The process for this run has exited. To continue the run, run `muster resume`.');
+  }
+  return exitCodes.ok;
+}
+
+/** A mistyped name would print an empty log, as if nothing had happened. */
+function checkNames({ app }: CommandContext, runId: RunId, { node, phase }: LogsArguments): void {
+  const { journal, stores } = app.deps;
+  const hostname = hostnameOf(stores);
+  const phases = journal.phases(runId).map(({ phaseId }) => phaseId);
+  const nodes = journal.steps(runId).flatMap(({ nodeId }) => (nodeId === null ? [] : [hostname(nodeId)]));
+  checkName('phase', phase, phases);
+  checkName('node', node, [...new Set(nodes)]);
+}
+
+function checkName(kind: string, name: string | null, known: readonly string[]): void {
+  if (name === null || known.length === 0 || known.includes(name)) return;
+  throw new MusterError('not-found', `The run has no ${kind} "${name}".`, {
+    fix: `Name one of: ${known.join(', ')}.`,
+  });
+}
+
+interface ReportArguments {
+  readonly run: string | null;
+  readonly format: ReportFormat;
+  /** Null for the default file name in the current directory. */
+  readonly out: string | null;
+}
+
+async function report(command: CommandContext, args: ReportArguments): Promise<ExitCode> {
+  const { deps } = command.app;
+  const { fileName, content } = await reportOfRun(deps, runNamed(deps, args.run).id, args.format);
+  const path = resolve(args.out ?? fileName);
+  await writeReportFile(path, content);
+  command.print(`Report: ${path}`);
+  command.json({ type: 'report', path });
+  return exitCodes.ok;
+}
+
+interface AuditArguments {
+  readonly filter: AuditFilter;
+  readonly limit: number;
+}
+
+async function audit(command: CommandContext, { filter, limit }: AuditArguments): Promise<ExitCode> {
+  const entries = command.app.deps.stores.audit.list(limit, filter);
+  for (const { what: action, ...entry } of entries) command.json({ type: 'audit', action, ...entry });
+  if (entries.length === 0) command.print('No results.');
+  const rows = entries.map(({ at, who, what, subject, result, detail }) =>
+    [at, who, what, subject, result, detail].map(oneLine),
+  );
+  command.print(...table(['time', 'user', 'action', 'target', 'result', 'detail'], rows));
+  if (entries.length === limit)
+    command.print(`Showing the newest ${limit} entries. To see more, increase \`--limit\`.`);
+  return exitCodes.ok;
+}

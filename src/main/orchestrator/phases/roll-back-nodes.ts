@@ -1,0 +1,195 @@
+import type { StepId } from '../../../shared/model/ids.ts';
+import type { StepBefore } from '../../../shared/model/run.ts';
+import { dataPathsOf, traitsOf } from '../../../shared/rules/cluster/distributions.ts';
+import type { CallContext } from '../../platform/call-context.ts';
+import { existsCommand, unitsCommand } from '../../ports/commands.ts';
+import type {
+  ApplyResult,
+  CheckResult,
+  LiveCluster,
+  PhaseRollback,
+  ReadTools,
+  Step,
+  UndoPlan,
+  UndoStep,
+  WriteTools,
+} from '../engine/phase.ts';
+import { distributionAbsent, distributionStopped } from '../waits/distribution-absent.ts';
+import { isHealthyVoter, isLastNode } from '../waits/etcd.ts';
+import { firstUnmet } from '../waits/first-unmet.ts';
+import { conditionOf } from '../waits/node-conditions.ts';
+import { playbookFinished } from '../waits/playbook-finished.ts';
+import { runPlaybook } from './distribution-node.ts';
+import {
+  canLeaveEtcd,
+  leaveAndStop,
+  removedFromCluster,
+  removeNode,
+  removeUnreachableNode,
+} from './leave-cluster.ts';
+import { applyEach, nodeOf, serversOf, targetOf } from './steps.ts';
+
+const PARALLEL_AGENTS = 10;
+
+const nodeStatus = { during: 'draining', after: 'removed' } as const;
+
+const leaveCluster: NonNullable<PhaseRollback['removeFromCluster']> = (ctx, step, tools) =>
+  removeUnreachableNode(ctx, nodeOf(step), tools);
+
+/** Uninstalls agents, then removes them from the cluster if it still exists. */
+export const agentsRollback: PhaseRollback = {
+  nodeStatus,
+  planUndo: planNodeUndo,
+  singleBatch: true,
+  removeFromCluster: leaveCluster,
+  isUndone: (ctx, step, tools) =>
+    firstUnmet([() => hostIsClean(ctx, step, tools), () => agentIsRemoved(ctx, step, tools)]),
+  undo: async (ctx, batch, tools) => {
+    const results = await uninstall(ctx, batch, tools);
+    return applyToSucceeded(batch, results, PARALLEL_AGENTS, (step) => removeNode(ctx, nodeOf(step), tools));
+  },
+};
+
+/**
+ * Servers leave etcd one at a time, each while its service is running and only if quorum is kept. Then all are uninstalled
+ * together. A member whose data is deleted before it leaves would remain as a dead voter (RKE2 docs: removing servers).
+ */
+export const joiningServersRollback = {
+  nodeStatus,
+  planUndo: planNodeUndo,
+  singleBatch: true,
+  removeFromCluster: leaveCluster,
+  gate: async (ctx, batch, tools) => {
+    const live = await tools.liveCluster(ctx);
+    const [first] = inLeavingOrder(live, batch);
+    if (first === undefined) return { state: 'met', evidence: 'no server to remove' };
+    return canLeaveEtcd(ctx, nodeOf(first), tools, live);
+  },
+  isUndone: (ctx, step, tools) =>
+    firstUnmet([
+      () => hostIsClean(ctx, step, tools),
+      async () => removedFromCluster(ctx, nodeOf(step), tools, await tools.liveCluster(ctx)),
+    ]),
+  undo: async (ctx, batch, tools) => {
+    const order = inLeavingOrder(await tools.liveCluster(ctx), batch);
+    const left = await applyEach(order, 1, (step) => leaveAndStop(ctx, nodeOf(step), tools));
+    const removed = batch.filter(({ id }) => left.get(id)?.ok === true);
+    if (removed.length === 0) return left;
+    const results = new Map([...left, ...(await uninstall(ctx, removed, tools))]);
+    // Its service may have registered the node again before it stopped.
+    return applyToSucceeded(removed, results, 1, (step) => removeNode(ctx, nodeOf(step), tools));
+  },
+} satisfies PhaseRollback;
+
+/**
+ * Rollback of the initial server. If the run created the cluster and no other server is left, the cluster ends with it, and its token is of
+ * no use. Otherwise it leaves like any other server, which is refused for the last one.
+ */
+export const initialServerRollback: PhaseRollback = {
+  nodeStatus,
+  planUndo: planNodeUndo,
+  removeFromCluster: leaveCluster,
+  gate: async (ctx, batch, tools) => {
+    const live = await tools.liveCluster(ctx);
+    if (clusterStays(live, batch, tools)) return joiningServersRollback.gate(ctx, batch, tools);
+    return firstUnmet(batch.map((step) => () => isLastNode(live, nodeOf(step))));
+  },
+  isUndone: async (ctx, step, tools) =>
+    clusterStays(await tools.liveCluster(ctx), [step], tools)
+      ? joiningServersRollback.isUndone(ctx, step, tools)
+      : firstUnmet([() => hostIsClean(ctx, step, tools), () => tokenIsDeleted(tools)]),
+  undo: async (ctx, batch, tools) => {
+    if (clusterStays(await tools.liveCluster(ctx), batch, tools))
+      return joiningServersRollback.undo(ctx, batch, tools);
+    const results = await uninstall(ctx, batch, tools);
+    return applyToSucceeded(batch, results, 1, async () => tools.vault.forget(tokenOf(tools)));
+  },
+};
+
+/**
+ * Whether the cluster existed before the run, or runs on other servers. If the API is unreachable, the saved statuses decide: the
+ * outage may be brief, and no node could join again without the token.
+ */
+function clusterStays(live: LiveCluster, leaving: readonly UndoStep[], tools: ReadTools): boolean {
+  if (leaving.some(({ before }) => before.clusterExisted === true)) return true;
+  const names = new Set(leaving.map((step) => nodeOf(step).hostname));
+  if (live.isReachable)
+    return live.nodes.some((node) => !names.has(node.name) && conditionOf(node, 'EtcdIsVoter') !== undefined);
+  return serversOf(tools.desired).some(
+    ({ id, hostname }) => !names.has(hostname) && tools.nodeById(id).status === 'active',
+  );
+}
+
+/**
+ * Unhealthy servers leave first, because no other server can leave while they count as voters. The rest keep their order: last
+ * joined first.
+ */
+function inLeavingOrder(live: LiveCluster, batch: readonly Step[]): readonly Step[] {
+  const isHealthy = (step: Step) => live.isReachable && isHealthyVoter(live, nodeOf(step));
+  return batch.toSorted((one, other) => Number(isHealthy(one)) - Number(isHealthy(other)));
+}
+
+function uninstall(ctx: CallContext, batch: readonly Step[], tools: WriteTools) {
+  return runPlaybook(ctx, batch, tools, { playbook: 'uninstall_distribution' });
+}
+
+/** Met when RKE2 or K3s is uninstalled and none of its processes is running. */
+async function hostIsClean(ctx: CallContext, step: Step, tools: ReadTools): Promise<CheckResult> {
+  const { desired } = tools;
+  const node = tools.nodeById(nodeOf(step).id);
+  const runner = await tools.hosts.reader(ctx, targetOf(desired, node));
+  const request = { runner, node, cluster: desired.cluster };
+  return firstUnmet([
+    () => playbookFinished(ctx, runner),
+    () => distributionAbsent(ctx, request),
+    () => distributionStopped(ctx, request),
+  ]);
+}
+
+/** An unreachable cluster counts as having no agents. */
+async function agentIsRemoved(ctx: CallContext, step: Step, tools: ReadTools): Promise<CheckResult> {
+  const live = await tools.liveCluster(ctx);
+  if (live.isReachable) return removedFromCluster(ctx, nodeOf(step), tools, live);
+  return { state: 'met', evidence: `uninstalled; the cluster is unreachable: ${live.reason}` };
+}
+
+function tokenOf(tools: ReadTools) {
+  return { kind: 'cluster-token', id: tools.desired.cluster.id } as const;
+}
+
+function tokenIsDeleted(tools: ReadTools): CheckResult {
+  return tools.vault.has(tokenOf(tools))
+    ? { state: 'pending', waitingFor: 'the join token to be deleted', reason: 'it is still saved' }
+    : { state: 'met', evidence: 'uninstalled, and the join token is deleted' };
+}
+
+/** Runs `work` for the steps that have succeeded so far. A failure affects only its own step. */
+async function applyToSucceeded(
+  batch: readonly Step[],
+  results: ReadonlyMap<StepId, ApplyResult>,
+  parallel: number,
+  work: (step: Step) => Promise<void>,
+): Promise<ReadonlyMap<StepId, ApplyResult>> {
+  const succeeded = batch.filter(({ id }) => results.get(id)?.ok === true);
+  return new Map([...results, ...(await applyEach(succeeded, parallel, work))]);
+}
+
+/**
+ * Whether a host was a node before this run. A run that adds a node also reinstalls members that are briefly NotReady, and its
+ * rollback must never uninstall those.
+ */
+export async function installedBefore(ctx: CallContext, step: Step, tools: ReadTools): Promise<StepBefore> {
+  const { cluster } = tools.desired;
+  const runner = await tools.hosts.reader(ctx, targetOf(tools.desired, nodeOf(step)));
+  const units = Object.values(traitsOf(cluster.distribution).units).map((unit) => `${unit}.service`);
+  const { stdout } = await runner.read(ctx, unitsCommand(units));
+  if (/^LoadState=loaded$/m.test(stdout)) return { installed: true };
+  const { etcd } = dataPathsOf(cluster.distribution, cluster.dataDir);
+  return { installed: (await runner.read(ctx, existsCommand(etcd))).exitCode === 0 };
+}
+
+/** Only a node that this run installed is uninstalled. */
+function planNodeUndo({ installed }: StepBefore): UndoPlan {
+  if (installed === false) return { action: 'restore' };
+  return { action: 'keep', description: 'Installed before this run.' };
+}

@@ -1,0 +1,235 @@
+import { pythonCandidates } from '../../../shared/rules/hosts/playbooks.ts';
+
+/**
+ * The files and units that a distribution installs (RKE2 and K3s docs: installation, uninstall; kubeadm docs: implementation
+ * details).
+ */
+export interface Trace {
+  readonly paths: readonly string[];
+  readonly units: readonly string[];
+}
+
+/** Traces that belong to only one distribution, most significant first. */
+export const traceOf: Readonly<Record<'rke2' | 'k3s' | 'kubeadm' | 'other', Trace>> = {
+  rke2: {
+    paths: [
+      '/usr/local/bin/rke2',
+      '/usr/bin/rke2',
+      '/opt/rke2/bin/rke2',
+      '/etc/rancher/rke2',
+      '/var/lib/rancher/rke2/data',
+      '/var/lib/rancher/rke2/server/tls',
+      '/usr/local/lib/systemd/system/rke2-server.service',
+      '/usr/local/lib/systemd/system/rke2-agent.service',
+    ],
+    units: ['rke2-server', 'rke2-agent'],
+  },
+  k3s: {
+    paths: [
+      '/usr/local/bin/k3s',
+      '/usr/bin/k3s',
+      '/opt/bin/k3s',
+      '/etc/rancher/k3s',
+      '/var/lib/rancher/k3s/data',
+      '/var/lib/rancher/k3s/server/tls',
+      '/etc/systemd/system/k3s.service',
+      '/etc/systemd/system/k3s-agent.service',
+    ],
+    units: ['k3s', 'k3s-agent'],
+  },
+  kubeadm: {
+    paths: [
+      '/usr/bin/kubeadm',
+      '/usr/local/bin/kubeadm',
+      '/etc/kubernetes/admin.conf',
+      '/etc/kubernetes/kubelet.conf',
+      '/etc/kubernetes/manifests',
+      '/var/lib/kubelet/kubeadm-flags.env',
+    ],
+    units: ['kubelet'],
+  },
+  other: {
+    paths: ['/usr/local/bin/k0s', '/var/lib/k0s', '/var/snap/microk8s', '/var/lib/etcd/member'],
+    units: ['k0scontroller', 'k0sworker', 'snap.microk8s.daemon-kubelite', 'etcd'],
+  },
+};
+
+/** Paths that several distributions create. */
+export const sharedPaths = ['/etc/rancher/node/password', '/var/lib/kubelet/pods', '/run/k3s'] as const;
+
+/** Binaries that the probe runs with `--version`. */
+const programPaths = [
+  '/usr/local/bin/rke2',
+  '/usr/bin/rke2',
+  '/opt/rke2/bin/rke2',
+  '/usr/local/bin/k3s',
+  '/usr/bin/k3s',
+  '/opt/bin/k3s',
+] as const;
+
+/** Units that can interfere with a cluster or that synchronize the clock. */
+export const watchedUnits = [
+  'firewalld',
+  'ufw',
+  'nftables',
+  'fapolicyd',
+  'NetworkManager',
+  'nm-cloud-setup.service',
+  'nm-cloud-setup.timer',
+  'chrony',
+  'chronyd',
+  'ntp',
+  'ntpd',
+  'systemd-timesyncd',
+  'multipathd',
+  'iscsid',
+  'docker',
+  'containerd',
+] as const;
+
+/** Programs needed to install, stop and uninstall RKE2 and K3s (install.sh, killall and uninstall scripts). */
+const requiredCommands =
+  'awk cat chmod chown curl cut df find flock grep gzip ip iptables-save modprobe mount mountpoint mv ps rm sed sha256sum ' +
+  'ss systemctl tail tar tr umount wc';
+
+/** Directories whose file systems matter to an install. One that does not exist yet will be on its parent's file system. */
+const mountCandidates =
+  '/ /boot /etc /home /opt /run /tmp /usr/local /var /var/lib /var/lib/kubelet /var/lib/muster /var/lib/rancher ' +
+  '/var/lib/rancher/k3s /var/lib/rancher/rke2 /var/log';
+
+const tracePaths = [...Object.values(traceOf).flatMap(({ paths }) => paths), ...sharedPaths].join(' ');
+const traceUnits = Object.values(traceOf)
+  .flatMap(({ units }) => units)
+  .map((unit) => `${unit}.service`)
+  .join(' ');
+
+/**
+ * A POSIX sh script that prints a host's facts. Without root it prints fewer, and a missing program leaves its section empty.
+ * Each section starts with the line `<marker> <name>`. The marker is random, so content cannot be mistaken for a section.
+ * It prefers shell builtins, because starting programs is slow on small hosts.
+ * Arguments: the marker, and optionally the cluster's data directory.
+ */
+export const PROBE_SCRIPT = `
+exec 2>/dev/null
+m=$1
+data=
+named=$2
+[ -n "$2" ] && data=$(realpath -m -- "$2")
+s() { printf '\\n%s %s\\n' "$m" "$1"; }
+s begin; date +%s%N
+s hostname; uname -n
+s machine-id; cat /etc/machine-id
+s os; cat /etc/os-release || cat /usr/lib/os-release
+s kernel; uname -r
+s machine; uname -m
+s cpus; nproc || grep -c '^processor' /proc/cpuinfo
+s memory; cat /proc/meminfo
+s addresses; ip -o addr show
+s links; ip -o link show
+s routes; ip -4 route show default; ip -6 route show default
+s resolv; cat /etc/resolv.conf
+s upstream; cat /run/systemd/resolve/resolv.conf
+s mounts; cat /proc/self/mounts
+s space
+set --
+d=$data
+while [ -n "$d" ] && [ ! -d "$d" ]; do d=\${d%/*}; done
+for d in ${mountCandidates} $d; do [ -d "$d" ] && set -- "$@" "$d"; done
+df -Pk "$@"
+s listeners; ss -H -lntup
+s python
+for p in ${pythonCandidates.join(' ')}; do
+  p=$(command -v "$p") && echo "$p $("$p" --version 2>&1)" && break
+done
+s systemd; [ -d /run/systemd/system ] && echo yes
+s controllers; cat /sys/fs/cgroup/cgroup.controllers
+s cgroups; cat /proc/cgroups
+s modules
+k=/lib/modules/$(uname -r)
+for x in overlay br_netfilter; do
+  if [ -d "/sys/module/$x" ] || grep -qs "/$x[.]ko" "$k/modules.dep" "$k/modules.builtin"; then echo "$x"; fi
+done
+grep -qw overlay /proc/filesystems && echo overlay
+[ -d /proc/sys/net/bridge ] && echo br_netfilter
+s selinux; getenforce || cat /sys/fs/selinux/enforce
+s services; systemctl is-active ${watchedUnits.join(' ')}
+s missing; for x in ${requiredCommands}; do command -v "$x" >/dev/null || echo "$x"; done
+s units
+set --
+for x in ${traceUnits}; do
+  for d in /etc /run /usr/local/lib /usr/lib /lib; do
+    [ -e "$d/systemd/system/$x" ] && set -- "$@" "$x" && break
+  done
+done
+[ $# = 0 ] || systemctl show --property Id,LoadState,ActiveState,UnitFileState "$@"
+s paths; for x in ${tracePaths}; do [ -e "$x" ] && echo "$x"; done
+s versions
+for x in ${programPaths.join(' ')}; do
+  [ -x "$x" ] && printf '%s\\t%s\\n' "$x" "$(timeout 5 "$x" --version | head -n 1)"
+done
+s cluster-data
+for x in rke2 k3s; do
+  d=$(cat "/etc/rancher/$x/config.yaml" "/etc/rancher/$x/config.yaml.d/"*.yaml | tr -d "\\"'" | sed -n 's/ #.*//; s/^data-dir *: *//p' | tail -n 1)
+  d=\${d:-/var/lib/rancher/$x}
+  [ -d "$d" ] || continue
+  c=
+  for f in "$d/server/tls/server-ca.crt" "$d/agent/server-ca.crt"; do
+    [ -s "$f" ] && c=$(sha256sum <"$f") && break
+  done
+  b=
+  if [ -e "$d/server/db/etcd/member/wal" ] && [ ! -e "$d/server/db/etcd/tombstone" ] || [ -e "$d/server/db/state.db" ]; then b=yes; fi
+  [ -n "$c$b" ] && printf '%s\\t%s\\t%s\\t%s\\n' "$x" "\${c%% *}" "$b" "$d"
+done
+s data-directory
+if [ -n "$data" ]; then
+  echo "$data"
+  grep -qsF "\\"$data\\"" /var/lib/muster/install.json && [ -e "$data/agent" -o -e "$data/server/tls" ] && echo yes || echo no
+  [ -e "$data" ] && timeout 10 find "$data" '(' -name lost+found -o -path "$data/agent/images" ')' -prune -o ! -type d -print -quit
+fi
+s data-writable
+if [ -n "$data" ]; then
+  set --
+  for d in "$named" "$data"; do
+    while [ -n "$d" ]; do [ -e "$d" ] && set -- "$@" "$d"; d=\${d%/*}; done
+  done
+  writable() { timeout 10 find -L "$@" ! -type l '(' ! -uid 0 -o -perm -002 -o -perm -020 ! -gid 0 ')' -print -quit; }
+  [ $# = 0 ] || writable "$@" -maxdepth 0
+  [ -e "$data" ] && writable "$data" -maxdepth 3
+fi
+s boot-id; cat /proc/sys/kernel/random/boot_id
+s uptime; cat /proc/uptime
+s end; date +%s%N
+s done
+exit 0
+`;
+
+/** The probe's output, split at its marker lines. A missing section is empty. */
+export class Sections {
+  readonly #texts: ReadonlyMap<string, string>;
+
+  constructor(stdout: string, marker: string) {
+    const texts = new Map<string, string>();
+    for (const part of `\n${stdout}`.split(`\n${marker} `).slice(1)) {
+      const end = part.indexOf('\n');
+      const name = end < 0 ? part : part.slice(0, end);
+      texts.set(name.trim(), end < 0 ? '' : part.slice(end + 1));
+    }
+    this.#texts = texts;
+  }
+
+  has(name: string): boolean {
+    return this.#texts.has(name);
+  }
+
+  text(name: string): string {
+    return (this.#texts.get(name) ?? '').trim();
+  }
+
+  /** The non-empty lines of a section. */
+  lines(name: string): string[] {
+    return this.text(name)
+      .split('\n')
+      .map((line) => line.trimEnd())
+      .filter((line) => line !== '');
+  }
+}

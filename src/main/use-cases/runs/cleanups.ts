@@ -1,0 +1,103 @@
+import type { Cleanup } from '../../../shared/model/cleanup.ts';
+import type { ClusterId, NodeId, RunId } from '../../../shared/model/ids.ts';
+import type { Run } from '../../../shared/model/run.ts';
+import { traitsOf } from '../../../shared/rules/cluster/distributions.ts';
+import { hasChangedKey, isUnreachable } from '../../../shared/rules/hosts/unreachable.ts';
+import { withCommand } from '../../../shared/rules/runs/cleanup.ts';
+import type { Cleanups } from '../../orchestrator/engine/node-statuses.ts';
+import type { Desired } from '../../orchestrator/engine/phase.ts';
+import type { CallContext } from '../../platform/call-context.ts';
+import { isoNow } from '../../platform/clock.ts';
+import { targetsOf } from '../clusters/desired.ts';
+import type { AppDeps } from '../deps.ts';
+import { clusterById } from '../sites/sites.ts';
+
+type StoreDeps = Pick<AppDeps, 'stores' | 'journal'>;
+
+/** Leftovers on the hosts of a cluster that runs skipped as unreachable. */
+export function cleanupsOfCluster({ stores, journal }: StoreDeps, clusterId: ClusterId): readonly Cleanup[] {
+  const cluster = stores.clusters.byId(clusterId);
+  return stores.cleanups.list().flatMap((saved) => {
+    const node = stores.nodes.byId(saved.nodeId);
+    return node?.clusterId === clusterId
+      ? [withCommand(saved, { node, cluster, run: journal.run(saved.runId) })]
+      : [];
+  });
+}
+
+/** Leftovers on the hosts that a rollback skipped as unreachable. */
+export function cleanupsOfRollback(deps: StoreDeps, { id, clusterId }: Run): readonly Cleanup[] {
+  return cleanupsOfCluster(deps, clusterId).filter(({ runId }) => runId === id);
+}
+
+/** Hosts that were unreachable when their nodes were removed. The next uninstall cleans them too. */
+export function abandonedHosts(deps: StoreDeps, clusterId: ClusterId): readonly Cleanup[] {
+  return cleanupsOfCluster(deps, clusterId).filter(
+    ({ nodeId }) => deps.stores.nodes.byId(nodeId)?.status === 'removed',
+  );
+}
+
+/** The abandoned hosts that are reachable again. */
+export async function nodesToClean(
+  ctx: CallContext,
+  deps: Pick<AppDeps, 'stores' | 'journal' | 'hosts'>,
+  clusterId: ClusterId,
+): Promise<readonly NodeId[]> {
+  const ids = abandonedHosts(deps, clusterId).map(({ nodeId }) => nodeId);
+  if (ids.length === 0) return [];
+  const targets = targetsOf(deps, clusterById(deps, clusterId), ids);
+  const reachable = await Promise.all(
+    ids.map(async (id) => {
+      const target = targets.get(id);
+      if (target === undefined) return [];
+      try {
+        await deps.hosts.reader(ctx, target);
+      } catch (error) {
+        ctx.signal.throwIfAborted();
+        if (isUnreachable(error) || hasChangedKey(error, target.name)) return [];
+        throw error;
+      }
+      return [id];
+    }),
+  );
+  return reachable.flat();
+}
+
+/** Saves what a run leaves behind on the hosts that it skips. */
+export function cleanupsOf(
+  { stores, clock }: Pick<AppDeps, 'stores' | 'clock'>,
+  { run, rollsBack }: { readonly run: Pick<Run, 'id' | 'operation'>; readonly rollsBack: boolean },
+  { cluster }: Desired,
+): Cleanups {
+  return {
+    save: (nodeId) => {
+      const node = stores.nodes.byId(nodeId);
+      if (node === null) return;
+      const { title } = traitsOf(cluster.distribution);
+      stores.cleanups.save({
+        nodeId,
+        hostname: node.hostname,
+        clusterName: cluster.name,
+        runId: run.id,
+        operation: rollsBack ? 'rollback' : run.operation,
+        remains: rollsBack
+          ? `the changes of run ${run.id}`
+          : `${title} (${node.role ?? 'node'}) with its data in ${cluster.dataDir}`,
+        since: isoNow(clock),
+      });
+    },
+    remove: (nodeId) => stores.cleanups.remove(nodeId),
+  };
+}
+
+/** Deletes a rollback's cleanups for the hosts that it has now reached. */
+export function removeDoneCleanups(
+  { stores, journal }: Pick<AppDeps, 'journal' | 'stores'>,
+  id: RunId,
+): void {
+  const steps = journal.steps(id);
+  for (const { nodeId, runId } of stores.cleanups.list()) {
+    const isLeft = steps.some((step) => step.nodeId === nodeId && step.status === 'rollback-failed');
+    if (runId === id && !isLeft) stores.cleanups.remove(nodeId);
+  }
+}

@@ -1,0 +1,235 @@
+import { isDeepStrictEqual } from 'node:util';
+import {
+  outlineOf,
+  type PlanOutline,
+  type PlanRequest,
+  type ShownPlan,
+} from '../../../shared/contract/runs.ts';
+import { MusterError } from '../../../shared/model/error.ts';
+import type { Finding } from '../../../shared/model/finding.ts';
+import { type ClusterId, type NodeId, type RunId, runIdSchema } from '../../../shared/model/ids.ts';
+import type { Plan } from '../../../shared/model/plan.ts';
+import type { Run } from '../../../shared/model/run.ts';
+import type { OperationId } from '../../../shared/operations/index.ts';
+import { checkLimit } from '../../../shared/rules/preflight/limit.ts';
+import { checkPreflight } from '../../../shared/rules/preflight/preflight.ts';
+import { executeRun, type RunResult } from '../../orchestrator/engine/execute.ts';
+import { resolveLimit } from '../../orchestrator/engine/limit.ts';
+import { defaultRunOptions, makePlan, type RunOptions } from '../../orchestrator/engine/make-plan.ts';
+import type { Operation } from '../../orchestrator/engine/phase.ts';
+import { operations } from '../../orchestrator/operations/index.ts';
+import type { CallContext } from '../../platform/call-context.ts';
+import { isoNow } from '../../platform/clock.ts';
+import { newId } from '../../platform/ids.ts';
+import { type DesiredReading, readDesired } from '../clusters/desired.ts';
+import type { AppDeps } from '../deps.ts';
+import { clusterById } from '../sites/sites.ts';
+import { nodesToClean } from './cleanups.ts';
+import { withRunTools } from './run-tools.ts';
+import { withoutHosts } from './skipped-hosts.ts';
+
+export interface StartedRun {
+  readonly runId: RunId;
+  readonly plan: Plan;
+  /** Resolves however the run ends. A failed step does not reject it. */
+  readonly finished: Promise<RunResult>;
+}
+
+export interface StartRequest {
+  readonly clusterId: ClusterId;
+  readonly operation: OperationId;
+  /** Phases to skip and points to pause at. */
+  readonly options?: RunOptions;
+  /** The only hosts to change: host names, `servers` or `agents`. All hosts when absent. */
+  readonly limit?: readonly string[] | undefined;
+  /** Names of unreachable hosts to skip. */
+  readonly without?: readonly string[];
+  /** The cluster name, typed to confirm creating the cluster although a skipped host may already run it. */
+  readonly newCluster?: string;
+  /** The plan that the user confirmed. If absent, the current plan is started without a comparison. */
+  readonly shown?: PlanOutline;
+}
+
+export function startRequest({ clusterId, operation, options }: PlanRequest): StartRequest {
+  const { pauseBefore, pauseBetween, skip, limit } = options;
+  const reasons = new Map(skip.map(({ phaseId, reason }) => [phaseId, reason]));
+  return { clusterId, operation, limit, options: { pauseBefore, pauseBetween, skip: reasons } };
+}
+
+/**
+ * An operation that deletes a cluster starts, and is resumed, only after the cluster's name was typed.
+ * @throws MusterError `bad-input`, `not-found`.
+ */
+export function requireTypedName(
+  deps: Pick<AppDeps, 'stores'>,
+  { clusterId, operation }: Pick<StartRequest, 'clusterId' | 'operation'>,
+  typed: string,
+): void {
+  if (operations[operation].confirmation === 'cluster-name')
+    checkTypedName(clusterById(deps, clusterId).name, typed);
+}
+
+/** @throws MusterError `bad-input` unless `typed` is the cluster's name. */
+export function checkTypedName(clusterName: string, typed: string): void {
+  if (typed.trim() === clusterName) return;
+  throw new MusterError(
+    'bad-input',
+    `The cluster name, ${clusterName}, was not typed to confirm. Nothing was changed.`,
+    {
+      fix: 'Review what will be deleted, then type the cluster name.',
+    },
+  );
+}
+
+/** The phases that can be skipped, each with the warning that the user must confirm. */
+export function skippablePhases(
+  operation: OperationId,
+): readonly { readonly phaseId: string; readonly question: string }[] {
+  return operations[operation].phases.flatMap(({ id, skipWarning }) =>
+    skipWarning === undefined ? [] : [{ phaseId: id, question: skipWarning }],
+  );
+}
+
+export interface PlannedReading extends DesiredReading {
+  readonly plan: Plan;
+  readonly operation: Operation;
+  /** Removed nodes that the plan includes again. */
+  readonly returning: readonly NodeId[];
+}
+
+/** Plans an operation from the current desired state. */
+export async function planRun(
+  ctx: CallContext,
+  deps: AppDeps,
+  request: StartRequest,
+): Promise<PlannedReading> {
+  const operation = operations[request.operation];
+  const withoutBundle = !operation.needsBundle;
+  const returning = operation.deletesCluster ? await nodesToClean(ctx, deps, request.clusterId) : [];
+  const read = await readDesired(ctx, deps, request.clusterId, { withoutBundle, returning });
+  const limit = request.limit && resolveLimit(operation, read.desired, request.limit);
+  const desired = await withoutHosts(ctx, deps, read.desired, {
+    names: request.without ?? [],
+    before: new Set(),
+    removesCluster: operation.deletesCluster,
+  });
+  const { newCluster } = request;
+  if (newCluster !== undefined) checkTypedName(desired.cluster.name, newCluster);
+  const reading = { ...read, desired: { ...desired, limit, mayCreateCluster: newCluster !== undefined } };
+  const unchecked = desired.nodes.map((node) => ({ node, facts: null, error: null }));
+  const plan = makePlan({
+    operation,
+    desired: reading.desired,
+    findings: [
+      ...reading.bundleFindings,
+      ...missingBundle(reading, withoutBundle),
+      ...checkLimit({ ...desired, nodes: unchecked }, limit),
+    ],
+    madeAt: isoNow(deps.clock),
+    options: request.options ?? defaultRunOptions,
+  });
+  return { ...reading, plan, operation, returning };
+}
+
+/** Makes a plan for the user to confirm. */
+export async function previewRun(ctx: CallContext, deps: AppDeps, request: StartRequest): Promise<ShownPlan> {
+  // Read first: an edit that is saved while the bundle is verified must make this plan stale.
+  const revision = revisionOf(deps, request.clusterId);
+  return { ...(await planRun(ctx, deps, request)).plan, revision };
+}
+
+function revisionOf(deps: Pick<AppDeps, 'stores'>, clusterId: ClusterId): number {
+  return deps.stores.sites.revision(clusterById(deps, clusterId).siteId);
+}
+
+/** @throws MusterError `run-mismatch` if the current plan differs from the one that the user confirmed. */
+export function requireShownPlan(current: ShownPlan, shown: PlanOutline): void {
+  if (isDeepStrictEqual(outlineOf(current), shown)) return;
+  throw new MusterError(
+    'run-mismatch',
+    `The site or the plan for ${current.clusterName} has changed since the plan was shown. Nothing was started.`,
+    { fix: 'Review the new plan, then start it.' },
+  );
+}
+
+/** Reports a missing bundle before any host is contacted. */
+function missingBundle(
+  { desired: { cluster, bundle } }: DesiredReading,
+  withoutBundle: boolean,
+): readonly Finding[] {
+  if (withoutBundle || cluster.bundlePath !== null) return [];
+  return checkPreflight({ cluster, nodes: [], bundle }).filter(
+    ({ rule, severity }) => rule === 'F350' && severity === 'block',
+  );
+}
+
+/**
+ * Makes a plan, saves it in the journal and starts the run.
+ * @throws MusterError `run-mismatch` if the plan differs from the one shown, `run-locked` while another run has locked the cluster,
+ * `ansible-missing`, `secret-sealed`, and the errors of {@link planRun}. Nothing has been changed then.
+ */
+export async function startRun(ctx: CallContext, deps: AppDeps, request: StartRequest): Promise<StartedRun> {
+  await deps.playbooks.check();
+  const reading = await planRun(ctx, deps, request);
+  if (request.shown !== undefined) {
+    requireShownPlan({ ...reading.plan, revision: revisionOf(deps, request.clusterId) }, request.shown);
+  }
+  await requireSecrets(ctx, deps, request.operation);
+  const run: Run = {
+    id: runIdSchema.parse(newId('run', deps.clock.now())),
+    clusterId: request.clusterId,
+    operation: request.operation,
+    status: 'running',
+    plan: reading.plan,
+    owner: deps.owner,
+    startedAt: isoNow(deps.clock),
+    finishedAt: null,
+    error: null,
+  };
+  deps.journal.begin(run);
+  reopenNodes(deps, run, reading.returning);
+  return { runId: run.id, plan: run.plan, finished: continueRun(ctx, deps, { run, reading }) };
+}
+
+/**
+ * An install saves and reads the join token, so a missing vault key is reported before any host is changed. An uninstall must work
+ * without the key.
+ * @throws MusterError `secret-sealed`.
+ */
+export async function requireSecrets(
+  ctx: CallContext,
+  { vault }: { readonly vault: Pick<AppDeps['vault'], 'requireKey'> },
+  operation: OperationId,
+): Promise<void> {
+  if (operations[operation].needsSecrets) await vault.requireKey(ctx);
+}
+
+/** Sets removed nodes that the run includes again to pending. */
+export function reopenNodes(
+  { stores, journal }: Pick<AppDeps, 'stores' | 'journal'>,
+  { id }: Pick<Run, 'id'>,
+  returning: readonly NodeId[],
+): void {
+  for (const nodeId of returning) {
+    stores.nodes.setStatus(nodeId, { status: 'pending', error: null });
+    journal.append(id, [{ type: 'node', nodeId, status: 'pending' }]);
+  }
+}
+
+export interface RunToExecute {
+  readonly run: Run;
+  readonly reading: DesiredReading & { readonly operation: Operation };
+  /** The id of the phase that the run was paused before. */
+  readonly resumesAfterPause?: string | null;
+}
+
+/** Executes the remaining steps of a run that is saved as running. A failed step does not reject. */
+export async function continueRun(
+  ctx: CallContext,
+  deps: AppDeps,
+  { run, reading, resumesAfterPause = null }: RunToExecute,
+): Promise<RunResult> {
+  return withRunTools(ctx, deps, { run, reading }, (working, execution) =>
+    executeRun(working, run, reading.operation, { ...execution, resumesAfterPause }),
+  );
+}

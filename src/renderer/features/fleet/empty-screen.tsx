@@ -1,0 +1,88 @@
+import type { About } from '../../../shared/contract/app.ts';
+import { text } from '../../../shared/words/text.ts';
+import { Freshness, type FreshnessProps } from '../../ui/freshness.tsx';
+import { Legend } from '../../ui/mark.tsx';
+import { statusCounts } from './fleet-rows.ts';
+import './empty-screen.css';
+
+export interface EmptyScreenProps {
+  readonly about: About | null;
+  readonly live: FreshnessProps['live'];
+  readonly nowMs: number;
+  readonly onImportFile: () => void;
+  readonly onAddHosts: () => void;
+}
+
+export function EmptyScreen({ about, live, nowMs, onImportFile, onAddHosts }: EmptyScreenProps) {
+  const labels = text.empty;
+  return (
+    <>
+      <main className="empty" aria-label={text.fleet.title}>
+        <section className="empty-sheet">
+          <h1>{labels.title}</h1>
+          <p className="say">{labels.intro}</p>
+          <div className="cap">{labels.getStarted}</div>
+          <div className="way">
+            <span className="way-number">1</span>
+            <div className="way-say">
+              <b>{labels.hostsTitle}</b>
+              <p className="say">{labels.hostsHint}</p>
+            </div>
+            <button type="button" className="btn primary" onClick={onAddHosts}>
+              {text.addHosts.button}
+            </button>
+          </div>
+          <div className="way">
+            <span className="way-number">2</span>
+            <div className="way-say">
+              <b>{labels.fileTitle}</b>
+              <p className="say">{labels.fileHint}</p>
+            </div>
+            <button type="button" className="btn" onClick={onImportFile}>
+              {labels.fileButton}
+            </button>
+          </div>
+          <div className="cap">{labels.workflow}</div>
+          <ol className="usual-route">
+            {labels.steps.map(([name, hint]) => (
+              <li key={name}>
+                <b>{name}</b>
+                <span className="small quiet">{hint}</span>
+              </li>
+            ))}
+          </ol>
+        </section>
+        <aside className="empty-laptop" data-region="margin">
+          <span className="cap">{labels.laptop}</span>
+          {about === null ? null : <Laptop about={about} />}
+        </aside>
+      </main>
+      <Legend
+        counts={statusCounts({ sites: [], spare: [], nodeCount: 0, cleanups: [] })}
+        only={null}
+        onToggle={() => undefined}
+      >
+        <Freshness live={live} takenAt={null} nowMs={nowMs} />
+      </Legend>
+    </>
+  );
+}
+
+function Laptop({ about }: { about: About }) {
+  const facts = [
+    [text.empty.database, about.databasePath],
+    [text.empty.user, about.user],
+    [text.empty.version, about.version],
+    [text.empty.network, text.empty.noNetwork],
+  ] as const;
+  return (
+    <dl>
+      {facts.map(([name, value]) => (
+        <div key={name}>
+          <dt className="small quiet">{name}</dt>
+          <dd>{value}</dd>
+        </div>
+      ))}
+    </dl>
+  );
+}

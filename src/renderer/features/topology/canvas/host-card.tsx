@@ -1,0 +1,129 @@
+import { type MouseEvent, memo } from 'react';
+import type { NodeId } from '../../../../shared/model/ids.ts';
+import { sshAddressOf } from '../../../../shared/model/node.ts';
+import { text } from '../../../../shared/words/text.ts';
+import { HostName } from '../../../ui/hosts/host-name.tsx';
+import { hostSize } from '../../../ui/hosts/host-size.ts';
+import { InitialFlag, Mark } from '../../../ui/mark.tsx';
+import { type Card, roleText } from './canvas.ts';
+
+/** A click selects only this host, toggles it, or selects the range up to it. */
+export type SelectMode = 'one' | 'beside' | 'up-to';
+
+export interface HostCardProps {
+  readonly card: Card;
+  readonly zone: string;
+  readonly selected: boolean;
+  readonly dragged: boolean;
+  /** Whether the flag is being dragged over it. */
+  readonly marked: boolean;
+  /** Whether this card is the tab stop. Arrow keys reach the others. */
+  readonly isTabStop: boolean;
+  readonly onSelect: (id: NodeId, how: SelectMode) => void;
+  /** Selects all hosts in the same list. */
+  readonly onSelectAll: () => void;
+  readonly onInitial: (id: NodeId) => void;
+}
+
+export const HostCard = memo(function HostCard(props: HostCardProps) {
+  const { card, zone, selected, dragged, marked, isTabStop, onSelect, onSelectAll, onInitial } = props;
+  const { host, kind, mark, statements } = card;
+  const { node } = host;
+  if (kind === 'ghost') return <Ghost card={card} />;
+  const caption = dragged ? text.topology.dragging(1) : card.caption;
+  const classes = [
+    'host-card',
+    `is-${kind}`,
+    `node-${node.status}`,
+    dragged ? 'held' : '',
+    selected ? 'chosen' : '',
+    marked ? 'marked' : '',
+  ];
+  return (
+    <li className={classes.join(' ')} data-host={node.id} data-hostname={node.hostname} data-kind={kind}>
+      <button
+        type="button"
+        className="host-face"
+        data-card
+        tabIndex={isTabStop ? 0 : -1}
+        aria-pressed={selected}
+        onClick={(event) => onSelect(node.id, selectModeOf(event))}
+        onKeyDown={(event) => {
+          if (!(event.ctrlKey || event.metaKey) || event.key.toLowerCase() !== 'a') return;
+          event.preventDefault();
+          onSelectAll();
+        }}
+      >
+        <span className="row">
+          <Mark name={mark} label="" />
+          <HostName name={node.hostname} />
+          <span className="hidden">{zone}</span>
+        </span>
+        <span className="mono">{sshAddressOf(node)}</span>
+        <span className="mono host-size">{hostSize(node.facts)}</span>
+        <span className="host-say">
+          <span className={kind === 'draft' || dragged ? 'plum' : ''}>{caption}</span>
+          {statements.length > 0 ? (
+            <Mark name={worst(card)} size={16} label={statements[0]?.message ?? ''} />
+          ) : null}
+        </span>
+      </button>
+      <FlagTag host={host} onInitial={onInitial} />
+    </li>
+  );
+});
+
+function selectModeOf({ shiftKey, ctrlKey, metaKey }: MouseEvent): SelectMode {
+  if (shiftKey) return 'up-to';
+  return ctrlKey || metaKey ? 'beside' : 'one';
+}
+
+/** The flag on the initial server; on other servers, a button that moves it there. */
+function FlagTag({ host, onInitial }: { host: Card['host']; onInitial: HostCardProps['onInitial'] }) {
+  const { node, desired } = host;
+  if (desired.isInitial) {
+    return (
+      <span className="pennant-tag" data-pennant title={text.topology.dragFlag}>
+        <InitialFlag /> {text.topology.initial}
+      </span>
+    );
+  }
+  if (desired.role !== 'server') return null;
+  const label = text.topology.makeInitial(node.hostname);
+  return (
+    <button
+      type="button"
+      className="pennant-tag pennant-free"
+      data-no-drag
+      tabIndex={-1}
+      aria-label={label}
+      title={label}
+      onClick={() => onInitial(node.id)}
+    >
+      <InitialFlag label="" />
+    </button>
+  );
+}
+
+function worst({ statements }: Card): 'blocks' | 'warns' {
+  return statements.some(({ severity }) => severity === 'block') ? 'blocks' : 'warns';
+}
+
+/** Marks the saved role of a host that the draft moves elsewhere. */
+function Ghost({ card }: { card: Card }) {
+  const { node, desired } = card.host;
+  return (
+    <li className="host-card is-ghost" data-ghost={node.hostname}>
+      <div className="host-face">
+        <span className="row">
+          <Mark name="leaves" label="" />
+          <s className="host" title={node.hostname}>
+            {node.hostname}
+          </s>
+        </span>
+        <span className="host-say quiet">{text.topology.savedAs(card.caption)}</span>
+        <span className="host-say plum">{text.topology.desiredAs(roleText(desired))}</span>
+      </div>
+    </li>
+  );
+}

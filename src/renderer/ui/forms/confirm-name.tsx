@@ -1,0 +1,50 @@
+import type { ComponentProps, Ref } from 'react';
+import { Mark } from '../mark.tsx';
+import './confirm-name.css';
+
+export interface ConfirmNameProps extends Omit<ComponentProps<'input'>, 'onChange' | 'value' | 'ref'> {
+  /** Asks for the name and explains the consequence. */
+  readonly label: string;
+  readonly typed: string;
+  readonly onTyped: (typed: string) => void;
+  /** The action cannot be undone. */
+  readonly isDestructive?: boolean;
+  readonly field?: Ref<HTMLInputElement>;
+}
+
+/** A field in which the user types a name to confirm an action. */
+export function ConfirmName({
+  label,
+  typed,
+  onTyped,
+  isDestructive = false,
+  field,
+  ...input
+}: ConfirmNameProps) {
+  return (
+    <label className={isDestructive ? 'typed-name grave' : 'typed-name'}>
+      {isDestructive ? (
+        <span className="row">
+          <Mark name="blocks" label="" /> <b>{label}</b>
+        </span>
+      ) : (
+        <span className="say">{label}</span>
+      )}
+      <input
+        {...input}
+        ref={field}
+        type="text"
+        className={isDestructive ? 'mono' : 'line-field mono'}
+        autoComplete="off"
+        spellCheck={false}
+        value={typed}
+        onChange={({ target }) => onTyped(target.value)}
+      />
+    </label>
+  );
+}
+
+/** Ignores surrounding whitespace. */
+export function isNameTyped(typed: string, name: string): boolean {
+  return typed.trim() === name;
+}

@@ -1,0 +1,99 @@
+import type { ReactNode } from 'react';
+import type { WireError } from '../../../shared/model/error.ts';
+import type { FixStep } from '../../../shared/model/fix.ts';
+import { visible } from '../../../shared/rules/text/plain-text.ts';
+import { describeFix, fixLines } from '../../../shared/words/fixes.ts';
+import { text } from '../../../shared/words/text.ts';
+import { Mark, type MarkName, type Tone } from '../mark.tsx';
+
+export interface NoteProps {
+  readonly tone: Tone;
+  readonly mark: MarkName;
+  readonly title: ReactNode;
+  readonly tag?: string | undefined;
+  readonly folded?: boolean | undefined;
+  /** Makes the header a button that collapses and expands the note. It keeps the focus. */
+  readonly onFold?: (() => void) | undefined;
+  readonly children?: ReactNode;
+}
+
+/** A note about a problem or a result. */
+export function Note({ tone, mark, title, tag, folded = false, onFold, children }: NoteProps) {
+  const head = (
+    <>
+      <Mark name={mark} label="" />
+      <span>{escapeTitle(title)}</span>
+      <span className="push" />
+      {tag === undefined ? null : <span className="tag">{tag}</span>}
+    </>
+  );
+  return (
+    <section className={`note tone-${tone}`}>
+      {onFold === undefined ? (
+        <div className="note-head">{head}</div>
+      ) : (
+        <button type="button" className="note-head" aria-expanded={!folded} onClick={onFold}>
+          {head}
+        </button>
+      )}
+      {folded ? null : children}
+    </section>
+  );
+}
+
+/** Titles can contain text from hosts, so control and bidi characters are made visible. */
+function escapeTitle(title: ReactNode): ReactNode {
+  return typeof title === 'string' ? visible(title) : title;
+}
+
+export function FixSteps({ steps = [] }: { steps: readonly FixStep[] | undefined }) {
+  if (steps.length === 0) return null;
+  return (
+    <>
+      <div className="cap">{text.toFix}</div>
+      <ol className="say">
+        {fixLines(steps, 'app').map((step) => (
+          <li key={step}>{visible(step)}</li>
+        ))}
+      </ol>
+    </>
+  );
+}
+
+/** An error's fix as one paragraph. Renders nothing if there is none. */
+export function Fix({ of }: { of: { readonly fix?: readonly FixStep[] | undefined } }) {
+  return of.fix === undefined ? null : <p className="say">{visible(describeFix(of.fix, 'app'))}</p>;
+}
+
+/** An error and its fix. Renders nothing for null. */
+export function ErrorNote({
+  error,
+}: {
+  error: (Pick<WireError, 'message' | 'fix'> & { readonly code?: string }) | null;
+}) {
+  if (error === null) return null;
+  return (
+    <Note tone="red" mark="blocks" title={visible(error.message)} tag={error.code}>
+      <FixSteps steps={error.fix} />
+    </Note>
+  );
+}
+
+/** An error inside another note or panel: message, fix and host output, with control characters made visible. */
+export function ErrorBody({ error }: { readonly error: WireError | null }) {
+  if (error === null) return null;
+  return (
+    <>
+      <p className="say">
+        <b>{visible(error.message)}</b>
+      </p>
+      <FixSteps steps={error.fix} />
+      {error.detail === undefined ? null : (
+        <>
+          <div className="cap">{text.run.evidence}</div>
+          <pre className="mono evidence">{visible(error.detail)}</pre>
+        </>
+      )}
+    </>
+  );
+}

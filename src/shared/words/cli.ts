@@ -1,0 +1,232 @@
+import type { DryRunStatus, DryRunSummary } from '../model/dry-run.ts';
+import { count } from './count.ts';
+
+const TIME_FORMATS = '2026-12-24, 2026-12-24T18:30 (UTC), or an age such as 30m, 12h, 7d';
+const DRY_RUN = 'show the changes with diffs, but do not make them';
+const LIMIT = 'maximum number of rows';
+
+/** The text of `--help`. */
+export const help = {
+  program: 'Install and manage RKE2 and K3s clusters on Linux hosts over SSH, without internet access.',
+  home: "data directory (default: MUSTER_HOME, or the user's data directory)",
+  json: 'print one JSON object per line instead of text',
+  verbose: 'show every task, and stack traces of internal errors',
+  footer: `Exit codes:
+  0  done, paused or no changes      5  cannot reach or log in to a host
+  1  internal error                  6  cannot use the database
+  2  invalid options or site file    7  invalid bundle
+  3  preflight found a blocker     130  cancelled
+  4  the run failed (to continue, run \`muster resume\`)
+
+To start, run \`muster check site.yaml\`, then \`muster up site.yaml\`.
+For the options of a command, run \`muster COMMAND --help\`.`,
+
+  /** Options that several commands have. */
+  options: {
+    cluster: 'cluster to use, if the site file has more than one',
+    accept:
+      'accept new or changed hosts, host-keys, logins or clusters without a prompt, as KIND=DIGEST (repeatable)',
+    pauseBefore: 'pause before this phase (repeatable)',
+    pauseBetween: 'pause after each batch that changed hosts',
+    skip: 'skip an optional phase; the reason is saved with the run (repeatable)',
+    without: 'continue without this unreachable host (repeatable)',
+    newCluster: "the cluster's name, to confirm that no earlier cluster with this name still exists",
+    yes: "the cluster's name, to confirm without a prompt",
+  },
+
+  plan: 'show the phases and steps of an install, and preflight findings; changes no hosts',
+  check: {
+    command: 'run the preflight checks and write a report; changes no hosts',
+    report: 'path of the report, without the file extension',
+  },
+  up: {
+    command: 'install the cluster in a site file; completed steps are not repeated',
+    limit:
+      'change only these hosts (comma-separated names, "servers" or "agents"); all hosts are still checked',
+    dryRun: DRY_RUN,
+  },
+  down: {
+    command: 'uninstall a cluster and delete its data; asks for confirmation and cannot be undone',
+    dryRun: DRY_RUN,
+  },
+  resume: {
+    command: 'resume the latest run of a cluster; first shows why it stopped and where it continues',
+    accept: (changes: readonly string[]) =>
+      `resume even if this has changed since the run started: ${changes.join(', ')} (repeatable)`,
+    yes: "the cluster's name, to resume an uninstall without a prompt",
+  },
+  rollback: {
+    command: 'roll back the changes of a run; lists them and asks for confirmation',
+    onlyFailed: 'roll back only the nodes that failed',
+    to: 'roll back only the phases after this one',
+    dryRun: 'check the hosts and show what would be rolled back; changes nothing',
+  },
+
+  status: 'show the saved status of all clusters; does not connect to hosts',
+  kubeconfig: {
+    command: 'print or save the admin kubeconfig of a cluster',
+    out: 'save it to a new file that only you can read',
+  },
+  inventory: 'print the Ansible inventory of a cluster, without secrets',
+  export: 'print a site as a site file, without secrets',
+  unlock: 'show who has locked a cluster, and remove a stale lock; asks for confirmation',
+
+  runs: { command: 'list runs and their results, newest first', limit: LIMIT },
+  show: 'show the phases and steps of a run (default: the latest run)',
+  logs: {
+    command: 'print the log of a run (default: the latest run)',
+    follow: 'keep printing until the run ends, even if another process runs it',
+    node: 'show only lines for this node',
+    phase: 'show only lines for this phase',
+    level: 'lowest log level to show',
+  },
+  report: {
+    command: 'write the report of a run (default: the latest run)',
+    format: 'file format',
+    out: 'output file; an existing file is overwritten',
+  },
+  audit: {
+    command: 'show the audit trail, newest first; [name] is a cluster, host, run or site',
+    timeFormats: TIME_FORMATS,
+    since: `start time: ${TIME_FORMATS}`,
+    until: 'end time; a date includes that whole day',
+    action: 'show only actions that contain this text, such as "terminal"',
+    result: 'show only entries with this result',
+    limit: LIMIT,
+  },
+
+  bundle: {
+    group: 'verify RKE2 and K3s bundles',
+    verify: 'check every file in a bundle directory',
+    trust: 'trust the checksums in a file; get it from a different source than the bundle',
+    remove: 'stop trusting these checksums',
+  },
+  secret: {
+    group: 'save or delete secrets in the database',
+    set: 'encrypt and save a secret that the site file marks as "stored", or a registry password; reads it from a prompt or stdin',
+    forget: 'delete a stored secret',
+    kind: 'type of secret',
+    name: '[<site>/]<credential>; for a registry, [<site>/]<cluster>/<registry>',
+  },
+  vault: {
+    group: 'show or change how stored secrets are protected',
+    status: 'show what can decrypt the stored secrets',
+    passphrase: 'set or remove the passphrase for stored secrets',
+    set: 'set or change the passphrase, and delete the key file; reads it from a prompt or stdin',
+    keepKeyFile: 'also keep a key file, so that scripts can run without the passphrase',
+    remove: 'remove the passphrase and use a key file instead',
+  },
+  db: {
+    group: 'back up or verify the database',
+    backup:
+      'write a complete copy of the database; copying muster.db by hand misses the data in muster.db-wal',
+    verify: 'check the integrity, references and saved JSON of the database',
+  },
+  serve: {
+    command: 'serve the app to a browser on this computer',
+    port: 'loopback port; 0 picks a free port',
+  },
+} as const;
+
+export const interruptText = {
+  stopSoon: 'Stopping after the current steps. Press Ctrl-C again to stop them now.',
+  stopNow: 'Stopping now. Press Ctrl-C again to exit immediately.',
+  shutdown: 'Shutdown requested. Stopping now.',
+} as const;
+
+export const confirmText = {
+  prompt: 'Type the cluster name to confirm: ',
+  noTerminal: 'Cannot ask for confirmation without a terminal.',
+  addYes: (cluster: string) => `To confirm, add \`--yes ${cluster}\`.`,
+  wrongName: 'The name does not match. Nothing was changed.',
+  newCluster: 'If the cluster does not exist, type its name to create it. Press Enter to cancel: ',
+  irreversible: 'This cannot be undone.',
+} as const;
+
+export const downText = {
+  heading: (distribution: string, hosts: number, cluster: string) =>
+    `This uninstalls ${distribution} from ${count(hosts, 'host', 'hosts')} and deletes the data of cluster ${cluster}:`,
+  notInstalledHere: 'not installed from this laptop: check its address',
+  skippedEarlier: 'skipped by an earlier run; cleaned up now if it is reachable',
+  skipped: (hosts: readonly string[]) =>
+    `Skipped: ${hosts.join(', ')}. Nothing is removed from these hosts. If they are still up, their part of the cluster keeps running.`,
+  dataLoss: (dataDir: string, cluster: string) =>
+    `The data includes etcd and local volumes in ${dataDir}. To list every path first, run \`muster down ${cluster} --dry-run\`.`,
+} as const;
+
+/** `site` is the site file and its options, as they are typed. */
+export const preflightText = {
+  blocked: (site: string) => `Fix the blockers above, then run \`muster check ${site}\`.`,
+  passed: (site: string) => `To install the cluster, run \`muster up ${site}\`.`,
+} as const;
+
+export const runEndText = {
+  without: (hosts: readonly string[]) =>
+    `Without ${hosts.join(', ')}: all steps on ${hosts.length === 1 ? 'this host' : 'these hosts'} are skipped.`,
+  continueWithout: (hosts: readonly string[], command: string) =>
+    `To continue without ${hosts.join(', ')}, run \`${command}${hosts.map((host) => ` --without ${host}`).join('')}\`.`,
+  report: (path: string) => `Report: ${path}`,
+  /** `where` is a phrase such as `before "Join servers"`. */
+  paused: (where: string) => `Paused ${where}, as requested.`,
+  resume: (command: string) => `To continue, run \`${command}\`. Completed steps are not repeated.`,
+  noChangesOnReachable: 'No changes on the reachable hosts.',
+  skipped: (hosts: readonly string[]) => `Skipped unreachable hosts: ${hosts.join(', ')}.`,
+} as const;
+
+export const resumeText = {
+  status: (status: string, reason: string) => `Status: ${status}. ${reason}`,
+  paused: 'The pause was requested.',
+  interrupted: (pid: number, host: string) => `Process ${pid} on ${host} exited before the run finished.`,
+  partlyRolledBack: 'Some of its steps were rolled back.',
+  allDone: 'All steps are done. Only the result of the run was not saved.',
+  progress: (done: number, total: number) =>
+    `${done} of ${total} steps are done and will not be repeated. Hosts are checked again.`,
+  position: (phase: string, step: string) => `Resuming at ${phase}: ${step}.`,
+  uninstalls: (cluster: string) => `This run uninstalls cluster ${cluster}.`,
+  uninstallWarning: (cluster: string) =>
+    `This continues to UNINSTALL cluster ${cluster} and deletes its data. Remaining hosts:`,
+} as const;
+
+export const rollbackText = {
+  unchanged: (runId: string) => `Nothing to roll back: run ${runId} changed nothing.`,
+  nothingLeft: (runId: string) =>
+    `Nothing to roll back: run ${runId} has no changes that can be rolled back.`,
+  earlierRun: 'To roll back an earlier run, find its id with `muster runs`, then run `muster rollback RUN`.',
+  deletesCluster: (cluster: string) =>
+    `This run created cluster ${cluster}. Rolling it back DELETES THE CLUSTER with all its data.`,
+  confirm: (steps: number) =>
+    `Steps to roll back: ${steps}. Everything that existed before this run is kept.`,
+  dryRunSummary: (n: { wouldRollBack: number; unchanged: number; unknown: number }) =>
+    `Steps: ${n.wouldRollBack} would be rolled back, ${n.unchanged} no change, ${n.unknown} unknown. Nothing was changed.`,
+  afterDryRun: 'To roll back, run the same command without `--dry-run`.',
+  done: (runId: string) => `Run ${runId} is rolled back.`,
+  partlyDone: (runId: string, cluster: string) =>
+    `Run ${runId} is partly rolled back. To continue the run, run \`muster resume ${cluster}\`. To roll back the rest, run \`muster rollback ${runId}\`.`,
+} as const;
+
+const dryRunStatus: Readonly<Record<DryRunStatus, string>> = {
+  passed: 'passed',
+  unchanged: 'no change',
+  'would-change': 'would change',
+  unknown: 'unknown',
+  skipped: 'skipped',
+  failed: 'failed',
+};
+
+export const dryRunText = {
+  status: dryRunStatus,
+  heading: (operation: string, cluster: string) =>
+    `Dry run: ${operation} of cluster ${cluster}. Nothing will be changed.`,
+  sameDiff: (host: string) => `(same diff as on ${host})`,
+  nothingToDo: (steps: number) => `Nothing to do: no change in ${count(steps, 'step', 'steps')}.`,
+  summary: ({ wouldChange, unknown, unchanged }: DryRunSummary) => {
+    const parts = [
+      wouldChange > 0 && `${wouldChange} ${dryRunStatus['would-change']}`,
+      unknown > 0 && `${unknown} ${dryRunStatus.unknown}`,
+      unchanged > 0 && `${unchanged} ${dryRunStatus.unchanged}`,
+    ];
+    return `${count(wouldChange + unknown + unchanged, 'step', 'steps')}: ${parts.filter(Boolean).join(', ')}.`;
+  },
+  hostKeysNotSaved: 'A dry run does not save host keys. The next command asks you to confirm them again.',
+  apply: 'To apply the changes, run the same command without `--dry-run`.',
+} as const;

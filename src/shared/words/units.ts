@@ -1,0 +1,20 @@
+const GIB = 1024 ** 3;
+
+/** Formats `3.8 GiB`, without a decimal from 100 GiB. */
+export function gib(bytes: number): string {
+  const value = bytes / GIB;
+  return `${value >= 100 ? Math.round(value) : Math.round(value * 10) / 10} GiB`;
+}
+
+/** Formats `4.2 s`, `3 min 20 s` or `5 h`, without the sign. */
+export function seconds(milliseconds: number): string {
+  const total = Math.abs(milliseconds) / 1000;
+  if (total < 60) return `${Math.round(total * 10) / 10} s`;
+  const minutes = Math.floor(total / 60);
+  return minutes < 120 ? `${minutes} min ${Math.round(total % 60)} s` : `${Math.round(total / 3600)} h`;
+}
+
+/** Formats `312 MiB`, rounded up. */
+export function mebibytes(bytes: number): string {
+  return `${Math.ceil(bytes / 1024 ** 2)} MiB`;
+}
