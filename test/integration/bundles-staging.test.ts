@@ -12,7 +12,7 @@ import { packDistribution } from '../lab/distribution/pack.ts';
 import { createLab, type Lab, removeLab } from '../lab/lab.ts';
 import { clusterRow } from '../support/descriptions.ts';
 import { memoryBundles, memorySettings } from '../support/make-bundle.ts';
-import { byKey, credentialOf, type RemoteWorld, remoteWorld, wayTo } from '../support/remote-world.ts';
+import { byKey, credentialOf, hostTarget, type RemoteWorld, remoteWorld } from '../support/remote-world.ts';
 
 const name = `bundle-${process.pid}`;
 const isRoot = process.getuid?.() === 0;
@@ -32,7 +32,7 @@ describe.skipIf(!isRoot)('a bundle on a real host (skipped without root: hosts n
     lab = await createLab({ name, servers: 1, agents: 0, diskMib: 160 });
     world = remoteWorld({ secrets: { 'credential-key/keyed': await readFile(lab.keyPath, 'utf8') } });
     const login = credentialOf({ id: 'keyed', user: 'keyed', auth: byKey });
-    node = await world.hosts.writer(world.ctx, wayTo(lab.host('server-1'), login));
+    node = await world.hosts.writer(world.ctx, hostTarget(lab.host('server-1'), login));
     library = createBundleLibrary({
       bundles: memoryBundles(),
       settings: memorySettings(),

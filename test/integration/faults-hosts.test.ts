@@ -113,8 +113,8 @@ describe.skipIf(!isRoot)('faults of hosts and artifacts (skipped without root: h
       title: 'a host key that nobody has vouched for, with nobody to ask',
       edit: (file) => file.deleteIn(['hosts', 'agent-1', 'hostKey']),
       code: 5,
-      says: /^muster: agent-1: The host key of agent-1 \(.*\) has not been confirmed: SHA256:·{16,20}[^\s·]{23,27}\.$/,
-      fix: /-> Compare the fingerprint with the one on the host and confirm it, or add it to the site file\./,
+      says: /^muster: agent-1: The host key of agent-1 \(.*\) has not been verified: SHA256:·{16,20}[^\s·]{23,27}\.$/,
+      fix: /-> Verify the fingerprint at the host's console, or add it to the site file\./,
     },
   ];
   test.each(logins)('reports $title', expectTold);

@@ -14,9 +14,9 @@ import {
   byKey,
   credentialOf,
   errorOf,
+  hostTarget,
   type RemoteWorld,
   remoteWorld,
-  wayTo,
 } from '../support/remote-world.ts';
 import { Trial, until } from './distribution-trial.ts';
 
@@ -39,7 +39,7 @@ describe.skipIf(!isRoot)('a real API server through SSH (skipped without root: h
     const key = await readFile(lab.keyPath, 'utf8');
     world = remoteWorld({ secrets: { 'credential-key/keyed': key } });
     const login = credentialOf({ id: 'keyed', user: 'keyed', auth: byKey });
-    server = wayTo(lab.host('server-1'), login, wayTo(lab.host('jump'), login));
+    server = hostTarget(lab.host('server-1'), login, hostTarget(lab.host('jump'), login));
     access = createClusterAccess({ hosts: world.hosts });
     await stage();
     const staged = '/var/lib/muster/bundle';

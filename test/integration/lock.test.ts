@@ -91,9 +91,9 @@ describe.skipIf(!isRoot)('a cluster for one laptop at a time (skipped without ro
     expect(refused.stderr).toContain('Cluster edge is locked by anna at laptop-7 (install, run-7)');
     expect(refused.stderr).toMatch(fix);
 
-    const nobody = await one.run(['unlock', 'edge']);
-    expect(nobody.code).toBe(2);
-    expect(nobody.stdout).toMatch(shown);
+    const unconfirmed = await one.run(['unlock', 'edge']);
+    expect(unconfirmed.code).toBe(2);
+    expect(unconfirmed.stdout).toMatch(shown);
     expect((await one.run(['unlock', 'edge', '--yes', 'egde'])).code).toBe(130);
     expect(await note()).toContain('laptop-7');
     const freed = await one.run(['unlock', 'edge', '--yes', 'edge']);

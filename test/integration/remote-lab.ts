@@ -11,10 +11,10 @@ import {
   byQuestions,
   bySealedKey,
   credentialOf,
+  hostTarget,
   type RemoteWorld,
   type RemoteWorldOptions,
   remoteWorld,
-  wayTo,
 } from '../support/remote-world.ts';
 
 const run = promisify(execFile);
@@ -66,12 +66,12 @@ export async function openRemoteLab(): Promise<RemoteLab> {
     'credential-sudo/asking': lab.passwords.asking,
   };
   const worlds: RemoteWorld[] = [];
-  const jump: RemoteLab['jump'] = (credential = logins.keyed) => wayTo(lab.host('jump'), credential);
+  const jump: RemoteLab['jump'] = (credential = logins.keyed) => hostTarget(lab.host('jump'), credential);
   return {
     lab,
     jump,
     server: (credential = logins.keyed, jumpCredential = logins.keyed) =>
-      wayTo(lab.host('server-1'), credential, jump(jumpCredential)),
+      hostTarget(lab.host('server-1'), credential, jump(jumpCredential)),
     world: (options = {}) => {
       const world = remoteWorld({ ...options, secrets: { ...secrets, ...options.secrets } });
       worlds.push(world);

@@ -1,7 +1,7 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { withDeadline } from '../../src/main/platform/call-context.ts';
 import { endpointOf } from '../../src/shared/model/host-key.ts';
-import { byKey, bySealedKey, credentialOf, errorOf, wayTo } from '../support/remote-world.ts';
+import { byKey, bySealedKey, credentialOf, errorOf, hostTarget } from '../support/remote-world.ts';
 import { logins, openRemoteLab, openSockets, type RemoteLab, startAgent } from './remote-lab.ts';
 
 let at: RemoteLab;
@@ -125,9 +125,12 @@ describe('failed logins have their own message', () => {
   it('an unused address', async () => {
     const { hosts, ctx } = at.world();
     const { address } = at.lab.host('jump');
-    const nobody = wayTo({ name: 'ghost', address: address.replace(/\d+$/, '250'), port: 22 }, logins.keyed);
+    const unconfirmed = hostTarget(
+      { name: 'ghost', address: address.replace(/\d+$/, '250'), port: 22 },
+      logins.keyed,
+    );
     const outcome = await errorOf(
-      withDeadline(ctx, { ms: 4_000, what: 'Connect' }, (limited) => hosts.reader(limited, nobody)),
+      withDeadline(ctx, { ms: 4_000, what: 'Connect' }, (limited) => hosts.reader(limited, unconfirmed)),
     );
     expect(outcome).toMatchObject({
       code: 'host-unreachable',

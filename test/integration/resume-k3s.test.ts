@@ -102,7 +102,7 @@ describe.skipIf(!isRoot)('resuming a run (skipped without root: hosts need it)',
     expect(await processesOf(cli)).toEqual([]);
     const unasked = await cli.run(['resume']);
     expect(unasked.code).toBe(2);
-    expect(unasked.stdout).toContain('This continues to UNINSTALL cluster edge');
+    expect(unasked.stdout).toContain('Resuming UNINSTALLS cluster edge');
     expect(unasked.stderr).toContain('--yes edge');
     expect((await cli.run(['resume', '--yes', 'egde'])).code).toBe(130);
     expect(journal().get('uninstall-servers/server-1')).toBe('pending 0');

@@ -58,9 +58,9 @@ describe.skipIf(!isRoot)('rolling back a K3s cluster (skipped without root: host
   });
 
   test('asks for the name of the cluster', async () => {
-    const nobody = await cli.run(['rollback', 'edge']);
-    expect(nobody.code).toBe(2);
-    expect(nobody.stderr).toContain('--yes edge');
+    const unconfirmed = await cli.run(['rollback', 'edge']);
+    expect(unconfirmed.code).toBe(2);
+    expect(unconfirmed.stderr).toContain('--yes edge');
     const wrong = await cli.run(['rollback', 'edge', '--yes', 'harbour']);
     expect(wrong.code).toBe(130);
   });

@@ -116,7 +116,7 @@ export const byPassword: AuthMethod = { method: 'password', password: { from: 's
 export const byQuestions: AuthMethod = { method: 'keyboard-interactive', password: { from: 'stored' } };
 export const byAgent: AuthMethod = { method: 'agent' };
 
-export function wayTo(
+export function hostTarget(
   host: { readonly name: string; readonly address: string; readonly port: number },
   credential: Credential,
   jump: HostTarget | null = null,

@@ -34,7 +34,7 @@ export async function readPackages(directory: string): Promise<readonly AnsibleP
           .update(await readFile(file))
           .digest('hex') !== sha256
       )
-        throw new Error(`${file} has a wrong checksum`);
+        throw new Error(`${file} has the wrong checksum`);
     }
     return located;
   } catch (cause) {

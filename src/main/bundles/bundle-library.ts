@@ -123,7 +123,7 @@ export async function uploadGaps(
   await requireFreeSpace(ctx, node, { directory, needed: total });
   let before = 0;
   for (const { file } of gaps) {
-    const text = `Sending ${file.name} to ${node.target.name}`;
+    const text = `Uploading ${file.name} to ${node.target.name}`;
     ctx.progress({ text, done: before, total });
     const base = before;
     const fileCtx: CallContext = {
@@ -139,7 +139,7 @@ export async function uploadGaps(
     });
     before += file.sizeBytes;
   }
-  ctx.progress({ text: `Bundle sent to ${node.target.name}`, done: total, total });
+  ctx.progress({ text: `Bundle uploaded to ${node.target.name}`, done: total, total });
 }
 
 /** Removes the directory, and also its parent if that is then empty. */

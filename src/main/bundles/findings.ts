@@ -160,7 +160,7 @@ export function untrustedFile(
   const update = file.isPinned
     ? 'If this is the correct release, update bundleChecksums in the site file.'
     : commandStep(
-        'If this is another release and you have its checksums from another source',
+        'If this is a different release and you have its checksums from an independent source',
         'bundle trust',
         'FILE',
       );
@@ -168,7 +168,7 @@ export function untrustedFile(
     rule: 'untrusted',
     severity: 'block',
     fact: `${file.name} has sha256 ${file.sha256}, but ${source}`,
-    why: 'This is not the file that you trust, and it would run as root on every node.',
+    why: 'This file differs from the trusted one, and it would run as root on every node.',
     fix: [COPY_AGAIN, update],
   });
 }
@@ -271,7 +271,7 @@ export function complete(
   const script =
     bundle.installScriptSum === null
       ? ''
-      : `; install.sh has no published checksum, its sha256 is ${bundle.installScriptSum}`;
+      : `; install.sh has no published checksum (its sha256 is ${bundle.installScriptSum})`;
   return finding(directory, {
     rule: 'complete',
     severity: 'ok',

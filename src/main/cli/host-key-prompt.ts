@@ -42,7 +42,7 @@ export async function askHostKey(
     preface =
       comparison === 'too-short'
         ? `  Too short: type at least ${length} characters.\n`
-        : `  ${target.name} presents a different key. If you typed it correctly, another machine is answering at this address.\n`;
+        : `  The fingerprint does not match the host key of ${target.name}. If you typed it correctly, another machine is answering at this address.\n`;
   }
   return false;
 }

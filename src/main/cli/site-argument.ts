@@ -26,7 +26,7 @@ export interface SiteArgument {
 export function addSiteOptions(command: Command): Command {
   return command
     .option('--cluster <name>', help.options.cluster)
-    .option('--accept <name>', help.options.accept, parseAccept, []);
+    .option('--accept <kind=digest>', help.options.accept, parseAccept, []);
 }
 
 export function siteArgument(siteFile: string, { cluster, accept }: SiteOptions): SiteArgument {

@@ -21,7 +21,7 @@ export function requireOwnDirectory(path: string): void {
   const owner = [lstatSync(path).uid, directory.uid].find((uid) => uid !== user);
   if (owner !== undefined) {
     throw new MusterError('bad-input', `The data directory ${path} belongs to another user (uid ${owner}).`, {
-      fix: 'Run Muster as that user, without sudo, or choose another directory with --home.',
+      fix: 'Run Muster as that user, without sudo, or choose another directory with `--home`.',
     });
   }
   const shared = [resolve(path), realpathSync(path)]
@@ -32,7 +32,7 @@ export function requireOwnDirectory(path: string): void {
       'bad-input',
       `Another user can change ${shared}, and could replace the data directory ${path}.`,
       {
-        fix: 'Choose a directory in your home directory with --home.',
+        fix: 'Use `--home` to choose a directory inside your home directory.',
       },
     );
   }

@@ -3,6 +3,7 @@ import { homedir } from 'node:os';
 import { join } from 'node:path';
 import type { SecretSource } from '../../shared/model/credential.ts';
 import { MusterError } from '../../shared/model/error.ts';
+import { commandStep, type Fix } from '../../shared/model/fix.ts';
 import { decodeText } from '../../shared/rules/text/decode.ts';
 import { isHomePath } from '../../shared/rules/text/laptop-paths.ts';
 import type { CallContext } from '../platform/call-context.ts';
@@ -152,7 +153,7 @@ function describeSecret(name: SecretName, ownerName: string | null): string {
   return `the ${what} of ${owner} "${ownerName ?? name.id}"`;
 }
 
-function missingSecret(what: string, message: string, fix: string, cause?: unknown): MusterError {
+function missingSecret(what: string, message: string, fix: Fix | string, cause?: unknown): MusterError {
   return new MusterError('not-found', `${capitalize(what)} is missing: ${message}`, { fix, cause });
 }
 
@@ -228,11 +229,10 @@ function emptyAnswer(what: string): MusterError {
 }
 
 function notStored(what: string): MusterError {
-  return missingSecret(
-    what,
-    'it is not stored in the database.',
+  return missingSecret(what, 'it is not stored in the database.', [
     'Enter it once in the app, or set another source in the site file.',
-  );
+    commandStep('To enter it on the command line', 'secret set', 'KIND', 'NAME'),
+  ]);
 }
 
 function capitalize(text: string): string {

@@ -226,7 +226,10 @@ function needsPassphrase(cause: unknown): MusterError {
 function mayBeBackup(cause: unknown): MusterError {
   const { message, fix = [] } = toWireError(cause);
   return new MusterError('secret-sealed', message, {
-    fix: ['If this database is a backup from before a passphrase was set, enter that passphrase.', ...fix],
+    fix: [
+      'If this database is a backup made before you set a passphrase, enter the passphrase that you set later.',
+      ...fix,
+    ],
     cause,
   });
 }

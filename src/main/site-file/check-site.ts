@@ -219,7 +219,7 @@ function checkDistribution(name: string, cluster: FileCluster): readonly SitePro
   const network = {
     path: [...path, 'cni'],
     message: `${formatPath([...path, 'cni'])} is "${cni}", which ${title} does not include.`,
-    fix: `Use one of ${cnis.join(', ')}.`,
+    fix: `Use one of: ${cnis.join(', ')}.`,
   };
   return [
     ...(problem === null ? [] : [version]),

@@ -61,6 +61,6 @@ export function continueRollback({ runId, limit }: Pick<RollbackPlan, 'runId' | 
     action: 'rollback',
     target: runId,
     args,
-    purpose: 'To continue the rollback',
+    purpose: 'To resume the rollback',
   } as const satisfies FixAction;
 }

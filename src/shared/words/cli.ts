@@ -12,7 +12,7 @@ export const help = {
   json: 'print one JSON object per line instead of text',
   verbose: 'show every task, and stack traces of internal errors',
   footer: `Exit codes:
-  0  done, paused or no changes      5  cannot reach or log in to a host
+  0  done, paused or no change       5  cannot reach or log in to a host
   1  internal error                  6  cannot use the database
   2  invalid options or site file    7  invalid bundle
   3  preflight found a blocker     130  cancelled
@@ -34,13 +34,13 @@ For the options of a command, run \`muster COMMAND --help\`.`,
     yes: "the cluster's name, to confirm without a prompt",
   },
 
-  plan: 'show the phases and steps of an install, and preflight findings; changes no hosts',
+  plan: 'import a site file, and show the install plan and the preflight findings; changes no hosts',
   check: {
     command: 'run the preflight checks and write a report; changes no hosts',
     report: 'path of the report, without the file extension',
   },
   up: {
-    command: 'install the cluster in a site file; completed steps are not repeated',
+    command: 'install the cluster that a site file describes; completed steps are not repeated',
     limit:
       'change only these hosts (comma-separated names, "servers" or "agents"); all hosts are still checked',
     dryRun: DRY_RUN,
@@ -50,7 +50,7 @@ For the options of a command, run \`muster COMMAND --help\`.`,
     dryRun: DRY_RUN,
   },
   resume: {
-    command: 'resume the latest run of a cluster; first shows why it stopped and where it continues',
+    command: 'resume a run (default: the latest run of the cluster); first shows why it stopped',
     accept: (changes: readonly string[]) =>
       `resume even if this has changed since the run started: ${changes.join(', ')} (repeatable)`,
     yes: "the cluster's name, to resume an uninstall without a prompt",
@@ -69,13 +69,13 @@ For the options of a command, run \`muster COMMAND --help\`.`,
   },
   inventory: 'print the Ansible inventory of a cluster, without secrets',
   export: 'print a site as a site file, without secrets',
-  unlock: 'show who has locked a cluster, and remove a stale lock; asks for confirmation',
+  unlock: 'show who has locked a cluster, and release a stale lock; asks for confirmation',
 
   runs: { command: 'list runs and their results, newest first', limit: LIMIT },
   show: 'show the phases and steps of a run (default: the latest run)',
   logs: {
     command: 'print the log of a run (default: the latest run)',
-    follow: 'keep printing until the run ends, even if another process runs it',
+    follow: 'keep printing until the run ends, even if another process started it',
     node: 'show only lines for this node',
     phase: 'show only lines for this phase',
     level: 'lowest log level to show',
@@ -98,7 +98,7 @@ For the options of a command, run \`muster COMMAND --help\`.`,
   bundle: {
     group: 'verify RKE2 and K3s bundles',
     verify: 'check every file in a bundle directory',
-    trust: 'trust the checksums in a file; get it from a different source than the bundle',
+    trust: 'trust the checksums in a file; the file must not come from the same source as the bundle',
     remove: 'stop trusting these checksums',
   },
   secret: {
@@ -112,7 +112,7 @@ For the options of a command, run \`muster COMMAND --help\`.`,
     group: 'show or change how stored secrets are protected',
     status: 'show what can decrypt the stored secrets',
     passphrase: 'set or remove the passphrase for stored secrets',
-    set: 'set or change the passphrase, and delete the key file; reads it from a prompt or stdin',
+    set: 'set or change the passphrase (from a prompt or stdin), and delete the key file',
     keepKeyFile: 'also keep a key file, so that scripts can run without the passphrase',
     remove: 'remove the passphrase and use a key file instead',
   },
@@ -162,7 +162,7 @@ export const preflightText = {
 
 export const runEndText = {
   without: (hosts: readonly string[]) =>
-    `Without ${hosts.join(', ')}: all steps on ${hosts.length === 1 ? 'this host' : 'these hosts'} are skipped.`,
+    `Continuing without ${hosts.join(', ')}: all steps on ${hosts.length === 1 ? 'this host' : 'these hosts'} are skipped.`,
   continueWithout: (hosts: readonly string[], command: string) =>
     `To continue without ${hosts.join(', ')}, run \`${command}${hosts.map((host) => ` --without ${host}`).join('')}\`.`,
   report: (path: string) => `Report: ${path}`,
@@ -184,7 +184,7 @@ export const resumeText = {
   position: (phase: string, step: string) => `Resuming at ${phase}: ${step}.`,
   uninstalls: (cluster: string) => `This run uninstalls cluster ${cluster}.`,
   uninstallWarning: (cluster: string) =>
-    `This continues to UNINSTALL cluster ${cluster} and deletes its data. Remaining hosts:`,
+    `Resuming UNINSTALLS cluster ${cluster} and deletes its data. Remaining hosts:`,
 } as const;
 
 export const rollbackText = {
@@ -201,7 +201,7 @@ export const rollbackText = {
   afterDryRun: 'To roll back, run the same command without `--dry-run`.',
   done: (runId: string) => `Run ${runId} is rolled back.`,
   partlyDone: (runId: string, cluster: string) =>
-    `Run ${runId} is partly rolled back. To continue the run, run \`muster resume ${cluster}\`. To roll back the rest, run \`muster rollback ${runId}\`.`,
+    `Run ${runId} is partly rolled back. To resume it, run \`muster resume ${cluster}\`. To roll back the rest, run \`muster rollback ${runId}\`.`,
 } as const;
 
 const dryRunStatus: Readonly<Record<DryRunStatus, string>> = {
@@ -227,6 +227,6 @@ export const dryRunText = {
     ];
     return `${count(wouldChange + unknown + unchanged, 'step', 'steps')}: ${parts.filter(Boolean).join(', ')}.`;
   },
-  hostKeysNotSaved: 'A dry run does not save host keys. The next command asks you to confirm them again.',
+  hostKeysNotSaved: 'A dry run does not save host keys. The next command asks you to verify them again.',
   apply: 'To apply the changes, run the same command without `--dry-run`.',
 } as const;

@@ -12,7 +12,7 @@ export function limitText(limit: readonly string[]): string {
 }
 
 export const NO_CHANGES_IN_LIMIT = 'No changes on the selected hosts.';
-export const AFTER_LIMIT = 'To include all hosts, run: muster up site.yaml';
+export const AFTER_LIMIT = 'To include all hosts, run `muster up site.yaml`.';
 
 /** The fix step that starts a new run with the same operation and limit. */
 export function restartStep(

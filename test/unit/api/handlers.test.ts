@@ -85,7 +85,7 @@ describe('the handlers of the real app', () => {
     const request = { clusterId, operation: 'uninstall' } as const;
     const shown = outlineOf(await client.call('runs.plan', request));
     await expect(client.call('runs.start', { ...request, shown })).rejects.toMatchObject({
-      message: expect.stringContaining('was not typed'),
+      message: expect.stringContaining('did not confirm'),
     });
   });
 });

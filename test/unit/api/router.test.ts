@@ -67,8 +67,8 @@ describe('router', () => {
   it('starts only the plan that was shown', async () => {
     const { app, face: api } = open();
     const client = createClient(api);
-    const wishes = { pauseBetween: true };
-    const shown = outlineOf(await client.call('runs.plan', { clusterId: 'cluster-km7', options: wishes }));
+    const options = { pauseBetween: true };
+    const shown = outlineOf(await client.call('runs.plan', { clusterId: 'cluster-km7', options: options }));
     await expect(client.call('runs.start', { clusterId: 'cluster-km7', shown })).rejects.toMatchObject({
       code: 'run-mismatch',
     });
@@ -78,8 +78,8 @@ describe('router', () => {
   it('plans with options, does a dry run, and returns the durations of earlier runs', async () => {
     const { face: api } = open();
     const client = createClient(api);
-    const wishes = { pauseBefore: ['join-servers'], skip: [{ phaseId: 'report', reason: 'later' }] };
-    const { phases } = await client.call('runs.plan', { clusterId: 'cluster-km7', options: wishes });
+    const options = { pauseBefore: ['join-servers'], skip: [{ phaseId: 'report', reason: 'later' }] };
+    const { phases } = await client.call('runs.plan', { clusterId: 'cluster-km7', options: options });
     expect(phases.find(({ id }) => id === 'join-servers')?.pauseBefore).toBe(true);
     expect(phases.find(({ id }) => id === 'report')?.skip).toBe('later');
     const skippable = await client.call('runs.skippable', { operation: 'install' });

@@ -154,7 +154,7 @@ describe('muster runs', () => {
     });
     expect(await muster('runs', 'nowhere')).toMatchObject({
       code: 2,
-      err: expect.stringContaining('Name one of: lab'),
+      err: expect.stringContaining('Use one of: lab'),
     });
     expect(await muster('show')).toMatchObject({
       code: 2,
@@ -250,7 +250,7 @@ describe('muster logs', () => {
     );
     expect(await muster('logs', '--node', 'server-9')).toMatchObject({
       code: 2,
-      err: expect.stringContaining('Name one of: server-1, server-2'),
+      err: expect.stringContaining('Use one of: server-1, server-2'),
     });
     expect(await muster('logs', '--level', 'loud')).toMatchObject({ code: 2 });
     expect((await muster('--json', 'logs', '--level', 'error')).out.trimEnd().split('\n')).toHaveLength(3);

@@ -155,7 +155,7 @@ describe('a step that cannot be rolled back', () => {
     expect(result.error?.message).toBe('a1: the toy is stuck');
     expect(result.error?.fix).toEqual([
       'Pull harder.',
-      { action: 'rollback', target: id, args: [], purpose: 'To continue the rollback' },
+      { action: 'rollback', target: id, args: [], purpose: 'To resume the rollback' },
     ]);
     expect(statuses(id)).toMatchObject({
       'agents/a1': 'rollback-failed',

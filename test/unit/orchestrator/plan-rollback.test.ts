@@ -201,7 +201,7 @@ describe('a limited rollback plan', () => {
     const id = await ran(phases);
     const error = thrownBy(() => rollbackPlanOf(world, id, operationOf(phases), { kind: 'only-failed' }));
     expect(error).toMatchObject({ code: 'bad-input' });
-    expect(String(error)).toContain('2 other nodes of edge joined it');
+    expect(String(error)).toContain('other nodes of edge have joined it (2 in total)');
   });
 
   it('with --to has only the later phases', async () => {

@@ -45,7 +45,7 @@ async function resumeContext(changes: Partial<ResumeContext> = {}): Promise<Resu
 
 const withPlan = (run: Run, plan: Partial<Run['plan']>): Run => ({ ...run, plan: { ...run.plan, ...plan } });
 
-const importStep = commandStep('To import it', 'plan', 'site.yaml');
+const importStep = commandStep('To import the site file', 'plan', 'site.yaml');
 const restartSteps = [
   commandStep('To start a new run instead', 'up', 'site.yaml'),
   'Completed steps are not repeated.',
@@ -116,7 +116,7 @@ describe('the resume check', () => {
       '/sites/edge.yaml was edited after the last import; resuming uses the imported version',
     ]);
     expect(changes[1]?.what).toMatch(/^The run was planned with Muster .+, but this is 9\.9\.9\.$/);
-    expect(changes[2]?.what).toContain('last ran on test, but this is other');
+    expect(changes[2]?.what).toContain('last active on test, but this computer is other');
   });
 
   it('ignores a node that this run removed', async () => {

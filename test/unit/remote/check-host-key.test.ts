@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { withDeadline } from '../../../src/main/platform/call-context.ts';
 import { type OfferedKey, readOfferedKey } from '../../../src/main/remote/ssh/host-keys.ts';
 import { endpointOf } from '../../../src/shared/model/host-key.ts';
-import { byPassword, credentialOf, errorOf, remoteWorld, wayTo } from '../../support/remote-world.ts';
+import { byPassword, credentialOf, errorOf, hostTarget, remoteWorld } from '../../support/remote-world.ts';
 import { generateEd25519 } from '../../support/ssh-keys.ts';
 
 const pairs = [generateEd25519(), ssh2.utils.generateKeyPairSync('ecdsa', { bits: 256 })];
@@ -31,7 +31,7 @@ function keyOf(publicKey: string): OfferedKey {
 async function check(...pinned: readonly (OfferedKey | undefined)[]) {
   const at = server.address();
   const port = typeof at === 'object' && at !== null ? at.port : 0;
-  const target = wayTo(
+  const target = hostTarget(
     { name: 'server-1', address: '127.0.0.1', port },
     credentialOf({ user: 'eng', auth: byPassword }),
   );
@@ -63,7 +63,10 @@ function failing(
   port: number,
   { address = '127.0.0.1', timeoutMs = 60_000 } = {},
 ) {
-  const target = wayTo({ name: 'server-1', address, port }, credentialOf({ user: 'eng', auth: byPassword }));
+  const target = hostTarget(
+    { name: 'server-1', address, port },
+    credentialOf({ user: 'eng', auth: byPassword }),
+  );
   return errorOf(
     withDeadline(ctx, { ms: timeoutMs, what: 'The key check' }, (limited) => hosts.checkKey(limited, target)),
   );
@@ -78,7 +81,7 @@ const fingerprintOnly = (key: OfferedKey | undefined): OfferedKey => ({
 
 describe('checking a host key', () => {
   it('fails while Muster is shutting down', async () => {
-    const target = wayTo(
+    const target = hostTarget(
       { name: 'server-1', address: '127.0.0.1', port: 1 },
       credentialOf({ user: 'eng', auth: byPassword }),
     );

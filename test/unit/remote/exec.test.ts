@@ -10,10 +10,10 @@ import {
   quoteLine,
 } from '../../../src/main/remote/exec/command-line.ts';
 import { BoundedOutput } from '../../../src/main/remote/exec/run-job.ts';
-import { byKey, credentialOf, wayTo } from '../../support/remote-world.ts';
+import { byKey, credentialOf, hostTarget } from '../../support/remote-world.ts';
 import { thrownBy } from '../../support/thrown.ts';
 
-const target: HostTarget = wayTo(
+const target: HostTarget = hostTarget(
   { name: 'server-1', address: '10.0.0.5', port: 22 },
   credentialOf({ user: 'eng', auth: byKey }),
 );

@@ -9,9 +9,9 @@ import {
   byPassword,
   credentialOf,
   errorOf,
+  hostTarget,
   type RemoteWorld,
   remoteWorld,
-  wayTo,
 } from '../../support/remote-world.ts';
 
 /** A private host key with its public key and fingerprint. */
@@ -55,7 +55,7 @@ describe('a host with several keys and only a pinned fingerprint', () => {
   });
   const login = (...pins: readonly { readonly fingerprint: string; readonly key?: string }[]) => {
     const { port } = server.address() as { port: number }; // It listens on TCP.
-    const target = wayTo(
+    const target = hostTarget(
       { name: 'server-1', address: '127.0.0.1', port },
       credentialOf({ user: 'eng', auth: byPassword }),
     );

@@ -12,10 +12,10 @@ import { createClusterLocks } from '../../../src/main/remote/lock/cluster-locks.
 import type { LeaseIdentity } from '../../../src/main/remote/lock/majority-lock.ts';
 import { MusterError } from '../../../src/shared/model/error.ts';
 import { leaseSchema } from '../../../src/shared/model/lease.ts';
-import { byAgent, credentialOf, errorOf, wayTo } from '../../support/remote-world.ts';
+import { byAgent, credentialOf, errorOf, hostTarget } from '../../support/remote-world.ts';
 
 const serverCalled = (name: string) =>
-  wayTo({ name, address: '192.0.2.1', port: 22 }, credentialOf({ user: 'root', auth: byAgent }));
+  hostTarget({ name, address: '192.0.2.1', port: 22 }, credentialOf({ user: 'root', auth: byAgent }));
 const server = serverCalled('s1');
 const request = { clusterName: 'edge', runId: 'run-1', operation: 'install' };
 const timing = { renewMs: 30, validForSeconds: 90, retryMs: 50 };

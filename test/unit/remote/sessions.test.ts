@@ -6,7 +6,7 @@ import { createKillers } from '../../../src/main/remote/exec/group-killer.ts';
 import { runJob } from '../../../src/main/remote/exec/run-job.ts';
 import { dial } from '../../../src/main/remote/ssh/connect.ts';
 import { SshConnection } from '../../../src/main/remote/ssh/connection.ts';
-import { byPassword, credentialOf, errorOf, wayTo } from '../../support/remote-world.ts';
+import { byPassword, credentialOf, errorOf, hostTarget } from '../../support/remote-world.ts';
 import { generateEd25519 } from '../../support/ssh-keys.ts';
 
 type OnSession = (accept: AcceptConnection<Session>, refuse: RejectConnection) => void;
@@ -33,7 +33,7 @@ async function connectionTo(onSession: OnSession) {
   await new Promise<void>((resolve) => void server.listen(0, '127.0.0.1', resolve));
   const at = server.address();
   const port = typeof at === 'object' && at !== null ? at.port : 0;
-  const target = wayTo(
+  const target = hostTarget(
     { name: 'server-1', address: '127.0.0.1', port },
     credentialOf({ user: 'eng', auth: byPassword }),
   );

@@ -15,8 +15,8 @@ import {
   byPassword,
   credentialOf,
   errorOf,
+  hostTarget,
   remoteWorld,
-  wayTo,
 } from '../../support/remote-world.ts';
 import { thrownBy } from '../../support/thrown.ts';
 
@@ -35,7 +35,7 @@ function keyFile(type: readonly string[], passphrase = ''): string {
   return path;
 }
 
-const target = wayTo(
+const target = hostTarget(
   { name: 'server-1', address: '10.0.0.5', port: 22 },
   credentialOf({ user: 'eng', auth: byKey }),
 );
@@ -174,7 +174,7 @@ describe('a connection that fails before the login', () => {
       withDeadline(world.ctx, { ms: timeoutMs, what: 'Connect' }, (ctx) =>
         world.hosts.reader(
           ctx,
-          wayTo({ name: 'server-1', address, port }, credentialOf({ user: 'eng', auth: byPassword })),
+          hostTarget({ name: 'server-1', address, port }, credentialOf({ user: 'eng', auth: byPassword })),
         ),
       ),
     );
@@ -233,7 +233,7 @@ describe('a connection that fails before the login', () => {
     const stop = new AbortController();
     const ctx = { ...world.ctx, signal: stop.signal };
     const targetAt = (last: number) =>
-      wayTo(
+      hostTarget(
         { name: `host-${last}`, address: `127.0.1.${last}`, port },
         credentialOf({ user: 'eng', auth: byPassword }),
       );
@@ -256,7 +256,7 @@ describe('a connection that fails before the login', () => {
     const stop = new AbortController();
     const why = new Error('no more');
     setTimeout(() => stop.abort(why), 50);
-    const host = wayTo(
+    const host = hostTarget(
       { name: 'server-1', address: '127.0.0.1', port },
       credentialOf({ user: 'eng', auth: byPassword }),
     );
@@ -264,7 +264,7 @@ describe('a connection that fails before the login', () => {
   });
 
   it('reports a missing ssh-agent', async () => {
-    const host = wayTo(
+    const host = hostTarget(
       { name: 'server-1', address: '127.0.0.1', port: 1 },
       credentialOf({ user: 'eng', auth: byAgent }),
     );

@@ -242,7 +242,7 @@ describe('secret sources', () => {
     await expect(resolve(source, options)).rejects.toMatchObject({
       code: 'not-found',
       message: expect.stringMatching(expected),
-      fix: [expect.any(String)],
+      fix: expect.arrayContaining([expect.any(String)]),
     });
     await expect(resolve(source, options)).rejects.toThrow(/^The sudo password of login "ops" is missing/);
   });

@@ -48,6 +48,7 @@ describe('an edited site', () => {
 
   it.each([
     ['too long', withValue('x'.repeat(512 * 1024)), 'too large'],
+    ['too long once its lines are indented', withValue('x\n'.repeat(100 * 1024)), 'too large'],
     ['full of unclosed brackets', withValue('['.repeat(201)), 'unclosed brackets'],
   ])('is refused when its site file would be %s', (_what, edited, message) => {
     expect(read(renderSiteFile(edited)).ok).toBe(false);

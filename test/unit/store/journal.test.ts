@@ -217,7 +217,7 @@ describe('the journal refuses', () => {
     expect(thrownBy(() => it.journal.begin(sampleRun('run-2')))).toMatchObject({
       code: 'run-locked',
       message: expect.stringMatching(
-        /^Cluster lab is locked by run run-1 .*since 2026-03-01.*process 4242 on laptop/,
+        /^Cluster lab is locked by run run-1 .*started 2026-03-01.*process 4242 on laptop/,
       ),
     });
     expect(it.journal.run(sampleRunId('run-2'))).toBeNull();

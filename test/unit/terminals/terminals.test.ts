@@ -10,7 +10,7 @@ import { createTerminals, type Terminals } from '../../../src/main/terminals/ter
 import type { TerminalItem } from '../../../src/shared/contract/terminals.ts';
 import { MusterError } from '../../../src/shared/model/error.ts';
 import { nodeIdSchema, type TerminalId } from '../../../src/shared/model/ids.ts';
-import { byKey, credentialOf, wayTo } from '../../support/remote-world.ts';
+import { byKey, credentialOf, hostTarget } from '../../support/remote-world.ts';
 import { type FakeShell, fakeShell } from './fake-shell.ts';
 
 const size = { columns: 80, rows: 24 };
@@ -38,7 +38,7 @@ function world(received: Partial<FileUpload> = {}): World {
   const redactor = createRedactor();
   redactor.register('hunter2');
   const made: World = { terminals: undefined as never, shells, waits, refusal: null };
-  const target = wayTo(
+  const target = hostTarget(
     { name: 'km7', address: '10.0.0.1', port: 22 },
     credentialOf({ user: 'ops', auth: byKey }),
   );

@@ -4,7 +4,7 @@ import type { HostShells } from '../../../src/main/ports/hosts.ts';
 import { auditedShells } from '../../../src/main/use-cases/audit.ts';
 import { MusterError } from '../../../src/shared/model/error.ts';
 import { type TestDatabase, testDatabase } from '../../support/database.ts';
-import { byKey, credentialOf, wayTo } from '../../support/remote-world.ts';
+import { byKey, credentialOf, hostTarget } from '../../support/remote-world.ts';
 import { sampleDescription, sampleRun, sampleRunId } from '../../support/site-samples.ts';
 import { fakeShell } from '../terminals/fake-shell.ts';
 
@@ -25,7 +25,7 @@ describe('terminals in the audit trail', () => {
   const open = async (shell: HostShells['shell']) => {
     const [node] = sampleDescription().nodes;
     if (node === undefined) throw new Error('no node');
-    const way = wayTo(
+    const way = hostTarget(
       { name: node.hostname, address: '10.0.0.1', port: 22 },
       credentialOf({ user: 'ops', auth: byKey }),
     );
@@ -55,7 +55,7 @@ describe('terminals in the audit trail', () => {
     const shell = fakeShell();
     const unused = () => Promise.reject(new Error('unused'));
     const hosts = auditedShells({ ...database, stores }, { shell: async () => shell, startUpload: unused });
-    const way = wayTo(
+    const way = hostTarget(
       { name: 'km7', address: '10.0.0.1', port: 22 },
       credentialOf({ user: 'ops', auth: byKey }),
     );

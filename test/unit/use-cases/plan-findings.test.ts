@@ -16,12 +16,12 @@ it('blocks an install without a bundle before any host is checked, but not an un
     importAccepted(deps, { text: site(), fileName: 'site.yaml', directory: at.home });
     const [cluster] = deps.stores.clusters.list();
     if (cluster === undefined) throw new Error('the file has a cluster');
-    const wishes = { pauseBefore: [], pauseBetween: false, skip: [] };
+    const options = { pauseBefore: [], pauseBetween: false, skip: [] };
     const planned = async (operation: 'install' | 'uninstall') =>
       (
         await handlers['runs.plan']({
           ctx: rootContext(),
-          input: { clusterId: cluster.id, operation, options: wishes },
+          input: { clusterId: cluster.id, operation, options: options },
         })
       ).findings;
     expect(await planned('install')).toMatchObject([

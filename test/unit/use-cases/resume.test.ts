@@ -227,7 +227,7 @@ describe('resuming', () => {
     const unasked = await musterHere(database.directory, resume);
     expect(unasked).toMatchObject({ code: 2, err: expect.stringContaining('--yes edge') });
     expect(unasked.out).toContain(`Run ${id}: uninstall of cluster edge, started `);
-    expect(unasked.out).toContain('This continues to UNINSTALL cluster edge and deletes its data.');
+    expect(unasked.out).toContain('Resuming UNINSTALLS cluster edge and deletes its data.');
     const wrong = await musterHere(database.directory, [...resume, '--yes', 'harbour']);
     expect(wrong).toMatchObject({ code: 130, out: expect.stringContaining('Nothing was changed.') });
   });
@@ -330,7 +330,7 @@ describe('changes since the plan was made', () => {
     const deps = depsWith({ owner: { ...owner, host: 'other' } });
     await expect(readResume(rootContext(), deps, resumeRequest(null))).rejects.toMatchObject({
       code: 'run-mismatch',
-      message: expect.stringContaining('The run last ran on test, but this is other'),
+      message: expect.stringContaining('The run was last active on test, but this computer is other'),
       fix: expect.arrayContaining([
         expect.objectContaining({ action: 'resume', args: ['--accept', 'laptop'] }),
       ]),

@@ -65,6 +65,18 @@ const edited = (...edits: readonly (readonly [string, string])[]) =>
   }, site);
 
 describe('a new site file', () => {
+  // The digests cover the text that is shown, so rewording that text breaks users' scripts.
+  it('is accepted by the same values in every version', () => {
+    expect(acceptedIn(site)).toMatchInlineSnapshot(`
+      [
+        "hosts=9d3232666c9b60b27688",
+        "host-keys=6334ebcb735321704ff9",
+        "logins=4b4cbd3eacc1a66a9b20",
+        "clusters=664011840dd744962f2c",
+      ]
+    `);
+  });
+
   it('is refused with everything it asks for and the options that accept it, and saves nothing', () => {
     const error = thrownBy(() => importSite(deps(), fileOf(site), []));
     expect(error).toMatchObject({
@@ -162,7 +174,7 @@ describe('two sites that use the same names', () => {
 
   it('never get each other’s secrets', () => {
     expect(() => storeSecret(withVault(), { kind: 'password', of: 'field' }, 'hunter2')).toThrow(
-      'More than one site has a credential "field".',
+      'More than one site has a login "field".',
     );
     storeSecret(withVault(), { kind: 'password', of: 'Dock 2/3/field' }, 'hunter2');
     storeSecret(withVault(), { kind: 'registry', of: 'Dock 2/3/mill/registry.mill' }, 'hunter2');

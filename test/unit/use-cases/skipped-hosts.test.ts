@@ -121,7 +121,7 @@ describe('a run is refused without a host', () => {
       'that shows another key while the cluster does not answer',
       ['s3'],
       { down: { s3: key } },
-      /^s3 is reachable, .* s3 shows another host key\.$/,
+      /^s3 cannot be skipped, .* s3 shows another host key\.$/,
     ],
     [
       'that shows another key and is Ready',
@@ -129,12 +129,17 @@ describe('a run is refused without a host', () => {
       { down: { s3: key }, reported: ['s1', 's2', 's3'].map((name) => clusterNode(name, true)) },
       /reports it as Ready/,
     ],
-    ['whose jump host shows another key', ['a1'], { down: { a1: key }, reported: [] }, /^a1 is reachable/],
+    [
+      'whose jump host shows another key',
+      ['a1'],
+      { down: { a1: key }, reported: [] },
+      /^a1 cannot be skipped/,
+    ],
     [
       'that closes the connection',
       ['s3'],
       { down: { s3: refused } },
-      /^s3 is reachable, so it cannot be skipped/,
+      /^s3 cannot be skipped, because it may still be running/,
     ],
     ['that is unknown', ['s9'], { down: {} }, /^Cluster edge has no host "s9"\.$/],
     [
@@ -249,7 +254,7 @@ describe('while a dead server is skipped', () => {
     const verdict = await serversAreVoting(ctx, joining('s2'), tools);
     expect(verdict).toMatchObject({ state: 'failed' });
     expect(verdict.state === 'failed' ? verdict.error.message : '').toBe(
-      's2 cannot be installed now: s3 is down and still counts as an etcd voter.',
+      'Cannot install s2 while an etcd voter is down: s3.',
     );
   });
 });

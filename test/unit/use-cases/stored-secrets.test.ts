@@ -54,9 +54,9 @@ describe('a stored secret', () => {
   });
 
   it.each([
-    ['password', 'nobody', 'There is no credential "nobody".', 'Name one of: admin.'],
+    ['password', 'nobody', 'There is no login "nobody".', 'Use one of: admin.'],
     ['registry', 'edge/other', 'Cluster edge has no registry "other".', 'registry.site:5000'],
-    ['registry', 'nowhere/registry.site:5000', 'There is no cluster "nowhere".', 'Name one of: edge.'],
+    ['registry', 'nowhere/registry.site:5000', 'There is no cluster "nowhere".', 'Use one of: edge.'],
   ] as const)('%s of %s is refused with the available names', (kind: StoredSecretKind, of, message, fix) => {
     const attempt = () => storeSecret(deps(), { kind, of }, 'hunter2');
     expect(attempt).toThrow(message);

@@ -82,8 +82,8 @@ function nodeNamed(name: string) {
 type Wish = NodeRole | null | 'initial';
 
 /** A draft that gives these hosts new roles, based on the saved site. */
-function changesTo(wishes: Partial<Record<Hostname, Wish>>): RoleChange[] {
-  return Object.entries(wishes).map(([name, wish]) => {
+function changesTo(roles: Partial<Record<Hostname, Wish>>): RoleChange[] {
+  return Object.entries(roles).map(([name, wish]) => {
     const node = nodeNamed(name);
     const desired =
       wish === 'initial' ? { role: 'server' as const, isInitial: true } : { role: wish, isInitial: false };
@@ -98,8 +98,8 @@ function draftOf({ id, siteId }: SavedCluster, changes: RoleChange[]) {
   return { clusterId: id, revision: database.stores.sites.revision(siteId), changes };
 }
 
-function save(cluster: SavedCluster, wishes: Partial<Record<Hostname, Wish>>): void {
-  saveTopology(depsOf(database), draftOf(cluster, changesTo(wishes)));
+function save(cluster: SavedCluster, roles: Partial<Record<Hostname, Wish>>): void {
+  saveTopology(depsOf(database), draftOf(cluster, changesTo(roles)));
 }
 
 const mill: Shape = { servers: ['h1'], agents: ['h2', 'h3'] };
@@ -240,9 +240,9 @@ describe('any draft', () => {
 
   it('is saved like the equivalent site file, or refused without changes', () => {
     fc.assert(
-      fc.property(draft, (wishes) => {
+      fc.property(draft, (roles) => {
         const cluster = readIn(fileOf(mill));
-        const changes = changesTo(wishes);
+        const changes = changesTo(roles);
         const placing = { ...cluster, busy: false };
         const nodes = database.stores.nodes.ofSite(cluster.siteId);
         const hosts = placedHosts(nodes, placing, new Map(changes.map((one) => [one.nodeId, one.desired])));

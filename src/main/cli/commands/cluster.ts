@@ -143,7 +143,7 @@ async function exportSiteFile(
       fix:
         names.length === 0
           ? [commandStep('There are no sites yet. To install one', 'up', 'site.yaml')]
-          : `Name one of: ${names.join(', ')}.`,
+          : `Use one of: ${names.join(', ')}.`,
     });
   }
   command.printDocument('site-file', exportSite(deps, only.id));
@@ -196,7 +196,7 @@ function lockLines(clusterName: string, lock: ClusterLockReport['parts']): reado
     `Cluster ${clusterName} is locked by ${describeLockOwner(first.found)}.`,
     `Locked servers: ${lock.map(({ server }) => server.name).join(', ')}.`,
     lock.every(({ found }) => found.stale)
-      ? 'The lock is stale: its run has probably ended. Confirm that with its owner before you remove it.'
-      : 'The lock is being renewed: a run is active. Removing the lock stops that run.',
+      ? 'The lock is stale: its run has probably ended. Check with its owner before you release it.'
+      : 'The lock is being renewed: a run is active. Releasing the lock stops that run.',
   ];
 }

@@ -36,7 +36,7 @@ function howToOpenBackup({ keyStorage, keyFile }: VaultStatus): string {
   if (keyStorage.length === 0) return 'It contains no stored secrets.';
   if (keyStorage.includes('passphrase')) return 'Your passphrase decrypts its stored secrets.';
   if (keyStorage.includes('key-file'))
-    return `Its stored secrets need the key file, so copy ${keyFile} too. Don't store the two files together.`;
+    return `Its stored secrets need the key file, so copy ${keyFile} too. Keep it in a different place from the backup.`;
   return 'Its stored secrets can be decrypted only on this computer. To change that, set a recovery passphrase in the desktop app ("Secrets" at the bottom of the window), then back up again.';
 }
 

@@ -161,7 +161,7 @@ async function logs(command: CommandContext, args: LogsArguments): Promise<ExitC
   }
   const end = await followLog(ctx, app.deps, runId, printEvent);
   if (end === 'owner-gone') {
-    command.print('The process for this run has exited. To continue the run, run `muster resume`.');
+    command.print('The process for this run has exited. To continue, run `muster resume`.');
   }
   return exitCodes.ok;
 }
@@ -179,7 +179,7 @@ function checkNames({ app }: CommandContext, runId: RunId, { node, phase }: Logs
 function checkName(kind: string, name: string | null, known: readonly string[]): void {
   if (name === null || known.length === 0 || known.includes(name)) return;
   throw new MusterError('not-found', `The run has no ${kind} "${name}".`, {
-    fix: `Name one of: ${known.join(', ')}.`,
+    fix: `Use one of: ${known.join(', ')}.`,
   });
 }
 

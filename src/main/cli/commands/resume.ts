@@ -38,7 +38,7 @@ export function addResumeCommand(program: Command, run: CommandRunner): void {
 function parseAccept(value: string, before: readonly ResumeChangeName[]): readonly ResumeChangeName[] {
   const name = resumeChangeNameSchema.options.find((known) => known === value);
   if (name !== undefined) return [...before, name];
-  throw new InvalidArgumentError(`Name one of: ${resumeChangeNameSchema.options.join(', ')}.`);
+  throw new InvalidArgumentError(`Use one of: ${resumeChangeNameSchema.options.join(', ')}.`);
 }
 
 interface ResumeArguments {

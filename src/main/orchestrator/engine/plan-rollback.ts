@@ -189,11 +189,11 @@ function checkInitialServer(phases: readonly RollbackPhase[], request: RollbackR
   if (left.length === 0 || !joined.includes(initialServer)) return;
   throw new MusterError(
     'bad-input',
-    `The initial server failed, but cannot be rolled back alone: ${left.length} other nodes of ${past.run.plan.clusterName} joined it.`,
+    `The initial server failed, but cannot be rolled back alone: other nodes of ${past.run.plan.clusterName} have joined it (${left.length} in total).`,
     {
       fix: [
         'Roll back the whole run, without --only-failed.',
-        { action: 'resume', purpose: 'Or, after fixing the server' },
+        { action: 'resume', purpose: 'To resume instead, after you fix the server' },
       ],
     },
   );

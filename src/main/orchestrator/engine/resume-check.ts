@@ -92,7 +92,7 @@ export function checkAccepted(
   );
 }
 
-const importSiteFile = commandStep('To import it', 'plan', 'site.yaml');
+const importSiteFile = commandStep('To import the site file', 'plan', 'site.yaml');
 const revertSiteFile: Fix = ['Revert your changes to the site file.', importSiteFile];
 
 /** Offers a new run, after the steps that would allow resuming this one. */
@@ -179,7 +179,7 @@ function versionChange({ run, here }: ResumeContext): readonly ResumeChange[] {
 
 function laptopChange({ run, here }: ResumeContext): readonly ResumeChange[] {
   if (run.owner.host === here.host) return [];
-  const what = `The run last ran on ${run.owner.host}, but this is ${here.host}. Make sure that it is not also resumed there.`;
+  const what = `The run was last active on ${run.owner.host}, but this computer is ${here.host}. Make sure that it is not also resumed there.`;
   return [{ name: 'laptop', what, details: [] }];
 }
 

@@ -118,7 +118,7 @@ export function backward(phase: Phase, rollback: PhaseRollback, deps: EngineDeps
       await rollback.removeFromCluster?.(ctx, step, tools);
       if (rollback.nodeStatus === undefined) nodeStatuses.saveCleanup(step.node.id);
       else nodeStatuses.abandon(step.node.id);
-      const message = `${step.node.hostname} does not answer, so this is left to clean up.`;
+      const message = `${step.node.hostname} is unreachable, so this step was not rolled back. Clean up the host later.`;
       const error = toWireError(new MusterError('host-unreachable', message));
       journal.setStep(tools.runId, step.id, { status: 'rollback-failed', error });
     },

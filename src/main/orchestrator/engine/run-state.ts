@@ -36,7 +36,7 @@ export function pausedBefore(run: Pick<Run, 'plan' | 'status'>, state: RunState)
 }
 
 /** The output of a step that is skipped with its host. */
-export const HOST_UNREACHABLE = 'The host does not answer.';
+export const HOST_UNREACHABLE = 'The host is unreachable.';
 
 /** Whether the run continues without the node's host. */
 export function isSkipped({ skippedHosts }: Pick<Desired, 'skippedHosts'>, nodeId: NodeId | null): boolean {

@@ -124,9 +124,9 @@ function joinProblem(
   const names = dead.map(({ name }) => name).join(', ');
   return new MusterError(
     'cluster-api',
-    `${server.hostname} cannot be installed now: ${names} is down and still counts as an etcd voter.`,
+    `Cannot install ${server.hostname} while an etcd voter is down: ${names}.`,
     {
-      fix: `Start ${names} again. If it is permanently lost, remove it from the cluster first with \`kubectl delete node ${dead[0]?.name}\`.`,
+      fix: `Start ${names} again. If a server is permanently lost, remove it from the cluster first: run \`kubectl delete node ${dead[0]?.name}\`.`,
     },
   );
 }

@@ -108,6 +108,6 @@ export async function applyEach(
 export function bundleOf(desired: Desired): Bundle {
   if (desired.bundle !== null) return desired.bundle;
   throw new MusterError('bundle-incomplete', `Cluster ${desired.cluster.name} has no bundle.`, {
-    fix: 'Set cluster.bundle in the site file to the bundle directory.',
+    fix: 'Set "bundle" in the site file to the bundle directory.',
   });
 }

@@ -148,7 +148,7 @@ export class MajorityLock implements ClusterLock {
     let response = await take(replaces);
     if (response.kind === 'held' && (await isLeftover(this.#deps, response.found))) {
       ctx.log.warn(
-        `${server.name} was locked by a process on this laptop that no longer exists: ${describeLockOwner(response.found)}. Taking over the lock.`,
+        `${server.name} was locked by ${describeLockOwner(response.found)}. That process ran on this laptop and has exited. Taking over the lock.`,
       );
       response = await take(response.found.id);
     }
@@ -323,7 +323,7 @@ export function lockedError(clusterName: string, found: FoundLease): MusterError
       ]
     : [
         'Wait for that run to finish.',
-        commandStep('Only if you are sure that it will never finish', 'unlock', clusterName),
+        commandStep('If you are sure that it will never finish', 'unlock', clusterName),
       ];
   return new MusterError('cluster-locked', message, { fix, retryable: !found.stale });
 }

@@ -57,7 +57,7 @@ export function keyChanged(target: HostTarget, pinned: readonly HostKey[], offer
     host: target.name,
     fix:
       'The host was reinstalled, or the connection is being intercepted. Before you replace the pinned key, run `ssh-keygen -lf` ' +
-      `on the public host key at the host's console and compare. If another machine now has this address, add: --without ${target.name}`,
+      `on the public host key file at the host's console, and compare the fingerprints. If another machine now has this address, add \`--without ${target.name}\`.`,
     detail: `endpoint ${endpointOf(target)}, algorithm ${offered.algorithm}`,
   });
 }
@@ -105,10 +105,10 @@ export class HostKeys {
     const firstSeenAt = isoNow(this.#clock);
     const key: HostKey = { endpoint: endpointOf(target), ...offered, firstSeenAt, confirmedAt: firstSeenAt };
     if (!(await this.#decider.confirm(ctx, { target, key }))) {
-      const message = `The host key of ${describeTarget(target)} has not been confirmed: ${maskedFingerprint(offered)}.`;
+      const message = `The host key of ${describeTarget(target)} has not been verified: ${maskedFingerprint(offered)}.`;
       throw new MusterError('host-key-unknown', message, {
         host: target.name,
-        fix: 'Compare the fingerprint with the one on the host and confirm it, or add it to the site file.',
+        fix: "Verify the fingerprint at the host's console, or add it to the site file.",
         detail: `endpoint ${key.endpoint}, algorithm ${offered.algorithm}`,
       });
     }

@@ -111,13 +111,15 @@ export function checkPlainValues(data: unknown): readonly SiteProblem[] {
 }
 
 /**
- * Checks that the YAML reader would accept this site once it is exported. The length is an estimate: one indented line per entry,
- * without quotes.
+ * Checks that the YAML reader would accept this site once it is exported. The length is an estimate: one indented line per entry
+ * and per line of a text, plus quotes.
  */
 export function exportProblem(data: unknown): ProblemText | null {
   const lines = [...entriesOf(data)].map(({ path, key, value }) => {
-    const scalar = value !== null && typeof value === 'object' ? '' : ` ${String(value)}`;
-    return `${'  '.repeat(path.length - 1)}${key === null ? '-' : `${key}:`}${scalar}`;
+    const indent = '  '.repeat(path.length - 1);
+    const text = typeof value === 'string' ? `"${value.replaceAll('\n', `\n${indent}    `)}"` : String(value);
+    const scalar = value !== null && typeof value === 'object' ? '' : ` ${text}`;
+    return `${indent}${key === null ? '-' : `${key}:`}${scalar}`;
   });
   const outline = lines.join('\n');
   if (outline.length > MAX_FILE_LENGTH) {

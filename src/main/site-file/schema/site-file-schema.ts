@@ -65,7 +65,7 @@ const host = z
     },
     { error: 'a map with at least an address' },
   )
-  .describe('A machine that is reachable over SSH. The key is its host name.');
+  .describe('A machine that is reachable over SSH. The YAML key is its host name.');
 
 const registry = z
   .strictObject(

@@ -14,6 +14,7 @@ import {
   type StepStatus,
 } from '../../../shared/model/run.ts';
 import { redactError } from '../../../shared/rules/runs/redact-event.ts';
+import { describeRunStatus } from '../../../shared/words/status.ts';
 import type { MusterDatabase } from '../database.ts';
 import { insertAudit } from '../repositories/audit-store.ts';
 import { isUniqueViolation } from '../store-error.ts';
@@ -83,15 +84,19 @@ export function resumeRun(
 ): readonly RunEventBody[] {
   const run = runById(deps.db, runId);
   if (finalStatuses.includes(run.status)) {
-    throw new MusterError('run-mismatch', `Run ${runId} cannot be resumed: its status is ${run.status}.`, {
-      fix:
-        run.status === 'needs-attention'
-          ? [continueRollback(runId)]
-          : [
-              commandStep('To start a new install', 'up', 'site.yaml'),
-              commandStep('To remove the cluster', 'down'),
-            ],
-    });
+    throw new MusterError(
+      'run-mismatch',
+      `Run ${runId} cannot be resumed: its status is "${describeRunStatus(run)}".`,
+      {
+        fix:
+          run.status === 'needs-attention'
+            ? [continueRollback(runId)]
+            : [
+                commandStep('To start a new install', 'up', 'site.yaml'),
+                commandStep('To remove the cluster', 'down'),
+              ],
+      },
+    );
   }
   const events = claimRun(deps, run, { status: 'running', owner });
   if (mayCreateCluster) {
@@ -175,7 +180,7 @@ function writeRun(
 }
 
 function continueRollback(runId: RunId): FixStep {
-  const purpose = 'To continue the rollback (with --only-failed or --to, if you used one)';
+  const purpose = 'To resume the rollback (add --only-failed or --to if you used it before)';
   return { action: 'rollback', target: runId, purpose };
 }
 
@@ -198,7 +203,7 @@ function lockedError(db: ChangeDeps['db'], run: Run): MusterError {
   const { id, operation, startedAt, owner } = runById(db, runIdSchema.parse(row.id));
   return new MusterError(
     'run-locked',
-    `${cluster} is locked by run ${id} (${operation}) since ${startedAt}, in process ${owner.pid} on ${owner.host}.`,
+    `${cluster} is locked by run ${id} (${operation}), started ${startedAt} by process ${owner.pid} on ${owner.host}.`,
     { fix, retryable: true },
   );
 }

@@ -75,7 +75,7 @@ export function requireRunning(deps: ChangeDeps, runId: RunId): void {
   const status = statusOf(deps, runId);
   if (status === undefined) throw new MusterError('not-found', `Run ${runId} was not found in the database.`);
   if (isBusy({ status })) return;
-  throw new MusterError('run-locked', `Run ${runId} is ${status}; its journal is closed.`, {
+  throw new MusterError('run-locked', `Run ${runId} is no longer in progress, so its journal is closed.`, {
     fix: [commandStep('To see its result', 'show', runId)],
   });
 }

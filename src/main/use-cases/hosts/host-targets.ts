@@ -71,7 +71,7 @@ function credentialOf(node: Node, { credentials, clusters }: TargetSources): Cre
   const credential = credentials.find(({ id }) => id === credentialId);
   if (credential !== undefined) return credential;
   throw new MusterError('bad-input', `${node.hostname} has no login.`, {
-    fix: `Set a credential for host ${node.hostname} or its cluster in the site file.`,
+    fix: `Add "credential:" to host ${node.hostname} or to its cluster in the site file.`,
   });
 }
 

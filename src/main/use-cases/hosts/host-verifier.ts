@@ -225,7 +225,7 @@ class PendingKeys {
         'bad-input',
         `A wrong fingerprint was entered ${wrong.length} times for ${name}.`,
         {
-          fix: 'Wait 10 minutes, or compare with a list. If you typed it correctly, a different machine is answering at this address: do not log in.',
+          fix: 'Wait 10 minutes, or compare with a list of fingerprints. If you typed it correctly, another machine is answering at this address: do not log in.',
         },
       );
     }
@@ -240,7 +240,7 @@ class PendingKeys {
       case 'different':
         this.#wrongAttempts.set(nodeId, [...wrong, now]);
         throw new MusterError('bad-input', `The fingerprint does not match the host key of ${name}.`, {
-          fix: 'Read the fingerprint at the host again. If it still differs, a different machine is answering at this address: do not log in.',
+          fix: "Read the fingerprint on the host's console again. If it still differs, another machine is answering at this address: do not log in.",
         });
     }
   }
@@ -295,8 +295,8 @@ async function testConnection(ctx: CallContext, deps: VerifierDeps, nodeId: Node
 function requirePinned(deps: VerifierDeps, target: HostTarget): void {
   for (let at: HostTarget | null = target; at !== null; at = at.jump) {
     if (deps.stores.hostKeys.byEndpoint(endpointOf(at)).length > 0) continue;
-    throw new MusterError('host-key-unknown', `The host key of ${at.name} is not confirmed yet.`, {
-      fix: 'Fetch its host key, compare it at the host, then try again.',
+    throw new MusterError('host-key-unknown', `The host key of ${at.name} has not been verified yet.`, {
+      fix: "Fetch its host key, verify it at the host's console, then try again.",
     });
   }
 }

@@ -110,8 +110,8 @@ function requireNoNewerChange(deps: ChooseDeps, run: Run): void {
     {
       fix: isIrreversible
         ? [
-            'The newer run cannot be rolled back, so neither can an earlier one.',
-            commandStep('To remove what is left', 'down', run.plan.clusterName),
+            'The newer run cannot be rolled back, so earlier runs cannot be rolled back either.',
+            commandStep('To remove the rest of the cluster', 'down', run.plan.clusterName),
           ]
         : [{ action: 'rollback', target: newer.id, purpose: 'To roll back the newer run first' }],
     },

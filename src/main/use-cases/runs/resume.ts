@@ -305,7 +305,7 @@ function findOnlyResumable(deps: ChooseDeps): Run {
   if (only !== undefined && second === undefined) return only;
   if (second !== undefined) {
     throw new MusterError('not-found', 'More than one run can be resumed.', {
-      fix: `Name a cluster or a run: ${resumable.map(({ id, plan }) => `${plan.clusterName} (${id})`).join(', ')}.`,
+      fix: `Specify a cluster or a run: ${resumable.map(({ id, plan }) => `${plan.clusterName} (${id})`).join(', ')}.`,
     });
   }
   const [known] = newest;
@@ -322,7 +322,7 @@ function nextStep({ status, plan }: Run): FixStep {
     return {
       action: 'rollback',
       target,
-      purpose: 'To continue the rollback (with --only-failed or --to, if you used it)',
+      purpose: 'To resume the rollback (add --only-failed or --to if you used it before)',
     };
   }
   if (resumableStatuses.includes(status))

@@ -74,7 +74,7 @@ export function checkTypedName(clusterName: string, typed: string): void {
   if (typed.trim() === clusterName) return;
   throw new MusterError(
     'bad-input',
-    `The cluster name, ${clusterName}, was not typed to confirm. Nothing was changed.`,
+    `You did not confirm with the cluster name, ${clusterName}. Nothing was changed.`,
     {
       fix: 'Review what will be deleted, then type the cluster name.',
     },

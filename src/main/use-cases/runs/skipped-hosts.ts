@@ -58,7 +58,7 @@ function nodeNamed({ cluster, nodes }: Desired, name: string): Node {
   const node = nodes.find(({ hostname }) => hostname === name);
   if (node !== undefined) return node;
   throw new MusterError('bad-input', `Cluster ${cluster.name} has no host "${name}".`, {
-    fix: `Name one of: ${nodes.map(({ hostname }) => hostname).join(', ')}.`,
+    fix: `Use one of: ${nodes.map(({ hostname }) => hostname).join(', ')}.`,
   });
 }
 
@@ -103,16 +103,16 @@ async function requireUnreachable(
     if (!(error instanceof MusterError)) throw error;
     const refusal = new MusterError(
       'bad-input',
-      `${hostname} is reachable, so it cannot be skipped. ${error.message}`,
+      `${hostname} cannot be skipped, because it may still be running. ${error.message}`,
       {
-        fix: `Fix this first, then start again without "--without ${hostname}".`,
+        fix: `Fix this first. Then remove \`--without ${hostname}\` and try again.`,
       },
     );
     if (hasChangedKey(error, hostname)) return refusal;
     throw refusal;
   }
   throw new MusterError('bad-input', `${hostname} is reachable, so it cannot be skipped.`, {
-    fix: `Start again without "--without ${hostname}".`,
+    fix: `Remove \`--without ${hostname}\` and try again.`,
   });
 }
 
@@ -132,7 +132,7 @@ function requireNotReady(
     'bad-input',
     `${hostname} is unreachable from this laptop, but cluster ${name} reports it as Ready, so it cannot be skipped.`,
     {
-      fix: `Check the network between this laptop and ${hostname}. If the host was switched off a moment ago, start again in a minute.`,
+      fix: `Check the network between this laptop and ${hostname}. If the host was switched off a moment ago, try again in a minute.`,
     },
   );
 }

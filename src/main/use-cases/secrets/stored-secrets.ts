@@ -58,11 +58,11 @@ function credentialSecret(
 ): SecretName {
   const all = stores.sites.list().flatMap(({ id }) => stores.credentials.ofSite(id));
   if (all.length === 0) {
-    throw new MusterError('not-found', `There is no credential "${name}".`, {
-      fix: [commandStep('To import a site file first', 'plan', 'site.yaml')],
+    throw new MusterError('not-found', `There is no login "${name}".`, {
+      fix: [commandStep('To import the site file that defines it', 'plan', 'site.yaml')],
     });
   }
-  return { kind: credentialKinds[kind], id: findNamed({ stores }, all, { kind: 'credential', name }).id };
+  return { kind: credentialKinds[kind], id: findNamed({ stores }, all, { kind: 'login', name }).id };
 }
 
 function registryPassword(deps: SecretDeps, of: string): SecretName {

@@ -126,7 +126,7 @@ export function removeHosts(deps: EditDeps, nodeIds: readonly NodeId[]): void {
         fix:
           behind.status === 'removed'
             ? `Keep the jump host. ${behind.hostname} was removed from its cluster, but its saved route still uses it.`
-            : 'Remove the hosts behind it first.',
+            : 'First remove the hosts that use this jump host.',
       },
     );
   }

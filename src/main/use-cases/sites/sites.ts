@@ -69,7 +69,7 @@ export function requireInstalledNodes(deps: Pick<AppDeps, 'siteFile' | 'stores'>
     `Installed nodes are missing from ${file.fileName}: ${missing.join(', ')}. Muster cannot remove nodes yet. Nothing was changed.`,
     {
       fix: [
-        'Add them to the file again. To skip a dead host, add --without HOST.',
+        'Add them to the file again. To skip a dead host, keep it in the file and use `--without HOST`.',
         { action: 'rollback', args: ['--only-failed'], purpose: 'To remove a node whose install failed' },
       ],
     },
@@ -153,7 +153,7 @@ export function findNamed<T extends { readonly siteId: SiteId; readonly name: st
   const ambiguous =
     name === null ? `There is more than one ${kind}.` : `More than one site has a ${kind} "${name}".`;
   throw new MusterError('not-found', only === undefined ? `There is no ${kind} "${name}".` : ambiguous, {
-    fix: `Name one of: ${choices.join(', ')}.`,
+    fix: `Use one of: ${choices.join(', ')}.`,
   });
 }
 

@@ -84,7 +84,7 @@ function versionFixes(installed: string, cluster: Cluster, running: string | nul
     return [back, { action: 'rollback', purpose }];
   }
   return [
-    `The next restart starts ${installed} on this node alone. Reinstall the ${present} binary, or finish the upgrade by hand: servers first, one at a time.`,
+    `After the next restart, only this node would run ${installed}. Reinstall the ${present} binary, or finish the upgrade by hand: servers first, one at a time.`,
     ...(cluster.version === present ? [] : [back]),
   ];
 }
@@ -180,7 +180,7 @@ function fixFor({ distribution, version, paths }: InstalledDistribution): string
   const { uninstallScripts } = traitsOf(distribution);
   const scripts = [...new Set(Object.values(uninstallScripts))].join(' or ');
   return version === null
-    ? `If it is no longer needed, run ${scripts} if the script still exists, then delete ${paths.join(' ')}`
+    ? `If it is no longer needed, run ${scripts} (if present), then delete these paths: ${paths.join(' ')}`
     : `If it is no longer needed, run ${scripts} on the host. This deletes that cluster's data on the host.`;
 }
 
@@ -194,7 +194,7 @@ function checkLeftovers(host: InspectedNode, input: PreflightInput): Violation |
     host.node.installationStartedAt === null
   ) {
     return block(
-      `${installations.map(describe).join(', ')} was installed by Muster, but not from this database`,
+      `Muster installed ${installations.map(describe).join(', ')}, but from another laptop or database`,
       'If the cluster is in use, work from the laptop that installed it, or restore a backup of its database here.',
       commandStep('To make that backup on the other laptop', 'db backup', 'FILE'),
       ...installations.map(fixFor),

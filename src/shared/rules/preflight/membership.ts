@@ -42,7 +42,7 @@ export function checkSingleCluster(
   const scripts = [...new Set(Object.values(uninstallScripts))].join(' or ');
   return block(
     `the hosts belong to ${clusters.length} different clusters: ${clusters.map(membersText).join('; ')}`,
-    'Find out which cluster is in use: run "kubectl get nodes" on a server of each.',
+    'Find out which cluster is in use: run `kubectl get nodes` on one server of each cluster.',
     `On the hosts of the other cluster, run ${scripts}. This deletes its data.`,
     commandStep('To join these hosts to the remaining cluster', 'up', 'site.yaml'),
   );
@@ -174,7 +174,7 @@ export function mayExist(name: string, hosts: readonly string[]): Violation {
       action: 'resume',
       target: name,
       args: ['--new-cluster', name],
-      purpose: 'To create it if it does not exist',
+      purpose: 'To create the cluster if it does not exist yet',
     },
   );
 }

@@ -59,7 +59,7 @@ const ownAddress = hostRule({
     const fact = `${node.internalIp} is not an address of this host (found: ${present.join(', ') || 'none'})`;
     return block(
       fact,
-      "Set address to the host's own address in the site file. For a NAT address, use externalAddress and useExternalAddress.",
+      'In the site file, set "address" to an address of the host itself. For a NAT address, use "externalAddress" and "useExternalAddress".',
     );
   },
 });

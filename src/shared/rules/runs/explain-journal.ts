@@ -143,7 +143,7 @@ const host: readonly Row[] = [
     'runtime-image',
     /failed to get runtime image/i,
     'The images for this version are not on the node, and no registry provides them.',
-    'Check that the bundle has the image archive for exactly this version, then stage the bundle again.',
+    'Check that the bundle has the image archive for exactly this version, then run the install again.',
   ],
 ];
 

@@ -58,7 +58,10 @@ export const prepareHosts: ChangingPhase = {
   rollback: {
     planUndo: (before) =>
       hostBeforeSchema.parse(before).prepared
-        ? { action: 'restore', description: 'Restores the node names in /etc/hosts. Kernel settings stay.' }
+        ? {
+            action: 'restore',
+            description: 'Restores the node names in /etc/hosts. Kernel settings are kept.',
+          }
         : { action: 'restore' },
     isUndone: async (ctx, step, tools) => {
       const idle = await playbookFinished(
