@@ -87,7 +87,7 @@ test.describe('a run of two thousand nodes', () => {
     await expect(squares.nth(2)).toContainText('83/84');
     const down = screen.step('connect/r03-n05');
     await expect(down).toHaveClass(/failed/);
-    await expect(page.locator('.margin')).toContainText('r03-n05 failed at');
+    await expect(page.locator('.margin')).toContainText('r03-n05 failed in');
     await page.screenshot({ path: info.outputPath('squares.png') });
     await expectAccessible(page, 'a run of squares');
 

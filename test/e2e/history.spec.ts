@@ -24,7 +24,7 @@ test.describe('the history of runs', () => {
     const comparison = page.getByRole('region', { name: 'Run comparison' });
     await expect(comparison.getByRole('row', { name: /^Stage bundle pending done/ })).toBeVisible();
     await expect(comparison).toContainText(
-      'F207 km7-s3: fsync takes 14 ms at p99, wanted below 10 (newer run only)',
+      'F207 km7-s3: the etcd disk is slow: p99 fsync latency is 14 ms (limit: 10 ms) (newer run only)',
     );
     await expectAccessible(page, 'two runs beside each other');
     for (const theme of ['Paper', 'Slate', 'Sun']) {

@@ -58,7 +58,7 @@ test('host key verification', async ({ page, show }) => {
   const contact = page.getByRole('dialog', { name: 'Verify host keys' });
   await contact.locator('[data-met="km7-s2"]').getByRole('button').click();
   await expect(contact.getByLabel(/Type the first \d+ characters/)).toBeVisible();
-  await expectPictures(page, 'first-contact');
+  await expectPictures(page, 'host-keys');
   await contact.locator('[data-met="km7-s3"]').getByRole('button').click();
   await expect(contact).toContainText('key changed');
   await expectPictures(page, 'key-changed');

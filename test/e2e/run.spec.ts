@@ -155,14 +155,14 @@ test.describe('a run that failed', () => {
     await expect(page.locator('.needs')).toContainText('To fix this');
     await page.locator('.needs').getByRole('button', { name: 'Open run' }).click();
     await expect(page.locator('[data-run-status]')).toHaveText(/failed \d\d:\d\d$/);
-    const note = page.locator('.margin .note', { hasText: 'km7-a3 failed at Join other agents' });
+    const note = page.locator('.margin .note', { hasText: 'km7-a3 failed in "Join other agents"' });
     await expect(note).toContainText('token CA hash does not match');
     await page.keyboard.press('n');
     await expect(page.locator('[data-step="join-agents/km7-a3"] button')).toBeFocused();
     await expect(page.locator('.log-head')).toContainText('km7-a3');
     await page.getByRole('button', { name: 'Resume…' }).click();
     const dialog = page.getByRole('dialog');
-    await expect(dialog).toContainText('Continues in phase 9 of 13, Join first agent.');
+    await expect(dialog).toContainText('Resumes at phase 9 of 13: Join first agent.');
     await dialog.getByRole('button', { name: 'Resume' }).click();
     await expect(dialog).toContainText('it cannot be resumed');
   });

@@ -150,7 +150,7 @@ test.describe('terminals on real hosts', () => {
     // The upload continues on other screens, and the status bar shows it.
     await sheet.drop('agent-1', 'asked.txt', 'x');
     await page.getByRole('link', { name: 'Fleet' }).click();
-    const sent = page.locator('.strip dl > div').filter({ hasText: 'Files sent' });
+    const sent = page.locator('.strip dl > div').filter({ hasText: 'Transfers' });
     await expect(sent).toContainText('1 to confirm');
     await page.getByRole('link', { name: 'Terminals' }).click();
     await page.getByRole('button', { name: 'Cancel', exact: true }).click();

@@ -295,7 +295,7 @@ test.describe('a draft', () => {
     const sheet = new TopologySheet(page);
     await sheet.open(mill.face.url);
     const templates = page.getByRole('region', { name: 'Start from a template' });
-    await templates.getByRole('button', { name: '1 server 0 may fail' }).click();
+    await templates.getByRole('button', { name: '1 server can lose 0' }).click();
     await expect(sheet.zone('Servers').locator('[data-card]')).toHaveCount(1);
     await templates.getByRole('button', { name: 'Save as template…' }).click();
     await templates.getByLabel('Template name').fill('mast');

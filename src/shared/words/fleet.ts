@@ -51,7 +51,7 @@ export const fleetText = {
   activeNow: (active: number) => `${active} active now`,
   ofServers: (n: number) => (n === 1 ? 'server' : 'servers'),
   toleranceNow: (now: number, full: number) => (now === full ? `${now}` : `${now} now, normally ${full}`),
-  noTolerance: '0 by design',
+  noTolerance: '0 (too few servers)',
   toleranceWhenInstalled: (full: number) => `${full} when installed`,
   runPhase: (n: number, of: number) => `phase ${n} of ${of}`,
   ago: (duration: string) => `${duration} ago`,
@@ -82,7 +82,7 @@ export const emptyText = {
   getStarted: 'Get started',
   hostsTitle: 'Add hosts',
   hostsHint: 'Type or paste addresses. They are saved as spare hosts. Muster does not connect to them yet.',
-  fileTitle: 'Import a site file',
+  fileTitle: 'Or import a site file',
   fileHint:
     'A site file describes hosts, logins and clusters. Drop one anywhere in this window, or choose one.',
   fileButton: 'Choose a file…',

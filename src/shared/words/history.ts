@@ -9,7 +9,7 @@ export const historyText = {
   empty: 'No runs on this laptop yet.',
   noResults: 'No results.',
   newest: (n: number) =>
-    `These are the newest ${count(n, 'run', 'runs')}. To list older ones, run \`muster runs --limit\`.`,
+    `These are the newest ${count(n, 'run', 'runs')}. To list older ones, run \`muster runs --limit <number>\`.`,
   list: 'Runs, newest first',
   filter: 'Filter by cluster or status',
   columns: {
@@ -50,7 +50,7 @@ export const auditText = {
   list: 'Audit trail, newest first',
   none: 'No results.',
   newest: (n: number) =>
-    `These are the newest ${count(n, 'entry', 'entries')}. To see older ones, search, or run \`muster audit --until\`.`,
+    `These are the newest ${count(n, 'entry', 'entries')}. To see older ones, search, or run \`muster audit --until <date>\`.`,
   columns: {
     at: 'Time',
     who: 'User',

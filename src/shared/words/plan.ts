@@ -34,7 +34,7 @@ export const planText = {
     others: 'Preflight still runs on all hosts.',
   },
 
-  legend: '↩ can be rolled back · double red line: no rollback from there on',
+  legend: '↩ can be rolled back · phases below a double red line cannot',
   findings: 'Findings',
   findingCount: (blocks: number, warns: number) =>
     `${blocks} blocking · ${count(warns, 'warning', 'warnings')}`,
@@ -43,12 +43,12 @@ export const planText = {
   noFindingsAfterDryRun: 'No problems found.',
   votes: {
     title: 'Quorum during the run',
-    columns: { when: 'when', votes: 'votes', quorum: 'quorum', mayFail: 'may fail' },
+    columns: { when: 'when', votes: 'votes', quorum: 'quorum', mayFail: 'can lose' },
     now: 'now',
     joins: (host: string) => `${host} joins`,
-    danger: 'needs every vote',
+    danger: 'needs every voter',
     dangerBody: (host: string) =>
-      `After ${host} joins, both servers must stay up until the next one is a voter. If either fails, the cluster stops.`,
+      `After ${host} joins, both servers must stay up until a third is a voter. If either fails, etcd loses quorum.`,
   },
   time: {
     title: 'Estimated time',
@@ -64,7 +64,7 @@ export const planText = {
     again: 'Repeat dry run',
     stop: 'Stop dry run',
     none: 'A dry run logs in to the hosts and shows what each step would change. It changes nothing.',
-    stamp: (at: string) => `checked ${at}, nothing changed`,
+    stamp: (at: string) => `checked ${at}, read-only`,
     incomplete: (at: string) => `incomplete ${at}`,
     stopped: (at: string) => `stopped ${at}`,
     wouldFail: (steps: number, findings: number) =>
@@ -88,8 +88,8 @@ export const planText = {
   start: 'Start',
   starting: 'Checking the plan again and starting the run…',
   dryRunFailed:
-    'The dry run found a problem that would stop this run. Changes made until then can be rolled back.',
-  safe: 'Safe to start: phases that need no change are not repeated.',
+    'The dry run found a problem that would stop this run. If you start anyway, hosts may be changed before the run fails.',
+  safe: 'Steps that need no change are not repeated.',
   noPlan: 'No plan could be created. Fix the error above.',
   busy: 'Another run is in progress on this cluster. Wait for it to finish.',
   blocked: 'Fix the blocking findings before you start.',

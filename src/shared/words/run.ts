@@ -28,7 +28,7 @@ export const runText = {
   between: 'Starting the next step…',
   doneIn: (duration: string) => `All phases done in ${duration}.`,
   unchangedIn: (duration: string) => `No changes were needed. Checked in ${duration}.`,
-  needsAttention: 'The rollback stopped.',
+  needsAttention: 'The rollback failed.',
   rollingBack: (title: string) => `Rolling back ${title}:`,
   rollingBackBetween: 'Rolling back: starting the next step…',
   cancelled: 'Cancelled as requested. Completed steps are kept.',
@@ -40,9 +40,9 @@ export const runText = {
   notesNoneHint: 'Waits, errors and findings appear here.',
   checksPassed: (n: number) => `${count(n, 'check', 'checks')} passed`,
   waitingTitle: (host: string) => `${host} is waiting`,
-  failedTitle: (host: string, phase: string) => `${host} failed at ${phase}`,
-  rollbackFailedTitle: (host: string, phase: string) => `Rollback of ${host} failed at ${phase}`,
-  interruptedTitle: (host: string, phase: string) => `${host} was interrupted at ${phase}`,
+  failedTitle: (host: string, phase: string) => `${host} failed in "${phase}"`,
+  rollbackFailedTitle: (host: string, phase: string) => `Rollback of ${host} failed in "${phase}"`,
+  interruptedTitle: (host: string, phase: string) => `${host} was interrupted in "${phase}"`,
   waitsFor: (condition: string) => `Waiting for ${condition}.`,
   evidence: 'Evidence',
   attempt: (n: number) => `attempt ${n}`,
@@ -96,7 +96,7 @@ export const runText = {
 
 export const cancelText = {
   title: (cluster: string) => `Stop the run on ${cluster}?`,
-  body: 'You can let the current steps finish, or stop them now, also on the hosts. Completed steps are kept, and you can resume the run later. Nothing is rolled back.',
+  body: 'Let the current steps finish, or stop them on the hosts now. Completed steps are kept, and you can resume the run later. Nothing is rolled back.',
   rollbackBody:
     'You can let the current steps finish, or stop them now. Steps that are already rolled back stay rolled back. You can resume the rollback later.',
   keepRunning: 'Keep running',
@@ -106,7 +106,7 @@ export const cancelText = {
 
 export const resumeText = {
   loading: 'Comparing the plan with the current settings…',
-  at: (phase: string, n: number, of: number) => `Continues in phase ${n} of ${of}, ${phase}.`,
+  at: (phase: string, n: number, of: number) => `Resumes at phase ${n} of ${of}: ${phase}.`,
   step: (step: string) => `First step: ${step}.`,
   progress: (done: number, total: number) =>
     `${done} of ${total} steps are done and will not be repeated. Hosts are checked again.`,
@@ -129,7 +129,7 @@ export const resumeText = {
 
 export const rollbackText = {
   title: (cluster: string) => `Roll back the run on ${cluster}`,
-  nothingYet: 'nothing has been changed yet',
+  nothingYet: 'rollback not started yet',
   loading: 'Listing what this run changed…',
   scopes: {
     legend: 'What to roll back',
@@ -148,7 +148,7 @@ export const rollbackText = {
   removesBody: 'This run created the cluster. Rolling it back deletes the cluster with all its data.',
   evidence: 'Evidence is kept',
   evidenceBody:
-    'The journals and configurations of these hosts (without secrets) and the events of this run are saved on this laptop first.',
+    'Before the rollback, Muster saves the run log and the journal and configuration of each host (without secrets) on this laptop.',
   ifFails: 'If a step fails',
   ifFailsBody: 'The rollback stops and shows how to fix the problem. You can then resume it.',
   typeName: (cluster: string) => `To confirm, type the cluster name (${cluster}):`,
@@ -176,7 +176,7 @@ export const fixText = {
     secrets: 'Secrets are saved in the vault. No host is changed.',
     host: 'Edits go into the topology draft. No host is changed.',
     topology: 'Edits go into the topology draft. No host is changed.',
-    without: 'Only a dead host can be skipped.',
+    without: 'Only an unreachable host can be skipped.',
     'new-cluster': 'Only if no earlier cluster with this name still exists.',
   },
 } as const;
@@ -205,5 +205,5 @@ export const notificationText: Readonly<Record<RunStatus, string | null>> = {
   paused: 'Resume the run to continue.',
   stopped: 'You can resume the run.',
   interrupted: 'You can resume the run.',
-  'needs-attention': 'The rollback stopped.',
+  'needs-attention': 'The rollback failed.',
 };

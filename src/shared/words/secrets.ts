@@ -30,7 +30,7 @@ export const vaultText = {
   title: 'Stored secrets',
   open: 'Unlock or protect stored secrets…',
   empty: 'No secrets are stored yet.',
-  opensWith: 'Passwords, keys and tokens are encrypted in the database. They can be opened with:',
+  opensWith: 'Passwords, keys and tokens are encrypted in the database. They can be unlocked with:',
   storage: {
     keychain: ['System keychain', 'on this computer, while you are logged in'],
     passphrase: ['Passphrase', 'here, and from a backup on another computer'],
@@ -39,12 +39,13 @@ export const vaultText = {
   noKeychain:
     'No system keychain is used here. Only the desktop app can use one; on Linux it needs GNOME Keyring or KWallet.',
   moveToKeychain: 'To use the system keychain instead of the key file, set a passphrase.',
-  oldKeyFile: 'The old key file could not be deleted. Delete it: it opens older copies of the database.',
+  oldKeyFile:
+    'The old key file could not be deleted. Delete it manually: it can unlock older copies of the database.',
   unlock: { field: 'Passphrase', button: 'Unlock', busy: 'Unlocking' },
   set: {
     first: 'Set a passphrase',
     change: 'Change the passphrase',
-    why: 'It opens your backups on another computer. Muster cannot recover a forgotten passphrase.',
+    why: 'You need it to unlock backups on another computer. Muster cannot recover a forgotten passphrase.',
     field: (length: number) => `New passphrase (at least ${length} characters)`,
     again: 'Repeat the passphrase',
     differs: 'The two passphrases differ.',

@@ -54,7 +54,7 @@ export const terminalsText = {
   whileBroadcasting: 'While broadcasting',
   broadcastRule:
     'Input goes to all panes with a double border. You must confirm a multi-line paste. While any pane shows a password prompt, input goes only to the active pane.',
-  doubleBorder: 'double border: receives your input',
+  doubleBorder: 'double border: receives broadcast input',
   asksPassword: (host: string) => `${host} is asking for a password: input goes only to the active pane.`,
   empty: 'No open terminals',
   emptyHint: 'Select a host on the left to open a terminal with its saved login.',
@@ -63,7 +63,7 @@ export const terminalsText = {
   lostFor: (seconds: number) => `Connection lost for ${duration(seconds)}`,
   notOpened: (host: string) => `Cannot open a terminal on ${host}`,
   retryIn: (attempt: number, seconds: number) => `attempt ${attempt + 1} in ${seconds} s`,
-  shellGone: 'The shell closed with the connection. A new shell will open below its output.',
+  shellGone: 'The shell closed when the connection was lost. A new shell will open in this pane.',
   retryNow: 'Retry now',
   closePane: 'Close pane',
   ended: (code: number | null) =>

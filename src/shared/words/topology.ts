@@ -30,7 +30,7 @@ export const topologyText = {
     through: (host: string, address: string) => `${host} joins through ${address}, like all other nodes.`,
     bootstraps: (host: string) => `${host} needs no join address: it bootstraps the cluster.`,
     spare: (host: string) => `${host} has no join address: it is not in a cluster.`,
-    why: 'All nodes use one address, so that they still find the cluster when a server is removed: the API address, or that of the initial server.',
+    why: 'All nodes use the same join address: the API address if one is set, otherwise the address of the initial server.',
     fixInitial:
       'To change it, make another server the initial server (I), or set an API address in the site file.',
     fixAddress: 'To change it, edit the cluster’s API address in the site file.',
@@ -59,7 +59,7 @@ export const topologyText = {
   voters: (n: number) => (n === 1 ? 'server' : 'servers'),
   votes: 'votes',
   quorum: 'quorum',
-  mayFail: 'may fail',
+  mayFail: 'can lose',
   rows: { now: 'now', recorded: 'saved', draft: 'draft', drop: 'drop' },
   ring: 'etcd voters',
   cluster: {
@@ -90,7 +90,7 @@ export const topologyText = {
   howTo: [
     ['Drag', 'a host to a role; the result is shown before you drop it'],
     ['Space', 'picks up a host; arrow keys choose the role, Enter drops, Esc cancels'],
-    ['Shift', '+ click selects a range; + arrow key extends the selection'],
+    ['Shift', 'with a click, selects a range; with an arrow key, extends it'],
     ['Ctrl', '+ click selects or deselects a host; + A selects all in a role'],
     ['I', 'sets the initial server; you can also drag its flag'],
     ['J', 'shows the join address and how to change it'],
@@ -159,7 +159,7 @@ export const topologyText = {
     delete: (name: string) => `Delete template ${name}`,
     deleted: (name: string) => `Deleted ${name}.`,
     restore: 'Restore',
-    tolerance: (n: number) => `${n} may fail`,
+    tolerance: (n: number) => `can lose ${n}`,
     shape: (servers: number, agents: number | null) =>
       `${count(servers, 'server', 'servers')}, ${agents === null ? 'all other hosts as agents' : count(agents, 'agent', 'agents')}`,
   },
@@ -216,7 +216,7 @@ export const topologyText = {
     none: (key: string) => `without ${key}`,
     square: (name: string, n: number, status: string) => `${name}, ${n} agents, ${status}`,
     allActive: 'all active',
-    active: (n: number, of: number) => (n === 0 ? `${of} pending` : `${n} of ${of} active`),
+    active: (n: number, of: number) => `${n} of ${of} active`,
     exceptions: (n: number) => (n === 0 ? 'no problems' : `${n} to review, worst first`),
     rest: (n: number) => `${n} more`,
     showHosts: 'Show hosts',

@@ -48,7 +48,7 @@ export const tokenError: WireError = {
   code: 'node-failed',
   message:
     'km7-a3 cannot join: the token CA hash does not match the cluster, the initial server was reinstalled.',
-  fix: ['Start a new install to write the current token to km7-a3.'],
+  fix: ['Resume the run to write the current token to km7-a3.'],
   detail:
     'rke2-agent[4127]: level=error msg="token CA hash does not match the Cluster CA certificate hash: 1f0c… != 9be4…"\nsystemd: rke2-agent.service: Main process exited, code=exited, status=1/FAILURE',
   retryable: false,
@@ -229,8 +229,8 @@ export const lateDisk: RunEventBody = {
     rule: 'F207',
     severity: 'warn',
     subject: { kind: 'node', name: 'km7-s3' },
-    fact: 'fsync takes 14 ms at p99, wanted below 10',
-    why: 'etcd changes its leader when the disk is late; likely under load.',
-    fix: ['Put etcd on /dev/nvme0n1, which is empty.'],
+    fact: 'the etcd disk is slow: p99 fsync latency is 14 ms (limit: 10 ms)',
+    why: 'A slow disk causes leader elections under load.',
+    fix: ['Move etcd to /dev/nvme0n1, which is empty.'],
   },
 };

@@ -24,7 +24,7 @@ function cluster(name: string, changes: Partial<Cluster>): Cluster {
     siteId,
     name,
     version: 'v1.36.4+rke2r1',
-    bundlePath: '/bundle',
+    bundlePath: '/media/usb/rke2',
     agentBatchSize: 2,
     ...changes,
   });

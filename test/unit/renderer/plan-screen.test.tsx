@@ -111,12 +111,12 @@ describe('plan screen', () => {
     const dryRun = { startedAtMs: 0, endedAtMs: null, lines: sampleLook(nodes), end: null, error: null };
     const html = render({ dryRun: dryRun, nowMs: 5000 });
     expect(html).toContain('checking, 5 s');
-    expect(html).not.toContain('nothing changed');
+    expect(html).not.toContain(', read-only');
     expect(html).toContain('+cni: &lt;b&gt;cilium&lt;/b&gt;');
     const ended = { summary: { unchanged: 1, wouldChange: 2, unknown: 0 }, findings: [], error: null };
     const good = render({ dryRun: { ...dryRun, endedAtMs: 9000, end: ended } });
-    expect(good).toContain('nothing changed');
-    expect(good).toContain('Safe to start');
+    expect(good).toContain(', read-only');
+    expect(good).toContain('need no change are not repeated');
     expect(good).toContain('No problems found.');
   });
 
@@ -138,9 +138,9 @@ describe('plan screen', () => {
     const found = render({ dryRun: { ...dryRun, end: { ...end, findings: [finding, finding] } } });
     expect(found).toContain('2 blocking findings');
     expect(found.match(/Open it\./g)).toHaveLength(1);
-    for (const html of [stopped, lost, failing, found]) expect(html).not.toContain('nothing changed');
+    for (const html of [stopped, lost, failing, found]) expect(html).not.toContain(', read-only');
     for (const html of [lost, failing, found]) {
-      expect(html).not.toContain('Safe to start');
+      expect(html).not.toContain('need no change are not repeated');
       expect(html.match(startButton)?.[0]).not.toContain('disabled');
     }
   });
@@ -150,7 +150,7 @@ describe('plan screen', () => {
     expect(render({ busy: true }).match(startButton)?.[0]).toContain('disabled');
     const none = render({ plan: null, error: { code: 'not-found', message: 'gone', retryable: false } });
     expect(none).toContain('No plan could be created');
-    expect(none).not.toContain('Safe to start');
+    expect(none).not.toContain('need no change are not repeated');
   });
 
   it('says that hosts have not been checked before a dry run', () => {

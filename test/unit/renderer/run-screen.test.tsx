@@ -158,10 +158,10 @@ describe('a run that is rolled back', () => {
     ]);
     expect(notesOf(view).notes.map(({ id }) => id)).toContain('connect/km7-s1');
     const html = render(view);
-    expect(html).toContain('Rollback of km7-s1 failed at');
-    expect(html).toContain('The rollback stopped.');
+    expect(html).toContain('Rollback of km7-s1 failed in');
+    expect(html).toContain('The rollback failed.');
     expect(html).toContain('Resume rollback…');
-    expect(html).not.toContain('>km7-s1 failed at');
+    expect(html).not.toContain('>km7-s1 failed in');
   });
 });
 
@@ -275,7 +275,7 @@ describe('run screen', () => {
     const html = render(runViewOf(run));
     expect(html).toMatch(/data-run-status="stopped"><svg.*?<\/svg> failed \d\d:\d\d</);
     expect(html).not.toContain('class="stamp');
-    expect(html).toContain('km7-a3 failed at Join other agents');
+    expect(html).toContain('km7-a3 failed in &quot;Join other agents&quot;');
     expect(html).toContain('>Resume…<');
     expect(html).toContain('Roll back…');
     expect(html).not.toContain('Cancel…');

@@ -32,7 +32,7 @@ function cells(snapshot: FleetSnapshot, more: Partial<Parameters<typeof statusCe
 describe('the status bar', () => {
   it('always has the same cells in the same order', () => {
     const empty: FleetSnapshot = { ...fleet, sites: [], clusters: [], nodes: [], runs: [] };
-    const names = ['Hosts seen', 'Voters', 'Failed', 'Lock', 'Bundle', 'Clocks', 'Secrets', 'Files sent'];
+    const names = ['Hosts seen', 'Voters', 'Failed', 'Lock', 'Bundle', 'Clocks', 'Secrets', 'Transfers'];
     expect(Object.keys(cells(empty, { clusterId: null, vault: null }))).toEqual(names);
     expect(Object.keys(cells(fleet))).toEqual(names);
     expect(Object.values(cells(empty, { clusterId: null })).every(([, mark]) => mark === null)).toBe(true);
@@ -45,10 +45,10 @@ describe('the status bar', () => {
       Voters: ['3, can lose 1 (saved)', null],
       Failed: ['0', null],
       Lock: ['free', null],
-      Bundle: ['bundle', null],
+      Bundle: ['rke2', null],
       Clocks: ['in sync', null],
       Secrets: ['encrypted', null],
-      'Files sent': ['none', null],
+      Transfers: ['none', null],
     });
   });
 
@@ -128,7 +128,7 @@ describe('the status bar', () => {
       nowMs: 0,
       error: null,
     });
-    const shown = (...files: Transfer[]) => cells(fleet, { files })['Files sent'];
+    const shown = (...files: Transfer[]) => cells(fleet, { files }).Transfers;
     expect(shown(file('asking', 0))).toEqual(['1 to confirm', 'warns']);
     expect(shown(file('sending', 1000), file('whole', 2000))).toEqual([
       '1 to km7-s1, 1.00 kB of 2.00 kB',

@@ -23,7 +23,6 @@ export function EmptyScreen({ about, live, nowMs, onImportFile, onAddHosts }: Em
           <p className="say">{labels.intro}</p>
           <div className="cap">{labels.getStarted}</div>
           <div className="way">
-            <span className="way-number">1</span>
             <div className="way-say">
               <b>{labels.hostsTitle}</b>
               <p className="say">{labels.hostsHint}</p>
@@ -33,7 +32,6 @@ export function EmptyScreen({ about, live, nowMs, onImportFile, onAddHosts }: Em
             </button>
           </div>
           <div className="way">
-            <span className="way-number">2</span>
             <div className="way-say">
               <b>{labels.fileTitle}</b>
               <p className="say">{labels.fileHint}</p>
