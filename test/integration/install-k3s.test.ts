@@ -65,7 +65,7 @@ describe.skipIf(!isRoot)('a K3s cluster behind a jump host (skipped without root
       expect(result.stderr.split('\n')[0]).toMatch(
         /^muster: agent-1: The join token is for a different cluster than the one at the join address\.$/,
       );
-      expect(result.stderr).toMatch(/k3s-agent wrote: .*token CA hash does not match/);
+      expect(result.stderr).toMatch(/k3s-agent logged: .*token CA hash does not match/);
       expect(result.code).toBe(4);
       expect(stackOf(result)).toEqual([]);
       const { nodes } = await cli.status();
