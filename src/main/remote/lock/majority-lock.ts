@@ -323,7 +323,7 @@ export function lockedError(clusterName: string, found: FoundLease): MusterError
       ]
     : [
         'Wait for that run to finish.',
-        commandStep('If you are sure that it will never finish', 'unlock', clusterName),
+        commandStep('Only if you are sure that it will never finish', 'unlock', clusterName),
       ];
   return new MusterError('cluster-locked', message, { fix, retryable: !found.stale });
 }
