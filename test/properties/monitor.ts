@@ -154,7 +154,7 @@ export function createMonitor({ scenario, layout, witness, trace }: MonitorParts
     const holds = phases.filter(({ spec }) => spec.kind === 'hold').flatMap(({ stepIds }) => stepIds);
     for (const stepId of holds) {
       if (effects.get(stepId)?.checksLeft !== 0)
-        violation('anew', `${names(batch)} is touched without ${stepId}`);
+        violation('relock', `${names(batch)} is touched without ${stepId}`);
     }
   }
 

@@ -127,7 +127,7 @@ export interface InventoryRequest {
 type Group = 'initial_server' | 'joining_servers' | 'agents';
 
 /**
- * Renders YAML. Hosts without a role are left out, and so are removed nodes unless `withRemoved` is set.
+ * Renders YAML. Hosts without a role are omitted, and so are removed nodes unless `withRemoved` is set.
  * @throws MusterError `bad-input` for an invalid or duplicate host name.
  */
 export function renderInventory(request: InventoryRequest): string {

@@ -35,7 +35,7 @@ export function listRuns(
   clusterId: ClusterId | null,
   limit: number,
 ): OutputOf<'runs.list'> {
-  // The extra row shows whether there are older runs. Unreadable runs are left out, but count towards the limit.
+  // The extra row shows whether there are older runs. Unreadable runs are omitted, but count towards the limit.
   const headers = sources.journal.headers({ clusterId, limit: limit + 1 });
   return {
     runs: headers.slice(0, limit).flatMap(({ parsed }) => parsed ?? []),

@@ -86,7 +86,7 @@ export interface Journal {
 
   /** @throws UnreadableRowError if the row is damaged. */
   run(runId: RunId): Run | null;
-  /** Newest first by insertion order, because the laptop's clock may have been set back. Unreadable runs are left out. */
+  /** Newest first by insertion order, because the laptop's clock may have been set back. Unreadable runs are omitted. */
   runsOf(clusterId: ClusterId | null): readonly Run[];
   /** The run in progress, or else the newest readable one. Fast even if the cluster has many runs. */
   currentRun(clusterId: ClusterId): Run | null;

@@ -6,6 +6,7 @@ import { MusterError } from '../../shared/model/error.ts';
 import { commandStep, type Fix } from '../../shared/model/fix.ts';
 import { decodeText } from '../../shared/rules/text/decode.ts';
 import { isHomePath } from '../../shared/rules/text/laptop-paths.ts';
+import { capitalize } from '../../shared/words/status.ts';
 import type { CallContext } from '../platform/call-context.ts';
 import {
   type SealedSecretStore,
@@ -104,7 +105,7 @@ function askOnce(
 
 async function ask(ctx: CallContext, prompt: SecretPrompt | undefined, what: string): Promise<string> {
   if (prompt === undefined) throw cannotPrompt(what);
-  const answer = await prompt(ctx, `${what.charAt(0).toUpperCase()}${what.slice(1)}: `);
+  const answer = await prompt(ctx, `${capitalize(what)}: `);
   if (answer === '') throw emptyAnswer(what);
   return answer;
 }
@@ -233,8 +234,4 @@ function notStored(what: string): MusterError {
     'Enter it once in the app, or set another source in the site file.',
     commandStep('To enter it on the command line', 'secret set', 'KIND', 'NAME'),
   ]);
-}
-
-function capitalize(text: string): string {
-  return text.charAt(0).toUpperCase() + text.slice(1);
 }

@@ -63,7 +63,6 @@ export const markText = {
   leaves: 'draft: remove',
 } as const;
 
-/** A status at the start of a sentence or a title. */
-export function capitalize(status: string): string {
-  return `${status.charAt(0).toUpperCase()}${status.slice(1)}`;
+export function capitalize(text: string): string {
+  return `${text.charAt(0).toUpperCase()}${text.slice(1)}`;
 }

@@ -73,7 +73,7 @@ function looking(verify: () => Promise<CheckResult>, id = 'seeing'): ReadOnlyPha
 }
 
 const isSo = async (): Promise<CheckResult> => ({ state: 'met', evidence: 'as it should be' });
-const isBroken = new MusterError('node-failed', 'it broke', { fix: 'Mend it.' });
+const isBroken = new MusterError('node-failed', 'it broke', { fix: 'Fix it.' });
 
 function previewing(preview: Omit<Preview, 'nodeId'>): NonNullable<ChangingPhase['preview']> {
   return async (_ctx, batch) => batch.map((step) => ({ ...preview, nodeId: step.nodeId }));

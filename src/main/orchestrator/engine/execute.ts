@@ -21,6 +21,7 @@ import {
   type Phase,
   phaseOf,
   repeats,
+  rollbackOf,
   type Step,
   toStep,
 } from './phase.ts';
@@ -343,14 +344,14 @@ async function rollBackPhase(
   const { journal, tools } = deps;
   const planned = run.plan.phases.find((candidate) => candidate.id === id);
   const phase = phaseOf(operation, id);
-  if (planned === undefined || phase.kind !== 'change' || phase.rollback === undefined) return;
-  const { rollback } = phase;
+  const rollback = rollbackOf(phase);
   const savedSteps = () => journal.steps(run.id).filter(({ phaseId }) => phaseId === id);
   const batches = items
     .map((batch) => batch.filter(({ action }) => action === 'undo'))
     .filter((batch) => batch.length > 0)
     .map((batch) => batch.map(({ stepId, nodeId, title }) => ({ id: stepId, nodeId, title })));
   if (batches.length > 0) {
+    if (planned === undefined || rollback === undefined) throw new Error(`phase ${id} has no rollback`);
     const before = new Map(savedSteps().map((step) => [step.stepId, step.before]));
     const work = {
       planned,
@@ -361,20 +362,18 @@ async function rollBackPhase(
     await executePhase(ctx, work, deps);
   } else {
     // The process may have died after the last step, before it saved the phase's status.
-    const isSaved = journal
-      .phases(run.id)
-      .some(({ phaseId, status }) => phaseId === id && status === 'rolled-back');
+    const isSaved = readRunState(journal, run).phases.get(id)?.status === 'rolled-back';
     if (isSaved || !savedSteps().some(({ status }) => status === 'rolled-back')) return;
   }
-  const isPartial =
-    plan.limit.kind === 'only-failed' &&
-    savedSteps().some(({ status }) => status === 'done' || status === 'unchanged');
-  if (!isPartial) revertStage(rollback.installStage, run, deps);
+  const hasKeptSteps = savedSteps().some(({ status }) => status === 'done' || status === 'unchanged');
+  const isPartial = plan.limit.kind === 'only-failed' && hasKeptSteps;
+  if (!isPartial) revertStage(phase, run, deps);
   journal.setPhase(run.id, id, isPartial ? 'pending' : 'rolled-back');
 }
 
 /** Never earlier than before this run: a cluster is still complete after an added agent is rolled back. */
-function revertStage(target: InstallStage | undefined, { plan }: Run, deps: EngineDeps): void {
+function revertStage(phase: Phase, { plan }: Run, deps: EngineDeps): void {
+  const target = rollbackOf(phase)?.installStage;
   const stage = target && laterStage(target, plan.stageBefore);
   if (stage !== undefined && revertsStage(currentStage(deps), stage)) setStage(stage, deps);
 }

@@ -4,7 +4,7 @@ import { PLAN_VERSION, type Plan, type PlannedPhase } from '../../../shared/mode
 import { appVersion } from '../../platform/version.ts';
 import { desiredSettings } from './desired-settings.ts';
 import { limitedBatches } from './limit.ts';
-import { type Desired, type Operation, type Phase, repeats } from './phase.ts';
+import { type Desired, type Operation, type Phase, repeats, rollbackOf } from './phase.ts';
 
 /** Options that every operation has. They are saved in the plan. */
 export interface RunOptions {
@@ -73,9 +73,9 @@ export function makePlan(request: PlanRequest): Plan {
   };
 }
 
-export function reversalOf(phase: Phase): PlannedPhase['reversal'] {
-  if (phase.kind === 'observe' || repeats(phase)) return 'nothing';
-  return phase.rollback === undefined ? 'irreversible' : 'reversible';
+function reversalOf(phase: Phase): PlannedPhase['reversal'] {
+  if (repeats(phase)) return 'nothing';
+  return rollbackOf(phase) === undefined ? 'irreversible' : 'reversible';
 }
 
 function checkOptions({ id: operationId, phases }: Operation, { pauseBefore, skip }: RunOptions): void {

@@ -228,6 +228,10 @@ export function repeats(phase: Phase): boolean {
   return phase.kind === 'observe' || phase.alwaysRuns === true;
 }
 
+export function rollbackOf(phase: Phase): PhaseRollback | undefined {
+  return phase.kind === 'change' ? phase.rollback : undefined;
+}
+
 export function changesHosts(phase: Phase): boolean {
   return phase.kind === 'change' && phase.changes === 'hosts';
 }

@@ -4,6 +4,7 @@ import { MusterError, type WireError } from '../../../shared/model/error.ts';
 import type { RunEventBody } from '../../../shared/model/event.ts';
 import { commandStep, type FixStep } from '../../../shared/model/fix.ts';
 import { type RunId, runIdSchema } from '../../../shared/model/ids.ts';
+import { continueRollbackWithUnknownLimit } from '../../../shared/model/rollback.ts';
 import {
   type BusyRunStatus,
   busyRunStatuses,
@@ -90,7 +91,7 @@ export function resumeRun(
       {
         fix:
           run.status === 'needs-attention'
-            ? [continueRollback(runId)]
+            ? [continueRollbackWithUnknownLimit(runId)]
             : [
                 commandStep('To start a new install', 'up', 'site.yaml'),
                 commandStep('To remove the cluster', 'down'),
@@ -151,7 +152,9 @@ export function reapRun(deps: ChangeDeps, runId: RunId, lastEventAt: string | nu
   const { db, at } = deps;
   const finishedAt = lastEventAt ?? at;
   const isRollingBack = statusOf(deps, runId) === 'rolling-back';
-  const error = interruption(isRollingBack ? continueRollback(runId) : { action: 'resume', target: runId });
+  const error = interruption(
+    isRollingBack ? continueRollbackWithUnknownLimit(runId) : { action: 'resume', target: runId },
+  );
   const steps = stepsInProgress(db, runId).map((stepId) => {
     const step = stepById(deps, runId, stepId);
     const outcome =
@@ -177,11 +180,6 @@ function writeRun(
 ): RunEventBody {
   db.orm.update(runs).set(changes).where(eq(runs.id, runId)).run();
   return { type: 'run', status: changes.status, error };
-}
-
-function continueRollback(runId: RunId): FixStep {
-  const purpose = 'To resume the rollback (add --only-failed or --to if you used it before)';
-  return { action: 'rollback', target: runId, purpose };
 }
 
 function interruption(nextStep: FixStep): WireError {

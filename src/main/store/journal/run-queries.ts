@@ -111,7 +111,7 @@ export function runHeaders(db: MusterDatabase, filter: RunFilter): readonly Save
 
 /**
  * Reads neither plans nor step output, and merges identical steps, because a cluster of 2,000 nodes has 26,000 of them. Runs with
- * an unreadable row are left out; the problem is reported when the run is opened.
+ * an unreadable row are omitted; the problem is reported when the run is opened.
  */
 export function pastRuns({ orm }: MusterDatabase, request: PastRunsRequest): readonly PastRun[] {
   const { operation, clusterIds, limit } = request;

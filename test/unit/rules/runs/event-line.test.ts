@@ -21,7 +21,7 @@ const failure = {
   code: 'node-failed',
   message: 'It broke.',
   detail: 'one\ntwo',
-  fix: ['Mend it.'],
+  fix: ['Fix it.'],
   retryable: false,
 };
 
@@ -35,7 +35,7 @@ describe('formatEventLine', () => {
     [
       'a failed run',
       { type: 'run', status: 'stopped', error: failure },
-      'error     -  -  run failed: It broke.\n    one\n    two\n    Mend it.',
+      'error     -  -  run failed: It broke.\n    one\n    two\n    Fix it.',
     ],
     [
       'an interrupted run',
