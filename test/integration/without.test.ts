@@ -61,7 +61,7 @@ describe.skipIf(!isRoot)('a cluster with dead hosts (skipped without root: hosts
 
     const unasked = await cli.run(['resume', 'edge', '--without', 'agent-1']);
     expect(unasked.code).not.toBe(0);
-    expect(unasked.stdout).toContain('Without agent-1: all steps on this host are skipped.');
+    expect(unasked.stdout).toContain('Continuing without agent-1: all steps on this host are skipped.');
     expect(unasked.stdout).toContain(
       'edge would be created, but agent-1 cannot be checked and may already run it',
     );
