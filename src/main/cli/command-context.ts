@@ -1,6 +1,7 @@
 import type { VaultStatus } from '../../shared/contract/vault.ts';
 import { MusterError, toWireError } from '../../shared/model/error.ts';
 import { oneLine, visible } from '../../shared/rules/text/plain-text.ts';
+import { vaultText } from '../../shared/words/cli.ts';
 import type { App, AppOptions } from '../app.ts';
 import { type CallContext, type Progress, rootContext } from '../platform/call-context.ts';
 import { createLogger } from '../platform/log.ts';
@@ -106,10 +107,7 @@ export async function runCommand(
 /** Printed once, by the command that created the key file. */
 function offerPassphrase(terminal: Terminal, { keyStorage, keyFile }: VaultStatus): void {
   if (!terminal.interactive || !keyStorage.includes('key-file') || keyStorage.length > 1) return;
-  terminal.out(
-    `The stored secrets are encrypted with the key file ${keyFile}. Anyone who can read this file can read the secrets.\n` +
-      'To protect them with a passphrase, run `muster vault passphrase set`.\n',
-  );
+  terminal.out(vaultText.keyFileWarning(keyFile) + vaultText.protect);
 }
 
 /** Prints an error as text or JSON, and returns its exit code. */

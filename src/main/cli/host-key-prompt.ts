@@ -6,6 +6,7 @@ import {
   keyType,
   maskFingerprint,
 } from '../../shared/rules/hosts/fingerprint.ts';
+import { hostKeyText } from '../../shared/words/cli.ts';
 import type { CallContext } from '../platform/call-context.ts';
 import type { HostTarget } from '../ports/host-target.ts';
 import type { Terminal } from './terminal.ts';
@@ -25,24 +26,21 @@ export async function askHostKey(
   const length = comparedLength(key.fingerprint);
   let preface = [
     '',
-    `Verify the host key of ${target.name} (${target.address}:${target.port}).`,
-    `  The host presents the ${keyType(key.algorithm)} key ${maskFingerprint(key.fingerprint)}`,
-    `  On the host's console, run: ${fingerprintCommand(key.algorithm)}`,
-    `  Type the first ${length} characters after "SHA256:". Spaces and case are ignored; 0 matches O, and 1 matches l and I.`,
+    hostKeyText.heading(target.name, target.address, target.port),
+    hostKeyText.key(keyType(key.algorithm), maskFingerprint(key.fingerprint)),
+    hostKeyText.onConsole(fingerprintCommand(key.algorithm)),
+    hostKeyText.instruction(length),
     '',
   ].join('\n');
   for (let attempt = 1; attempt <= MAX_ATTEMPTS; attempt += 1) {
-    const typed = await terminal.ask(`  Fingerprint of ${target.name} (press Enter to reject): `, {
+    const typed = await terminal.ask(hostKeyText.prompt(target.name), {
       preface,
       signal: ctx.signal,
     });
     if (typed.trim() === '') return false;
     const comparison = compareFingerprint(key.fingerprint, typed);
     if (comparison === 'same') return true;
-    preface =
-      comparison === 'too-short'
-        ? `  Too short: type at least ${length} characters.\n`
-        : `  The fingerprint does not match the host key of ${target.name}. If you typed it correctly, another machine is answering at this address.\n`;
+    preface = comparison === 'too-short' ? hostKeyText.tooShort(length) : hostKeyText.mismatch(target.name);
   }
   return false;
 }

@@ -11,12 +11,12 @@ import { addBundleCommands } from './commands/bundle.ts';
 import { addClusterCommands } from './commands/cluster.ts';
 import { addDbCommands } from './commands/db.ts';
 import { addHistoryCommands } from './commands/history.ts';
+import { addOperationCommands } from './commands/operations.ts';
 import { addPlanCommands } from './commands/plan.ts';
 import { addResumeCommand } from './commands/resume.ts';
 import { addRollbackCommand } from './commands/rollback.ts';
 import { addSecretCommands, addVaultCommands } from './commands/secrets.ts';
 import { addServeCommand } from './commands/serve.ts';
-import { addUpDownCommands } from './commands/up-down.ts';
 import { type ExitCode, exitCodes } from './exit-codes.ts';
 import type { Terminal } from './terminal.ts';
 
@@ -48,7 +48,7 @@ export async function runProgram(argv: readonly string[], deps: ProgramDeps): Pr
     exit = await runCommand({ ...deps, ...database, options: commonOptions(program) }, work);
   };
   addPlanCommands(program, run);
-  addUpDownCommands(program, run);
+  addOperationCommands(program, run);
   addResumeCommand(program, run);
   addRollbackCommand(program, run);
   addClusterCommands(program, run);

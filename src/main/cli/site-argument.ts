@@ -4,7 +4,7 @@ import type { Cluster } from '../../shared/model/cluster.ts';
 import { MusterError } from '../../shared/model/error.ts';
 import { trustKinds } from '../../shared/rules/site/site-trust.ts';
 import { visible } from '../../shared/rules/text/plain-text.ts';
-import { help } from '../../shared/words/cli.ts';
+import { help, trustText } from '../../shared/words/cli.ts';
 import { readSiteText } from '../use-cases/sites/site-file-text.ts';
 import { trustLine } from '../use-cases/sites/site-trust.ts';
 import { importSite, problemLine, requireInstalledNodes, trustInFile } from '../use-cases/sites/sites.ts';
@@ -79,11 +79,11 @@ async function confirmTrust(
   if (open.length === 0 || !terminal.interactive) return accepted;
   const preface = [
     '',
-    `${file.fileName} asks Muster to trust the following for ${siteText}. Muster connects to these addresses and sends them these logins:`,
+    trustText.heading(file.fileName, siteText),
     ...open.map((change) => `  ${trustLine(change)}`),
     '',
   ];
-  const question = 'Type "yes" to accept all of the above, or press Enter to reject: ';
+  const question = trustText.prompt;
   const answer = await terminal.ask(question, {
     preface: `${preface.map(visible).join('\n')}\n`,
     signal: ctx.signal,

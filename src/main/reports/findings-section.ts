@@ -1,7 +1,7 @@
 import type { Finding, Severity } from '../../shared/model/finding.ts';
 import { fixLines } from '../../shared/words/fixes.ts';
+import { sentence } from '../../shared/words/grammar.ts';
 import { findingSummary, reportText } from '../../shared/words/report.ts';
-import { sentence } from './format.ts';
 import type { Block, Tone } from './page.ts';
 import { heading } from './page.ts';
 

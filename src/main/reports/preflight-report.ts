@@ -1,10 +1,10 @@
 import { traitsOf } from '../../shared/rules/cluster/distributions.ts';
-import { count } from '../../shared/words/count.ts';
+import { count, sentence } from '../../shared/words/grammar.ts';
 import { findingSummary, reportText } from '../../shared/words/report.ts';
 import type { PreflightReportInput } from '../ports/reports.ts';
 import { clusterSection, topologySection } from './cluster-sections.ts';
 import { findingsSection } from './findings-section.ts';
-import { formatTime, sentence } from './format.ts';
+import { formatTime } from './format.ts';
 import type { Block, Page } from './page.ts';
 
 export function preflightPage(input: PreflightReportInput): Page {

@@ -10,15 +10,15 @@ import {
 } from '../../shared/model/run.ts';
 import { operationInfo } from '../../shared/operations/index.ts';
 import { traitsOf } from '../../shared/rules/cluster/distributions.ts';
-import { count } from '../../shared/words/count.ts';
 import { fixLines } from '../../shared/words/fixes.ts';
+import { capitalize, count, sentence } from '../../shared/words/grammar.ts';
 import { AFTER_LIMIT, limitText, NO_CHANGES_IN_LIMIT, restartCommand } from '../../shared/words/limit.ts';
 import { reportText } from '../../shared/words/report.ts';
-import { capitalize, describeRunStatus, phaseStatusText, stepStatusText } from '../../shared/words/status.ts';
+import { describeRunStatus, phaseStatusText, stepStatusText } from '../../shared/words/status.ts';
 import type { RunReportInput } from '../ports/reports.ts';
 import { clusterSection, topologySection } from './cluster-sections.ts';
 import { findingsSection } from './findings-section.ts';
-import { formatElapsed, formatTime, sentence } from './format.ts';
+import { formatElapsed, formatTime } from './format.ts';
 import { type Block, type Cell, heading, type Page, type Tone } from './page.ts';
 
 const outcomeTones: Readonly<Record<RunStatus, Tone>> = {

@@ -6,7 +6,7 @@ import { MusterError } from '../../shared/model/error.ts';
 import { commandStep, type Fix } from '../../shared/model/fix.ts';
 import { decodeText } from '../../shared/rules/text/decode.ts';
 import { isHomePath } from '../../shared/rules/text/laptop-paths.ts';
-import { capitalize } from '../../shared/words/status.ts';
+import { capitalize } from '../../shared/words/grammar.ts';
 import type { CallContext } from '../platform/call-context.ts';
 import {
   type SealedSecretStore,

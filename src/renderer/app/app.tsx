@@ -61,7 +61,6 @@ export function App({ connection, fleet, view, draftOf, files }: AppProps) {
       files={files}
       dialog={dialog}
       onOpenDialog={setDialog}
-      onInstall={plan}
       onImportFile={() => chooseFiles('.yaml,.yml', setSiteFiles)}
     >
       <CurrentPage

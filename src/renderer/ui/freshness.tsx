@@ -1,7 +1,8 @@
 import { useState } from 'react';
 import { text } from '../../shared/words/text.ts';
+import { formatDuration } from '../../shared/words/units.ts';
 import { Mark } from './mark.tsx';
-import { formatDuration, formatTime } from './time.ts';
+import { formatTime } from './time.ts';
 
 /** Shorter waits are not worth mentioning. */
 const SHOW_WAIT_AFTER_MS = 1000;

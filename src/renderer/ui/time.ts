@@ -9,14 +9,6 @@ export function clockDuration(ms: number): string {
   return hours === 0 ? `${minutes}:${seconds}` : `${hours}:${String(minutes).padStart(2, '0')}:${seconds}`;
 }
 
-/** For example `14 s`, `3 min 2 s`, `1 h 4 min`. */
-export function formatDuration(ms: number): string {
-  const total = Math.max(0, Math.round(ms / 1000));
-  if (total < 60) return `${total} s`;
-  if (total < 3600) return `${Math.floor(total / 60)} min ${total % 60} s`;
-  return `${Math.floor(total / 3600)} h ${Math.floor(total / 60) % 60} min`;
-}
-
 /** Local time, for example `14:02:09`. */
 export function timeOfDay(iso: string): string {
   const date = new Date(iso);

@@ -1,3 +1,4 @@
+import type { InstallStage } from '../model/cluster.ts';
 import type { FixCommand } from '../model/fix.ts';
 
 /** What the front ends and use cases know about an operation. Its phases are in `main/orchestrator/operations`. */
@@ -5,25 +6,40 @@ export interface OperationDeclaration<Id extends string = string> {
   /** Saved with each run. Changing it needs a migration. */
   readonly id: Id;
   readonly title: string;
-  /** Supported options, besides pausing and skipping. `limit`: change only some hosts. */
-  readonly options: readonly 'limit'[];
-  /** `cluster-name`: the user types the cluster's name before it starts. */
-  readonly confirmation: 'none' | 'cluster-name';
+  /** The CLI builds `muster COMMAND` from this declaration. */
+  readonly command: FixCommand;
+  /** What the command takes: a site file, which it imports first, or the name of a saved cluster. */
+  readonly argument: 'site-file' | 'cluster';
+  /** Besides pausing, skipping and the dry run, which every operation has. */
+  readonly options: readonly OperationOption[];
+  /** If set, the user types the cluster's name before it starts. */
+  readonly confirmation: ConfirmationText | null;
   /** It also cleans hosts that earlier runs skipped, and the name is typed again to resume it. */
   readonly deletesCluster: boolean;
   readonly needsBundle: boolean;
   /** Whether it reads or saves the cluster's secrets, so that it cannot start while they are locked. */
   readonly needsSecrets: boolean;
-  /** The `muster` command that starts it, with its arguments. */
-  command(plan: {
-    readonly clusterName: string;
-    readonly limit?: readonly string[] | undefined;
-  }): readonly [FixCommand, ...string[]];
+  /** Whether the command palette offers it for a cluster at this stage. */
+  isOffered(stage: InstallStage): boolean;
   readonly words: {
+    /** The description in `--help`. */
+    readonly help: string;
     resumeTitle(cluster: string): string;
     done(cluster: string): string;
     unchanged(cluster: string): string;
     /** For the report of a completed run. */
     readonly nextSteps: readonly string[];
   };
+}
+
+/** `limit`: change only some hosts. `new-cluster`: create the cluster although a skipped host may already run it. */
+export type OperationOption = 'limit' | 'new-cluster';
+
+export interface ConfirmationText {
+  /** One sentence, shown above the field for the name. */
+  warning(cluster: string): string;
+  /** Printed before the list of hosts. `hosts` is a count such as "3 hosts". */
+  heading(cluster: { readonly name: string; readonly distribution: string }, hosts: string): string;
+  /** Printed after the list of hosts. */
+  details(cluster: { readonly name: string; readonly dataDir: string }): readonly string[];
 }

@@ -1,8 +1,7 @@
 import type { DryRunStatus, DryRunSummary } from '../model/dry-run.ts';
-import { count } from './count.ts';
+import { count } from './grammar.ts';
 
 const TIME_FORMATS = '2026-12-24, 2026-12-24T18:30 (UTC), or an age such as 30m, 12h, 7d';
-const DRY_RUN = 'show the changes with diffs, but do not make them';
 const LIMIT = 'maximum number of rows';
 
 /** The text of `--help`. */
@@ -29,6 +28,9 @@ For the options of a command, run \`muster COMMAND --help\`.`,
     pauseBefore: 'pause before this phase (repeatable)',
     pauseBetween: 'pause after each batch that changed hosts',
     skip: 'skip an optional phase; the reason is saved with the run (repeatable)',
+    limit:
+      'change only these hosts (comma-separated names, "servers" or "agents"); all hosts are still checked',
+    dryRun: 'show the changes with diffs, but do not make them',
     without: 'continue without this unreachable host (repeatable)',
     newCluster: "the cluster's name, to confirm that no earlier cluster with this name still exists",
     yes: "the cluster's name, to confirm without a prompt",
@@ -38,16 +40,6 @@ For the options of a command, run \`muster COMMAND --help\`.`,
   check: {
     command: 'run the preflight checks and write a report; changes no hosts',
     report: 'path of the report, without the file extension',
-  },
-  up: {
-    command: 'install the cluster that a site file describes; completed steps are not repeated',
-    limit:
-      'change only these hosts (comma-separated names, "servers" or "agents"); all hosts are still checked',
-    dryRun: DRY_RUN,
-  },
-  down: {
-    command: 'uninstall a cluster and delete its data; asks for confirmation and cannot be undone',
-    dryRun: DRY_RUN,
   },
   resume: {
     command: 'resume a run (default: the latest run of the cluster); first shows why it stopped',
@@ -141,17 +133,10 @@ export const confirmText = {
   wrongName: 'The name does not match. Nothing was changed.',
   newCluster: 'If the cluster does not exist, type its name to create it. Press Enter to cancel: ',
   irreversible: 'This cannot be undone.',
-} as const;
-
-export const downText = {
-  heading: (distribution: string, hosts: number, cluster: string) =>
-    `This uninstalls ${distribution} from ${count(hosts, 'host', 'hosts')} and deletes the data of cluster ${cluster}:`,
   notInstalledHere: 'not installed from this laptop: check its address',
   skippedEarlier: 'skipped by an earlier run; cleaned up now if it is reachable',
   skipped: (hosts: readonly string[]) =>
     `Skipped: ${hosts.join(', ')}. Nothing is removed from these hosts. If they are still up, their part of the cluster keeps running.`,
-  dataLoss: (dataDir: string, cluster: string) =>
-    `The data includes etcd and local volumes in ${dataDir}. To list every path first, run \`muster down ${cluster} --dry-run\`.`,
 } as const;
 
 /** `site` is the site file and its options, as they are typed. */
@@ -229,4 +214,97 @@ export const dryRunText = {
   },
   hostKeysNotSaved: 'A dry run does not save host keys. The next command asks you to verify them again.',
   apply: 'To apply the changes, run the same command without `--dry-run`.',
+} as const;
+
+export const vaultText = {
+  doNotForget: 'If you forget the passphrase, the stored secrets are lost and have to be entered again.\n',
+  newPassphrase: 'New passphrase: ',
+  repeatPassphrase: 'Repeat the passphrase: ',
+  passphrase:
+    'Passphrase: requested when a command needs a secret. It also decrypts a backup on another computer.',
+  keychain: 'System keychain: used by the desktop app.',
+  keyFile: (path: string) => `Key file ${path}: anyone who can read this file can read the secrets.`,
+  noSecrets: 'No secrets are stored yet.',
+  heading: 'The stored secrets can be decrypted with:',
+  oldKeyFile: (path: string) =>
+    `The old key file ${path} could not be deleted. Delete it yourself: it can decrypt older copies of the database.`,
+  setPassphrase: 'To set a passphrase, run `muster vault passphrase set`.',
+  enterSecret: (kind: string, name: string) => `Enter the ${kind} secret for ${name}: `,
+  saved: (kind: string, name: string) => `Encrypted and saved the ${kind} secret for ${name}.`,
+  deleted: (kind: string, name: string) => `Deleted the ${kind} secret for ${name}.`,
+  keyFileWarning: (path: string) =>
+    `The stored secrets are encrypted with the key file ${path}. Anyone who can read this file can read the secrets.\n`,
+  protect: 'To protect them with a passphrase, run `muster vault passphrase set`.\n',
+} as const;
+
+export const dbText = {
+  backedUp: (path: string) =>
+    `Backed up to ${path}. To use it on another computer, copy it into Muster's data directory there as muster.db.`,
+  noSecrets: 'It contains no stored secrets.',
+  needsPassphrase: 'Your passphrase decrypts its stored secrets.',
+  needsKeyFile: (path: string) =>
+    `Its stored secrets need the key file, so copy ${path} too. Keep it in a different place from the backup.`,
+  needsKeychain:
+    'Its stored secrets can be decrypted only on this computer. To change that, set a recovery passphrase in the desktop app ("Secrets" at the bottom of the window), then back up again.',
+  noProblems: 'No problems found in the database.',
+  problems: (problems: string) => `The database has ${problems}:`,
+  restore:
+    '  -> Unreadable rows are kept unchanged. If you need their data, restore a backup made with `muster db backup`.',
+} as const;
+
+export const clusterText = {
+  none: 'No clusters yet. Write a site file, then run `muster up site.yaml`.',
+  cleanup: (what: string) => `  To clean up: ${what}`,
+  kubeconfigSaved: (path: string) => `Saved to ${path}. Only you can read it.`,
+} as const;
+
+export const lockText = {
+  unknown: (servers: string) => `Lock status unknown on unreachable servers: ${servers}.`,
+  notLocked: (cluster: string) => `Cluster ${cluster} is not locked.`,
+  unlocked: (cluster: string) => `Cluster ${cluster} is unlocked.`,
+  changed: (servers: string, cluster: string) =>
+    `The lock changed in the meantime. Unlocked: ${servers}. To see the current lock, run \`muster unlock ${cluster}\`.`,
+  lockedBy: (cluster: string, owner: string) => `Cluster ${cluster} is locked by ${owner}.`,
+  servers: (servers: string) => `Locked servers: ${servers}.`,
+  stale: 'The lock is stale: its run has probably ended. Check with its owner before you release it.',
+  active: 'The lock is being renewed: a run is active. Releasing the lock stops that run.',
+} as const;
+
+export const serveText = {
+  open: (url: string) => `Open ${url}`,
+  hint: 'The link works only once. Press Ctrl-C to stop the server.',
+} as const;
+
+export const bundleText = {
+  removed: (checksums: number) => `Checksums removed: ${checksums}.`,
+  trusted: (files: string) =>
+    `Trusted: ${files}. A bundle is rejected if one of these files has a different checksum.`,
+  verify: 'To check a bundle, run `muster bundle verify DIRECTORY`.',
+} as const;
+
+export const hostKeyText = {
+  heading: (host: string, address: string, port: number) =>
+    `Verify the host key of ${host} (${address}:${port}).`,
+  key: (type: string, fingerprint: string) => `  The host presents the ${type} key ${fingerprint}`,
+  onConsole: (command: string) => `  On the host's console, run: ${command}`,
+  instruction: (length: number) =>
+    `  Type the first ${length} characters after "SHA256:". Spaces and case are ignored; 0 matches O, and 1 matches l and I.`,
+  prompt: (host: string) => `  Fingerprint of ${host} (press Enter to reject): `,
+  tooShort: (length: number) => `  Too short: type at least ${length} characters.\n`,
+  mismatch: (host: string) =>
+    `  The fingerprint does not match the host key of ${host}. If you typed it correctly, another machine is answering at this address.\n`,
+} as const;
+
+export const trustText = {
+  heading: (file: string, site: string) =>
+    `${file} asks Muster to trust the following for ${site}. Muster connects to these addresses and sends them these logins:`,
+  prompt: 'Type "yes" to accept all of the above, or press Enter to reject: ',
+} as const;
+
+export const historyText = {
+  noRuns: 'No runs yet. To start one, run `muster up site.yaml`.',
+  processExited: 'The process for this run has exited. To continue, run `muster resume`.',
+  noResults: 'No results.',
+  truncated: (limit: number) => `Showing the newest ${limit} entries. To see more, increase \`--limit\`.`,
+  unreadableRows: 'These rows cannot be read and are missing above. They are kept unchanged:',
 } as const;

@@ -1,4 +1,4 @@
-import { count } from './count.ts';
+import { count } from './grammar.ts';
 import { runStatusText } from './status.ts';
 
 export const fleetText = {

@@ -19,7 +19,9 @@ export function restartStep(
   plan: Pick<Plan, 'operation' | 'clusterName' | 'limit'>,
   purpose = 'To start a new run',
 ) {
-  return commandStep(purpose, ...operationInfo(plan.operation).command(plan));
+  const { command, argument } = operationInfo(plan.operation);
+  const limit = plan.limit === undefined ? [] : ['--limit', plan.limit.join(',')];
+  return commandStep(purpose, command, argument === 'site-file' ? 'site.yaml' : plan.clusterName, ...limit);
 }
 
 export function restartCommand(plan: Pick<Plan, 'operation' | 'clusterName' | 'limit'>): string {

@@ -1,4 +1,4 @@
-import { count } from './count.ts';
+import { count } from './grammar.ts';
 
 export const planText = {
   title: 'Plan',
@@ -95,7 +95,7 @@ export const planText = {
   blocked: 'Fix the blocking findings before you start.',
   updating: 'Updating the plan…',
   reasonMissing: 'Enter a reason for skipping the phase before you start.',
-  typeName: (cluster: string) => `This deletes the data of ${cluster}. To confirm, type its name:`,
+  typeName: (warning: string) => `${warning} To confirm, type the cluster name:`,
   cancel: 'Cancel',
   save: 'Save as text',
   noCluster: 'This cluster was not found on this laptop.',

@@ -1,6 +1,6 @@
 import type { Finding, Severity } from '../model/finding.ts';
 import type { RunStatus } from '../model/run.ts';
-import { count } from './count.ts';
+import { count } from './grammar.ts';
 
 const severityNouns: Readonly<Record<Severity, readonly [one: string, many: string]>> = {
   block: ['blocker', 'blockers'],

@@ -1,5 +1,5 @@
 import type { RunStatus } from '../model/run.ts';
-import { count } from './count.ts';
+import { count } from './grammar.ts';
 
 export const runText = {
   title: (operation: string, cluster: string) => `${operation} ${cluster}`,

@@ -61,8 +61,7 @@ export const shellText = {
 
     noCluster: 'spare host',
     topologyOf: (cluster: string) => `Topology of ${cluster}`,
-    planInstall: (cluster: string) => `Plan install of ${cluster}…`,
-    planUninstall: (cluster: string) => `Plan uninstall of ${cluster}…`,
+    plan: (operation: string, cluster: string) => `Plan ${operation.toLowerCase()} of ${cluster}…`,
     switchPlan: (operation: string) => `Switch plan to: ${operation}`,
     start: 'Go to the Start button',
     nextProblem: 'Go to the next problem',

@@ -62,7 +62,3 @@ export const markText = {
   adds: 'draft: add',
   leaves: 'draft: remove',
 } as const;
-
-export function capitalize(text: string): string {
-  return `${text.charAt(0).toUpperCase()}${text.slice(1)}`;
-}

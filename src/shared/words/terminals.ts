@@ -1,4 +1,4 @@
-import { count } from './count.ts';
+import { count } from './grammar.ts';
 
 export const terminalsText = {
   title: 'Terminals',

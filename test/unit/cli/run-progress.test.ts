@@ -82,6 +82,10 @@ it('prints one line with the reason for a skipped phase', () => {
   expect(text).toBe('[1/1] ONE  skipped: by hand\n');
 });
 
+it('prints no line for the steps of a skipped host', () => {
+  expect(render([phaseOn('one', ['a', 'b'])], [], [step('one/a', 'skipped')])).toBe('');
+});
+
 it('prints phases in the order they are rolled back', () => {
   const phases = [phaseOn('one', ['a']), phaseOn('two', ['a'])];
   const text = render(

@@ -107,7 +107,6 @@ const shell = () =>
     fleet: { ...known, clusters: known.clusters.map((one) => ({ ...one, installStage: 'agents' })) },
     screens: screensOf({ route: { screen: 'fleet' }, fleet: known, selectedClusterId: null, shownRun: null }),
     view,
-    onInstall: noop,
     onLegend: noop,
     onHost: noop,
   });

@@ -6,8 +6,9 @@ import { hashOf, routeOf } from '../../../src/renderer/app/route.ts';
 import { hostSize } from '../../../src/renderer/ui/hosts/host-size.ts';
 import { Mark, markNames } from '../../../src/renderer/ui/mark.tsx';
 import { Note } from '../../../src/renderer/ui/notes/note.tsx';
-import { clockDuration, formatDuration, formatTime } from '../../../src/renderer/ui/time.ts';
+import { clockDuration, formatTime } from '../../../src/renderer/ui/time.ts';
 import { runIdSchema } from '../../../src/shared/model/ids.ts';
+import { formatDuration } from '../../../src/shared/words/units.ts';
 
 const renderer = join(import.meta.dirname, '../../../src/renderer');
 const tokens = readFileSync(join(renderer, 'ui/tokens.css'), 'utf8');

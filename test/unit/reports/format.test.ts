@@ -1,26 +1,22 @@
 import { describe, expect, it } from 'vitest';
-import {
-  formatDuration,
-  formatElapsed,
-  formatGibibytes,
-  formatTime,
-  sentence,
-} from '../../../src/main/reports/format.ts';
+import { formatElapsed, formatGibibytes, formatTime } from '../../../src/main/reports/format.ts';
+import { sentence } from '../../../src/shared/words/grammar.ts';
+import { preciseDuration } from '../../../src/shared/words/units.ts';
 
 describe('durations', () => {
   it.each([
     [-5, '0.0 s'],
     [0, '0.0 s'],
     [1449, '1.4 s'],
-    [9_999, '10.0 s'],
+    [9_999, '10 s'],
     [10_000, '10 s'],
     [59_400, '59 s'],
-    [59_600, '1 min 00 s'],
-    [60_000, '1 min 00 s'],
-    [185_000, '3 min 05 s'],
-    [3_600_000, '1 h 00 min'],
-    [3_725_000, '1 h 02 min'],
-  ])('%d ms is %s', (ms, text) => expect(formatDuration(ms)).toBe(text));
+    [59_600, '1 min'],
+    [60_000, '1 min'],
+    [185_000, '3 min 5 s'],
+    [3_600_000, '1 h'],
+    [3_725_000, '1 h 2 min'],
+  ])('%d ms is %s', (ms, text) => expect(preciseDuration(ms)).toBe(text));
 
   it('are a dash if a time is missing', () => {
     expect(formatElapsed('2026-01-01T00:00:00Z', '2026-01-01T00:00:12Z')).toBe('12 s');

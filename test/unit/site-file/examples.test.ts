@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { siteFileJsonSchema } from '../../../src/main/site-file/schema/site-file-schema.ts';
 import { renderSiteFile } from '../../../src/main/site-file/site-file-codec.ts';
-import { checkTopology } from '../../../src/shared/rules/preflight/preflight.ts';
+import { checkTopology } from '../../support/check-topology.ts';
 import { descriptionOf } from './sample-file.ts';
 
 const folder = new URL('../../../resources/examples/', import.meta.url);

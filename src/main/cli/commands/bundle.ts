@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import type { Command } from 'commander';
-import { help } from '../../../shared/words/cli.ts';
+import { bundleText, help } from '../../../shared/words/cli.ts';
 import { addAuditEntry } from '../../use-cases/audit.ts';
 import type { AppDeps } from '../../use-cases/deps.ts';
 import { pathsOfSite, realPath } from '../../use-cases/sites/site-paths.ts';
@@ -63,10 +63,8 @@ async function bundleTrust(
   });
   command.json({ type: 'trusted-checksums', names, changed });
   command.print(
-    remove
-      ? `Checksums removed: ${changed}.`
-      : `Trusted: ${names.join(', ')}. A bundle is rejected if one of these files has a different checksum.`,
-    'To check a bundle, run `muster bundle verify DIRECTORY`.',
+    remove ? bundleText.removed(changed) : bundleText.trusted(names.join(', ')),
+    bundleText.verify,
   );
   return exitCodes.ok;
 }

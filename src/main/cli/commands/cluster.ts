@@ -6,7 +6,7 @@ import { commandStep } from '../../../shared/model/fix.ts';
 import { cleanupText } from '../../../shared/rules/runs/cleanup.ts';
 import { describeLockOwner } from '../../../shared/rules/runs/lock.ts';
 import { oneLine } from '../../../shared/rules/text/plain-text.ts';
-import { help } from '../../../shared/words/cli.ts';
+import { clusterText, help, lockText } from '../../../shared/words/cli.ts';
 import { nodeStatusText } from '../../../shared/words/status.ts';
 import { restrictToOwner } from '../../platform/own-directory.ts';
 import { fleetStatus } from '../../use-cases/clusters/status.ts';
@@ -57,7 +57,7 @@ async function status(command: CommandContext): Promise<ExitCode> {
     return exitCodes.ok;
   }
   if (clusters.length === 0) {
-    command.print('No clusters yet. Write a site file, then run `muster up site.yaml`.');
+    command.print(clusterText.none);
     return exitCodes.ok;
   }
   for (const { cluster, nodes, run, cleanups } of clusters) {
@@ -69,7 +69,7 @@ async function status(command: CommandContext): Promise<ExitCode> {
         `  ${node.hostname.padEnd(20)} ${role.padEnd(16)} ${node.internalIp.padEnd(16)} ${nodeStatusText[node.status]}${error}`,
       );
     }
-    for (const cleanup of cleanups) command.print(`  To clean up: ${oneLine(cleanupText(cleanup))}`);
+    for (const cleanup of cleanups) command.print(clusterText.cleanup(oneLine(cleanupText(cleanup))));
     if (run !== null) command.print(`  last run: ${run.operation} ${runStatusLine(run)}, ${run.startedAt}`);
   }
   return exitCodes.ok;
@@ -115,7 +115,7 @@ async function kubeconfig(
   } finally {
     await file.close();
   }
-  command.print(`Saved to ${path}. Only you can read it.`);
+  command.print(clusterText.kubeconfigSaved(path));
   command.json({ type: 'kubeconfig', path });
   return exitCodes.ok;
 }
@@ -160,13 +160,10 @@ async function unlock(command: CommandContext, args: UnlockArguments): Promise<E
   const { app, ctx } = command;
   const cluster = clusterNamed(app.deps, args.cluster);
   const { parts, unreachable } = await readClusterLock(ctx, app.deps, cluster);
-  const unknown =
-    unreachable.length === 0
-      ? []
-      : [`Lock status unknown on unreachable servers: ${unreachable.join(', ')}.`];
+  const unknown = unreachable.length === 0 ? [] : [lockText.unknown(unreachable.join(', '))];
   if (parts.length === 0) {
     command.json({ type: 'unlock', holder: null, servers: [], unreachable, unlocked: false });
-    command.print(`Cluster ${cluster.name} is not locked.`, ...unknown);
+    command.print(lockText.notLocked(cluster.name), ...unknown);
     return exitCodes.ok;
   }
   const locks = [...Map.groupBy(parts, ({ found }) => found.id).values()];
@@ -182,8 +179,8 @@ async function unlock(command: CommandContext, args: UnlockArguments): Promise<E
   command.json({ type: 'unlock', holder, servers: unlocked, unreachable, unlocked: isUnlocked });
   command.print(
     isUnlocked
-      ? `Cluster ${cluster.name} is unlocked.`
-      : `The lock changed in the meantime. Unlocked: ${unlocked.join(', ') || 'no server'}. To see the current lock, run \`muster unlock ${cluster.name}\`.`,
+      ? lockText.unlocked(cluster.name)
+      : lockText.changed(unlocked.join(', ') || 'no server', cluster.name),
   );
   return isUnlocked ? exitCodes.ok : exitCodes.stopped;
 }
@@ -193,10 +190,8 @@ function lockLines(clusterName: string, lock: ClusterLockReport['parts']): reado
   const [first] = lock;
   if (first === undefined) return [];
   return [
-    `Cluster ${clusterName} is locked by ${describeLockOwner(first.found)}.`,
-    `Locked servers: ${lock.map(({ server }) => server.name).join(', ')}.`,
-    lock.every(({ found }) => found.stale)
-      ? 'The lock is stale: its run has probably ended. Check with its owner before you release it.'
-      : 'The lock is being renewed: a run is active. Releasing the lock stops that run.',
+    lockText.lockedBy(clusterName, describeLockOwner(first.found)),
+    lockText.servers(lock.map(({ server }) => server.name).join(', ')),
+    lock.every(({ found }) => found.stale) ? lockText.stale : lockText.active,
   ];
 }

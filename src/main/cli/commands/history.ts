@@ -12,7 +12,7 @@ import {
   isLevelShown,
 } from '../../../shared/rules/runs/event-line.ts';
 import { oneLine } from '../../../shared/rules/text/plain-text.ts';
-import { help } from '../../../shared/words/cli.ts';
+import { help, historyText } from '../../../shared/words/cli.ts';
 import type { AuditFilter } from '../../ports/stores.ts';
 import { followLog, readLog } from '../../use-cases/runs/read-log.ts';
 import { reportOfRun, writeReportFile } from '../../use-cases/runs/reports.ts';
@@ -119,7 +119,7 @@ async function runs(command: CommandContext, args: RunsArguments): Promise<ExitC
   const cluster = args.cluster === null ? null : clusterNamed(deps, args.cluster).id;
   const found = runHistory(deps, cluster, args.limit);
   for (const run of found) command.json({ type: 'run', run });
-  if (found.length === 0) command.print('No runs yet. To start one, run `muster up site.yaml`.');
+  if (found.length === 0) command.print(historyText.noRuns);
   command.print(...runLines(found));
   return exitCodes.ok;
 }
@@ -161,7 +161,7 @@ async function logs(command: CommandContext, args: LogsArguments): Promise<ExitC
   }
   const end = await followLog(ctx, app.deps, runId, printEvent);
   if (end === 'owner-gone') {
-    command.print('The process for this run has exited. To continue, run `muster resume`.');
+    command.print(historyText.processExited);
   }
   return exitCodes.ok;
 }
@@ -208,12 +208,11 @@ interface AuditArguments {
 async function audit(command: CommandContext, { filter, limit }: AuditArguments): Promise<ExitCode> {
   const entries = command.app.deps.stores.audit.list(limit, filter);
   for (const { what: action, ...entry } of entries) command.json({ type: 'audit', action, ...entry });
-  if (entries.length === 0) command.print('No results.');
+  if (entries.length === 0) command.print(historyText.noResults);
   const rows = entries.map(({ at, who, what, subject, result, detail }) =>
     [at, who, what, subject, result, detail].map(oneLine),
   );
   command.print(...table(['time', 'user', 'action', 'target', 'result', 'detail'], rows));
-  if (entries.length === limit)
-    command.print(`Showing the newest ${limit} entries. To see more, increase \`--limit\`.`);
+  if (entries.length === limit) command.print(historyText.truncated(limit));
   return exitCodes.ok;
 }

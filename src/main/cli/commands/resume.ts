@@ -8,7 +8,7 @@ import type { CommandContext, CommandRunner } from '../command-context.ts';
 import { confirmName } from '../confirm-name.ts';
 import { type ExitCode, exitCodes } from '../exit-codes.ts';
 import { follow, offerNewCluster, printRunEnd, withoutLines } from '../follow-run.ts';
-import { addNewClusterOption, addWithoutOption } from '../run-flags.ts';
+import { operationOptions, withoutOption } from './operations.ts';
 
 interface ResumeOptions {
   readonly accept: readonly ResumeChangeName[];
@@ -18,7 +18,7 @@ interface ResumeOptions {
 }
 
 export function addResumeCommand(program: Command, run: CommandRunner): void {
-  const resumeCommand = program
+  program
     .command('resume [run|cluster]')
     .description(help.resume.command)
     .addOption(
@@ -26,13 +26,13 @@ export function addResumeCommand(program: Command, run: CommandRunner): void {
         .argParser(parseAccept)
         .default([]),
     )
-    .option('--yes <name>', help.resume.yes);
-  addNewClusterOption(addWithoutOption(resumeCommand)).action(
-    (target: string | undefined, options: ResumeOptions) => {
+    .option('--yes <name>', help.resume.yes)
+    .addOption(withoutOption())
+    .addOption(operationOptions['new-cluster']())
+    .action((target: string | undefined, options: ResumeOptions) => {
       const { accept, without, newCluster = null, yes = null } = options;
       return run((command) => resume(command, { target: target ?? null, accept, without, newCluster, yes }));
-    },
-  );
+    });
 }
 
 function parseAccept(value: string, before: readonly ResumeChangeName[]): readonly ResumeChangeName[] {

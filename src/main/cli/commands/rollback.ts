@@ -25,7 +25,7 @@ import { type CommandContext, type CommandRunner, reportError } from '../command
 import { confirmName } from '../confirm-name.ts';
 import { type ExitCode, exitCodes } from '../exit-codes.ts';
 import { follow, printHowToSkip, withoutLines } from '../follow-run.ts';
-import { addWithoutOption } from '../run-flags.ts';
+import { withoutOption } from './operations.ts';
 
 interface RollbackOptions {
   readonly onlyFailed: boolean;
@@ -43,14 +43,14 @@ export function addRollbackCommand(program: Command, run: CommandRunner): void {
     .option('--to <phase>', help.rollback.to)
     .option('--dry-run', help.rollback.dryRun, false)
     .option('--yes <name>', help.options.yes);
-  addWithoutOption(rollbackCommand).action(
-    (target: string | undefined, { onlyFailed, to, dryRun, yes, without }: RollbackOptions) => {
+  rollbackCommand
+    .addOption(withoutOption())
+    .action((target: string | undefined, { onlyFailed, to, dryRun, yes, without }: RollbackOptions) => {
       const all: RollbackLimit = onlyFailed ? { kind: 'only-failed' } : { kind: 'all' };
       const limit: RollbackLimit = to === undefined ? all : { kind: 'to', phaseId: to };
       const args = { target: target ?? null, limit, dryRun, yes: yes ?? null, without };
       return run((command) => rollback(command, args));
-    },
-  );
+    });
 }
 
 interface RollbackArguments {

@@ -3,7 +3,7 @@ import { text } from 'node:stream/consumers';
 import { Argument, type Command } from 'commander';
 import type { KeyStorageKind, VaultStatus } from '../../../shared/contract/vault.ts';
 import { MusterError } from '../../../shared/model/error.ts';
-import { help } from '../../../shared/words/cli.ts';
+import { help, vaultText } from '../../../shared/words/cli.ts';
 import {
   forgetSecret,
   type StoredSecret,
@@ -80,9 +80,9 @@ async function removePassphrase(command: CommandContext): Promise<ExitCode> {
 
 async function askNewPassphrase({ terminal, ctx }: CommandContext): Promise<string> {
   if (!terminal.interactive) return stripNewline(await text(process.stdin));
-  const preface = 'If you forget the passphrase, the stored secrets are lost and have to be entered again.\n';
-  const typed = await terminal.askSecret('New passphrase: ', { signal: ctx.signal, preface });
-  const again = await terminal.askSecret('Repeat the passphrase: ', { signal: ctx.signal });
+  const preface = vaultText.doNotForget;
+  const typed = await terminal.askSecret(vaultText.newPassphrase, { signal: ctx.signal, preface });
+  const again = await terminal.askSecret(vaultText.repeatPassphrase, { signal: ctx.signal });
   if (typed === again) return typed;
   throw new MusterError('bad-input', 'The passphrases do not match. Nothing was changed.', {
     fix: 'Run the command again.',
@@ -90,31 +90,26 @@ async function askNewPassphrase({ terminal, ctx }: CommandContext): Promise<stri
 }
 
 const storageLines: Readonly<Record<KeyStorageKind, (status: VaultStatus) => string>> = {
-  passphrase: () =>
-    'Passphrase: requested when a command needs a secret. It also decrypts a backup on another computer.',
-  keychain: () => 'System keychain: used by the desktop app.',
-  'key-file': ({ keyFile }) => `Key file ${keyFile}: anyone who can read this file can read the secrets.`,
+  passphrase: () => vaultText.passphrase,
+  keychain: () => vaultText.keychain,
+  'key-file': ({ keyFile }) => vaultText.keyFile(keyFile),
 };
 
 function describeStatus(status: VaultStatus): readonly string[] {
   const { keyStorage, keyFile, hasOldKeyFile, problem } = status;
-  if (keyStorage.length === 0) return ['No secrets are stored yet.', ...adviceFor(status)];
+  if (keyStorage.length === 0) return [vaultText.noSecrets, ...adviceFor(status)];
   return [
-    'The stored secrets can be decrypted with:',
+    vaultText.heading,
     ...keyStorage.map((kind) => `  ${storageLines[kind](status)}`),
     // Being locked is normal if there is a passphrase.
     ...(problem === null || keyStorage.includes('passphrase') ? [] : errorLines(problem)),
-    ...(hasOldKeyFile
-      ? [
-          `The old key file ${keyFile} could not be deleted. Delete it yourself: it can decrypt older copies of the database.`,
-        ]
-      : []),
+    ...(hasOldKeyFile ? [vaultText.oldKeyFile(keyFile)] : []),
     ...adviceFor(status),
   ];
 }
 
 function adviceFor({ keyStorage }: VaultStatus): readonly string[] {
-  return keyStorage.includes('passphrase') ? [] : ['To set a passphrase, run `muster vault passphrase set`.'];
+  return keyStorage.includes('passphrase') ? [] : [vaultText.setPassphrase];
 }
 
 function stripNewline(value: string): string {
@@ -129,19 +124,19 @@ async function secretSet(
   const { terminal, ctx, app } = command;
   await app.deps.vault.requireKey(ctx);
   const value = terminal.interactive
-    ? await terminal.askSecret(`Enter the ${args.kind} secret for ${args.of}: `, { signal: ctx.signal })
+    ? await terminal.askSecret(vaultText.enterSecret(args.kind, args.of), { signal: ctx.signal })
     : await text(args.input);
   // A private key needs its final newline. After a password, the newline came from an editor or `echo`.
   const secret = value.includes('-----BEGIN ') ? value : value.replace(/\r?\n$/, '');
   storeSecret(app.deps, args, secret);
-  command.print(`Encrypted and saved the ${args.kind} secret for ${args.of}.`);
+  command.print(vaultText.saved(args.kind, args.of));
   command.json({ type: 'secret', kind: args.kind, of: args.of, stored: true });
   return exitCodes.ok;
 }
 
 function secretForget(command: CommandContext, args: StoredSecret): Promise<ExitCode> {
   forgetSecret(command.app.deps, args);
-  command.print(`Deleted the ${args.kind} secret for ${args.of}.`);
+  command.print(vaultText.deleted(args.kind, args.of));
   command.json({ type: 'secret', kind: args.kind, of: args.of, stored: false });
   return Promise.resolve(exitCodes.ok);
 }

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { type Command, InvalidArgumentError } from 'commander';
 import { visible } from '../../../shared/rules/text/plain-text.ts';
-import { help } from '../../../shared/words/cli.ts';
+import { help, serveText } from '../../../shared/words/cli.ts';
 import { createLogger, type LogSink } from '../../platform/log.ts';
 import { createWebServer } from '../../serve/web-server.ts';
 import type { CommandContext, CommandRunner } from '../command-context.ts';
@@ -38,7 +38,7 @@ async function serve(command: CommandContext, args: { readonly port: number }): 
     log: createLogger({ sink, redact: app.deps.vault.redact }),
   });
   try {
-    command.print(`Open ${server.url}`, 'The link works only once. Press Ctrl-C to stop the server.');
+    command.print(serveText.open(server.url), serveText.hint);
     command.json({ type: 'serving', url: server.url });
     if (!ctx.signal.aborted) await once(ctx.signal, 'abort');
   } finally {

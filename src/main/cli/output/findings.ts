@@ -1,7 +1,7 @@
 import type { Finding } from '../../../shared/model/finding.ts';
 import { oneLine } from '../../../shared/rules/text/plain-text.ts';
-import { count } from '../../../shared/words/count.ts';
 import { fixLines } from '../../../shared/words/fixes.ts';
+import { count } from '../../../shared/words/grammar.ts';
 import { findingSummary } from '../../../shared/words/report.ts';
 
 const labels = { block: 'BLOCKER', warn: 'warning', ok: 'passed ' } as const;

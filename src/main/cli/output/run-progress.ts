@@ -4,6 +4,7 @@ import type { Plan, PlannedPhase } from '../../../shared/model/plan.ts';
 import type { StepStatus } from '../../../shared/model/run.ts';
 import { visible } from '../../../shared/rules/text/plain-text.ts';
 import { phaseStatusText, stepStatusText } from '../../../shared/words/status.ts';
+import { preciseDuration } from '../../../shared/words/units.ts';
 
 export interface ProgressOptions {
   readonly plan: Plan;
@@ -34,9 +35,8 @@ interface Wait {
 }
 
 export function createRunProgress(options: ProgressOptions): RunProgress {
-  const { plan, nodeName, write, redraws } = options;
+  const { nodeName, write, redraws } = options;
   const waits = new Map<string, Wait>();
-  const skippedPhases = new Set(plan.phases.flatMap(({ id, skip }) => (skip === null ? [] : [id])));
   let drawn = false;
 
   const clear = () => {
@@ -62,8 +62,9 @@ export function createRunProgress(options: ProgressOptions): RunProgress {
     }
     const since = waits.get(body.stepId)?.since;
     waits.delete(body.stepId);
-    if (body.status === 'pending' || isInSkippedPhase(body, skippedPhases)) return;
-    const took = since === undefined ? '' : `  ${seconds(options.now() - since)}`;
+    // A skipped phase or host is announced once, not for each of its steps.
+    if (body.status === 'pending' || body.status === 'skipped') return;
+    const took = since === undefined ? '' : `  ${preciseDuration(options.now() - since)}`;
     const error = errorText(body);
     line(`      ${name}  ${resultText(body.status)}${took}${error}`);
   };
@@ -110,7 +111,7 @@ function createPhasePrinter(
     if (status === 'skipped') line(`${head}  ${phaseStatusText.skipped}: ${phase.skip ?? ''}`);
     // If an earlier process completed the phase, it is only marked as done and has no duration here.
     const ends = status === 'done' || status === 'rolled-back';
-    if (ends && shown?.phaseId === phaseId) line(`      ${seconds(now() - shown.since)}`);
+    if (ends && shown?.phaseId === phaseId) line(`      ${preciseDuration(now() - shown.since)}`);
   };
 }
 
@@ -118,12 +119,7 @@ function createPhasePrinter(
 function longestWait([first, ...others]: readonly Wait[], now: number): string | null {
   if (first === undefined) return null;
   const more = others.length === 0 ? '' : ` and ${others.length} more`;
-  return `      ${first.name}${more}  ${seconds(now - first.since)}  ${first.text}`;
-}
-
-/** A skipped phase prints one line for all its steps. A rollback still prints each step. */
-function isInSkippedPhase({ status, phaseId }: StepBody, skippedPhases: ReadonlySet<string>): boolean {
-  return status === 'skipped' && skippedPhases.has(phaseId);
+  return `      ${first.name}${more}  ${preciseDuration(now - first.since)}  ${first.text}`;
 }
 
 function isInProgress(status: StepStatus): status is 'running' | 'waiting' | 'rolling-back' {
@@ -157,8 +153,4 @@ function countOf(phase: PlannedPhase, isComplete: ProgressOptions['isComplete'] 
   const left = steps.filter(({ id }) => !isComplete(id)).length;
   if (left > 0 && left < steps.length) return ` (${left} of ${steps.length} left)`;
   return steps.length === 1 ? '' : ` (${steps.length})`;
-}
-
-function seconds(ms: number): string {
-  return ms < 10_000 ? `${(ms / 1000).toFixed(1)} s` : `${Math.round(ms / 1000)} s`;
 }

@@ -1,6 +1,7 @@
 import type { WireError } from '../../../shared/model/error.ts';
 import { runStatusSchema } from '../../../shared/model/run.ts';
 import { oneLine } from '../../../shared/rules/text/plain-text.ts';
+import { historyText } from '../../../shared/words/cli.ts';
 import { fixLines } from '../../../shared/words/fixes.ts';
 import {
   describeRunStatus,
@@ -8,6 +9,7 @@ import {
   runStatusText,
   stepStatusText,
 } from '../../../shared/words/status.ts';
+import { preciseDuration } from '../../../shared/words/units.ts';
 import type { RunSummary, Timeline, TimelinePhase, TimelineStep } from '../../use-cases/runs/run-history.ts';
 import { table } from './table.ts';
 
@@ -33,7 +35,7 @@ export function runLines(runs: readonly RunSummary[]): string[] {
     oneLine(run.operation),
     runStatusLine(run),
     oneLine(run.startedAt),
-    formatDuration(run.tookMs),
+    durationOrDash(run.tookMs),
     stoppedAtText(run),
   ]);
   return table(['run', 'cluster', 'operation', 'status', 'started', 'took', 'stopped at'], rows);
@@ -50,7 +52,7 @@ export function timelineLines(timeline: Timeline): string[] {
   const by = startedBy === null ? '' : `, by process ${startedBy.pid} on ${oneLine(startedBy.host)}`;
   return [
     `Run ${oneLine(run.id)}: ${oneLine(run.operation)} of cluster ${oneLine(run.clusterName)}, ${runStatusLine(run)}`,
-    `  started ${oneLine(run.startedAt)}${by}; took ${formatDuration(run.tookMs)}${clockNote(run)}`,
+    `  started ${oneLine(run.startedAt)}${by}; took ${durationOrDash(run.tookMs)}${clockNote(run)}`,
     ...(run.error === null ? [] : errorLines(run.error, '  ')),
     ...(run.owner === 'gone' ? ['  -> To continue, run `muster resume`.'] : []),
     '',
@@ -68,17 +70,17 @@ function phaseRows(phase: TimelinePhase, index: number): string[][] {
   const title = `${String(index + 1).padStart(2)}. ${oneLine(phase.title)}`;
   const why = phase.skip === null ? '' : oneLine(phase.skip);
   const untouched = phase.status === 'pending' && phase.steps.every(({ status }) => status === 'pending');
-  const head = [title, '', phaseStatusText[phase.status], formatDuration(phase.tookMs), '', why];
+  const head = [title, '', phaseStatusText[phase.status], durationOrDash(phase.tookMs), '', why];
   return [head, ...(untouched ? [] : phase.steps.map(stepRow))];
 }
 
 function stepRow(step: TimelineStep): string[] {
-  const rollback = step.undoTookMs === null ? '' : ` + ${formatDuration(step.undoTookMs)} rollback`;
+  const rollback = step.undoTookMs === null ? '' : ` + ${durationOrDash(step.undoTookMs)} rollback`;
   return [
     '',
     oneLine(step.node ?? 'cluster'),
     stepStatusText[step.status],
-    `${formatDuration(step.tookMs)}${rollback}`,
+    `${durationOrDash(step.tookMs)}${rollback}`,
     step.attempt === 0 ? '' : String(step.attempt),
     noteOf(step),
   ];
@@ -101,24 +103,12 @@ function unreadableLines(run: string | null, rows: readonly string[]): string[] 
   if (all.length === 0) return [];
   return [
     '',
-    'These rows cannot be read and are missing above. They are kept unchanged:',
+    historyText.unreadableRows,
     ...all.map((where) => `  ${oneLine(where)}`),
     '  -> To list all unreadable rows, run `muster db verify`. If you need them, restore a backup.',
   ];
 }
 
-/** For example `0.4 s`, `3 min 05 s` or `1 h 02 min`; a dash if unknown. Never negative. */
-function formatDuration(ms: number | null): string {
-  if (ms === null) return '-';
-  const whole = Math.max(0, ms);
-  if (whole < 9950) return `${(whole / 1000).toFixed(1)} s`;
-  const seconds = Math.round(whole / 1000);
-  if (seconds < 60) return `${seconds} s`;
-  const minutes = Math.floor(seconds / 60);
-  if (minutes < 60) return `${minutes} min ${twoDigits(seconds % 60)} s`;
-  return `${Math.floor(minutes / 60)} h ${twoDigits(minutes % 60)} min`;
-}
-
-function twoDigits(value: number): string {
-  return String(value).padStart(2, '0');
+function durationOrDash(ms: number | null): string {
+  return ms === null ? '-' : preciseDuration(ms);
 }

@@ -4,7 +4,7 @@ import type { Node } from '../../../shared/model/node.ts';
 import { clusterDataOf } from '../../../shared/rules/cluster/existing-cluster.ts';
 import { checkLimit } from '../../../shared/rules/preflight/limit.ts';
 import { checkNewCluster, spareHostsFinding } from '../../../shared/rules/preflight/membership.ts';
-import { checkPreflight } from '../../../shared/rules/preflight/preflight.ts';
+import { checkPreflight, isBlocked } from '../../../shared/rules/preflight/preflight.ts';
 import { inspectedNodes, type PreflightInput } from '../../../shared/rules/preflight/rule.ts';
 import { lockedNodes } from '../../../shared/rules/runs/lock.ts';
 import { type CallContext, withDeadline } from '../../platform/call-context.ts';
@@ -34,22 +34,15 @@ export const preflight: ReadOnlyPhase = {
       const now = tools.nodeById(node.id);
       return { node: now, facts: isReached(node) ? now.facts : null, error: null };
     });
-    const skipped = new Set(nodes.flatMap((node) => (isReached(node) ? [] : [node.hostname])));
-    const reached = inspected.flatMap(({ node }) => (isReached(node) ? [node] : []));
     const input = { cluster, nodes: inspected, bundle };
     const duplicateCluster = tools.desired.mayCreateCluster === true ? null : checkNewCluster(input);
-    const findings = [
-      ...tools.bundleFindings,
-      ...checkPreflight(input),
+    const { findings, locked } = await checkHosts(ctx, input, tools, [
       ...checkLimit(input, tools.desired.limit),
       ...(duplicateCluster === null ? [] : [duplicateCluster]),
-      ...(await checkSpareHosts(ctx, input, tools)),
-      ...(await checkInstalledNodes(ctx, reached, tools)),
-    ].filter(({ subject }) => subject.kind !== 'node' || !skipped.has(subject.name));
-    const blocking = findings.filter(({ severity }) => severity === 'block');
-    const locked = blocking.length === 0 ? null : await findOtherRun(ctx, input, tools);
+    ]);
     if (locked !== null) return { state: 'failed', error: locked };
     tools.reportFindings(findings);
+    const blocking = findings.filter(({ severity }) => severity === 'block');
     if (blocking.length > 0) return { state: 'failed', error: blockedError(blocking) };
     const warnings = findings.filter(({ severity }) => severity === 'warn').length;
     return {
@@ -61,10 +54,36 @@ export const preflight: ReadOnlyPhase = {
 };
 
 /**
+ * All checks that need facts from hosts, for a run and for `muster check`. Findings about skipped hosts are omitted.
+ * @param ofRun findings that only apply to a run.
+ * @returns with `locked`, the error to report instead of the findings, because another run is changing the hosts.
+ */
+export async function checkHosts(
+  ctx: CallContext,
+  input: PreflightInput,
+  tools: ReadTools,
+  ofRun: readonly Finding[] = [],
+): Promise<{ readonly findings: readonly Finding[]; readonly locked: MusterError | null }> {
+  const { desired } = tools;
+  const skipped = new Set(
+    desired.nodes.flatMap(({ id, hostname }) => (isSkipped(desired, id) ? [hostname] : [])),
+  );
+  const reached = inspectedNodes(input).map(({ node, facts }) => ({ ...node, facts }));
+  const findings = [
+    ...tools.bundleFindings,
+    ...checkPreflight(input),
+    ...ofRun,
+    ...(await checkSpareHosts(ctx, input, tools)),
+    ...(await checkInstalledNodes(ctx, reached, tools)),
+  ].filter(({ subject }) => subject.kind !== 'node' || !skipped.has(subject.name));
+  return { findings, locked: isBlocked(findings) ? await findOtherRun(ctx, input, tools) : null };
+}
+
+/**
  * Hosts that another run is changing look half installed, and the fix for that finding is to uninstall them. Report its lock instead.
  * @returns the error `cluster-locked`, or null if no other run is active.
  */
-export function findOtherRun(
+function findOtherRun(
   ctx: CallContext,
   input: PreflightInput,
   { desired, locks }: Pick<ReadTools, 'desired' | 'locks'>,

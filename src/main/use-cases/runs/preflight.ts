@@ -1,11 +1,9 @@
 import { MusterError, toWireError } from '../../../shared/model/error.ts';
 import type { Finding } from '../../../shared/model/finding.ts';
 import type { Node } from '../../../shared/model/node.ts';
-import { checkPreflight } from '../../../shared/rules/preflight/preflight.ts';
 import type { PreflightNode } from '../../../shared/rules/preflight/rule.ts';
 import type { Desired } from '../../orchestrator/engine/phase.ts';
-import { checkInstalledNodes } from '../../orchestrator/phases/installed-nodes.ts';
-import { checkSpareHosts, findOtherRun } from '../../orchestrator/phases/preflight.ts';
+import { checkHosts } from '../../orchestrator/phases/preflight.ts';
 import type { CallContext } from '../../platform/call-context.ts';
 import { isoNow } from '../../platform/clock.ts';
 import { mapLimited } from '../../platform/concurrency.ts';
@@ -26,24 +24,15 @@ export async function runPreflight(
   deps: AppDeps,
   reading: DesiredReading,
 ): Promise<readonly Finding[]> {
-  const { desired, bundleFindings } = reading;
+  const { desired } = reading;
   const nodes = await mapLimited(desired.nodes, PARALLEL_HOSTS, (node) =>
     collectFacts(ctx, deps, desired, node),
   );
   const factsByNode = nodes.flatMap(({ node, facts }) => (facts === null ? [] : [[node.id, facts] as const]));
   deps.stores.nodes.setFactsOfAll(new Map(factsByNode));
   const { cluster, bundle } = desired;
-  const reached = nodes.flatMap(({ node, facts }) => (facts === null ? [] : [{ ...node, facts }]));
-  const input = { cluster, nodes, bundle };
   const { tools } = previewTools(deps, reading);
-  const findings = [
-    ...bundleFindings,
-    ...checkPreflight(input),
-    ...(await checkSpareHosts(ctx, input, tools)),
-    ...(await checkInstalledNodes(ctx, reached, tools)),
-  ];
-  const isBlocked = findings.some(({ severity }) => severity === 'block');
-  const locked = isBlocked ? await findOtherRun(ctx, input, tools) : null;
+  const { findings, locked } = await checkHosts(ctx, { cluster, nodes, bundle }, tools);
   if (locked !== null) throw locked;
   return findings;
 }

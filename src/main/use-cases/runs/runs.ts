@@ -65,8 +65,7 @@ export function requireTypedName(
   { clusterId, operation }: Pick<StartRequest, 'clusterId' | 'operation'>,
   typed: string,
 ): void {
-  if (operations[operation].confirmation === 'cluster-name')
-    checkTypedName(clusterById(deps, clusterId).name, typed);
+  if (operations[operation].confirmation !== null) checkTypedName(clusterById(deps, clusterId).name, typed);
 }
 
 /** @throws MusterError `bad-input` unless `typed` is the cluster's name. */

@@ -1,9 +1,10 @@
 import type { FleetCluster, FleetNode, FleetSnapshot } from '../../../shared/contract/fleet.ts';
 import type { ClusterId, NodeId } from '../../../shared/model/ids.ts';
+import { operationList } from '../../../shared/operations/index.ts';
 import { describeRunStatus } from '../../../shared/words/status.ts';
 import { text } from '../../../shared/words/text.ts';
 import { themes, type ViewStore } from '../../stores/view/view-store.ts';
-import { goToTerminal, navigate } from '../route.ts';
+import { goToTerminal, navigate, planRoute } from '../route.ts';
 import { notificationState, requestNotifications } from '../shell/notifications.ts';
 import type { ScreenLink } from '../shell/screens.ts';
 import type { Action } from './action.ts';
@@ -12,7 +13,6 @@ export interface ShellActionsRequest {
   readonly fleet: FleetSnapshot | null;
   readonly screens: readonly ScreenLink[];
   readonly view: ViewStore;
-  readonly onInstall: (clusterId: ClusterId) => void;
   readonly onLegend: () => void;
   readonly onHost: (clusterId: ClusterId, nodeId: NodeId) => void;
 }
@@ -103,7 +103,7 @@ function pageActions({ onLegend }: ShellActionsRequest): readonly Action[] {
 
 function clusterActions(
   { id, name, siteId, installStage }: FleetCluster,
-  { fleet, onInstall }: ShellActionsRequest,
+  { fleet }: ShellActionsRequest,
 ): readonly Action[] {
   const site = fleet?.sites.find((one) => one.id === siteId)?.name ?? '';
   const run = fleet?.runs.find(({ run: { clusterId } }) => clusterId === id)?.run;
@@ -126,31 +126,18 @@ function clusterActions(
             run: () => navigate({ screen: 'run', runId: run.id }),
           },
         ];
-  const plan: readonly Action[] =
-    installStage === 'completed'
-      ? []
-      : [
-          {
-            id: `plan ${id}`,
-            group: 'do',
-            title: text.palette.planInstall(name),
-            detail: site,
-            run: () => onInstall(id),
-          },
-        ];
-  const uninstall: readonly Action[] =
-    installStage === 'none'
-      ? []
-      : [
-          {
-            id: `uninstall ${id}`,
-            group: 'do',
-            title: text.palette.planUninstall(name),
-            detail: site,
-            run: () => navigate({ screen: 'plan', clusterId: id, operation: 'uninstall' }),
-          },
-        ];
-  return [topology, ...runs, ...plan, ...uninstall];
+  const plans = operationList
+    .filter((operation) => operation.isOffered(installStage))
+    .map(
+      (operation): Action => ({
+        id: `${operation.id} ${id}`,
+        group: 'do',
+        title: text.palette.plan(operation.title, name),
+        detail: site,
+        run: () => navigate(planRoute(id, operation.id)),
+      }),
+    );
+  return [topology, ...runs, ...plans];
 }
 
 /** A spare host appears in the topology of every cluster at its site, so the first cluster is used. */

@@ -30,7 +30,6 @@ export interface ShellProps {
   readonly view: ViewStore;
   readonly draftOf: (clusterId: ClusterId) => TopologyStore;
   readonly files: Transfers;
-  readonly onInstall: (clusterId: ClusterId) => void;
   /** The dialog that is open over the screen. */
   readonly dialog: SiteDialog | null;
   readonly onOpenDialog: (dialog: SiteDialog | null) => void;
@@ -125,10 +124,7 @@ function useKeys({ view, screens, onOpen }: Keys): void {
   useEffect(() => requireLongPress(() => view.getState().touch), [view]);
 }
 
-type ShellActionsProps = Pick<
-  ShellProps,
-  'view' | 'draftOf' | 'onInstall' | 'onImportFile' | 'onOpenDialog'
-> & {
+type ShellActionsProps = Pick<ShellProps, 'view' | 'draftOf' | 'onImportFile' | 'onOpenDialog'> & {
   readonly fleet: FleetSnapshot | null;
   readonly screens: readonly ScreenLink[];
   readonly onLegend: () => void;

@@ -5,6 +5,7 @@ import { Dialog, DialogFooter } from '../../ui/dialog.tsx';
 import { Field } from '../../ui/forms/field.tsx';
 import { Mark } from '../../ui/mark.tsx';
 import { ErrorNote } from '../../ui/notes/note.tsx';
+import { toggled } from '../../ui/toggled.ts';
 import {
   type FoundHost,
   notScanning,
@@ -121,12 +122,6 @@ function Progress({ scanning }: { scanning: Scanning }) {
       {state === 'stopped' ? labels.stopped : ''}
     </p>
   );
-}
-
-function toggled(before: ReadonlySet<string>, address: string): ReadonlySet<string> {
-  const after = new Set(before);
-  if (!after.delete(address)) after.add(address);
-  return after;
 }
 
 function useScan(scan: Scan) {

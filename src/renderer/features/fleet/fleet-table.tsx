@@ -6,9 +6,10 @@ import { isBusy } from '../../../shared/model/run.ts';
 import type { Site } from '../../../shared/model/site.ts';
 import { describeRunStatus } from '../../../shared/words/status.ts';
 import { text } from '../../../shared/words/text.ts';
+import { formatDuration } from '../../../shared/words/units.ts';
 import type { ViewStore } from '../../stores/view/view-store.ts';
 import { Mark, type MarkName } from '../../ui/mark.tsx';
-import { formatDuration, formatTime } from '../../ui/time.ts';
+import { formatTime } from '../../ui/time.ts';
 import { ClusterCard } from './cluster-card.tsx';
 import {
   type ClusterRow,
@@ -276,7 +277,7 @@ function seenText(seenAt: string, now: number): string {
   const ms = now - Date.parse(seenAt);
   if (ms < 60_000) return text.fleet.justNow;
   return ms < 3_600_000
-    ? text.fleet.ago(formatDuration(Math.floor(ms / 60_000) * 60_000).replace(' 0 s', ''))
+    ? text.fleet.ago(formatDuration(Math.floor(ms / 60_000) * 60_000))
     : formatTime(seenAt, now);
 }
 

@@ -1,4 +1,4 @@
-import { MASK_CHARACTER } from '../../../shared/rules/hosts/fingerprint.ts';
+import { charactersOf, MASK_CHARACTER } from '../../../shared/rules/hosts/fingerprint.ts';
 
 export interface FingerprintLetter {
   readonly letter: string;
@@ -16,8 +16,8 @@ export function fingerprintGroups(
   shown: string,
   other: string | null = null,
 ): readonly (readonly FingerprintLetter[])[] {
-  const letters = bare(shown);
-  const against = other === null ? null : bare(other);
+  const letters = charactersOf(shown);
+  const against = other === null ? null : charactersOf(other);
   const all = letters.split('').map((letter, index): FingerprintLetter => {
     if (letter === MASK_CHARACTER) return { letter: '▮', kind: 'covered' };
     return { letter, kind: against === null || against[index] === letter ? 'same' : 'differs' };
@@ -30,10 +30,6 @@ export function fingerprintGroups(
 /** Hidden characters are not counted. */
 export function countDifferences(groups: readonly (readonly FingerprintLetter[])[]): number {
   return groups.flat().filter(({ kind }) => kind === 'differs').length;
-}
-
-function bare(fingerprint: string): string {
-  return fingerprint.replace(/^SHA256:/, '');
 }
 
 /** Characters that differ are underlined. Hidden ones are shown as blocks. */

@@ -1,10 +1,11 @@
 import type { DryRunLine, DryRunStatus } from '../../../shared/model/dry-run.ts';
 import { visible } from '../../../shared/rules/text/plain-text.ts';
 import { text } from '../../../shared/words/text.ts';
+import { formatDuration } from '../../../shared/words/units.ts';
 import { HostName } from '../../ui/hosts/host-name.tsx';
 import { Mark, type MarkName, Stamp } from '../../ui/mark.tsx';
 import { ErrorNote } from '../../ui/notes/note.tsx';
-import { formatDuration, timeOfDay } from '../../ui/time.ts';
+import { timeOfDay } from '../../ui/time.ts';
 import { type DryRunState, dryRunVerdict } from './dry-run-verdict.ts';
 
 export interface DryRunPanelProps {

@@ -5,13 +5,13 @@ import { operationInfo } from '../../../shared/operations/index.ts';
 import type { VotersRow } from '../../../shared/rules/cluster/voters.ts';
 import { type QuickFix, quickFixForFinding } from '../../../shared/rules/runs/quick-fix.ts';
 import { text } from '../../../shared/words/text.ts';
+import { formatDuration } from '../../../shared/words/units.ts';
 import { ConfirmName, isNameTyped } from '../../ui/forms/confirm-name.tsx';
 import { useKeyedState } from '../../ui/forms/use-keyed-state.ts';
 import { Mark } from '../../ui/mark.tsx';
 import { FindingNote, groupFindings } from '../../ui/notes/finding-note.tsx';
 import { FixButton } from '../../ui/notes/fix-button.tsx';
 import { ErrorNote } from '../../ui/notes/note.tsx';
-import { formatDuration } from '../../ui/time.ts';
 import type { DryRunState } from './dry-run-verdict.ts';
 import { dryRunVerdict, mergeFindings } from './dry-run-verdict.ts';
 import { HostSelection, type HostSelectionProps } from './host-selection.tsx';
@@ -134,7 +134,8 @@ export function PlanStart(props: PlanStartProps) {
   const { plan, options, onOptions, starting, onStart, onLeave } = props;
   const [typed, onTyped] = useKeyedState(props.planKey, '');
   const words = text.plan;
-  const asksName = plan !== null && operationInfo(plan.operation).confirmation === 'cluster-name';
+  const confirmation = plan === null ? null : operationInfo(plan.operation).confirmation;
+  const asksName = plan !== null && confirmation !== null;
   const isTyped = !asksName || isNameTyped(typed, plan.clusterName);
   const blocker = whyCannotStart(props);
   const disabled = blocker !== null || starting || !isTyped;
@@ -170,7 +171,7 @@ export function PlanStart(props: PlanStartProps) {
       </p>
       {asksName ? (
         <ConfirmName
-          label={words.typeName(plan.clusterName)}
+          label={words.typeName(confirmation.warning(plan.clusterName))}
           typed={typed}
           onTyped={onTyped}
           isDestructive

@@ -3,9 +3,10 @@ import { isBusy, type RunStatus } from '../../../shared/model/run.ts';
 import { operationInfo } from '../../../shared/operations/index.ts';
 import { describeRunStatus } from '../../../shared/words/status.ts';
 import { text } from '../../../shared/words/text.ts';
+import { formatDuration } from '../../../shared/words/units.ts';
 import type { RunView } from '../../stores/projections/run-projection.ts';
 import { Mark, runMark, Stamp, type Tone } from '../../ui/mark.tsx';
-import { formatDuration, formatTime, timeOfDay } from '../../ui/time.ts';
+import { formatTime, timeOfDay } from '../../ui/time.ts';
 import { canRollBack } from './rollback.ts';
 import { runDurationMs } from './run-state.ts';
 

@@ -5,12 +5,14 @@ import type { NodeId } from '../../../shared/model/ids.ts';
 import { isPartlyRolledBack, type RunStep } from '../../../shared/model/run.ts';
 import { visible } from '../../../shared/rules/text/plain-text.ts';
 import { describeFix } from '../../../shared/words/fixes.ts';
+import { capitalize } from '../../../shared/words/grammar.ts';
 import { limitText, NO_CHANGES_IN_LIMIT } from '../../../shared/words/limit.ts';
-import { capitalize, describeRunStatus } from '../../../shared/words/status.ts';
+import { describeRunStatus } from '../../../shared/words/status.ts';
 import { text } from '../../../shared/words/text.ts';
+import { formatDuration } from '../../../shared/words/units.ts';
 import type { RunView } from '../../stores/projections/run-projection.ts';
 import { Mark, type MarkName, runMark, type Tone } from '../../ui/mark.tsx';
-import { clockDuration, formatDuration } from '../../ui/time.ts';
+import { clockDuration } from '../../ui/time.ts';
 import type { Column } from './matrix/matrix.ts';
 import { readRunState, runDurationMs } from './run-state.ts';
 

@@ -1,6 +1,7 @@
 import type { ReactNode } from 'react';
 import type { Finding } from '../../../shared/model/finding.ts';
 import { visible } from '../../../shared/rules/text/plain-text.ts';
+import { sentence } from '../../../shared/words/grammar.ts';
 import { text } from '../../../shared/words/text.ts';
 import { FixSteps, Note, type NoteProps } from './note.tsx';
 
@@ -39,11 +40,6 @@ function listNames(subjects: readonly string[]): string {
   const more = subjects.length - NAME_LIMIT;
   const names = subjects.slice(0, NAME_LIMIT).join(', ');
   return more > 0 ? `${names} ${text.run.andMore(more)}` : names;
-}
-
-/** Adds a final period if it is missing. */
-export function sentence(clause: string): string {
-  return clause === '' || /[.!?]$/.test(clause) ? clause : `${clause}.`;
 }
 
 /** Groups findings that differ only by subject, so that one note shows them. Keeps the order of first appearance. */

@@ -1,4 +1,4 @@
-import { count } from '../../words/count.ts';
+import { count } from '../../words/grammar.ts';
 
 /** How many etcd voters must be healthy for the cluster to accept writes. */
 export function quorumOf(voters: number): number {

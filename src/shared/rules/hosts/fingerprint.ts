@@ -22,7 +22,7 @@ const bitsOf: ReadonlyMap<string, number> = new Map(
   ]),
 );
 
-function charactersOf(fingerprint: string): string {
+export function charactersOf(fingerprint: string): string {
   return fingerprint.replace(/^SHA256:/, '');
 }
 

@@ -1,6 +1,4 @@
-import type { Cluster } from '../../model/cluster.ts';
 import type { Finding } from '../../model/finding.ts';
-import type { Node } from '../../model/node.ts';
 import { bundleRules } from './bundle.ts';
 import { clockRules } from './clocks.ts';
 import { identityRules } from './identity.ts';
@@ -32,12 +30,6 @@ export const preflightRules: readonly Rule[] = [
  */
 export function checkPreflight(input: PreflightInput): readonly Finding[] {
   return preflightRules.flatMap((rule) => checkRule(rule, input));
-}
-
-/** Runs the rules that need no connection to a host. */
-export function checkTopology(cluster: Cluster, nodes: readonly Node[]): readonly Finding[] {
-  const input = { cluster, nodes: nodes.map((node) => ({ node, facts: null, error: null })), bundle: null };
-  return topologyRules.flatMap((rule) => checkRule(rule, input));
 }
 
 export function isBlocked(findings: readonly Finding[]): boolean {

@@ -1,6 +1,6 @@
 import type { Cluster } from '../../model/cluster.ts';
 import type { HostFacts } from '../../model/facts.ts';
-import { count } from '../../words/count.ts';
+import { count } from '../../words/grammar.ts';
 import { gib } from '../../words/units.ts';
 import { bundleBytes } from '../cluster/bundle-needs.ts';
 import {

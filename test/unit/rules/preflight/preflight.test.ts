@@ -2,10 +2,10 @@ import { describe, expect, it } from 'vitest';
 import { findingSchema } from '../../../../src/shared/model/finding.ts';
 import {
   checkPreflight,
-  checkTopology,
   isBlocked,
   preflightRules,
 } from '../../../../src/shared/rules/preflight/preflight.ts';
+import { checkTopology } from '../../../support/check-topology.ts';
 import { goodCluster, goodHost, goodInput, problems } from './samples.ts';
 
 describe('preflightRules', () => {

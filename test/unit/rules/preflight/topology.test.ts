@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Cluster } from '../../../../src/shared/model/cluster.ts';
 import type { Node } from '../../../../src/shared/model/node.ts';
-import { checkTopology } from '../../../../src/shared/rules/preflight/preflight.ts';
+import { checkTopology } from '../../../support/check-topology.ts';
 import { sampleNode } from '../../../support/site-samples.ts';
 import { goodCluster } from './samples.ts';
 

@@ -1,3 +1,4 @@
+import { formatDuration } from '../../../../shared/words/units.ts';
 import './log.css';
 import { useEffect, useMemo, useState } from 'react';
 import type { NodeJournal } from '../../../../shared/contract/log.ts';
@@ -14,7 +15,7 @@ import type { SelectedCell, ViewStore } from '../../../stores/view/view-store.ts
 import { useSearchKey } from '../../../ui/keyboard.ts';
 import { Mark } from '../../../ui/mark.tsx';
 import { ErrorBody, Fix, Note } from '../../../ui/notes/note.tsx';
-import { formatDuration, timeOfDay, useNow } from '../../../ui/time.ts';
+import { timeOfDay, useNow } from '../../../ui/time.ts';
 import { stepDurationMs, stepMark } from '../matrix/matrix.ts';
 import { LogBox } from './log-box.tsx';
 import { LogHead, type LogTab } from './log-header.tsx';

@@ -4,6 +4,7 @@ import type { Finding } from '../../../../shared/model/finding.ts';
 import type { NodeId } from '../../../../shared/model/ids.ts';
 import { text } from '../../../../shared/words/text.ts';
 import type { ViewStore } from '../../../stores/view/view-store.ts';
+import { toggled } from '../../../ui/toggled.ts';
 import { collapsedColumns, collapseRows, firstVisibleStep, MAX_COLUMNS } from './collapse.ts';
 import { CollapsedHeader, focusStep } from './collapsed-cells.tsx';
 import { type Column, type Group, type Matrix, onlyMark, type Row, tabStopOf } from './matrix.ts';
@@ -180,10 +181,6 @@ function useLines(matrix: Matrix, view: ViewStore, { mark, focused, worst, from 
 
 /** If more hosts than this are blocked, they are not listed one by one. */
 const MAX_BLOCKED_ROWS = 24;
-
-function toggled(before: ReadonlySet<string>, id: string): ReadonlySet<string> {
-  return new Set(before.has(id) ? [...before].filter((other) => other !== id) : [...before, id]);
-}
 
 /** The tab stop is a visible cell, or else the first block. */
 function findTabStop(

@@ -1,3 +1,4 @@
+import { capitalize } from '../../../../../src/shared/words/grammar.ts';
 """HTTPS requests to a supervisor or an API server."""
 
 import base64

@@ -1,0 +1,167 @@
+import { type Command, InvalidArgumentError, Option } from 'commander';
+import type { Cluster } from '../../../shared/model/cluster.ts';
+import { type OperationInfo, operationList } from '../../../shared/operations/index.ts';
+import type { ConfirmationText, OperationOption } from '../../../shared/operations/operation.ts';
+import { confirmText, dryRunText, help } from '../../../shared/words/cli.ts';
+import { count } from '../../../shared/words/grammar.ts';
+import { limitText } from '../../../shared/words/limit.ts';
+import { abandonedHosts } from '../../use-cases/runs/cleanups.ts';
+import { dryRun } from '../../use-cases/runs/dry-run.ts';
+import type { StartRequest } from '../../use-cases/runs/runs.ts';
+import { clusterNamed } from '../../use-cases/sites/sites.ts';
+import { type CommandContext, type CommandRunner, reportError } from '../command-context.ts';
+import { confirmName } from '../confirm-name.ts';
+import { type ExitCode, exitCodes } from '../exit-codes.ts';
+import { followRun, offerNewCluster, printRunEnd, withoutLines } from '../follow-run.ts';
+import { createDryRunFormatter, summaryLine } from '../output/dry-run.ts';
+import { findingLines } from '../output/findings.ts';
+import { addSiteOptions, clusterFromSiteFile, type SiteOptions, siteArgument } from '../site-argument.ts';
+
+/** The options of `SiteOptions` exist only if the operation takes a site file. */
+interface Flags extends SiteOptions {
+  readonly pauseBefore: readonly string[];
+  readonly pauseBetween: boolean;
+  readonly skip: ReadonlyMap<string, string>;
+  readonly without: readonly string[];
+  readonly dryRun: boolean;
+  readonly limit?: readonly string[];
+  readonly newCluster?: string;
+  readonly yes?: string;
+}
+
+export const withoutOption = () =>
+  new Option('--without <host>', help.options.without).argParser(collect).default([]);
+
+export const operationOptions: Readonly<Record<OperationOption, () => Option>> = {
+  limit: () => new Option('--limit <hosts>', help.options.limit).argParser(parseLimit),
+  'new-cluster': () => new Option('--new-cluster <name>', help.options.newCluster),
+};
+
+/** Adds one command for each operation in the registry, such as `muster up` and `muster down`. */
+export function addOperationCommands(program: Command, run: CommandRunner): void {
+  for (const operation of operationList) {
+    const command = program.command(operation.command).description(operation.words.help);
+    if (operation.argument === 'site-file') addSiteOptions(command.argument('<site.yaml>'));
+    else command.argument('[cluster]');
+    if (operation.confirmation !== null) command.option('--yes <name>', help.options.yes);
+    command
+      .option('--dry-run', help.options.dryRun, false)
+      .addOption(withoutOption())
+      .option('--pause-before <phase>', help.options.pauseBefore, collect, [])
+      .option('--pause-between', help.options.pauseBetween, false)
+      .option('--skip <phase=reason>', help.options.skip, parseSkip, new Map());
+    for (const option of operation.options) command.addOption(operationOptions[option]());
+    // A dry run imports the site file into an in-memory copy of the database.
+    command.action((argument: string | undefined, flags: Flags) =>
+      run((context) => runOperation(context, operation, argument, flags), flags.dryRun ? 'copy' : 'write'),
+    );
+  }
+}
+
+/** Parser for a repeatable option. */
+function collect(value: string, before: readonly string[]): readonly string[] {
+  return [...before, value];
+}
+
+/** Also splits at spaces, because PowerShell passes a,b to a script as "a b". */
+function parseLimit(value: string, before: readonly string[] | undefined): readonly string[] {
+  return [...(before ?? []), ...value.split(/[\s,]+/).filter((name) => name !== '')];
+}
+
+function parseSkip(value: string, before: ReadonlyMap<string, string>): ReadonlyMap<string, string> {
+  const at = value.indexOf('=');
+  const [phase, reason] = [value.slice(0, at).trim(), value.slice(at + 1).trim()];
+  if (at < 1 || reason === '') {
+    throw new InvalidArgumentError(
+      'Expected PHASE=REASON, such as prepare-hosts="the image is already prepared".',
+    );
+  }
+  return new Map([...before, [phase, reason]]);
+}
+
+async function runOperation(
+  command: CommandContext,
+  operation: OperationInfo,
+  argument: string | undefined,
+  flags: Flags,
+): Promise<ExitCode> {
+  const { pauseBefore, pauseBetween, skip, limit, without, newCluster, yes = null } = flags;
+  const cluster =
+    operation.argument === 'site-file' && argument !== undefined
+      ? await clusterFromSiteFile(command, siteArgument(argument, flags))
+      : clusterNamed(command.app.deps, argument ?? null);
+  const request: StartRequest = {
+    clusterId: cluster.id,
+    operation: operation.id,
+    options: { pauseBefore, pauseBetween, skip },
+    limit,
+    without,
+    ...(newCluster !== undefined && { newCluster }),
+  };
+  // A dry run needs no confirmation, because it changes nothing.
+  if (flags.dryRun) return showDryRun(command, request, cluster.name);
+  if (operation.confirmation === null) {
+    command.print(
+      `Cluster ${cluster.name}: ${cluster.distribution} ${cluster.version}`,
+      ...withoutLines(without),
+    );
+  } else {
+    command.print(...confirmationLines(command, operation.confirmation, cluster, without));
+    if (!(await confirmName(command, { clusterName: cluster.name, yes }))) return exitCodes.cancelled;
+  }
+  return printRunEnd(command, await offerNewCluster(command, await followRun(command, request)));
+}
+
+/** Lists every host that would be changed, with its address. */
+function confirmationLines(
+  { app }: CommandContext,
+  words: ConfirmationText,
+  cluster: Cluster,
+  without: readonly string[],
+): readonly string[] {
+  const nodes = app.deps.stores.nodes
+    .ofCluster(cluster.id)
+    .filter(({ hostname }) => !without.includes(hostname));
+  return [
+    words.heading(cluster, count(nodes.length, 'host', 'hosts')),
+    ...nodes.map(
+      (node) =>
+        `  ${node.hostname}  ${node.role ?? ''}  ${node.internalIp}${node.status === 'pending' ? `  ${confirmText.notInstalledHere}` : ''}`,
+    ),
+    ...abandonedHosts(app.deps, cluster.id).map(
+      ({ hostname }) => `  ${hostname}  ${confirmText.skippedEarlier}`,
+    ),
+    ...(without.length === 0 ? [] : [confirmText.skipped(without)]),
+    ...words.details(cluster),
+  ];
+}
+
+async function showDryRun(
+  command: CommandContext,
+  request: StartRequest,
+  clusterName: string,
+): Promise<ExitCode> {
+  const { app, ctx } = command;
+  const { hostKeys } = app.deps.stores;
+  const known = hostKeys.all().length;
+  const formatLine = createDryRunFormatter();
+  command.print(dryRunText.heading(request.operation, clusterName));
+  const result = await dryRun(ctx, app.deps, request, (line) => {
+    command.print(...formatLine(line));
+    command.json({ type: 'dry-run-line', line });
+  });
+  const { summary, findings, error } = result;
+  for (const finding of findings) command.json({ type: 'finding', finding });
+  command.json({ type: 'dry-run', summary });
+  if (findings.some(({ severity }) => severity !== 'ok')) {
+    command.print('', 'Findings:', ...findingLines(findings));
+  }
+  command.print('', summaryLine(summary));
+  if (result.plan.limit !== undefined) command.print(limitText(result.plan.limit));
+  if (hostKeys.all().length > known) {
+    command.print(dryRunText.hostKeysNotSaved);
+  }
+  if (error !== null) return reportError(error, command.terminal, command.options);
+  if (summary.wouldChange + summary.unknown > 0) command.print(dryRunText.apply);
+  return exitCodes.ok;
+}
