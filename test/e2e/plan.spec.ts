@@ -22,7 +22,7 @@ test.describe('a plan', () => {
     await page.goto(served.face.url);
     await page.getByRole('link', { name: 'Plan', exact: true }).click();
     await expect(page.getByRole('row', { name: /km7-s2 joins 2 2/ })).toBeVisible();
-    await expect(page.getByText('18 min 0 s to 26 min 0 s, based on 3 earlier runs.')).toBeVisible();
+    await expect(page.getByText('18 min to 26 min, based on 3 earlier runs.')).toBeVisible();
     await page.getByRole('button', { name: 'Dry run' }).click();
     await expect(page.getByText('1 would change · 1 no change · 1 unknown')).toBeVisible();
     await expect(page.locator('.diff .comes').last()).toHaveText('+cni: <b>cilium</b>\n');

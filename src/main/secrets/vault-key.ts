@@ -227,7 +227,7 @@ function mayBeBackup(cause: unknown): MusterError {
   const { message, fix = [] } = toWireError(cause);
   return new MusterError('secret-sealed', message, {
     fix: [
-      'If this database is a backup made before you set a passphrase, enter the passphrase that you set later.',
+      'If this database is a backup made before you set a passphrase, enter the passphrase that you set later. Continue with the next step only if it is not such a backup.',
       ...fix,
     ],
     cause,

@@ -40,6 +40,8 @@ const fixActionSchema = z.discriminatedUnion('action', [
     args: argsSchema,
     purpose: z.string(),
   }),
+  // For a stopped rollback whose limit is not known, because limits are not saved.
+  z.object({ action: z.literal('resume-rollback'), target: z.string() }),
   z.object({ action: z.literal('unlock-vault') }),
 ]);
 export type FixAction = z.infer<typeof fixActionSchema>;

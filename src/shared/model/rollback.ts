@@ -64,9 +64,3 @@ export function continueRollback({ runId, limit }: Pick<RollbackPlan, 'runId' | 
     purpose: 'To resume the rollback',
   } as const satisfies FixAction;
 }
-
-/** For callers that do not know the limit of the stopped rollback, which is not saved. */
-export function continueRollbackWithUnknownLimit(target: string): FixAction {
-  const purpose = 'To resume the rollback (add --only-failed or --to if you used it before)';
-  return { action: 'rollback', target, purpose };
-}

@@ -243,7 +243,7 @@ export const dbText = {
   noSecrets: 'It contains no stored secrets.',
   needsPassphrase: 'Your passphrase decrypts its stored secrets.',
   needsKeyFile: (path: string) =>
-    `Its stored secrets need the key file, so copy ${path} too. Keep it in a different place from the backup.`,
+    `Its stored secrets need the key file: to restore them, copy ${path} into that data directory too. Until then, keep it in a different place from the backup.`,
   needsKeychain:
     'Its stored secrets can be decrypted only on this computer. To change that, set a recovery passphrase in the desktop app ("Secrets" at the bottom of the window), then back up again.',
   noProblems: 'No problems found in the database.',
@@ -266,7 +266,8 @@ export const lockText = {
     `The lock changed in the meantime. Unlocked: ${servers}. To see the current lock, run \`muster unlock ${cluster}\`.`,
   lockedBy: (cluster: string, owner: string) => `Cluster ${cluster} is locked by ${owner}.`,
   servers: (servers: string) => `Locked servers: ${servers}.`,
-  stale: 'The lock is stale: its run has probably ended. Check with its owner before you release it.',
+  stale:
+    'The lock is stale: its run has probably ended. Release it only after you have made sure that no run is active on that laptop.',
   active: 'The lock is being renewed: a run is active. Releasing the lock stops that run.',
 } as const;
 

@@ -5,7 +5,7 @@ import { runText } from './run.ts';
 export type FrontEnd = 'cli' | 'app';
 
 /** An action that has a command line. */
-export type CommandAction = Exclude<FixAction, { action: 'unlock-vault' }>;
+export type CommandAction = Exclude<FixAction, { action: 'unlock-vault' | 'resume-rollback' }>;
 
 const SECRETS_BUTTON = '"Secrets" at the bottom of the window';
 
@@ -17,6 +17,13 @@ const runActions = {
 const unlockVault: Readonly<Record<FrontEnd, string>> = {
   cli: 'Run the command again in a terminal, and enter the passphrase when asked.',
   app: `Select ${SECRETS_BUTTON} and enter the passphrase.`,
+};
+
+const resumeRollback: Readonly<Record<FrontEnd, (target: string) => string>> = {
+  cli: (target) =>
+    `To resume the rollback, run \`muster rollback ${target}\`. If you used \`--only-failed\` or \`--to\`, add it again; without it, the whole run is rolled back.`,
+  app: () =>
+    `To resume the rollback, select "${runText.resumeRollback}" on the run screen and choose the same scope as before.`,
 };
 
 const inTerminal = (line: string) => `run \`${line}\` in a terminal`;
@@ -59,6 +66,7 @@ export function commandLine(step: CommandAction): string {
 function describeStep(step: FixStep, frontEnd: FrontEnd): string {
   if (typeof step === 'string') return step;
   if (step.action === 'unlock-vault') return unlockVault[frontEnd];
+  if (step.action === 'resume-rollback') return resumeRollback[frontEnd](step.target);
   const purpose =
     step.action === 'command' ? step.purpose : (step.purpose ?? runActions[step.action].purpose);
   return `${purpose}, ${frontEnd === 'cli' ? `run \`${commandLine(step)}\`` : instructionInApp(step)}.`;

@@ -67,7 +67,7 @@ export const problemsText = {
   interrupted: (cluster: string) => `The run on ${cluster} was interrupted`,
   interruptedHint:
     'Its process ended unexpectedly. Resume the run to continue. Completed steps are not repeated.',
-  'needs-attention': (cluster: string) => `The rollback on ${cluster} failed`,
+  'needs-attention': (cluster: string) => `The rollback on ${cluster} stopped`,
   paused: (cluster: string) => `The run on ${cluster} is paused`,
   pausedHint: 'It paused as requested. Resume the run to continue. Completed steps are not repeated.',
   nodeFailed: (host: string) => `${host} failed`,

@@ -19,9 +19,10 @@ export function restartStep(
   plan: Pick<Plan, 'operation' | 'clusterName' | 'limit'>,
   purpose = 'To start a new run',
 ) {
-  const { command, argument } = operationInfo(plan.operation);
+  const { command, argument, deletesCluster } = operationInfo(plan.operation);
+  const warned = deletesCluster ? `${purpose} (it deletes the cluster and its data)` : purpose;
   const limit = plan.limit === undefined ? [] : ['--limit', plan.limit.join(',')];
-  return commandStep(purpose, command, argument === 'site-file' ? 'site.yaml' : plan.clusterName, ...limit);
+  return commandStep(warned, command, argument === 'site-file' ? 'site.yaml' : plan.clusterName, ...limit);
 }
 
 export function restartCommand(plan: Pick<Plan, 'operation' | 'clusterName' | 'limit'>): string {

@@ -28,7 +28,7 @@ export const runText = {
   between: 'Starting the next step…',
   doneIn: (duration: string) => `All phases done in ${duration}.`,
   unchangedIn: (duration: string) => `No changes were needed. Checked in ${duration}.`,
-  needsAttention: 'The rollback failed.',
+  needsAttention: 'The rollback stopped.',
   rollingBack: (title: string) => `Rolling back ${title}:`,
   rollingBackBetween: 'Rolling back: starting the next step…',
   cancelled: 'Cancelled as requested. Completed steps are kept.',
@@ -176,7 +176,7 @@ export const fixText = {
     secrets: 'Secrets are saved in the vault. No host is changed.',
     host: 'Edits go into the topology draft. No host is changed.',
     topology: 'Edits go into the topology draft. No host is changed.',
-    without: 'Only an unreachable host can be skipped.',
+    without: 'Only a host that is down can be skipped.',
     'new-cluster': 'Only if no earlier cluster with this name still exists.',
   },
 } as const;
@@ -205,5 +205,5 @@ export const notificationText: Readonly<Record<RunStatus, string | null>> = {
   paused: 'Resume the run to continue.',
   stopped: 'You can resume the run.',
   interrupted: 'You can resume the run.',
-  'needs-attention': 'The rollback failed.',
+  'needs-attention': 'The rollback stopped.',
 };

@@ -28,7 +28,9 @@ describe('a limit', () => {
   });
 
   it('is refused for an uninstall, which would delete the secrets of the remaining nodes', () => {
-    expect(() => resolveLimit(uninstall, desiredWith(), ['a1'])).toThrow('cannot be limited');
+    expect(() => resolveLimit(uninstall, desiredWith(), ['a1'])).toThrow(
+      'deletes the whole cluster and cannot be limited',
+    );
   });
 
   it('only checks the other hosts, and makes the first selected agent the canary', () => {

@@ -35,7 +35,7 @@ const declaredActions = [
   'legend',
   'topology',
   'run',
-  'plan',
+  'install',
   'uninstall',
   'host',
   'terminal',

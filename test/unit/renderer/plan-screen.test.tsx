@@ -95,10 +95,10 @@ describe('plan screen', () => {
 
   it('asks for the name only when data is deleted, and marks the first irreversible phase', () => {
     const html = render({ operation: 'uninstall', plan: planFor('uninstall') });
-    expect(html).toContain('To confirm, type its name:');
+    expect(html).toContain('To confirm, type the cluster name:');
     expect(html.match(startButton)?.[0]).toContain('disabled');
     expect(html.match(/class="[^"]*no-return"/g)).toHaveLength(1);
-    expect(render({})).not.toContain('type its name');
+    expect(render({})).not.toContain('type the cluster name');
   });
 
   it('disables Start while the plan is being updated', () => {

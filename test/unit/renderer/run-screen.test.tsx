@@ -159,7 +159,7 @@ describe('a run that is rolled back', () => {
     expect(notesOf(view).notes.map(({ id }) => id)).toContain('connect/km7-s1');
     const html = render(view);
     expect(html).toContain('Rollback of km7-s1 failed in');
-    expect(html).toContain('The rollback failed.');
+    expect(html).toContain('The rollback stopped.');
     expect(html).toContain('Resume rollback…');
     expect(html).not.toContain('>km7-s1 failed in');
   });

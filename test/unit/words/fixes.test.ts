@@ -5,6 +5,7 @@ import { MusterError, toWireError, wireErrorSchema } from '../../../src/shared/m
 import { commandStep, type FixStep } from '../../../src/shared/model/fix.ts';
 import { redactFix } from '../../../src/shared/rules/runs/redact-event.ts';
 import { describeFix, fixLines } from '../../../src/shared/words/fixes.ts';
+import { restartStep } from '../../../src/shared/words/limit.ts';
 
 const cases: readonly [step: FixStep, cli: string, app: string][] = [
   ['Plug the cable in.', 'Plug the cable in.', 'Plug the cable in.'],
@@ -22,6 +23,16 @@ const cases: readonly [step: FixStep, cli: string, app: string][] = [
     { action: 'rollback', target: 'run-1', args: ['--only-failed'], purpose: 'To remove s3' },
     'To remove s3, run `muster rollback run-1 --only-failed`.',
     'To remove s3, select "Roll back…" on the run screen (command line: `muster rollback run-1 --only-failed`).',
+  ],
+  [
+    { action: 'resume-rollback', target: 'run-1' },
+    'To resume the rollback, run `muster rollback run-1`. If you used `--only-failed` or `--to`, add it again; without it, the whole run is rolled back.',
+    'To resume the rollback, select "Resume rollback…" on the run screen and choose the same scope as before.',
+  ],
+  [
+    restartStep({ operation: 'uninstall', clusterName: 'edge' }),
+    'To start a new run (it deletes the cluster and its data), run `muster down edge`.',
+    'To start a new run (it deletes the cluster and its data), close Muster and run `muster down edge` in a terminal.',
   ],
   [
     { action: 'unlock-vault' },

@@ -30,9 +30,9 @@ export function resolveLimit(
   if (!operation.options.includes('limit')) {
     throw new MusterError(
       'bad-input',
-      `${operation.title} applies to the whole cluster and cannot be limited to some hosts.`,
+      `${operation.title} ${operation.deletesCluster ? 'deletes' : 'applies to'} the whole cluster and cannot be limited to some hosts.`,
       {
-        fix: 'Start it without a limit.',
+        fix: 'Only if you want that, start it without a limit.',
       },
     );
   }

@@ -244,7 +244,7 @@ export function phaseOf({ phases }: Operation, phaseId: string): Phase {
     'run-mismatch',
     `The plan has a phase "${phaseId}" that this version of Muster does not have.`,
     {
-      fix: 'Use the version of Muster that made the plan, or start a new run. Completed steps are not repeated.',
+      fix: 'To resume or roll back this run, use the version of Muster that made the plan.',
     },
   );
 }

@@ -4,7 +4,6 @@ import { MusterError, type WireError } from '../../../shared/model/error.ts';
 import type { RunEventBody } from '../../../shared/model/event.ts';
 import { commandStep, type FixStep } from '../../../shared/model/fix.ts';
 import { type RunId, runIdSchema } from '../../../shared/model/ids.ts';
-import { continueRollbackWithUnknownLimit } from '../../../shared/model/rollback.ts';
 import {
   type BusyRunStatus,
   busyRunStatuses,
@@ -91,7 +90,7 @@ export function resumeRun(
       {
         fix:
           run.status === 'needs-attention'
-            ? [continueRollbackWithUnknownLimit(runId)]
+            ? [{ action: 'resume-rollback', target: runId }]
             : [
                 commandStep('To start a new install', 'up', 'site.yaml'),
                 commandStep('To remove the cluster', 'down'),
@@ -153,7 +152,7 @@ export function reapRun(deps: ChangeDeps, runId: RunId, lastEventAt: string | nu
   const finishedAt = lastEventAt ?? at;
   const isRollingBack = statusOf(deps, runId) === 'rolling-back';
   const error = interruption(
-    isRollingBack ? continueRollbackWithUnknownLimit(runId) : { action: 'resume', target: runId },
+    isRollingBack ? { action: 'resume-rollback', target: runId } : { action: 'resume', target: runId },
   );
   const steps = stepsInProgress(db, runId).map((stepId) => {
     const step = stepById(deps, runId, stepId);

@@ -4,7 +4,6 @@ import { MusterError } from '../../../shared/model/error.ts';
 import { commandStep, type FixStep } from '../../../shared/model/fix.ts';
 import { type NodeId, type RunId, runIdSchema } from '../../../shared/model/ids.ts';
 import type { Node } from '../../../shared/model/node.ts';
-import { continueRollbackWithUnknownLimit } from '../../../shared/model/rollback.ts';
 import type { ResumeChangeName, Run, RunStatus, SavedStep } from '../../../shared/model/run.ts';
 import { restartStep } from '../../../shared/words/limit.ts';
 import { describeRunStatus } from '../../../shared/words/status.ts';
@@ -319,7 +318,7 @@ function findOnlyResumable(deps: ChooseDeps): Run {
 function nextStep({ status, plan }: Run): FixStep {
   const target = plan.clusterName;
   if (status === 'running' || status === 'rolling-back') return 'Wait for it to finish, or cancel it.';
-  if (status === 'needs-attention') return continueRollbackWithUnknownLimit(target);
+  if (status === 'needs-attention') return { action: 'resume-rollback', target };
   if (resumableStatuses.includes(status))
     return { action: 'resume', target, purpose: 'To resume the newest run' };
   return restartStep(plan);

@@ -80,8 +80,8 @@ function versionFixes(installed: string, cluster: Cluster, running: string | nul
   const present = running ?? installed;
   const back = `To keep this version, set "version: ${present}" in the site file.`;
   if (present === installed) {
-    const purpose = 'To roll back an unfinished installation before you install the new version';
-    return [back, { action: 'rollback', purpose }];
+    const purpose = 'Only if the install never finished';
+    return [back, { action: 'rollback', purpose }, 'After that rollback, install the new version.'];
   }
   return [
     `After the next restart, only this node would run ${installed}. Reinstall the ${present} binary, or finish the upgrade by hand: servers first, one at a time.`,

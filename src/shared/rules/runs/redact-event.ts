@@ -48,6 +48,7 @@ export function redactFix(fix: Fix, redact: Redact): Fix {
   return fix.map((step): FixStep => {
     if (typeof step === 'string') return redact(step);
     if (step.action === 'unlock-vault') return step;
+    if (step.action === 'resume-rollback') return { ...step, target: redact(step.target) };
     return {
       ...step,
       ...(step.purpose !== undefined && { purpose: redact(step.purpose) }),
