@@ -5,12 +5,11 @@ import { parseArgs } from 'node:util';
 import { type CallContext, rootContext } from '../src/main/platform/call-context.ts';
 import { defaultVersions, packDistribution } from '../test/lab/distribution/pack.ts';
 import { installAnsible, prepareMachine } from '../test/lab/machine.ts';
-import { type Figure, figureTable, isMet } from './bench/figures.ts';
-import { loadText, machineLine } from './bench/machine-line.ts';
+import { describeMachine, loadText } from './bench/describe-machine.ts';
+import { isMet, type Metric, metricTable } from './bench/metrics.ts';
 import { buildMuster } from './bench/muster.ts';
-import type { Manner, Section } from './bench/section.ts';
+import type { BenchOptions, Section } from './bench/section.ts';
 import { canvas } from './bench/sections/canvas.ts';
-import { face } from './bench/sections/face.ts';
 import { fleet } from './bench/sections/fleet.ts';
 import { install } from './bench/sections/install.ts';
 import { journal } from './bench/sections/journal.ts';
@@ -18,6 +17,7 @@ import { logView } from './bench/sections/log-view.ts';
 import { playbooks } from './bench/sections/playbooks.ts';
 import { preflight } from './bench/sections/preflight.ts';
 import { terminals } from './bench/sections/terminals.ts';
+import { ui } from './bench/sections/ui.ts';
 
 const sections: readonly Section[] = [
   preflight,
@@ -27,26 +27,26 @@ const sections: readonly Section[] = [
   journal,
   logView,
   canvas,
-  face,
+  ui,
   terminals,
 ];
-const usage = `npm run bench [-- [--repeat N] [--patience S] section …]   (figures on standard output, progress on standard error)
-  --repeat N     measure everything N times (default: what takes seconds 5 times, installs 3 times)
-  --patience S   wait up to S seconds each time for the machine to become calm (default 180)
+const usage = `npm run bench [-- [--repeat N] [--patience S] section …]   (metrics on standard output, progress on standard error)
+  --repeat N     measure everything N times (default: short measurements 5 times, installs 3 times)
+  --patience S   wait up to S seconds each time for the machine to become idle (default 180)
   --baseline DIR compare the install with another built checkout of Muster, instead of the shell script
 ${sections.map(({ name, title }) => `  ${name.padEnd(14)} ${title}`).join('\n')}
-Ends with 0 when every aim is met, 1 when one is not, 2 when something could not be measured.`;
+Exits with 0 if every target is met, 1 if one is missed, and 2 if something could not be measured.`;
 
 const startedAt = Date.now();
 const stop = new AbortController();
 const onSignal = () => {
-  say('Stopping; everything the bench made is being removed.');
+  log('Stopping. Removing everything the benchmark created.');
   stop.abort(new Error('stopped'));
 };
 process.once('SIGINT', onSignal);
 process.once('SIGTERM', onSignal);
 
-function say(text: string): void {
+function log(text: string): void {
   console.error(`${((Date.now() - startedAt) / 1000).toFixed(0).padStart(5)} s  ${text}`);
 }
 
@@ -64,47 +64,51 @@ async function main(): Promise<number> {
     positionals.length === 0 ? sections : sections.filter(({ name }) => positionals.includes(name));
   const unknown = positionals.find((word) => !sections.some(({ name }) => name === word));
   const repeat = values.repeat === undefined ? undefined : Number(values.repeat);
-  const patienceSeconds = Number(values.patience);
-  const wrong = unknown !== undefined || !(patienceSeconds >= 0) || (repeat !== undefined && !(repeat >= 1));
+  const maxWaitSeconds = Number(values.patience);
+  const wrong = unknown !== undefined || !(maxWaitSeconds >= 0) || (repeat !== undefined && !(repeat >= 1));
   if (values.help || wrong) {
     console.log(usage);
     return values.help ? 0 : 2;
   }
-  const ctx = rootContext({ signal: stop.signal, progress: ({ text }) => say(text) });
+  const ctx = rootContext({ signal: stop.signal, progress: ({ text }) => log(text) });
   return measureAll(ctx, chosen, {
-    cheap: repeat ?? 5,
-    dear: repeat ?? 3,
-    patienceSeconds,
+    shortRepeats: repeat ?? 5,
+    longRepeats: repeat ?? 3,
+    maxWaitSeconds,
     baseline: values.baseline,
   });
 }
 
-async function measureAll(ctx: CallContext, chosen: readonly Section[], manner: Manner): Promise<number> {
+async function measureAll(
+  ctx: CallContext,
+  chosen: readonly Section[],
+  options: BenchOptions,
+): Promise<number> {
   // The path is short, because sockets are created in it.
   const directory = await mkdtemp(join(tmpdir(), 'mb-'));
-  const figures: Figure[] = [];
+  const metrics: Metric[] = [];
   try {
     await prepareMachine(ctx);
     await installAnsible(ctx);
     ctx.progress({ text: 'building Muster' });
     await buildMuster(ctx);
     const bundle = await packDistribution(ctx, { distribution: 'rke2', version: defaultVersions.rke2 });
-    console.log(await machineLine());
+    console.log(await describeMachine());
     for (const section of chosen) {
       ctx.progress({ text: section.title });
-      figures.push(...(await section.measure(ctx, { directory, bundle }, manner)));
+      metrics.push(...(await section.measure(ctx, { directory, bundle }, options)));
     }
   } finally {
-    if (figures.length > 0) console.log(`\n${figureTable(figures)}\n\nload at the end: ${loadText()}`);
+    if (metrics.length > 0) console.log(`\n${metricTable(metrics)}\n\nload at the end: ${loadText()}`);
     await rm(directory, { recursive: true, force: true });
   }
-  return figures.every((figure) => isMet(figure) !== false) ? 0 : 1;
+  return metrics.every((metric) => isMet(metric) !== false) ? 0 : 1;
 }
 
 try {
   process.exitCode = await main();
 } catch (error) {
   const message = error instanceof Error ? error.message : String(error);
-  say(stop.signal.aborted ? 'stopped' : `Not everything could be measured: ${message}`);
+  log(stop.signal.aborted ? 'stopped' : `Not everything could be measured: ${message}`);
   process.exitCode = stop.signal.aborted ? 130 : 2;
 }

@@ -1,5 +1,5 @@
 import { checkSteps } from './check-steps.ts';
-import { runStep, type StepResult, summary, tellStep } from './steps.ts';
+import { printStep, runStep, type StepResult, summary } from './steps.ts';
 
 /** More steps would only compete for the cores. */
 const PARALLEL = 2;
@@ -10,7 +10,7 @@ const results: StepResult[] = [];
 async function worker(): Promise<void> {
   for (const step of queue) {
     const result = await runStep(step);
-    tellStep(step, result);
+    printStep(step, result);
     results.push(result);
   }
 }

@@ -19,7 +19,7 @@ const interactive = process.stdout.isTTY === true;
 const stop = new AbortController();
 const onSignal = () => {
   // Handles every signal: a second Ctrl-C must not leave hosts behind.
-  say('Stopping; everything the demo made is being removed.');
+  log('Stopping. Removing everything the demo created.');
   stop.abort(new Error('stopped'));
 };
 process.on('SIGINT', onSignal);
@@ -27,7 +27,7 @@ process.on('SIGTERM', onSignal);
 // A terminal that is closed must not leave hosts behind either.
 process.on('SIGHUP', onSignal);
 
-function say(text: string): void {
+function log(text: string): void {
   console.log(`${((Date.now() - startedAt) / 1000).toFixed(0).padStart(4)} s  ${text}`);
 }
 
@@ -45,7 +45,7 @@ function show(argv: readonly string[]): Promise<number> {
 }
 
 function build(): void {
-  say('building Muster (about 10 s)');
+  log('building Muster (about 10 s)');
   const { status, stdout, stderr } = spawnSync(
     process.execPath,
     ['node_modules/electron-vite/bin/electron-vite.js', 'build'],
@@ -55,16 +55,16 @@ function build(): void {
 }
 
 async function main(): Promise<number> {
-  const ctx = rootContext({ signal: stop.signal, progress: ({ text }) => say(text) });
+  const ctx = rootContext({ signal: stop.signal, progress: ({ text }) => log(text) });
   const home = await mkdtemp(join(tmpdir(), 'muster-demo-'));
   try {
-    const obstacle = await prepareMachine(ctx).then(
+    const problem = await prepareMachine(ctx).then(
       () => null,
       (error: unknown) => (error instanceof Error ? error.message : String(error)),
     );
     build();
-    if (obstacle === null) return await demo(ctx, home);
-    say(`${obstacle} The demo cannot boot hosts, so it opens the app without any.`);
+    if (problem === null) return await demo(ctx, home);
+    log(`${problem} The demo cannot boot hosts, so it opens the app without any.`);
     return interactive ? await serve(home) : 0;
   } finally {
     await rm(home, { recursive: true, force: true });
@@ -72,35 +72,35 @@ async function main(): Promise<number> {
 }
 
 async function demo(ctx: CallContext, home: string): Promise<number> {
-  say(
+  log(
     'The demo builds five test hosts from Debian packages and boots them on a private network of this machine.',
   );
-  say('Muster then installs a cluster on them. The first time takes up to 10 minutes, later about 3.');
+  log('Muster then installs a cluster on them. The first time takes up to 10 minutes, later about 3.');
   const version = defaultVersions.rke2;
   const bundle = await packDistribution(ctx, { distribution: 'rke2', version });
-  say('booting 3 servers and 2 agents (about 15 s)');
+  log('booting 3 servers and 2 agents (about 15 s)');
   const lab = await createLab({ name: LAB, servers: 3, agents: 2, context: ctx });
   try {
     const site = join(home, 'site.yaml');
     const text = labSiteFile(lab, { distribution: 'rke2', version, bundle, clusterName: 'demo' });
     await writeFile(site, text, { mode: 0o600 });
-    say(`installing the cluster: muster up ${site} (about 2 minutes)`);
+    log(`installing the cluster: muster up ${site} (about 2 minutes)`);
     const code = await show(['node', cli, '--home', home, 'up', site, ...acceptOptions(text)]);
     if (code !== 0) return code;
     await showCluster(lab);
     return interactive ? await serve(home) : 0;
   } finally {
-    say('removing the hosts and everything else the demo made');
+    log('removing the hosts and everything else the demo created');
     // Cleanup needs its own context, because the other one may be aborted.
     await removeLab(LAB);
   }
 }
 
 async function showCluster(lab: Lab): Promise<void> {
-  say('kubectl get nodes, on the first server:');
+  log('kubectl get nodes, on the first server:');
   const kubectl = '/var/lib/rancher/rke2/bin/kubectl --kubeconfig /etc/rancher/rke2/rke2.yaml';
   console.log(await lab.sh('server-1', `${kubectl} get nodes -o wide`));
-  say('etcd voters:');
+  log('etcd voters:');
   const columns = 'NAME:.metadata.name,VOTER:.status.conditions[?(@.type=="EtcdIsVoter")].status';
   console.log(
     await lab.sh(
@@ -111,7 +111,7 @@ async function showCluster(lab: Lab): Promise<void> {
 }
 
 async function serve(home: string): Promise<number> {
-  say('opening the app; Ctrl-C ends the demo and removes everything');
+  log('opening the app; Ctrl-C ends the demo and removes everything');
   await show(['node', cli, '--home', home, 'serve']);
   return 0;
 }
@@ -119,7 +119,7 @@ async function serve(home: string): Promise<number> {
 try {
   process.exitCode = await main();
 } catch (error) {
-  say(
+  log(
     stop.signal.aborted
       ? 'stopped'
       : `The demo failed: ${error instanceof Error ? error.message : String(error)}`,

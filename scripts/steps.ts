@@ -157,7 +157,7 @@ function skippedIn({ suites = [], specs = [] }: PlaywrightSuite): string[] {
 }
 
 /** Prints one line for a finished step, and its output where it failed and was not shown already. */
-export function tellStep(step: StepDefinition, result: StepResult): void {
+export function printStep(step: StepDefinition, result: StepResult): void {
   const mark =
     result.failed > 0 ? 'FAILED' : result.skipped.length > 0 && result.passed === 0 ? 'skipped' : 'ok';
   const count = step.report === undefined ? '' : ` ${result.passed} passed, ${result.failed} failed`;

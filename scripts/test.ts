@@ -3,7 +3,7 @@ import { rootContext } from '../src/main/platform/call-context.ts';
 import { prepareMachine } from '../test/lab/machine.ts';
 import { checkSteps } from './check-steps.ts';
 import { ensureBrowser } from './ensure-browser.ts';
-import { runStep, type StepDefinition, type StepResult, summary, tellStep } from './steps.ts';
+import { printStep, runStep, type StepDefinition, type StepResult, summary } from './steps.ts';
 
 /** Checks without hosts run two at a time. Tests on hosts run after them. */
 const PARALLEL_CHECKS = 2;
@@ -16,7 +16,7 @@ async function runAll(steps: readonly StepDefinition[], parallel: number): Promi
   const worker = async () => {
     for (const step of queue) {
       const result = await runStep(step);
-      tellStep(step, result);
+      printStep(step, result);
       results.push(result);
     }
   };

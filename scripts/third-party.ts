@@ -66,7 +66,7 @@ export function shippedPackages(): readonly ShippedPackage[] {
     for (const needed of Object.keys(read.dependencies)) open.push(...directoryOf(needed, directory));
   }
   const title = ({ name, version }: ShippedPackage) => `${name} ${version}`;
-  // The same version may lie in several places.
+  // The same version may be installed in several places.
   const each = new Map([...found.values()].map((one) => [title(one), one]));
   return [...each.values()].toSorted((a, b) => (title(a) < title(b) ? -1 : 1));
 }

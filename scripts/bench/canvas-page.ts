@@ -1,6 +1,6 @@
 import type { Browser, Page } from '@playwright/test';
 import { importAccepted } from '../../test/support/accepted-site.ts';
-import { openAppOnHome } from '../../test/support/app/app-on-home.ts';
+import { openTestApp } from '../../test/support/app/test-app.ts';
 import { sampleFacts } from '../../test/support/site-samples.ts';
 
 const SERVERS = 5;
@@ -9,30 +9,30 @@ const PER_RACK = 84;
 const GIB = 2 ** 30;
 
 /** Opens the topology of a cluster with this many agents. */
-export async function withSheet<T>(
+export async function withCanvas<T>(
   browser: Browser,
   { directory, agents }: { readonly directory: string; readonly agents: number },
   work: (page: Page) => Promise<T>,
 ): Promise<T> {
-  const at = await openAppOnHome(directory);
+  const at = await openTestApp(directory);
   const { app, home } = at;
-  importAccepted(app.deps, { text: hallText(agents), fileName: 'hall.yaml', directory: home });
+  importAccepted(app.deps, { text: largeSiteText(agents), fileName: 'hall.yaml', directory: home });
   const { nodes, sites } = app.deps.stores;
-  const recorded = sites.list().flatMap(({ id }) => nodes.ofSite(id));
-  const facts = recorded.map(
+  const saved = sites.list().flatMap(({ id }) => nodes.ofSite(id));
+  const facts = saved.map(
     ({ id, hostname }) => [id, sampleFacts({ hostname, cpus: 8, memoryBytes: 32 * GIB })] as const,
   );
   nodes.setFactsOfAll(new Map(facts));
-  for (const { id, role } of recorded) {
+  for (const { id, role } of saved) {
     // Rendering costs the same without facts, and saving 5,000 of them would dominate the time.
     if (role !== 'server') continue;
     nodes.setStatus(id, { status: 'installing' });
     nodes.setStatus(id, { status: 'active' });
   }
-  const face = await at.serve();
+  const server = await at.serve();
   const page = await browser.newPage({ viewport: { width: 1366, height: 768 } });
   try {
-    await page.goto(face.url);
+    await page.goto(server.url);
     await page.getByRole('link', { name: 'Topology' }).click();
     await page.locator('[data-sheet] .squares, [data-sheet] .zone-agent [data-host]').first().waitFor();
     await page.evaluate(() => document.fonts.ready.then(() => undefined));
@@ -43,8 +43,8 @@ export async function withSheet<T>(
   }
 }
 
-/** A site file of one cluster, `hall`, with so many agents in racks, and some hosts without a cluster. */
-export function hallText(agents: number): string {
+/** A site file of one cluster, `hall`, with this many agents in racks, and some hosts without a cluster. */
+export function largeSiteText(agents: number): string {
   const servers = Array.from({ length: SERVERS }, (_, index) => `s${index + 1}`);
   const members = Array.from({ length: agents }, (_, index) => `a${index + 1}`);
   const spare = Array.from({ length: SPARE }, (_, index) => `h${index + 1}`);

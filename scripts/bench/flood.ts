@@ -2,18 +2,18 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { CallContext } from '../../src/main/platform/call-context.ts';
 import type { TerminalsApp } from '../../test/e2e/terminals-app.ts';
-import { type Figure, ratios } from './figures.ts';
+import { type CdpBrowser, type CdpPage, launchCdpBrowser } from './cdp-browser.ts';
+import { type Metric, ratios } from './metrics.ts';
 import { alternate } from './section.ts';
-import { type UndrivenBrowser, type UndrivenPage, undrivenBrowser } from './undriven-browser.ts';
 
 const MEGABYTES = 30;
 
 /** Measures a flood of output on screen, without a viewer, and in a bare xterm, `times` times each. */
-export async function floodFigures(
+export async function floodMetrics(
   ctx: CallContext,
   at: TerminalsApp,
   times: number,
-): Promise<readonly Figure[]> {
+): Promise<readonly Metric[]> {
   await at.lab.sh(
     'server-1',
     `seq -f '\\033[32m%010.0f\\033[0m a line as journals have them, some 80 signs long or so' 1 500000 | xargs -d '\\n' printf '%b\\n' | head -c ${MEGABYTES}000000 > /tmp/flood`,
@@ -24,11 +24,11 @@ export async function floodFigures(
     `printf '%s\\n' 'stty size >/tmp/size; clear; cat /tmp/flood; printf "%s-over\\n" "$1"' >/tmp/print`,
   );
   const text = await at.lab.sh('server-1', 'cat /tmp/flood');
-  const face = await at.serve();
-  const browser = await undrivenBrowser();
+  const server = await at.serve();
+  const browser = await launchCdpBrowser();
   try {
-    const page = await terminalPage(browser, face.url);
-    // The first one warms both sides up, and tells how large the terminal is.
+    const page = await terminalPage(browser, server.url);
+    // The first flood warms up both sides and reports the terminal's size.
     await floodSeconds(page);
     const size = (await at.lab.sh('server-1', 'cat /tmp/size')).trim().split(' ').map(Number);
     const bare = await barePage(browser, text, size);
@@ -37,37 +37,37 @@ export async function floodFigures(
       () => floodSeconds(page),
       async () => Number(await bare.evaluate('writeAll()')),
     );
-    const unseen: number[] = [];
-    for (let round = 0; round < times; round += 1) unseen.push(await unseenSeconds(ctx, at));
-    const told = (seconds: readonly number[]) => seconds.map((one) => one.toFixed(2)).join(' ');
-    ctx.progress({ text: `${MEGABYTES} MB: ${told(both.first)} s, bare ${told(both.second)} s` });
+    const withoutViewer: number[] = [];
+    for (let round = 0; round < times; round += 1) withoutViewer.push(await secondsWithoutViewer(ctx, at));
+    const format = (seconds: readonly number[]) => seconds.map((one) => one.toFixed(2)).join(' ');
+    ctx.progress({ text: `${MEGABYTES} MB: ${format(both.first)} s, bare ${format(both.second)} s` });
     const ratio = ratios(both.second, both.first);
     return [
       { name: `Terminal: ${MEGABYTES} MB from a host to the screen`, unit: 's', values: both.first },
-      { name: '    of it to the app alone, drawn by nobody', unit: 's', values: unseen },
+      { name: '    to the app only, without rendering', unit: 's', values: withoutViewer },
       { name: '  bare xterm, the same bytes from memory', unit: 's', values: both.second },
-      { name: '  throughput as a ratio to bare xterm', unit: '×', values: ratio, aim: { atLeast: 0.8 } },
+      { name: '  throughput as a ratio to bare xterm', unit: '×', values: ratio, target: { atLeast: 0.8 } },
     ];
   } finally {
     await browser.close();
-    await face.close();
+    await server.close();
     for (const { id } of at.app.terminals.list()) await at.app.terminals.close(id);
   }
 }
 
 /** The app's own page with a terminal on server-1, which has the focus and the mouse. */
-async function terminalPage(browser: UndrivenBrowser, url: string): Promise<UndrivenPage> {
+async function terminalPage(browser: CdpBrowser, url: string): Promise<CdpPage> {
   const page = await browser.open(url);
   const click = (selector: string) =>
     page.evaluate(`new Promise((resolve) => {
-      const look = () => {
+      const poll = () => {
         const found = document.querySelector(${JSON.stringify(selector)});
-        if (found === null) return setTimeout(look, 50);
+        if (found === null) return setTimeout(poll, 50);
         found.focus();
         found.click();
         resolve(true);
       };
-      look();
+      poll();
     })`);
   await click('a[href^="#/terminals"]');
   await click('[aria-label="Open a terminal on server-1"]');
@@ -77,7 +77,7 @@ async function terminalPage(browser: UndrivenBrowser, url: string): Promise<Undr
 }
 
 /** Seconds from the key that starts the flood to its last line on screen. */
-async function floodSeconds(page: UndrivenPage): Promise<number> {
+async function floodSeconds(page: CdpPage): Promise<number> {
   const mark = `mark-${Math.random().toString(36).slice(2)}`;
   await page.type(`sh /tmp/print ${mark}`);
   await page.evaluate(`{
@@ -85,11 +85,11 @@ async function floodSeconds(page: UndrivenPage): Promise<number> {
     window.flooded = new Promise((resolve) => {
       let began = 0;
       addEventListener('keydown', () => { began = performance.now(); }, { capture: true, once: true });
-      const look = () => {
+      const poll = () => {
         if (rows.textContent.includes('${mark}-over')) resolve((performance.now() - began) / 1000);
-        else setTimeout(look, 10);
+        else setTimeout(poll, 10);
       };
-      look();
+      poll();
     });
     0;
   }`);
@@ -98,28 +98,28 @@ async function floodSeconds(page: UndrivenPage): Promise<number> {
 }
 
 /** The same output without a viewer: the time that the host, SSH and the app take. */
-async function unseenSeconds(ctx: CallContext, at: TerminalsApp): Promise<number> {
+async function secondsWithoutViewer(ctx: CallContext, at: TerminalsApp): Promise<number> {
   const { terminals } = at.app;
   const { stores } = at.app.deps;
   const host = stores.sites
     .list()
     .flatMap(({ id }) => stores.nodes.ofSite(id))
     .find(({ hostname }) => hostname === 'server-1');
-  if (host === undefined) throw new Error('server-1 is not recorded');
+  if (host === undefined) throw new Error('server-1 is not saved');
   const { id } = terminals.open(host.id, { columns: 140, rows: 33 });
   const mark = `unseen-${Math.random().toString(36).slice(2)}`;
-  let began = 0;
+  let startedAt = 0;
   let tail = '';
   try {
     for await (const item of terminals.output(id, ctx.signal)) {
       if (item.type === 'state' && item.terminal.state.kind === 'open') {
-        began = performance.now();
+        startedAt = performance.now();
         // The marker is printed in two parts, so that the command's echo does not match it.
         await terminals.write([id], Buffer.from(`cat /tmp/flood; printf '%s-%s\\n' ${mark} over\n`));
       }
       if (item.type !== 'output') continue;
       tail = (tail + Buffer.from(item.data, 'base64').toString('latin1')).slice(-4096);
-      if (tail.includes(`${mark}-over`)) return (performance.now() - began) / 1000;
+      if (tail.includes(`${mark}-over`)) return (performance.now() - startedAt) / 1000;
     }
     throw new Error('the terminal ended before the flood did');
   } finally {
@@ -129,10 +129,10 @@ async function unseenSeconds(ctx: CallContext, at: TerminalsApp): Promise<number
 
 /** A page with nothing but xterm, of the same size and under the mouse as well, and the same bytes. */
 async function barePage(
-  browser: UndrivenBrowser,
+  browser: CdpBrowser,
   text: string,
   [rows = 24, columns = 80]: readonly number[],
-): Promise<UndrivenPage> {
+): Promise<CdpPage> {
   const page = await browser.open('about:blank');
   const library = join(import.meta.dirname, '../../node_modules/@xterm/xterm');
   const css = readFileSync(join(library, 'css/xterm.css'), 'utf8');

@@ -1,14 +1,14 @@
 import type { Page } from '@playwright/test';
 
 /** The frames of a page during an interaction. */
-export interface Drawn {
+export interface FrameStats {
   readonly framesPerSecond: number;
   /** From a movement of the pointer to the next frame, milliseconds; empty where nothing moved. */
   readonly delaysMs: readonly number[];
 }
 
 /** Counts a page's frames during an interaction, and measures the pointer's latency. */
-export async function framesDuring(page: Page, work: () => Promise<void>): Promise<Drawn> {
+export async function framesDuring(page: Page, work: () => Promise<void>): Promise<FrameStats> {
   await page.evaluate(() => {
     const state = { frames: 0, from: performance.now(), delays: [] as number[], stop: false };
     const tick = () => {

@@ -21,7 +21,7 @@ export interface LongRun {
   close(): void;
 }
 
-/** Begins an install of so many nodes in a new database. Its owner is a process that does not exist, as after a kill. */
+/** Starts an install of this many nodes in a new database. Its owner is a process that does not exist, as after a kill. */
 export function beginLongRun(
   directory: string,
   shape: { readonly servers: number; readonly agents: number },
@@ -67,10 +67,10 @@ export function logLines(run: Run, count: number): readonly RunEventBody[] {
  */
 export function replaySeconds(home: string, directory: string): number {
   const database = openDatabase({ directory: home, readOnly: true });
-  const kept = createJournal(database, systemClock);
-  const [run] = kept.runsOf(null);
+  const journal = createJournal(database, systemClock);
+  const [run] = journal.runsOf(null);
   if (run === undefined) throw new Error(`${home} has no run`);
-  const bodies = kept.events(run.id, 0, 1_000_000).map(({ body }) => body);
+  const bodies = journal.events(run.id, 0, 1_000_000).map(({ body }) => body);
   database.close();
   const long = beginLongRun(directory, { servers: 3, agents: 2 });
   const startedAt = performance.now();

@@ -10,7 +10,7 @@ import { type Timing, timed } from './timed-program.ts';
 const root = join(import.meta.dirname, '..', '..');
 
 /** The benchmark's working directory and bundle. */
-export interface Workshop {
+export interface Workspace {
   /** Removed at the end. */
   readonly directory: string;
   /** Artifact directory of the stand-in for RKE2. */
@@ -28,7 +28,11 @@ export interface Muster {
 }
 
 /** Muster with an empty data directory. */
-export async function newMuster({ directory, bundle }: Workshop, lab: Lab, checkout = root): Promise<Muster> {
+export async function newMuster(
+  { directory, bundle }: Workspace,
+  lab: Lab,
+  checkout = root,
+): Promise<Muster> {
   const own = await mkdtemp(join(directory, 'm-'));
   const site = join(own, 'site.yaml');
   const text = labSiteFile(lab, {

@@ -96,13 +96,13 @@ join_settings() { echo "server: https://$(address_of "$first"):9345"; }
 
 # Waits until a node has every condition named, as the API says.
 wait_for() {
-  local node=$1 seen condition path='' wanted='' until=$((SECONDS + patience))
+  local node=$1 seen condition path='' expected='' until=$((SECONDS + patience))
   shift
   for condition in "$@"; do
     path+="{.status.conditions[?(@.type==\"$condition\")].status} "
-    wanted+='True '
+    expected+='True '
   done
-  until seen=$(on "$first" "$kubectl get node $(name_of "$node") -o jsonpath='$path'" </dev/null 2>/dev/null) && [ "$seen" = "$wanted" ]; do
+  until seen=$(on "$first" "$kubectl get node $(name_of "$node") -o jsonpath='$path'" </dev/null 2>/dev/null) && [ "$seen" = "$expected" ]; do
     [ "$SECONDS" -lt "$until" ] || fail "$(name_of "$node") does not become $*"
     sleep 1
   done

@@ -1,40 +1,40 @@
 import { loadavg } from 'node:os';
 import type { CallContext } from '../../src/main/platform/call-context.ts';
-import type { Figure } from './figures.ts';
-import { loadText } from './machine-line.ts';
-import type { Workshop } from './muster.ts';
+import { loadText } from './describe-machine.ts';
+import type { Metric } from './metrics.ts';
+import type { Workspace } from './muster.ts';
 
-/** Some figures that are measured on the same hosts. */
+/** Some metrics that are measured on the same hosts. */
 export interface Section {
   readonly name: string;
   /** What it measures, for the help. */
   readonly title: string;
-  measure(ctx: CallContext, workshop: Workshop, manner: Manner): Promise<readonly Figure[]>;
+  measure(ctx: CallContext, workspace: Workspace, options: BenchOptions): Promise<readonly Metric[]>;
 }
 
-export interface Manner {
+export interface BenchOptions {
   /** How often things that take seconds are measured. */
-  readonly cheap: number;
+  readonly shortRepeats: number;
   /** How often things that take minutes are measured. */
-  readonly dear: number;
+  readonly longRepeats: number;
   /** How long to wait for the load to drop before each measurement. */
-  readonly patienceSeconds: number;
+  readonly maxWaitSeconds: number;
   /** Another built checkout of Muster to compare the install with. */
   readonly baseline?: string | undefined;
 }
 
-const CALM_LOAD = 3;
-const LOOK_EVERY_MS = 5000;
+const IDLE_LOAD = 3;
+const POLL_MS = 5000;
 
 /** Waits a while for the load to drop. If it does not, the measurement runs anyway and the load is printed. */
-export async function waitForCalm(ctx: CallContext, { patienceSeconds }: Manner): Promise<void> {
-  const until = ctx.clock.now() + patienceSeconds * 1000;
-  const busy = () => (loadavg()[0] ?? 0) >= CALM_LOAD && ctx.clock.now() < until;
+export async function waitForIdle(ctx: CallContext, { maxWaitSeconds }: BenchOptions): Promise<void> {
+  const until = ctx.clock.now() + maxWaitSeconds * 1000;
+  const busy = () => (loadavg()[0] ?? 0) >= IDLE_LOAD && ctx.clock.now() < until;
   if (busy())
     ctx.progress({
-      text: `load ${loadText()}: waiting up to ${patienceSeconds} s for the machine to become calm`,
+      text: `load ${loadText()}: waiting up to ${maxWaitSeconds} s for the machine to become idle`,
     });
-  while (busy()) await ctx.clock.sleep(LOOK_EVERY_MS, ctx.signal);
+  while (busy()) await ctx.clock.sleep(POLL_MS, ctx.signal);
   ctx.progress({ text: `load ${loadText()}` });
 }
 

@@ -12,7 +12,7 @@ export interface Program {
   readonly onLine?: (line: string) => void;
 }
 
-/** How a program did. */
+/** The measurements of one program run. */
 export interface Timing {
   /** Wall time from start to end. */
   readonly seconds: number;
@@ -41,7 +41,7 @@ export async function timed(ctx: CallContext, program: Program): Promise<Timing>
     stdio: ['ignore', 'pipe', 'pipe'],
     detached: true,
   });
-  const output = gather(child, program.onLine);
+  const output = collectOutput(child, program.onLine);
   const peak = followPeak(child);
   const unbind = stopWith(ctx.signal, child);
   try {
@@ -63,7 +63,7 @@ function ended(child: ChildProcess): Promise<number | string> {
   });
 }
 
-function gather(child: ChildProcess, onLine: Program['onLine']): () => string {
+function collectOutput(child: ChildProcess, onLine: Program['onLine']): () => string {
   const chunks: string[] = [];
   for (const stream of [child.stdout, child.stderr]) {
     stream?.setEncoding('utf8').on('data', (text: string) => {
@@ -77,10 +77,10 @@ function gather(child: ChildProcess, onLine: Program['onLine']): () => string {
 /** Samples the peak memory. @returns a function that stops and returns the maximum. */
 function followPeak(child: ChildProcess): () => number {
   let kibibytes = 0;
-  const look = () => {
+  const sample = () => {
     kibibytes = Math.max(kibibytes, peakOf(child.pid));
   };
-  const timer = setInterval(look, PEAK_EVERY_MS);
+  const timer = setInterval(sample, PEAK_EVERY_MS);
   return () => {
     clearInterval(timer);
     return (kibibytes * 1024) / 1e6;

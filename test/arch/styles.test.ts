@@ -7,10 +7,10 @@ const root = join(import.meta.dirname, '..', '..');
 
 /** The features whose stylesheets use a class on its own, which affects the whole app. */
 function ownersOfClasses(
-  sheets: readonly (readonly [path: string, css: string])[],
+  stylesheets: readonly (readonly [path: string, css: string])[],
 ): Map<string, Set<string>> {
   const owners = new Map<string, Set<string>>();
-  for (const [path, css] of sheets) {
+  for (const [path, css] of stylesheets) {
     const room = /^src\/renderer\/(features\/[^/]+|[^/]+)/.exec(path)?.[1] ?? path;
     const selectors = css.replace(/\/\*[\s\S]*?\*\//g, '').match(/[^{}]+(?=\{)/g) ?? [];
     for (const selector of selectors.flatMap((list) => list.split(','))) {
@@ -21,26 +21,26 @@ function ownersOfClasses(
   return owners;
 }
 
-function shared(sheets: readonly (readonly [path: string, css: string])[]): string[] {
-  return [...ownersOfClasses(sheets)]
+function shared(stylesheets: readonly (readonly [path: string, css: string])[]): string[] {
+  return [...ownersOfClasses(stylesheets)]
     .filter(([, rooms]) => rooms.size > 1)
     .map(([name, rooms]) => `.${name}: ${[...rooms].toSorted().join(', ')}`);
 }
 
 describe('stylesheets', () => {
   it('share no class names between features, because all stylesheets are global', () => {
-    const sheets = allFiles('src/renderer').filter((path) => path.endsWith('.css'));
-    expect(sheets.length).toBeGreaterThan(15);
-    expect(shared(sheets.map((path) => [path, readFileSync(join(root, path), 'utf8')]))).toEqual([]);
+    const stylesheets = allFiles('src/renderer').filter((path) => path.endsWith('.css'));
+    expect(stylesheets.length).toBeGreaterThan(15);
+    expect(shared(stylesheets.map((path) => [path, readFileSync(join(root, path), 'utf8')]))).toEqual([]);
   });
 
   it('have no animation with reduced motion', () => {
-    const sheets = allFiles('src/renderer').filter((path) => path.endsWith('.css'));
-    const moving = sheets.map((path) => [path, readFileSync(join(root, path), 'utf8')] as const);
-    const heedless = moving.filter(
+    const stylesheets = allFiles('src/renderer').filter((path) => path.endsWith('.css'));
+    const moving = stylesheets.map((path) => [path, readFileSync(join(root, path), 'utf8')] as const);
+    const ignoreReducedMotion = moving.filter(
       ([, css]) => /\b(transition|animation):/.test(css) && !css.includes('prefers-reduced-motion: reduce'),
     );
-    expect(heedless.map(([path]) => path)).toEqual([]);
+    expect(ignoreReducedMotion.map(([path]) => path)).toEqual([]);
   });
 
   it('define no unused token', () => {
@@ -51,7 +51,7 @@ describe('stylesheets', () => {
   });
 
   it('detect a shared class name', () => {
-    const sheets = [
+    const stylesheets = [
       ['src/renderer/features/fleet/a.css', '.own { top: 0 } .card, .foot:hover { top: 0 }'],
       [
         'src/renderer/features/topology/b.css',
@@ -59,6 +59,6 @@ describe('stylesheets', () => {
       ],
       ['src/renderer/ui/c.css', '.base { top: 0 } .base > .own { top: 0 }'],
     ] as const;
-    expect(shared(sheets)).toEqual(['.foot: features/fleet, features/topology']);
+    expect(shared(stylesheets)).toEqual(['.foot: features/fleet, features/topology']);
   });
 });

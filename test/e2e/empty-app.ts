@@ -1,7 +1,7 @@
 import { test as base, expect, type Page } from '@playwright/test';
 import type { App } from '../../src/main/app.ts';
 import { exportSite } from '../../src/main/use-cases/sites/sites.ts';
-import { openAppOnHome } from '../support/app/app-on-home.ts';
+import { openTestApp } from '../support/app/test-app.ts';
 import { watchFaults } from './served-app.ts';
 
 /** A real app with an empty database. */
@@ -24,7 +24,7 @@ export const test = base.extend<{ fresh: EmptyApp; wire: string[] }>({
     await use(messages);
   },
   fresh: async ({ page }, use) => {
-    const at = await openAppOnHome();
+    const at = await openTestApp();
     const { app } = at;
     const face = await at.serve();
     const faults = watchFaults(page, face.host);

@@ -10,7 +10,7 @@ test('reconnects after a lost connection and misses no event', async ({ page, se
   await page.getByRole('link', { name: 'Run' }).click();
   await expect(page.locator('[data-step="join-servers/km7-s3"]')).toHaveClass(/done/);
   wire.cut();
-  served.app.goOn();
+  served.app.releasePhase();
   await expect(page.locator('[data-run-status="done"]')).toBeVisible();
   expect(wire.opened).toBe(2);
   await expect(page.locator('.legend')).toContainText('live');
@@ -29,7 +29,7 @@ test('detects a lost event and reloads the run', async ({ page, served }) => {
     if (lost) swallowed += 1;
     return lost;
   };
-  served.app.goOn();
+  served.app.releasePhase();
   await expect(page.locator('[data-run-status="done"]')).toBeVisible();
   expect(swallowed).toBe(1);
   await expect(page.locator('[data-step="join-first-agent/km7-a1"]')).toHaveClass(/done/);
@@ -49,7 +49,7 @@ test('shows the same run in two windows, and closing one does not affect the oth
   for (const window of [page, second])
     await expect(window.locator('[data-step="join-servers/km7-s3"]')).toHaveClass(/done/);
   await second.close();
-  served.app.goOn();
+  served.app.releasePhase();
   await expect(page.locator('[data-run-status="done"]')).toBeVisible();
 });
 

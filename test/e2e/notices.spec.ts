@@ -51,7 +51,7 @@ test.describe('system notifications', () => {
     await expect(ask).toHaveCount(0);
     await page.evaluate(() => Object.assign(globalThis, { unseen: true }));
     expect(await titles()).toEqual([]);
-    served.app.goOn();
+    served.app.releasePhase();
     await expect(page).toHaveTitle('km7: failed – Muster');
     expect(await titles()).toEqual(['Install of km7: failed']);
     await page.evaluate(() => Reflect.get(globalThis, 'told')[0].click());

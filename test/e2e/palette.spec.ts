@@ -1,5 +1,5 @@
 import type { Page } from '@playwright/test';
-import { stillTerminals } from '../support/app/still-terminals.ts';
+import { frozenTerminals } from '../support/app/frozen-terminals.ts';
 import { expectAccessible } from './accessible.ts';
 import { expect, test } from './served-app.ts';
 
@@ -144,7 +144,7 @@ test.describe('palette commands', () => {
 });
 
 test.describe('palette commands for terminals', () => {
-  const terminals = stillTerminals('2026-11-20T12:00:00Z');
+  const terminals = frozenTerminals('2026-11-20T12:00:00Z');
   test.use({ options: { script: 'waits', pace: 5, empty: false, terminals } });
 
   test('open, broadcast, search and record', async ({ page, served }) => {

@@ -65,7 +65,7 @@ test('host key verification', async ({ page, show }) => {
 });
 
 test('a topology with a load balancer and a registry', async ({ page, show }) => {
-  await show({ hasStations: true });
+  await show({ hasEndpoints: true });
   await page.getByRole('link', { name: 'Topology' }).click();
   await expect(page.getByRole('region', { name: 'Load balancer or VIP' })).toContainText('k8s.km7.site:9345');
   const registry = page.getByRole('region', { name: 'Registry' });

@@ -36,7 +36,7 @@ test.describe('a plan', () => {
     await expect(page.getByText('Checking the plan again')).toBeVisible();
     await page.getByRole('button', { name: 'Close' }).click();
     await expect(page.getByRole('heading', { name: 'Fleet' })).toBeVisible();
-    served.app.goOn();
+    served.app.releasePhase();
     const dialog = page.getByRole('dialog', { name: 'The run on km7 did not start' });
     await expect(dialog).toContainText('Wait until it has ended.');
     await dialog.getByRole('button', { name: 'Back to the plan' }).click();
@@ -44,14 +44,14 @@ test.describe('a plan', () => {
 
     // A refusal belongs to its request, and does not hide the result of the next one.
     await page.getByRole('button', { name: 'Start', exact: true }).click();
-    await expect(page.locator('.plan-notes')).toContainText('Cluster km7 has a run under way.');
+    await expect(page.locator('.plan-notes')).toContainText('Cluster km7 has a run in progress.');
     Object.assign(served.app.handlers, {
       'runs.plan': () =>
         Promise.reject(new MusterError('bundle-unreadable', 'There is no bundle in /media.')),
     });
     await page.getByLabel('Pause after each batch').check();
     await expect(page.locator('.plan-notes')).toContainText('There is no bundle in /media.');
-    await expect(page.locator('.plan-notes')).not.toContainText('has a run under way');
+    await expect(page.locator('.plan-notes')).not.toContainText('has a run in progress');
 
     await page.goto(`${served.face.url.replace(/#.*/, '')}#/plan/cluster-gone`);
     await expect(page.getByText('This cluster was not found on this laptop.')).toBeVisible();

@@ -15,7 +15,7 @@ test.describe('an install', () => {
     await expect(page).toHaveURL(/\/(#\/fleet)?$/);
     await expect(muster.node('km7-s1')).toHaveAttribute('data-status', 'pending');
     await muster.startInstall();
-    await muster.watchToEnd('prepare-hosts/km7-a5', 120_000, served.app.goOn);
+    await muster.watchToEnd('prepare-hosts/km7-a5', 120_000, served.app.releasePhase);
     await expect(page.getByText('All phases done in')).toBeVisible();
     await page.getByRole('link', { name: 'Fleet' }).click();
     for (const host of ['km7-s1', 'km7-s2', 'km7-s3', 'km7-a1', 'km7-a5']) {
@@ -310,7 +310,7 @@ test.describe('a refused rollback', () => {
         await dialog.getByRole('button', { name: 'Back to the run' }).click();
         await expect(dialog).toHaveCount(0);
       }
-      served.app.goOn();
+      served.app.releasePhase();
       const told = leaves ? page.locator('.margin') : dialog;
       await expect(told).toContainText('Cluster km7 is locked by mika@other.');
     });

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { type Browser, test as base, expect, type Page, type TestInfo } from '@playwright/test';
 import { shrinkPng } from '../../scripts/shrink-png.ts';
 import { createWebServer } from '../../src/main/serve/web-server.ts';
-import { type StillApp, type StillOptions, type StoryEnd, stillApp } from '../support/app/still-story.ts';
+import { type FrozenApp, type FrozenOptions, frozenApp, type InstallEnd } from '../support/app/frozen-app.ts';
 import { watchFaults } from './served-app.ts';
 
 const pictures = join(import.meta.dirname, 'pictures');
@@ -19,13 +19,13 @@ const like = {
 } as const;
 
 /** The events before the window opens. */
-export interface Shown extends StillOptions {
+export interface Shown extends FrozenOptions {
   /** Installs, one after the other. */
-  readonly stories?: readonly StoryEnd[];
+  readonly stories?: readonly InstallEnd[];
 }
 
 /** Opens a window on an app with a stopped clock. @returns the page, with its fonts loaded. */
-type Show = (shown?: Shown) => Promise<StillApp>;
+type Show = (shown?: Shown) => Promise<FrozenApp>;
 
 /** A window on an app with a stopped clock, for each test. */
 export const test = base.extend<{ show: Show }>({
@@ -34,8 +34,8 @@ export const test = base.extend<{ show: Show }>({
   show: async ({ page }, use) => {
     const ends: (() => Promise<void>)[] = [];
     await use(async ({ stories = [], ...options } = {}) => {
-      const still = stillApp(options);
-      for (const end of stories) still.tell(end);
+      const still = frozenApp(options);
+      for (const end of stories) still.playInstall(end);
       const rendererDirectory = join(import.meta.dirname, '../../out/renderer');
       const face = await createWebServer({ handlers: still.app.handlers, rendererDirectory, port: 0 });
       const faults = watchFaults(page, face.host);

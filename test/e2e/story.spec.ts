@@ -2,7 +2,7 @@ import { expect, type Page, test } from '@playwright/test';
 import { extractText, getDocumentProxy } from 'unpdf';
 import { rootContext } from '../../src/main/platform/call-context.ts';
 import { defaultVersions, packDistribution } from '../lab/distribution/pack.ts';
-import { acquireLab, type HeldLab, type Lab } from '../lab/lab.ts';
+import { acquireLab, type Lab, type ReservedLab } from '../lab/lab.ts';
 import { MusterCli } from '../support/muster-cli.ts';
 import { openFace } from './open-app.ts';
 import { MusterPage } from './run-page.ts';
@@ -12,7 +12,7 @@ import { TopologySheet } from './topology-app.ts';
 const INSTALL_MS = 9 * 60_000;
 
 test.describe('a complete install on real hosts', () => {
-  let held: HeldLab | undefined;
+  let held: ReservedLab | undefined;
   let lab: Lab;
   let muster: MusterCli;
 

@@ -2,18 +2,18 @@ import { readFile } from 'node:fs/promises';
 import type { Locator, Page } from '@playwright/test';
 import { acquireLab, type Lab } from '../lab/lab.ts';
 import { importAccepted } from '../support/accepted-site.ts';
-import { type AppOnHome, openAppOnHome } from '../support/app/app-on-home.ts';
+import { openTestApp, type TestApp } from '../support/app/test-app.ts';
 import { labSiteFile } from '../support/lab-site.ts';
 
 /** A real app on real hosts, served to a browser. */
-export interface TerminalsApp extends AppOnHome {
+export interface TerminalsApp extends TestApp {
   readonly lab: Lab;
 }
 
 /** Boots three hosts and an app that knows them; nothing is installed on them. */
 export async function openTerminalsApp(): Promise<TerminalsApp> {
   const { lab, release } = await acquireLab({ name: 'e2e-terminals', servers: 2, agents: 1 });
-  const at = await openAppOnHome();
+  const at = await openTestApp();
   const text = labSiteFile(lab, { distribution: 'rke2', version: 'v1.36.4+rke2r1', bundle: '/nowhere' });
   importAccepted(at.app.deps, { text, fileName: 'site.yaml', directory: at.home });
   return {

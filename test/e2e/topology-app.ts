@@ -3,7 +3,7 @@ import type { App } from '../../src/main/app.ts';
 import type { WebServer } from '../../src/main/serve/web-server.ts';
 import { exportSite } from '../../src/main/use-cases/sites/sites.ts';
 import { importAccepted } from '../support/accepted-site.ts';
-import { openAppOnHome } from '../support/app/app-on-home.ts';
+import { openTestApp } from '../support/app/test-app.ts';
 import { sampleFacts } from '../support/site-samples.ts';
 import { watchFaults } from './served-app.ts';
 
@@ -69,7 +69,7 @@ export interface TopologyApp {
 /** The screens on a real app, a new one for each test; nothing of it reaches beyond this machine. */
 export const test = base.extend<{ mill: TopologyApp }>({
   mill: async ({ page }, use) => {
-    const at = await openAppOnHome();
+    const at = await openTestApp();
     const { app, home } = at;
     importAccepted(app.deps, { text: siteText, fileName: 'mill.yaml', directory: home });
     const nodes = () => app.deps.stores.sites.list().flatMap(({ id }) => app.deps.stores.nodes.ofSite(id));

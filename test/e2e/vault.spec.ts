@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { SCRIPTED_PASSPHRASE } from '../support/app/scripted-vault-key.ts';
 import { testDirectory } from '../support/database.ts';
-import { musterHere } from '../support/muster-here.ts';
+import { runCliInProcess } from '../support/in-process-cli.ts';
 import { openTestVault } from '../support/vault-protection.ts';
 import { test as realTest } from './empty-app.ts';
 import { expect, test } from './served-app.ts';
@@ -99,7 +99,7 @@ test('`muster serve` asks for the passphrase once in its terminal, and the windo
   close();
   const served = Promise.withResolvers<string>();
   const address = /http:\S+/;
-  const ended = musterHere(home, ['serve'], (out) => served.resolve(address.exec(out)?.[0] ?? ''), [
+  const ended = runCliInProcess(home, ['serve'], (out) => served.resolve(address.exec(out)?.[0] ?? ''), [
     'a wrong one',
     SCRIPTED_PASSPHRASE,
   ]);

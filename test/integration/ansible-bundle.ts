@@ -7,13 +7,13 @@ export const imageArchive = 'rke2-images.linux-amd64.tar.zst';
  * Copies a minimal bundle: an archive, a checksum file and an install script that behaves as the playbooks expect. It tests the
  * playbooks, not a cluster.
  */
-export async function stageHusk(lab: Lab, host: string, version: string): Promise<void> {
+export async function stageFakeBundle(lab: Lab, host: string, version: string): Promise<void> {
   await lab.sh(host, script(version));
 }
 
 /** The same, with an install script that counts its starts in /srv/started and waits until /srv/continue exists. */
-export async function stageWaitingHusk(lab: Lab, host: string, version: string): Promise<void> {
-  await stageHusk(lab, host, version);
+export async function stageWaitingBundle(lab: Lab, host: string, version: string): Promise<void> {
+  await stageFakeBundle(lab, host, version);
   await lab.sh(
     host,
     `sed -i '2i echo started >>/srv/started; until [ -e /srv/continue ]; do sleep 0.2; done' ${bundleDirectory}/install.sh`,

@@ -7,9 +7,9 @@ import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test
 import { parse, stringify } from 'yaml';
 import { knownHosts } from '../../scripts/bench/bench-lab.ts';
 import { rootContext } from '../../src/main/platform/call-context.ts';
-import { deliver } from '../lab/distribution/deliver.ts';
+import { copyBundle } from '../lab/copy-bundle.ts';
 import { defaultVersions, packDistribution } from '../lab/distribution/pack.ts';
-import { acquireLab, type HeldLab, type Lab } from '../lab/lab.ts';
+import { acquireLab, type Lab, type ReservedLab } from '../lab/lab.ts';
 import { installAnsible } from '../lab/machine.ts';
 import { cliFor, siteFor } from '../support/cli-lab.ts';
 import { bundleDirectory } from './ansible-bundle.ts';
@@ -17,7 +17,7 @@ import { playbooksDirectory } from './ansible-lab.ts';
 
 const run = promisify(execFile);
 const isRoot = process.getuid?.() === 0;
-let held: HeldLab;
+let reservation: ReservedLab;
 let lab: Lab;
 let directory: string;
 
@@ -75,8 +75,8 @@ async function byHand(playbook: string, more: object = {}): Promise<number> {
 describe.skipIf(!isRoot)('the playbooks by hand (skipped without root: lab hosts need it)', () => {
   beforeAll(async () => {
     await installAnsible(rootContext());
-    held = await acquireLab({ name: 'test-by-hand', servers: 2, agents: 1 });
-    lab = held.lab;
+    reservation = await acquireLab({ name: 'test-by-hand', servers: 2, agents: 1 });
+    lab = reservation.lab;
     directory = await mkdtemp(join(tmpdir(), 'mh-'));
   });
   beforeEach(async () => {
@@ -84,7 +84,7 @@ describe.skipIf(!isRoot)('the playbooks by hand (skipped without root: lab hosts
   });
   afterAll(async () => {
     await rm(directory, { recursive: true, force: true });
-    await held.release();
+    await reservation.release();
   });
 
   test.each(['rke2', 'k3s'] as const)(
@@ -94,7 +94,7 @@ describe.skipIf(!isRoot)('the playbooks by hand (skipped without root: lab hosts
       const { token, installed } = await installWithMuster(distribution);
       const from = await packDistribution(ctx, { distribution, version: defaultVersions[distribution] });
       for (const { name: host } of lab.hosts) {
-        await deliver(ctx, lab, { host, from, to: bundleDirectory });
+        await copyBundle(ctx, lab, { host, from, to: bundleDirectory });
         // The playbooks place every archive they find. Muster sends only those that the cluster needs.
         await lab.sh(host, `rm -f ${bundleDirectory}/rke2-images-*`);
       }

@@ -11,12 +11,12 @@ import type { Credential } from '../../src/shared/model/credential.ts';
 import type { Node } from '../../src/shared/model/node.ts';
 import type { Lab, LabHost } from '../lab/lab.ts';
 import { aCredential, aNode } from '../support/ansible-fixtures.ts';
-import { memoryHostKeys, memoryVault } from '../support/remote-world.ts';
+import { memoryHostKeys, memoryVault } from '../support/remote-harness.ts';
 
 export const playbooksDirectory = join(import.meta.dirname, '..', '..', 'playbooks');
 
 /** Everything a test needs to run playbooks on a lab's hosts. */
-export interface AnsibleBench {
+export interface AnsibleHarness {
   readonly runner: PlaybookRunner;
   readonly hosts: Hosts;
   /** Secrets by `kind/id`; tests add to it. */
@@ -28,7 +28,7 @@ export interface AnsibleBench {
 }
 
 /** A runner with secrets and host keys in memory, on the hosts of `lab`. */
-export async function openBench(lab: Lab): Promise<AnsibleBench> {
+export async function openAnsibleHarness(lab: Lab): Promise<AnsibleHarness> {
   const secrets = new Map([['credential-key/cred-1', await readFile(lab.keyPath, 'utf8')]]);
   const vault = memoryVault(secrets);
   const hosts = createHosts({

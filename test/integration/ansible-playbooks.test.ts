@@ -7,26 +7,26 @@ import type {
   PlaybookRequest,
   TaskEvent,
 } from '../../src/main/ports/playbook-runner.ts';
-import { acquireLab, type HeldLab, type Lab } from '../lab/lab.ts';
+import { acquireLab, type Lab, type ReservedLab } from '../lab/lab.ts';
 import { aCluster } from '../support/ansible-fixtures.ts';
-import { bundleDirectory, imageArchive, stageHusk } from './ansible-bundle.ts';
-import { type AnsibleBench, openBench } from './ansible-lab.ts';
+import { bundleDirectory, imageArchive, stageFakeBundle } from './ansible-bundle.ts';
+import { type AnsibleHarness, openAnsibleHarness } from './ansible-lab.ts';
 
 const isRoot = process.getuid?.() === 0;
 const version = 'v1.30.4+rke2r1';
 // Not a number, although YAML readers in other languages take it for one.
 const token = '12e5';
-let held: HeldLab;
+let reservation: ReservedLab;
 let lab: Lab;
-let bench: AnsibleBench;
+let ansible: AnsibleHarness;
 
 async function play(
   playbook: PlaybookName,
   names: readonly string[],
   changes: Partial<PlaybookRequest> = {},
 ) {
-  const told: TaskEvent[] = [];
-  const all = lab.hosts.map(({ name }) => bench.host(name));
+  const events: TaskEvent[] = [];
+  const all = lab.hosts.map(({ name }) => ansible.host(name));
   const request: PlaybookRequest = {
     playbook,
     cluster: aCluster({ version }),
@@ -37,8 +37,8 @@ async function play(
     token,
     ...changes,
   };
-  const { hosts } = await bench.runner.run(rootContext(), request, (event) => told.push(event));
-  return { told, results: [...hosts.values()], diffs: told.map(({ diff }) => diff ?? '').join('') };
+  const { hosts } = await ansible.runner.run(rootContext(), request, (event) => events.push(event));
+  return { events, results: [...hosts.values()], diffs: events.map(({ diff }) => diff ?? '').join('') };
 }
 
 function changes(results: readonly PlaybookHostResult[]): readonly (number | string)[] {
@@ -47,13 +47,13 @@ function changes(results: readonly PlaybookHostResult[]): readonly (number | str
 
 describe.skipIf(!isRoot)('the playbooks (skipped without root: lab hosts need it)', () => {
   beforeAll(async () => {
-    held = await acquireLab({ name: 'test-ansible', servers: 2, agents: 1 });
-    lab = held.lab;
-    bench = await openBench(lab);
+    reservation = await acquireLab({ name: 'test-ansible', servers: 2, agents: 1 });
+    lab = reservation.lab;
+    ansible = await openAnsibleHarness(lab);
   });
   afterAll(async () => {
-    await bench.dispose();
-    await held.release();
+    await ansible.dispose();
+    await reservation.release();
   });
 
   test('prepare hosts once, save the previous state, and restore it', async () => {
@@ -84,7 +84,7 @@ describe.skipIf(!isRoot)('the playbooks (skipped without root: lab hosts need it
 
   test('restore files byte for byte, unless something else has changed them', async () => {
     const names = ['server-1'];
-    const look = [
+    const inspectCommand = [
       'sha256sum /etc/hosts; stat -c "%a %u %g" /etc/hosts',
       'sysctl -a 2>/dev/null | grep -E "forward|redirects|inotify|bridge-nf|overcommit|kernel.panic" | sort',
       'find / -xdev -newer /tmp/mark -not -path "/tmp*" -not -path /etc/hosts -not -path "/var/log/*" -not -path "/run/*" -not -path "/var/lib/systemd/*" -type f',
@@ -92,7 +92,7 @@ describe.skipIf(!isRoot)('the playbooks (skipped without root: lab hosts need it
     ].join('; ');
     // The file has no final newline: adding names must add one, and restoring must remove it.
     await lab.sh('server-1', 'printf "\n192.0.2.9 printer" >> /etc/hosts; sleep 1; touch /tmp/mark');
-    const before = await lab.sh('server-1', look);
+    const before = await lab.sh('server-1', inspectCommand);
     await play('prepare_hosts', names);
     await lab.sh('server-1', 'mkdir -p /etc/cni/net.d; sysctl -qw vm.overcommit_memory=1 kernel.panic=10');
     const planned = await play('restore_hosts', names, { check: true });
@@ -103,8 +103,8 @@ describe.skipIf(!isRoot)('the playbooks (skipped without root: lab hosts need it
     const back = await play('restore_hosts', names);
     expect(back.results[0]).toMatchObject({ ok: true });
     expect(changes(back.results)[0]).toBeGreaterThanOrEqual(4);
-    await bench.runner.cleanUp(rootContext(), [bench.host('server-1').target], { fromDisk: true });
-    const after = await lab.sh('server-1', look);
+    await ansible.runner.cleanUp(rootContext(), [ansible.host('server-1').target], { fromDisk: true });
+    const after = await lab.sh('server-1', inspectCommand);
     expect(after).toBe(before);
     expect(changes((await play('restore_hosts', names)).results)).toEqual([0]);
 
@@ -149,7 +149,7 @@ describe.skipIf(!isRoot)('the playbooks (skipped without root: lab hosts need it
 
   describe('install', () => {
     beforeEach(async () => {
-      for (const { name } of lab.hosts) await stageHusk(lab, name, version);
+      for (const { name } of lab.hosts) await stageFakeBundle(lab, name, version);
     });
 
     test('install an initial server, change nothing the second time, and refuse another version', async () => {
@@ -159,7 +159,7 @@ describe.skipIf(!isRoot)('the playbooks (skipped without root: lab hosts need it
       expect(planned.diffs).not.toContain(token);
       expect(await lab.sh('server-1', 'ls /etc/rancher 2>/dev/null || true')).toBe('');
 
-      await stageHusk(lab, 'server-1', version);
+      await stageFakeBundle(lab, 'server-1', version);
       const first = await play('install_initial_server', ['server-1']);
       expect(changes(first.results)).toEqual(changes(planned.results));
       const config = await lab.sh(
@@ -179,7 +179,7 @@ describe.skipIf(!isRoot)('the playbooks (skipped without root: lab hosts need it
       ]);
 
       const newer = 'v1.30.5+rke2r1';
-      await stageHusk(lab, 'server-1', newer);
+      await stageFakeBundle(lab, 'server-1', newer);
       const refused = await play('install_initial_server', ['server-1'], {
         cluster: aCluster({ version: newer }),
       });
@@ -226,7 +226,7 @@ describe.skipIf(!isRoot)('the playbooks (skipped without root: lab hosts need it
       const planned = await play('install_agents', ['agent-1'], { ...none, check: true });
       const without = await play('install_agents', ['agent-1'], none);
       expect(changes(without.results)).toEqual(changes(planned.results));
-      const restarts = without.told.filter(({ task }) => task.includes('Restart the running service'));
+      const restarts = without.events.filter(({ task }) => task.includes('Restart the running service'));
       expect(restarts.map(({ outcome }) => outcome)).toContain('changed');
       expect(await lab.sh('agent-1', `ls ${file} 2>/dev/null || true`)).toBe('');
       await lab.sh('agent-1', `echo "mirrors: {}" > ${file}`);
@@ -245,7 +245,7 @@ describe.skipIf(!isRoot)('the playbooks (skipped without root: lab hosts need it
         '#"\'\\',
       ];
       const cluster = aCluster({ version, variables: { 'kubelet-arg': evil } });
-      const { node, target } = bench.host('agent-1');
+      const { node, target } = ansible.host('agent-1');
       const labels = { 'site/evil': evil[0] ?? '' };
       const result = await play('install_agents', ['agent-1'], {
         cluster,

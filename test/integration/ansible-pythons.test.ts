@@ -2,15 +2,15 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vit
 import { parse } from 'yaml';
 import { rootContext } from '../../src/main/platform/call-context.ts';
 import type { PlaybookName, PlaybookRequest, TaskEvent } from '../../src/main/ports/playbook-runner.ts';
-import { deliver } from '../lab/distribution/deliver.ts';
+import { copyBundle } from '../lab/copy-bundle.ts';
 import { defaultVersions } from '../lab/distribution/pack.ts';
 import { createLab, type Lab, removeLab } from '../lab/lab.ts';
 import { canInstallPythons, installPython } from '../lab/pythons.ts';
 import { aCluster, aNode } from '../support/ansible-fixtures.ts';
 import { standInBundle } from '../support/cli-lab.ts';
-import { hostState } from '../support/install-trial.ts';
-import { bundleDirectory, imageArchive, stageHusk } from './ansible-bundle.ts';
-import { openBench } from './ansible-lab.ts';
+import { hostState } from '../support/install-state.ts';
+import { bundleDirectory, imageArchive, stageFakeBundle } from './ansible-bundle.ts';
+import { openAnsibleHarness } from './ansible-lab.ts';
 import { watchHostForSecrets } from './ansible-leaks.ts';
 
 const name = `test-pythons-${process.pid}`;
@@ -46,9 +46,9 @@ describe.skipIf(process.getuid?.() !== 0 || !canInstallPythons())(
       await installPython(ctx, lab, host, python);
       const state = async () => (await hostState(lab, host)).replaceAll(/^\/opt\/python.*\n/gm, '');
       const before = await state();
-      const bench = await openBench(lab);
-      onTestFinished(() => bench.dispose());
-      const { node, target } = bench.host(host);
+      const ansible = await openAnsibleHarness(lab);
+      onTestFinished(() => ansible.dispose());
+      const { node, target } = ansible.host(host);
       const registry = { systemDefault: null, mirrors: {}, configs: { 'registry.site': { username: 'u' } } };
       const cluster = aCluster({ registry, variables: { 'kubelet-arg': text } });
       const events: TaskEvent[] = [];
@@ -64,7 +64,7 @@ describe.skipIf(process.getuid?.() !== 0 || !canInstallPythons())(
           },
           ...{ token: secrets[0], registryPasswords: { 'registry.site': secrets[1] }, ...changes },
         };
-        const result = (await bench.runner.run(ctx, request, (event) => events.push(event))).hosts.get(
+        const result = (await ansible.runner.run(ctx, request, (event) => events.push(event))).hosts.get(
           node.id,
         );
         return result?.error ?? result?.changed;
@@ -81,7 +81,7 @@ describe.skipIf(process.getuid?.() !== 0 || !canInstallPythons())(
         message: expect.stringContaining('Not staged'),
       });
 
-      await stageHusk(lab, host, cluster.version);
+      await stageFakeBundle(lab, host, cluster.version);
       const stopWatching = await watchHostForSecrets(lab, host, secrets);
       const planned = await play('install_joining_servers', { check: true });
       expect(planned).toEqual(succeeds);
@@ -98,7 +98,7 @@ describe.skipIf(process.getuid?.() !== 0 || !canInstallPythons())(
       expect(await play('uninstall_distribution')).toEqual(succeeds);
       expect(await play('restore_names', { names: [{ name: 'other', address: '192.0.2.1' }] })).toBe(1);
 
-      await deliver(ctx, lab, { host, from: await standInBundle('k3s'), to: bundleDirectory });
+      await copyBundle(ctx, lab, { host, from: await standInBundle('k3s'), to: bundleDirectory });
       const k3s = {
         cluster: aCluster({
           distribution: 'k3s',

@@ -8,10 +8,10 @@ import type {
   TaskEvent,
 } from '../../src/main/ports/playbook-runner.ts';
 import { MusterError } from '../../src/shared/model/error.ts';
-import { acquireLab, type HeldLab, type Lab } from '../lab/lab.ts';
+import { acquireLab, type Lab, type ReservedLab } from '../lab/lab.ts';
 import { aCluster, aCredential } from '../support/ansible-fixtures.ts';
-import { bundleDirectory, imageArchive, stageHusk, stageWaitingHusk } from './ansible-bundle.ts';
-import { type AnsibleBench, openBench } from './ansible-lab.ts';
+import { bundleDirectory, imageArchive, stageFakeBundle, stageWaitingBundle } from './ansible-bundle.ts';
+import { type AnsibleHarness, openAnsibleHarness } from './ansible-lab.ts';
 import { watchHostForSecrets } from './ansible-leaks.ts';
 
 const labName = `test-runner-${process.pid}`;
@@ -19,9 +19,9 @@ const name = 'server-1';
 const cluster = aCluster();
 const token = 'a-token-to-look-for';
 const ok = { ok: true, error: null };
-let held: HeldLab;
+let reservation: ReservedLab;
 let lab: Lab;
-let bench: AnsibleBench;
+let ansible: AnsibleHarness;
 let host: PlaybookHost;
 let events: TaskEvent[];
 
@@ -29,7 +29,7 @@ const sh = (line: string) => lab.sh(name, line);
 const traces = () => sh('ls -d /run/muster /var/lib/muster /root/.ansible /tmp/ansible* 2>/dev/null || true');
 const processes = () => sh('pgrep -af "[/]run/muster|[i]nstall.sh" || true');
 const playbookState = async () =>
-  (await playbookFinished(rootContext(), await bench.hosts.reader(rootContext(), host.target))).state;
+  (await playbookFinished(rootContext(), await ansible.hosts.reader(rootContext(), host.target))).state;
 
 async function play(
   playbook: PlaybookName,
@@ -45,13 +45,13 @@ async function play(
     bundleDirectory,
     imageArchives: [imageArchive],
   };
-  const { hosts } = await bench.runner.run(ctx, { ...request, ...changes }, (event) => events.push(event));
+  const { hosts } = await ansible.runner.run(ctx, { ...request, ...changes }, (event) => events.push(event));
   return hosts.get(host.node.id);
 }
 
 /** Returns while the install script waits for /srv/continue. */
 async function startInstall() {
-  await stageWaitingHusk(lab, name, cluster.version);
+  await stageWaitingBundle(lab, name, cluster.version);
   const stop = new AbortController();
   const progress: string[] = [];
   const result = play(
@@ -67,35 +67,35 @@ describe.skipIf(process.getuid?.() !== 0)(
   'Ansible on a host, through a jump host and sudo with a password (skipped without root)',
   () => {
     beforeAll(async () => {
-      held = await acquireLab({ name: labName, servers: 1, agents: 0, jump: true });
-      lab = held.lab;
+      reservation = await acquireLab({ name: labName, servers: 1, agents: 0, jump: true });
+      lab = reservation.lab;
     });
     beforeEach(async () => {
       await lab.reset(name);
-      bench = await openBench(lab);
-      bench.secrets.set('credential-sudo/cred-1', lab.passwords.asking);
-      host = bench.host(name, { ...aCredential(), user: 'asking', sudoPassword: { from: 'stored' } });
+      ansible = await openAnsibleHarness(lab);
+      ansible.secrets.set('credential-sudo/cred-1', lab.passwords.asking);
+      host = ansible.host(name, { ...aCredential(), user: 'asking', sudoPassword: { from: 'stored' } });
       events = [];
     });
-    afterEach(() => bench.dispose());
-    afterAll(() => held.release());
+    afterEach(() => ansible.dispose());
+    afterAll(() => reservation.release());
 
     test('is sent once, survives a reboot, and is replaced if it is damaged', async () => {
       expect(await play('prepare_hosts')).toMatchObject(ok);
       expect(await sh('stat -c %a%U /run/muster /var/lib/muster/ansible')).toBe('700root\n700root\n');
-      await bench.runner.cleanUp(rootContext(), [host.target], { fromDisk: true });
+      await ansible.runner.cleanUp(rootContext(), [host.target], { fromDisk: true });
       await lab.reboot(name);
       expect(await play('restore_names')).toMatchObject(ok);
-      expect(bench.uploads).toHaveLength(1);
-      expect(bench.uploads[0]).toBeLessThan(3e6);
+      expect(ansible.uploads).toHaveLength(1);
+      expect(ansible.uploads[0]).toBeLessThan(3e6);
 
       // Still a valid archive, so only the checksum can tell.
       await sh('rm -r /run/muster; truncate -s +512 /var/lib/muster/ansible/*.gz');
       expect(await play('restore_hosts')).toMatchObject(ok);
-      expect(bench.uploads).toHaveLength(2);
+      expect(ansible.uploads).toHaveLength(2);
       // As if /var/lib/muster were a disk of its own.
       await sh('mkdir /var/lib/muster/lost+found');
-      await bench.runner.cleanUp(rootContext(), [host.target], { fromDisk: true });
+      await ansible.runner.cleanUp(rootContext(), [host.target], { fromDisk: true });
       await sh('rmdir /var/lib/muster/lost+found /var/lib/muster');
       expect(await traces()).toBe('');
     });
@@ -109,12 +109,12 @@ describe.skipIf(process.getuid?.() !== 0)(
       await sh('mkdir /etc/ansible; echo broken >/etc/ansible/ansible.cfg');
       expect(await play('prepare_hosts', { check: true })).toMatchObject(ok);
       expect(await traces()).toBe('/run/muster\n');
-      await bench.runner.cleanUp(rootContext(), [host.target], { fromDisk: false });
+      await ansible.runner.cleanUp(rootContext(), [host.target], { fromDisk: false });
       expect(await traces()).toBe('');
     });
 
     test('keeps secrets out of files, arguments, environments, the journal and events', async () => {
-      await stageHusk(lab, name, cluster.version);
+      await stageFakeBundle(lab, name, cluster.version);
       const registry = { systemDefault: null, mirrors: {}, configs: { 'registry.site': { username: 'u' } } };
       const secrets = [token, 'a-registry-password', lab.passwords.asking];
       const stopWatching = await watchHostForSecrets(lab, name, secrets);

@@ -12,7 +12,13 @@ import { packDistribution } from '../lab/distribution/pack.ts';
 import { createLab, type Lab, removeLab } from '../lab/lab.ts';
 import { clusterRow } from '../support/descriptions.ts';
 import { memoryBundles, memorySettings } from '../support/make-bundle.ts';
-import { byKey, credentialOf, hostTarget, type RemoteWorld, remoteWorld } from '../support/remote-world.ts';
+import {
+  byKey,
+  credentialOf,
+  hostTarget,
+  type RemoteHarness,
+  remoteHarness,
+} from '../support/remote-harness.ts';
 
 const name = `bundle-${process.pid}`;
 const isRoot = process.getuid?.() === 0;
@@ -20,7 +26,7 @@ const staged = '/var/lib/muster/bundle';
 
 describe.skipIf(!isRoot)('a bundle on a real host (skipped without root: hosts need it)', () => {
   let lab: Lab;
-  let world: RemoteWorld;
+  let harness: RemoteHarness;
   let node: WriteRunner;
   let library: BundleLibrary;
   let artifacts: string;
@@ -30,26 +36,26 @@ describe.skipIf(!isRoot)('a bundle on a real host (skipped without root: hosts n
   beforeAll(async () => {
     artifacts = await packDistribution(rootContext(), { distribution: 'rke2', version: 'v1.20.2+rke2r1' });
     lab = await createLab({ name, servers: 1, agents: 0, diskMib: 160 });
-    world = remoteWorld({ secrets: { 'credential-key/keyed': await readFile(lab.keyPath, 'utf8') } });
+    harness = remoteHarness({ secrets: { 'credential-key/keyed': await readFile(lab.keyPath, 'utf8') } });
     const login = credentialOf({ id: 'keyed', user: 'keyed', auth: byKey });
-    node = await world.hosts.writer(world.ctx, hostTarget(lab.host('server-1'), login));
+    node = await harness.hosts.writer(harness.ctx, hostTarget(lab.host('server-1'), login));
     library = createBundleLibrary({
       bundles: memoryBundles(),
       settings: memorySettings(),
     });
-    const reading = await library.verify(world.ctx, artifacts);
+    const reading = await library.verify(harness.ctx, artifacts);
     if (reading.bundle === null) throw new Error(JSON.stringify(reading.findings));
     bundle = reading.bundle;
     files = library.filesFor(bundle, clusterRow(), 'amd64');
   });
 
   afterAll(async () => {
-    await world?.hosts.close();
+    await harness?.hosts.close();
     await removeLab(name);
   });
 
-  const gaps = () => library.findGaps(world.ctx, node, files);
-  const stage = async () => library.stage(world.ctx, node, { bundle, gaps: await gaps() });
+  const gaps = () => library.findGaps(harness.ctx, node, files);
+  const stage = async () => library.stage(harness.ctx, node, { bundle, gaps: await gaps() });
   const listed = () => lab.sh('server-1', `cd ${staged} && stat -c '%n %a %U %Y' *`);
 
   test('is copied to the host complete, readable and owned by root', async () => {
@@ -109,7 +115,7 @@ describe.skipIf(!isRoot)('a bundle on a real host (skipped without root: hosts n
     mkdirSync(copy);
     for (const file of readdirSync(artifacts)) copyFileSync(join(artifacts, file), join(copy, file));
     truncateSync(join(copy, 'rke2-images.linux-amd64.tar.zst'), 80_000_000);
-    const reading = await library.verify(world.ctx, copy);
+    const reading = await library.verify(harness.ctx, copy);
     expect(reading.findings.map(({ rule, severity }) => `${rule} ${severity}`)).toEqual([
       'F306 block',
       'F314 warn',

@@ -1,9 +1,9 @@
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test, vi } from 'vitest';
 import type { RunEvent } from '../../src/shared/model/event.ts';
 import { createLab, type Lab, removeLab } from '../lab/lab.ts';
-import { cliFor, processesOf, signsOf, siteFor, stackOf } from '../support/cli-lab.ts';
+import { cliFor, leftoversOn, processesOf, siteFor, stackOf } from '../support/cli-lab.ts';
 import { programsOn } from '../support/host-programs.ts';
-import { journalOf } from '../support/install-trial.ts';
+import { journalOf } from '../support/install-state.ts';
 import { linesOf, type MusterCli, type RunningCli } from '../support/muster-cli.ts';
 
 const name = `test-cancel-${process.pid}`;
@@ -72,7 +72,7 @@ describe.skipIf(!isRoot)('a run that is stopped (skipped without root: hosts nee
     expect(await lab.sh('server-1', 'ls /var/lib/muster/lease.json 2>/dev/null || true')).toBe('');
   }
 
-  async function expectCarriesOn(words: readonly string[]): Promise<void> {
+  async function expectCompletes(words: readonly string[]): Promise<void> {
     await lab.heal('agent-1');
     await lab.sh('agent-1', freePython);
     const again = await cli.run(['--json', ...words]);
@@ -109,9 +109,9 @@ describe.skipIf(!isRoot)('a run that is stopped (skipped without root: hosts nee
 
   test('by one Ctrl-C finishes the current steps, starts no others, and can be resumed', async () => {
     const running = await startedUntil('sending artifacts');
-    const heard = running.said('Stopping after the current steps');
+    const stopping = running.waitForStderr('Stopping after the current steps');
     running.signal('SIGINT');
-    await heard;
+    await stopping;
     // Speeds up the current steps.
     await lab.heal('agent-1');
     await expectCancelled(running);
@@ -119,14 +119,14 @@ describe.skipIf(!isRoot)('a run that is stopped (skipped without root: hosts nee
       expect(journalOf(cli).get(`stage-bundle/${host}`)).toBe('done 1');
       expect(journalOf(cli).get(`prepare-hosts/${host}`)).toBe('pending 0');
     }
-    await expectCarriesOn(['resume']);
+    await expectCompletes(['resume']);
   });
 
   test.each(places)('by two Ctrl-Cs during %s leaves nothing running, and can be resumed', async (where) => {
     const running = await startedUntil(where, pauseEarly);
-    const heard = running.said('Stopping after the current steps');
+    const stopping = running.waitForStderr('Stopping after the current steps');
     running.signal('SIGINT');
-    await heard;
+    await stopping;
     expect(await processesOf(cli)).not.toEqual([]);
     running.signal('SIGINT');
     await expectCancelled(running);
@@ -163,16 +163,16 @@ describe.skipIf(!isRoot)('a run that is stopped (skipped without root: hosts nee
         expect(journalOf(cli).get('prepare-hosts/agent-1')).toBe('done 1');
         // A host that another site has prepared for a cluster of the same name is left alone.
         await lab.sh('agent-1', "sed -i 's/^/other-/' /var/lib/muster/ansible/cluster");
-        const looks = linesOf((await cli.run(['--json', 'down', '--dry-run'])).stdout).flatMap((line) =>
-          line.type === 'dry-run-line' ? [JSON.stringify(line.line)] : [],
+        const dryRunLines = linesOf((await cli.run(['--json', 'down', '--dry-run'])).stdout).flatMap(
+          (line) => (line.type === 'dry-run-line' ? [JSON.stringify(line.line)] : []),
         );
-        expect(looks.filter((look) => look.includes('Restore the hosts file'))).toEqual([
-          expect.stringContaining('uninstall-servers'),
-        ]);
+        expect(
+          dryRunLines.filter((inspectCommand) => inspectCommand.includes('Restore the hosts file')),
+        ).toEqual([expect.stringContaining('uninstall-servers')]);
         await lab.sh('agent-1', "sed -i 's/^other-//' /var/lib/muster/ansible/cluster");
         expect((await cli.run(['down', '--yes', 'edge'])).code).toBe(0);
       }
-      for (const host of hosts) expect(await signsOf(lab, host)).toBe('');
+      for (const host of hosts) expect(await leftoversOn(lab, host)).toBe('');
       await expectNothingRuns();
     },
   );

@@ -1,17 +1,17 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { rootContext } from '../../src/main/platform/call-context.ts';
 import type { PlaybookName, TaskEvent } from '../../src/main/ports/playbook-runner.ts';
-import { acquireLab, type HeldLab, type Lab } from '../lab/lab.ts';
+import { acquireLab, type Lab, type ReservedLab } from '../lab/lab.ts';
 import { aCluster } from '../support/ansible-fixtures.ts';
-import { bundleDirectory, imageArchive, stageHusk } from './ansible-bundle.ts';
-import { type AnsibleBench, openBench } from './ansible-lab.ts';
+import { bundleDirectory, imageArchive, stageFakeBundle } from './ansible-bundle.ts';
+import { type AnsibleHarness, openAnsibleHarness } from './ansible-lab.ts';
 
 const isRoot = process.getuid?.() === 0;
 const version = 'v1.30.4+rke2r1';
 const host = 'agent-1';
-let held: HeldLab;
+let reservation: ReservedLab;
 let lab: Lab;
-let bench: AnsibleBench;
+let ansible: AnsibleHarness;
 
 async function play(
   playbook: PlaybookName,
@@ -20,14 +20,14 @@ async function play(
   { name = 'edge', siteName = 'Mill' } = {},
 ) {
   const events: TaskEvent[] = [];
-  const { hosts } = await bench.runner.run(
+  const { hosts } = await ansible.runner.run(
     rootContext(),
     {
       playbook,
       cluster: aCluster({ version, dataDir, name }),
       siteName,
-      hosts: [bench.host(host)],
-      allNodes: lab.hosts.map(({ name }) => bench.host(name).node),
+      hosts: [ansible.host(host)],
+      allNodes: lab.hosts.map(({ name }) => ansible.host(name).node),
       bundleDirectory,
       imageArchives: [imageArchive],
       token: 'secret-token',
@@ -54,17 +54,17 @@ const others = () =>
 
 describe.skipIf(!isRoot)('the data directory (skipped without root: lab hosts need it)', () => {
   beforeAll(async () => {
-    held = await acquireLab({ name: 'test-datadir', servers: 1, agents: 1 });
-    lab = held.lab;
-    bench = await openBench(lab);
+    reservation = await acquireLab({ name: 'test-datadir', servers: 1, agents: 1 });
+    lab = reservation.lab;
+    ansible = await openAnsibleHarness(lab);
   });
   beforeEach(async () => {
     await lab.reset(host);
-    await stageHusk(lab, host, version);
+    await stageFakeBundle(lab, host, version);
   });
   afterAll(async () => {
-    await bench.dispose();
-    await held.release();
+    await ansible.dispose();
+    await reservation.release();
   });
 
   test.each([
@@ -77,12 +77,12 @@ describe.skipIf(!isRoot)('the data directory (skipped without root: lab hosts ne
       'echo paid > /srv/customers/2019/orders.db',
       'ln -s /etc/ssh /srv/link',
     );
-    const look = 'ls -A /etc/ssh /etc/rancher /usr/local/bin /srv /srv/customers 2>&1 || true';
-    const before = await onHost(look);
+    const inspectCommand = 'ls -A /etc/ssh /etc/rancher /usr/local/bin /srv /srv/customers 2>&1 || true';
+    const before = await onHost(inspectCommand);
     for (const check of [true, false])
       expect((await play('install_agents', dataDir, check)).error).toContain(reason);
     expect((await play('uninstall', dataDir)).error).toBeNull();
-    expect(await onHost(look)).toBe(before);
+    expect(await onHost(inspectCommand)).toBe(before);
   });
 
   test('is refused if another user can change it, or a directory above or below it', async () => {
@@ -91,7 +91,8 @@ describe.skipIf(!isRoot)('the data directory (skipped without root: lab hosts ne
       'chown mute /srv/app /srv/planted/server/manifests; chmod 1777 /srv/open; ln -s /srv/good /srv/app/link',
     );
     const writable = async (dataDir: string) =>
-      (await bench.hosts.facts(rootContext(), bench.host(host).target, dataDir)).dataDirectory?.writablePath;
+      (await ansible.hosts.facts(rootContext(), ansible.host(host).target, dataDir)).dataDirectory
+        ?.writablePath;
     for (const [dataDir, path] of [
       ['/srv/app/link/new', '/srv/app'],
       ['/srv/open/rke2', '/srv/open'],
@@ -224,10 +225,11 @@ describe.skipIf(!isRoot)('the data directory (skipped without root: lab hosts ne
       `sh -c 'cd ${bundleDirectory} && INSTALL_RKE2_METHOD=tar INSTALL_RKE2_ARTIFACT_PATH=${bundleDirectory} sh install.sh' >/dev/null`,
       'systemctl enable --now rke2-server 2>/dev/null',
     );
-    const look = 'systemctl is-active rke2-server; cat /var/lib/rancher/rke2/server/token; ls /usr/local/bin';
-    const before = await onHost(look);
+    const inspectCommand =
+      'systemctl is-active rke2-server; cat /var/lib/rancher/rke2/server/token; ls /usr/local/bin';
+    const before = await onHost(inspectCommand);
     for (const playbook of ['uninstall_distribution', 'uninstall'] as const)
       expect((await play(playbook, '/var/lib/rancher/rke2')).error).toContain('Muster did not install');
-    expect(await onHost(look)).toBe(before);
+    expect(await onHost(inspectCommand)).toBe(before);
   });
 });

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { createLab, type Lab, removeLab } from '../lab/lab.ts';
-import { condition, Trial, until } from './distribution-trial.ts';
+import { condition, ManualCluster, until } from './manual-cluster.ts';
 
 const name = `test-fault-${process.pid}`;
 const isRoot = process.getuid?.() === 0;
@@ -8,26 +8,26 @@ const version = 'v1.20.2+rke2r1';
 
 describe.skipIf(!isRoot)('faults of the stand-in for RKE2 (skipped without root: hosts need it)', () => {
   let lab: Lab;
-  let trial: Trial;
+  let manual: ManualCluster;
   let url: string;
 
   const refused = async (text: string) => {
-    expect(await trial.start('server-2', 'server')).toBe(1);
-    expect(await trial.journal('server-2', 'server')).toContain(text);
-    await trial.stop('server-2', 'server');
+    expect(await manual.start('server-2', 'server')).toBe(1);
+    expect(await manual.journal('server-2', 'server')).toContain(text);
+    await manual.stop('server-2', 'server');
   };
 
   beforeAll(async () => {
     lab = await createLab({ name, servers: 2, agents: 0 });
-    trial = new Trial(lab, 'rke2');
+    manual = new ManualCluster(lab, 'rke2');
     url = `https://${lab.host('server-1').address}:9345`;
-    await Promise.all(['server-1', 'server-2'].map((host) => trial.install(host, 'server', version)));
+    await Promise.all(['server-1', 'server-2'].map((host) => manual.install(host, 'server', version)));
   });
 
   afterAll(() => removeLab(name));
 
   test('reports a refused connection if the server has not started', async () => {
-    await trial.configure('server-2', { token: 'one', server: url });
+    await manual.configure('server-2', { token: 'one', server: url });
     const { address } = lab.host('server-1');
     await refused(
       `failed to get CA certs: Get \\"${url}/cacerts\\": dial tcp ${address}:9345: connect: connection refused`,
@@ -35,7 +35,7 @@ describe.skipIf(!isRoot)('faults of the stand-in for RKE2 (skipped without root:
   });
 
   test('drop-ins win over config.yaml, append with a plus, and a data directory may be elsewhere', async () => {
-    await trial.configure('server-1', {
+    await manual.configure('server-1', {
       token: 'one',
       'data-dir': '/srv/cluster',
       'node-name': 'wrong',
@@ -46,9 +46,9 @@ describe.skipIf(!isRoot)('faults of the stand-in for RKE2 (skipped without root:
       `mkdir -p /etc/rancher/rke2/config.yaml.d /srv/cluster/agent && mv /var/lib/rancher/rke2/agent/images /srv/cluster/agent/
        printf 'node-name: first\\nnode-label+: [b=2]\\n' > /etc/rancher/rke2/config.yaml.d/50-site.yaml`,
     );
-    expect(await trial.start('server-1', 'server')).toBe(0);
+    expect(await manual.start('server-1', 'server')).toBe(0);
     const node = await until(async () => {
-      const found = await trial.node('server-1', 'first');
+      const found = await manual.node('server-1', 'first');
       expect(condition(found, 'EtcdIsVoter')).toBe('True/MemberNotLearner');
       return found;
     });
@@ -60,14 +60,14 @@ describe.skipIf(!isRoot)('faults of the stand-in for RKE2 (skipped without root:
 
   test("lists the certificate's names if the requested one is missing", async () => {
     await lab.sh('server-2', `echo '${lab.host('server-1').address} vip.example' >> /etc/hosts`);
-    await trial.configure('server-2', { token: 'one', server: 'https://vip.example:9345' });
+    await manual.configure('server-2', { token: 'one', server: 'https://vip.example:9345' });
     await refused(
       `x509: certificate is valid for ${lab.host('server-1').address}, 127.0.0.1, localhost, first, server-1,`,
     );
   });
 
   test('refuses the name of another server', async () => {
-    await trial.configure('server-2', { token: 'one', server: url, 'node-name': 'first' });
+    await manual.configure('server-2', { token: 'one', server: url, 'node-name': 'first' });
     await refused(
       'etcd cluster join failed: duplicate node name found, please use a unique name for this node',
     );
@@ -77,7 +77,7 @@ describe.skipIf(!isRoot)('faults of the stand-in for RKE2 (skipped without root:
   test('fails to find an address without a default route', async () => {
     const route = (await lab.sh('server-2', 'ip route show default')).trim();
     await lab.sh('server-2', `ip route del ${route}`);
-    await trial.configure('server-2', { token: 'one', server: url });
+    await manual.configure('server-2', { token: 'one', server: url });
     await refused('no default routes found in \\"/proc/net/route\\"');
     await lab.sh('server-2', `ip route add ${route}`);
   });
@@ -89,9 +89,9 @@ describe.skipIf(!isRoot)('faults of the stand-in for RKE2 (skipped without root:
   });
 
   test('refuses a malformed configuration, an http address and an old profile', async () => {
-    await trial.configure('server-2', { token: 'one', server: 'http://x:9345' });
+    await manual.configure('server-2', { token: 'one', server: 'http://x:9345' });
     await refused('only https:// URLs are supported, invalid scheme');
-    await trial.configure('server-2', { token: 'one', profile: 'cis-1.23' });
+    await manual.configure('server-2', { token: 'one', profile: 'cis-1.23' });
     await refused('invalid value provided for --profile flag: cis-1.23');
     await lab.sh('server-2', "printf 'token: [\\n' > /etc/rancher/rke2/config.yaml");
     await refused('failed to load config file /etc/rancher/rke2/config.yaml: yaml:');
@@ -104,7 +104,7 @@ describe.skipIf(!isRoot)('faults of the stand-in for RKE2 (skipped without root:
       `cp ${images}/rke2-images-calico.linux-amd64.tar.zst ${images}/late.tar.zst; echo x > ${images}/broken.tar.zst; echo docker.io/a/b:1 > ${images}/list.txt`,
     );
     await until(async () => {
-      const journal = await trial.journal('server-1', 'server');
+      const journal = await manual.journal('server-1', 'server');
       expect(journal).toContain(`Imported images from ${images}/late.tar.zst`);
       expect(journal).toContain(`Error encountered while importing ${images}/broken.tar.zst`);
       expect(journal).toContain('failed to pull image docker.io/a/b:1');
@@ -115,24 +115,24 @@ describe.skipIf(!isRoot)('faults of the stand-in for RKE2 (skipped without root:
   });
 
   test('refuses a token or address that does not match its data', async () => {
-    await trial.stop('server-1', 'server');
-    await trial.configure('server-1', { token: 'two', 'data-dir': '/srv/cluster' });
-    expect(await trial.start('server-1', 'server')).toBe(1);
-    expect(await trial.journal('server-1', 'server')).toContain(
+    await manual.stop('server-1', 'server');
+    await manual.configure('server-1', { token: 'two', 'data-dir': '/srv/cluster' });
+    expect(await manual.start('server-1', 'server')).toBe(1);
+    expect(await manual.journal('server-1', 'server')).toContain(
       'bootstrap data already found and encrypted with different token',
     );
-    await trial.stop('server-1', 'server');
-    await trial.configure('server-1', { token: 'one', 'data-dir': '/srv/cluster', 'node-ip': '127.0.0.5' });
-    expect(await trial.start('server-1', 'server')).toBe(1);
-    expect(await trial.journal('server-1', 'server')).toContain(
+    await manual.stop('server-1', 'server');
+    await manual.configure('server-1', { token: 'one', 'data-dir': '/srv/cluster', 'node-ip': '127.0.0.5' });
+    expect(await manual.start('server-1', 'server')).toBe(1);
+    expect(await manual.journal('server-1', 'server')).toContain(
       'this server is not a member of the etcd cluster. Found [first-',
     );
-    await trial.stop('server-1', 'server');
+    await manual.stop('server-1', 'server');
   });
 
   test('removes a custom data directory on uninstall', async () => {
-    const said = await lab.exec('server-1', ['sh', '-c', 'RKE2_DATA_DIR=/srv/cluster rke2-uninstall.sh']);
-    expect(said.code).toBe(0);
+    const output = await lab.exec('server-1', ['sh', '-c', 'RKE2_DATA_DIR=/srv/cluster rke2-uninstall.sh']);
+    expect(output.code).toBe(0);
     expect((await lab.exec('server-1', ['pgrep', '-fl', 'cluster'])).stdout).toBe('');
     expect((await lab.exec('server-1', ['ls', '/srv/cluster'])).code).not.toBe(0);
   });

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { createLab, type Lab, removeLab } from '../lab/lab.ts';
-import { condition, Trial, until } from './distribution-trial.ts';
+import { condition, ManualCluster, until } from './manual-cluster.ts';
 
 const name = `test-k3s-${process.pid}`;
 const isRoot = process.getuid?.() === 0;
@@ -10,43 +10,43 @@ const data = '/var/lib/rancher/k3s';
 
 describe.skipIf(!isRoot)('the stand-in for K3s (skipped without root: hosts need it)', () => {
   let lab: Lab;
-  let trial: Trial;
+  let manual: ManualCluster;
   let url: string;
   let token: string;
 
   beforeAll(async () => {
     lab = await createLab({ name, servers: 2, agents: 1 });
-    trial = new Trial(lab, 'k3s');
+    manual = new ManualCluster(lab, 'k3s');
     url = `https://${lab.host('server-1').address}:6443`;
-    await Promise.all(['server-1', 'server-2'].map((host) => trial.install(host, 'server', version)));
-    await trial.install('agent-1', 'agent', version);
+    await Promise.all(['server-1', 'server-2'].map((host) => manual.install(host, 'server', version)));
+    await manual.install('agent-1', 'agent', version);
   });
 
   afterAll(() => removeLab(name));
 
   test('runs a single server that no other can join, without cluster-init', async () => {
-    await trial.configure('server-1', { token: 'one' });
-    expect(await trial.start('server-1', 'server')).toBe(0);
+    await manual.configure('server-1', { token: 'one' });
+    expect(await manual.start('server-1', 'server')).toBe(0);
     await until(async () =>
-      expect(condition(await trial.node('server-1', 'server-1'), 'Ready')).toBe('True/KubeletReady'),
+      expect(condition(await manual.node('server-1', 'server-1'), 'Ready')).toBe('True/KubeletReady'),
     );
-    const { labels } = (await trial.node('server-1', 'server-1')).metadata;
+    const { labels } = (await manual.node('server-1', 'server-1')).metadata;
     expect(labels).toHaveProperty(['node-role.kubernetes.io/control-plane']);
     expect(labels).not.toHaveProperty(['node-role.kubernetes.io/etcd']);
-    expect(condition(await trial.node('server-1', 'server-1'), 'EtcdIsVoter')).toBe('absent');
-    await trial.configure('server-2', { token: 'one', server: url });
-    expect(await trial.start('server-2', 'server')).toBe(1);
-    expect(await trial.journal('server-2', 'server')).toContain('/v1-k3s/server-bootstrap: 404 Not Found');
-    await trial.stop('server-2', 'server');
+    expect(condition(await manual.node('server-1', 'server-1'), 'EtcdIsVoter')).toBe('absent');
+    await manual.configure('server-2', { token: 'one', server: url });
+    expect(await manual.start('server-2', 'server')).toBe(1);
+    expect(await manual.journal('server-2', 'server')).toContain('/v1-k3s/server-bootstrap: 404 Not Found');
+    await manual.stop('server-2', 'server');
   });
 
   test('cluster-init moves the single server to etcd, with its objects', async () => {
-    await trial.kubectl('server-1', 'create namespace kept');
-    await trial.configure('server-1', { token: 'one', 'cluster-init': true });
+    await manual.kubectl('server-1', 'create namespace kept');
+    await manual.configure('server-1', { token: 'one', 'cluster-init': true });
     await lab.sh('server-1', 'systemctl restart k3s');
-    expect(await trial.kubectl('server-1', 'get namespaces -o name')).toContain('namespace/kept');
+    expect(await manual.kubectl('server-1', 'get namespaces -o name')).toContain('namespace/kept');
     await until(async () =>
-      expect(condition(await trial.node('server-1', 'server-1'), 'EtcdIsVoter')).toBe(
+      expect(condition(await manual.node('server-1', 'server-1'), 'EtcdIsVoter')).toBe(
         'True/MemberNotLearner',
       ),
     );
@@ -65,12 +65,12 @@ describe.skipIf(!isRoot)('the stand-in for K3s (skipped without root: hosts need
   });
 
   test('another server and an agent join', async () => {
-    await trial.configure('server-2', { token, server: url });
-    expect(await trial.start('server-2', 'server')).toBe(0);
-    await trial.configure('agent-1', { token, server: url });
-    expect(await trial.start('agent-1', 'agent')).toBe(0);
+    await manual.configure('server-2', { token, server: url });
+    expect(await manual.start('server-2', 'server')).toBe(0);
+    await manual.configure('agent-1', { token, server: url });
+    expect(await manual.start('agent-1', 'agent')).toBe(0);
     await until(async () => {
-      const nodes = await trial.nodes('server-2');
+      const nodes = await manual.nodes('server-2');
       expect(
         nodes.map((node) => [node.metadata.name, condition(node, 'Ready'), condition(node, 'EtcdIsVoter')]),
       ).toEqual([
@@ -86,8 +86,11 @@ describe.skipIf(!isRoot)('the stand-in for K3s (skipped without root: hosts need
     const made = (await lab.sh('server-1', 'k3s token create')).trim();
     expect(made).toMatch(/^K10[0-9a-f]{64}::[a-z0-9]{6}\.[a-z0-9]{16}$/);
     await lab.sh('agent-1', 'systemctl stop k3s-agent');
-    await trial.configure('agent-1', { token: made, server: `https://${lab.host('server-2').address}:6443` });
-    expect(await trial.start('agent-1', 'agent')).toBe(0);
+    await manual.configure('agent-1', {
+      token: made,
+      server: `https://${lab.host('server-2').address}:6443`,
+    });
+    expect(await manual.start('agent-1', 'agent')).toBe(0);
   });
 
   test('stops all components with the service', async () => {
@@ -103,7 +106,7 @@ describe.skipIf(!isRoot)('the stand-in for K3s (skipped without root: hosts need
       'late',
     ]);
     expect(written.code).not.toBe(0);
-    expect(await trial.start('server-2', 'server')).toBe(0);
+    expect(await manual.start('server-2', 'server')).toBe(0);
     // A request that timed out may still have been executed.
     await until(() =>
       lab.sh('server-1', 'k3s kubectl get namespace late || k3s kubectl create namespace late'),
@@ -111,13 +114,13 @@ describe.skipIf(!isRoot)('the stand-in for K3s (skipped without root: hosts need
   });
 
   test('evicts and reschedules pods when a node is drained', async () => {
-    await trial.kubectl('server-1', 'create deployment web --image=rancher/pause:3.1 --replicas=4');
+    await manual.kubectl('server-1', 'create deployment web --image=rancher/pause:3.1 --replicas=4');
     await until(async () =>
-      expect((await trial.kubectl('server-1', 'get pods -o wide')).match(/Running/g)?.length).toBe(4),
+      expect((await manual.kubectl('server-1', 'get pods -o wide')).match(/Running/g)?.length).toBe(4),
     );
-    await trial.kubectl('server-1', 'drain agent-1 --timeout=240s');
+    await manual.kubectl('server-1', 'drain agent-1 --timeout=240s');
     await until(async () => {
-      const pods = await trial.kubectl('server-1', 'get pods -o wide');
+      const pods = await manual.kubectl('server-1', 'get pods -o wide');
       expect(pods).not.toContain('agent-1');
       expect(pods.match(/Running/g)?.length).toBe(4);
     });
@@ -126,12 +129,12 @@ describe.skipIf(!isRoot)('the stand-in for K3s (skipped without root: hosts need
   test('shows a powered-off node as unknown after the grace period', async () => {
     await lab.kill('agent-1');
     await until(async () =>
-      expect(condition(await trial.node('server-1', 'agent-1'), 'Ready')).toBe('Unknown/NodeStatusUnknown'),
+      expect(condition(await manual.node('server-1', 'agent-1'), 'Ready')).toBe('Unknown/NodeStatusUnknown'),
     );
     await lab.boot('agent-1');
     await lab.sh('agent-1', 'systemctl start k3s-agent');
     await until(async () =>
-      expect(condition(await trial.node('server-1', 'agent-1'), 'Ready')).toBe('True/KubeletReady'),
+      expect(condition(await manual.node('server-1', 'agent-1'), 'Ready')).toBe('True/KubeletReady'),
     );
   });
 

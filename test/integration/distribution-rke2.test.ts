@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { createLab, type Lab, removeLab } from '../lab/lab.ts';
-import { condition, Trial, until } from './distribution-trial.ts';
+import { condition, ManualCluster, until } from './manual-cluster.ts';
 
 const name = `test-rke2-${process.pid}`;
 const isRoot = process.getuid?.() === 0;
@@ -11,7 +11,7 @@ const password = 'correct horse battery';
 
 describe.skipIf(!isRoot)('the stand-in for RKE2 (skipped without root: hosts need it)', () => {
   let lab: Lab;
-  let trial: Trial;
+  let manual: ManualCluster;
   let url: string;
   let token: string;
 
@@ -25,13 +25,13 @@ describe.skipIf(!isRoot)('the stand-in for RKE2 (skipped without root: hosts nee
 
   beforeAll(async () => {
     lab = await createLab({ name, servers: 3, agents: 1 });
-    trial = new Trial(lab, 'rke2');
+    manual = new ManualCluster(lab, 'rke2');
     url = `https://${lab.host('server-1').address}:9345`;
     before = await files('agent-1');
     await Promise.all(
-      ['server-1', 'server-2', 'server-3'].map((host) => trial.install(host, 'server', version)),
+      ['server-1', 'server-2', 'server-3'].map((host) => manual.install(host, 'server', version)),
     );
-    await trial.install('agent-1', 'agent', version);
+    await manual.install('agent-1', 'agent', version);
   });
 
   afterAll(() => removeLab(name));
@@ -40,18 +40,18 @@ describe.skipIf(!isRoot)('the stand-in for RKE2 (skipped without root: hosts nee
     expect(await lab.sh('server-1', 'rke2 --version')).toMatch(
       /^rke2 version v1\.20\.2\+rke2r1 \([0-9a-f]+\)\ngo version go/,
     );
-    expect(await trial.show('server-1', 'server')).toMatchObject({ ActiveState: 'inactive' });
+    expect(await manual.show('server-1', 'server')).toMatchObject({ ActiveState: 'inactive' });
     expect(await lab.sh('server-1', `ls ${data}/agent/images`)).toContain('rke2-images.linux-amd64.tar.zst');
   });
 
   test('brings up an initial server with its files, modes and token', async () => {
-    await trial.configure('server-1', { token: password, 'tls-san': ['cluster.example'], 'no-such-key': 1 });
-    expect(await trial.start('server-1', 'server')).toBe(0);
+    await manual.configure('server-1', { token: password, 'tls-san': ['cluster.example'], 'no-such-key': 1 });
+    expect(await manual.start('server-1', 'server')).toBe(0);
     await until(async () =>
-      expect(condition(await trial.node('server-1', 'server-1'), 'Ready')).toBe('True/KubeletReady'),
+      expect(condition(await manual.node('server-1', 'server-1'), 'Ready')).toBe('True/KubeletReady'),
     );
     await until(async () =>
-      expect(condition(await trial.node('server-1', 'server-1'), 'EtcdIsVoter')).toBe(
+      expect(condition(await manual.node('server-1', 'server-1'), 'EtcdIsVoter')).toBe(
         'True/MemberNotLearner',
       ),
     );
@@ -75,7 +75,7 @@ describe.skipIf(!isRoot)('the stand-in for RKE2 (skipped without root: hosts nee
         `${data}/bin/kubectl --kubeconfig /etc/rancher/rke2/rke2.yaml get --raw /readyz`,
       ),
     ).toBe('ok');
-    const journal = await trial.journal('server-1', 'server');
+    const journal = await manual.journal('server-1', 'server');
     expect(journal).toContain('Unknown flag --no-such-key found in config.yaml, skipping');
     expect(journal).toContain('ETCD server is now running');
     expect(journal).toContain('rke2 is up and running');
@@ -100,55 +100,58 @@ describe.skipIf(!isRoot)('the stand-in for RKE2 (skipped without root: hosts nee
         `token CA hash does not match the Cluster CA certificate hash: ${'0'.repeat(64)} != `,
       ],
     ] as const) {
-      await trial.configure('server-2', join({ token: wrong }));
-      expect(await trial.start('server-2', 'server')).toBe(1);
+      await manual.configure('server-2', join({ token: wrong }));
+      expect(await manual.start('server-2', 'server')).toBe(1);
       await until(async () =>
-        expect(Number((await trial.show('server-2', 'server')).NRestarts)).toBeGreaterThan(0),
+        expect(Number((await manual.show('server-2', 'server')).NRestarts)).toBeGreaterThan(0),
       );
-      const journal = await trial.journal('server-2', 'server');
+      const journal = await manual.journal('server-2', 'server');
       expect(journal).toContain('level=fatal msg="starting kubernetes: preparing server: ');
       expect(journal).toContain(text);
-      await trial.stop('server-2', 'server');
+      await manual.stop('server-2', 'server');
     }
   });
 
   test('keeps an agent with a wrong token waiting, and logs it every two seconds', async () => {
-    await trial.configure('agent-1', join({ token: 'not the password' }));
-    expect(await trial.start('agent-1', 'agent', 7)).toBe(124);
-    expect(await trial.show('agent-1', 'agent')).toMatchObject({
+    await manual.configure('agent-1', join({ token: 'not the password' }));
+    expect(await manual.start('agent-1', 'agent', 7)).toBe(124);
+    expect(await manual.show('agent-1', 'agent')).toMatchObject({
       ActiveState: 'activating',
       SubState: 'start',
       NRestarts: '0',
     });
     await until(async () => {
-      const lines = (await trial.journal('agent-1', 'agent')).match(
+      const lines = (await manual.journal('agent-1', 'agent')).match(
         /Failed to validate connection to cluster at https:.*401 Unauthorized/g,
       );
       expect(lines?.length).toBeGreaterThanOrEqual(3);
     });
-    expect(await trial.show('agent-1', 'agent')).toMatchObject({ ActiveState: 'activating', NRestarts: '0' });
-    await trial.stop('agent-1', 'agent');
+    expect(await manual.show('agent-1', 'agent')).toMatchObject({
+      ActiveState: 'activating',
+      NRestarts: '0',
+    });
+    await manual.stop('agent-1', 'agent');
   });
 
   test('a server whose critical settings differ is refused', async () => {
-    await trial.configure('server-2', join({ 'cluster-cidr': '10.99.0.0/16' }));
-    expect(await trial.start('server-2', 'server')).toBe(1);
-    const journal = await trial.journal('server-2', 'server');
+    await manual.configure('server-2', join({ 'cluster-cidr': '10.99.0.0/16' }));
+    expect(await manual.start('server-2', 'server')).toBe(1);
+    const journal = await manual.journal('server-2', 'server');
     expect(journal).toContain('critical configuration mismatched: cluster-cidr');
     expect(journal).toContain('critical configuration value mismatch between servers');
-    await trial.stop('server-2', 'server');
+    await manual.stop('server-2', 'server');
   });
 
   test('two servers that join at once become voters one after the other, each a learner first', async () => {
-    await trial.configure('server-2', join());
-    await trial.configure('server-3', join());
+    await manual.configure('server-2', join());
+    await manual.configure('server-3', join());
     const journals = async () =>
-      (await trial.journal('server-2', 'server')) + (await trial.journal('server-3', 'server'));
+      (await manual.journal('server-2', 'server')) + (await manual.journal('server-3', 'server'));
     // The first server stays a learner until the test has seen both.
     await lab.sh('server-1', 'echo STANDIN_PROMOTE_SECONDS=280 >/etc/default/standin');
-    const started = Promise.all([trial.start('server-2', 'server'), trial.start('server-3', 'server')]);
+    const started = Promise.all([manual.start('server-2', 'server'), manual.start('server-3', 'server')]);
     await until(async () => {
-      const nodes = await trial.nodes('server-1');
+      const nodes = await manual.nodes('server-1');
       expect(nodes.map((node) => condition(node, 'EtcdIsVoter'))).toContain('False/MemberIsLearner');
     }, 120_000);
     await until(
@@ -158,26 +161,30 @@ describe.skipIf(!isRoot)('the stand-in for RKE2 (skipped without root: hosts nee
         ),
       120_000,
     );
-    expect((await trial.members('server-1')).filter((member) => member.endsWith('learner'))).toHaveLength(1);
+    expect((await manual.members('server-1')).filter((member) => member.endsWith('learner'))).toHaveLength(1);
     await lab.sh('server-1', 'rm /etc/default/standin');
     expect(await started, await journals()).toEqual([0, 0]);
     await until(async () =>
-      expect(await trial.members('server-1')).toEqual(['server-1 voter', 'server-2 voter', 'server-3 voter']),
+      expect(await manual.members('server-1')).toEqual([
+        'server-1 voter',
+        'server-2 voter',
+        'server-3 voter',
+      ]),
     );
     await until(async () => {
-      for (const node of await trial.nodes('server-3'))
+      for (const node of await manual.nodes('server-3'))
         expect(condition(node, 'EtcdIsVoter')).toBe('True/MemberNotLearner');
     });
   });
 
   test('an agent joins with its labels, taints and facts', async () => {
-    await trial.configure(
+    await manual.configure(
       'agent-1',
       join({ 'node-label': ['zone=a'], 'node-taint': ['key=value:NoSchedule'] }),
     );
-    expect(await trial.start('agent-1', 'agent')).toBe(0);
+    expect(await manual.start('agent-1', 'agent')).toBe(0);
     const node = await until(async () => {
-      const found = await trial.node('server-1', 'agent-1');
+      const found = await manual.node('server-1', 'agent-1');
       expect(condition(found, 'Ready')).toBe('True/KubeletReady');
       expect(found.metadata.annotations).toMatchObject({ 'rke2.io/hostname': 'agent-1' });
       expect(found.metadata.labels['node.kubernetes.io/instance-type']).toBe('rke2');
@@ -196,7 +203,7 @@ describe.skipIf(!isRoot)('the stand-in for RKE2 (skipped without root: hosts nee
       architecture: 'amd64',
       machineID: (await lab.sh('agent-1', 'cat /etc/machine-id')).trim(),
     });
-    const server = await trial.node('server-1', 'server-2');
+    const server = await manual.node('server-1', 'server-2');
     expect(server.metadata.annotations['etcd.rke2.cattle.io/node-address']).toBe(
       lab.host('server-2').address,
     );
@@ -204,46 +211,50 @@ describe.skipIf(!isRoot)('the stand-in for RKE2 (skipped without root: hosts nee
   });
 
   test('a host that comes with another node password is refused until its node is deleted', async () => {
-    await trial.stop('agent-1', 'agent');
+    await manual.stop('agent-1', 'agent');
     await lab.sh('agent-1', 'pkill -x kubelet || true; echo other > /etc/rancher/node/password');
-    expect(await trial.start('agent-1', 'agent', 5)).toBe(124);
+    expect(await manual.start('agent-1', 'agent', 5)).toBe(124);
     await until(async () =>
-      expect(await trial.journal('agent-1', 'agent')).toContain(
+      expect(await manual.journal('agent-1', 'agent')).toContain(
         "Node password rejected, duplicate hostname or contents of '/etc/rancher/node/password' may not match server node-passwd entry",
       ),
     );
     await until(async () =>
-      expect(await trial.journal('server-1', 'server')).toContain(
+      expect(await manual.journal('server-1', 'server')).toContain(
         'unable to verify password for node agent-1: hash does not match',
       ),
     );
-    await trial.kubectl('server-1', 'delete node agent-1');
+    await manual.kubectl('server-1', 'delete node agent-1');
     await until(async () =>
-      expect(condition(await trial.node('server-1', 'agent-1'), 'Ready')).toBe('True/KubeletReady'),
+      expect(condition(await manual.node('server-1', 'agent-1'), 'Ready')).toBe('True/KubeletReady'),
     );
-    expect(await trial.show('agent-1', 'agent')).toMatchObject({ ActiveState: 'active' });
+    expect(await manual.show('agent-1', 'agent')).toMatchObject({ ActiveState: 'active' });
   });
 
   test('keeps the control plane running when the service stops, and reuses it at the next start', async () => {
     const etcd = (await lab.sh('server-2', 'pgrep -x etcd')).trim();
-    await trial.stop('server-2', 'server');
-    expect(await trial.kubectl('server-2', 'get --raw /readyz')).toBe('ok');
+    await manual.stop('server-2', 'server');
+    expect(await manual.kubectl('server-2', 'get --raw /readyz')).toBe('ok');
     expect((await lab.exec('server-2', ['pgrep', '-x', 'kubelet'])).code).toBe(1);
-    expect(await trial.start('server-2', 'server')).toBe(0);
+    expect(await manual.start('server-2', 'server')).toBe(0);
     expect((await lab.sh('server-2', 'pgrep -x etcd')).trim()).toBe(etcd);
   });
 
   test('removes a deleted server from etcd, and rejoins it if its service is still running', async () => {
     const own = await lab.sh('server-3', `cat ${data}/server/db/etcd/name`);
-    await trial.kubectl('server-1', 'delete node server-3');
+    await manual.kubectl('server-1', 'delete node server-3');
     await until(async () =>
-      expect(await trial.journal('server-3', 'server')).toContain(
+      expect(await manual.journal('server-3', 'server')).toContain(
         'this node has been removed from the cluster',
       ),
     );
     await until(async () => {
-      expect(await trial.members('server-1')).toEqual(['server-1 voter', 'server-2 voter', 'server-3 voter']);
-      expect(condition(await trial.node('server-1', 'server-3'), 'EtcdIsVoter')).toBe(
+      expect(await manual.members('server-1')).toEqual([
+        'server-1 voter',
+        'server-2 voter',
+        'server-3 voter',
+      ]);
+      expect(condition(await manual.node('server-1', 'server-3'), 'EtcdIsVoter')).toBe(
         'True/MemberNotLearner',
       );
     });
@@ -251,14 +262,14 @@ describe.skipIf(!isRoot)('the stand-in for RKE2 (skipped without root: hosts nee
   });
 
   test('does not rejoin a server that was stopped, deleted and wiped', async () => {
-    await trial.stop('server-3', 'server');
-    await trial.kubectl('server-1', 'delete node server-3');
+    await manual.stop('server-3', 'server');
+    await manual.kubectl('server-1', 'delete node server-3');
     await until(async () =>
-      expect(await trial.members('server-1')).toEqual(['server-1 voter', 'server-2 voter']),
+      expect(await manual.members('server-1')).toEqual(['server-1 voter', 'server-2 voter']),
     );
     await lab.sh('server-3', 'rke2-uninstall.sh');
-    expect(await trial.members('server-2')).toEqual(['server-1 voter', 'server-2 voter']);
-    expect(await trial.kubectl('server-1', 'get nodes -o name')).not.toContain('server-3');
+    expect(await manual.members('server-2')).toEqual(['server-1 voter', 'server-2 voter']);
+    expect(await manual.kubectl('server-1', 'get nodes -o name')).not.toContain('server-3');
   });
 
   test('brings a server back after a power failure', async () => {
@@ -266,9 +277,9 @@ describe.skipIf(!isRoot)('the stand-in for RKE2 (skipped without root: hosts nee
     await lab.boot('server-2');
     await lab.sh('server-2', 'systemctl enable --now rke2-server');
     await until(async () =>
-      expect(condition(await trial.node('server-2', 'server-2'), 'Ready')).toBe('True/KubeletReady'),
+      expect(condition(await manual.node('server-2', 'server-2'), 'Ready')).toBe('True/KubeletReady'),
     );
-    expect(await trial.members('server-2')).toEqual(['server-1 voter', 'server-2 voter']);
+    expect(await manual.members('server-2')).toEqual(['server-1 voter', 'server-2 voter']);
   });
 
   test('saves and lists snapshots', async () => {
@@ -280,27 +291,29 @@ describe.skipIf(!isRoot)('the stand-in for RKE2 (skipped without root: hosts nee
 
   test('a newer version shows only after the restart', async () => {
     await lab.sh('agent-1', `rm ${data}/agent/images/*`);
-    await trial.install('agent-1', 'agent', 'v1.20.3+rke2r1');
+    await manual.install('agent-1', 'agent', 'v1.20.3+rke2r1');
     expect(await lab.sh('agent-1', 'rke2 --version')).toContain('v1.20.3+rke2r1');
-    expect((await trial.node('server-1', 'agent-1')).status.nodeInfo.kubeletVersion).toBe(version);
+    expect((await manual.node('server-1', 'agent-1')).status.nodeInfo.kubeletVersion).toBe(version);
     await lab.sh('agent-1', 'systemctl restart rke2-agent');
     await until(async () =>
-      expect((await trial.node('server-1', 'agent-1')).status.nodeInfo.kubeletVersion).toBe('v1.20.3+rke2r1'),
+      expect((await manual.node('server-1', 'agent-1')).status.nodeInfo.kubeletVersion).toBe(
+        'v1.20.3+rke2r1',
+      ),
     );
   });
 
   test('without the images of its version a start fails and names the runtime image', async () => {
-    await trial.stop('agent-1', 'agent');
+    await manual.stop('agent-1', 'agent');
     await lab.sh('agent-1', `rke2-killall.sh 2>/dev/null; rm -rf ${data}/data ${data}/agent/images`);
-    expect(await trial.start('agent-1', 'agent')).toBe(1);
-    expect(await trial.journal('agent-1', 'agent')).toContain('failed to get runtime image');
-    await trial.stop('agent-1', 'agent');
+    expect(await manual.start('agent-1', 'agent')).toBe(1);
+    expect(await manual.journal('agent-1', 'agent')).toContain('failed to get runtime image');
+    await manual.stop('agent-1', 'agent');
   });
 
   test('uninstall leaves nothing behind', async () => {
-    const said = await lab.exec('agent-1', ['rke2-uninstall.sh']);
-    expect(said).toMatchObject({ code: 0 });
-    expect(said.stdout).toContain('Cleanup completed successfully');
+    const output = await lab.exec('agent-1', ['rke2-uninstall.sh']);
+    expect(output).toMatchObject({ code: 0 });
+    expect(output.stdout).toContain('Cleanup completed successfully');
     await lab.sh('agent-1', 'rm -rf /var/lib/artifacts');
     expect(await files('agent-1')).toBe(before);
     expect((await lab.exec('agent-1', ['pgrep', '-fl', 'rancher'])).stdout).toBe('');

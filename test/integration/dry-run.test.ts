@@ -40,7 +40,7 @@ describe.skipIf(!isRoot)('a dry run (skipped without root: hosts need it)', () =
   const snapshots = () => Promise.all(hosts.map((host) => untouchedSnapshot(lab, host)));
 
   /** Runs a command and checks that the hosts and the data directory are unchanged. */
-  const withoutTrace = async (words: readonly string[]): Promise<CliResult> => {
+  const runReadOnly = async (words: readonly string[]): Promise<CliResult> => {
     const [before, rows] = [await snapshots(), await dataOf(cli.home)];
     const result = await cli.run(words);
     const after = await snapshots();
@@ -72,10 +72,10 @@ describe.skipIf(!isRoot)('a dry run (skipped without root: hosts need it)', () =
   });
 
   test('on bare hosts lists what would change, with diffs, and changes nothing', async () => {
-    const result = await withoutTrace(['--json', 'up', site, '--dry-run']);
+    const result = await runReadOnly(['--json', 'up', site, '--dry-run']);
     expect(result.code, result.stdout.slice(-2000)).toBe(0);
     const steps = stepsOf(result);
-    expect(foreseenOf(steps)).toMatchObject({
+    expect(predictionsOf(steps)).toMatchObject({
       'connect/server-1': 'passed',
       'gather-facts/agent-1': 'passed',
       preflight: 'passed',
@@ -124,7 +124,7 @@ describe.skipIf(!isRoot)('a dry run (skipped without root: hosts need it)', () =
   test('finds no changes after an install', async () => {
     const installed = await cli.run(['up', site]);
     expect(installed.code, installed.stdout.slice(-2000) + installed.stderr).toBe(0);
-    const result = await withoutTraceOfUp();
+    const result = await runReadOnlyOnCluster();
     expect(result.code, result.stdout.slice(-2000) + result.stderr).toBe(0);
     const dry = linesOf(result.stdout).find((line) => line.type === 'dry-run');
     expect(dry).toMatchObject({ summary: { wouldChange: 0, unknown: 0 } });
@@ -132,7 +132,7 @@ describe.skipIf(!isRoot)('a dry run (skipped without root: hosts need it)', () =
   });
 
   /** A running cluster writes on its hosts, so of those only what Muster could have written is compared. */
-  const withoutTraceOfUp = async () => {
+  const runReadOnlyOnCluster = async () => {
     const [before, rows] = [await ours(lab), await dataOf(cli.home)];
     const result = await cli.run(['--json', 'up', site, '--dry-run']);
     expect(await ours(lab)).toEqual(before);
@@ -148,7 +148,7 @@ describe.skipIf(!isRoot)('a dry run (skipped without root: hosts need it)', () =
     expect(await dataOf(cli.home)).toEqual(rows);
     for (const secret of await secretsOf(lab)) expect(result.stdout + result.stderr).not.toContain(secret);
     const steps = stepsOf(result);
-    expect(foreseenOf(steps)).toMatchObject({
+    expect(predictionsOf(steps)).toMatchObject({
       'uninstall-agents/agent-1': 'would-change',
       'uninstall-servers/server-1': 'would-change',
       'forget-cluster': 'would-change',
@@ -186,7 +186,7 @@ function stepsOf({ stdout }: CliResult): readonly StepLine[] {
   );
 }
 
-function foreseenOf(steps: readonly StepLine[]): Readonly<Record<string, string>> {
+function predictionsOf(steps: readonly StepLine[]): Readonly<Record<string, string>> {
   return Object.fromEntries(steps.map(({ stepId, status }) => [stepId, status]));
 }
 

@@ -4,7 +4,7 @@ import { rootContext } from '../../src/main/platform/call-context.ts';
 import { packDistribution } from '../lab/distribution/pack.ts';
 import { createLab, type Lab, removeLab } from '../lab/lab.ts';
 import { cliFor, siteFor, standInBundle } from '../support/cli-lab.ts';
-import { serviceHistory, worksIn } from '../support/install-trial.ts';
+import { isTaskIn, serviceHistory } from '../support/install-state.ts';
 import type { CliResult, MusterCli } from '../support/muster-cli.ts';
 
 const name = `test-edited-${process.pid}`;
@@ -51,7 +51,7 @@ describe.skipIf(!isRoot)('a site file edited after the install (skipped without 
 
   test('installs with settings that were edited after a failed run', async () => {
     const first = cli.start(['--json', 'up', await siteWith((file) => file.setIn(tlsSans, ['old.site']))]);
-    await first.event(worksIn('install-initial-server'));
+    await first.event(isTaskIn('install-initial-server'));
     first.signal('SIGKILL');
     await first.ended;
     const installed = await cli.run(['up', await siteWith()]);

@@ -7,7 +7,7 @@ import { rootContext } from '../../src/main/platform/call-context.ts';
 import { defaultVersions, packDistribution } from '../lab/distribution/pack.ts';
 import { createLab, type Lab, removeLab } from '../lab/lab.ts';
 import { run } from '../lab/run-command.ts';
-import { cliFor, processesOf, signsOf, siteFor, stackOf, standInBundle } from '../support/cli-lab.ts';
+import { cliFor, leftoversOn, processesOf, siteFor, stackOf, standInBundle } from '../support/cli-lab.ts';
 import { linesOf, type MusterCli } from '../support/muster-cli.ts';
 
 const name = `test-faults-${process.pid}`;
@@ -22,7 +22,7 @@ interface Fault {
   readonly env?: Readonly<Record<string, string>>;
   readonly code: number;
   /** The message on standard error, without the detail and the fix. */
-  readonly says: RegExp;
+  readonly message: RegExp;
   readonly fix: RegExp;
 }
 
@@ -60,13 +60,13 @@ describe.skipIf(!isRoot)('faults of hosts and artifacts (skipped without root: h
     );
     expect(cluster.installStage).toBe('none');
     expect(last?.status ?? 'stopped').toBe('stopped');
-    for (const host of nodes) expect(await signsOf(lab, host)).toBe('');
+    for (const host of nodes) expect(await leftoversOn(lab, host)).toBe('');
     expect(await processesOf(cli)).toEqual([]);
   }
 
-  async function expectTold(fault: Omit<Fault, 'title'>): Promise<void> {
+  async function expectError(fault: Omit<Fault, 'title'>): Promise<void> {
     const result = await up(fault.edit, fault.env);
-    expect(result.stderr.split('\n')[0]).toMatch(fault.says);
+    expect(result.stderr.split('\n')[0]).toMatch(fault.message);
     expect(result.stderr).toMatch(fault.fix);
     expect(stackOf(result)).toEqual([]);
     expect(result.code).toBe(fault.code);
@@ -82,14 +82,16 @@ describe.skipIf(!isRoot)('faults of hosts and artifacts (skipped without root: h
       },
       env: { LAB_WORDED: 'not-the-password' },
       code: 5,
-      says: /^muster: agent-1: Cannot log in to agent-1 \(.* through jump\) as worded \(login "other"\): password rejected\.$/,
+      message:
+        /^muster: agent-1: Cannot log in to agent-1 \(.* through jump\) as worded \(login "other"\): password rejected\.$/,
       fix: /-> Check the password for worded on agent-1/,
     },
     {
       title: 'a wrong sudo password',
       env: { LAB_ASKING: 'not-the-password' },
       code: 5,
-      says: /^muster: server-1: The sudo password for asking on server-1 \(.*\) is wrong \(login "engineer"\)\. \(and 1 more in the same phase\)$/,
+      message:
+        /^muster: server-1: The sudo password for asking on server-1 \(.*\) is wrong \(login "engineer"\)\. \(and 1 more in the same phase\)$/,
       fix: /-> Correct the sudo password of this login/,
     },
     {
@@ -99,36 +101,39 @@ describe.skipIf(!isRoot)('faults of hosts and artifacts (skipped without root: h
         file.deleteIn([...credential, 'sudoPassword']);
       },
       code: 3,
-      says: /^muster: 2 findings block the install: F102 server-1: sudo is denied for this user$/,
+      message: /^muster: 2 findings block the install: F102 server-1: sudo is denied for this user$/,
       fix: /-> Fix the problems in the findings\. Nothing was changed on any host\./,
     },
     {
       title: 'an address where no host is',
-      edit: (file) => file.setIn(['hosts', 'agent-1', 'address'], noHostBeside(file)),
+      edit: (file) => file.setIn(['hosts', 'agent-1', 'address'], unusedAddress(file)),
       code: 5,
-      says: /^muster: agent-1 \(.*\.99:22 through jump\) cannot be reached from its jump host jump: no route to host\.$/,
+      message:
+        /^muster: agent-1 \(.*\.99:22 through jump\) cannot be reached from its jump host jump: no route to host\.$/,
       fix: /-> Check that the host is powered on and connected, and that its address in the site file is correct\./,
     },
     {
-      title: 'a host key that nobody has vouched for, with nobody to ask',
+      title: 'an unconfirmed host key in an unattended run',
       edit: (file) => file.deleteIn(['hosts', 'agent-1', 'hostKey']),
       code: 5,
-      says: /^muster: agent-1: The host key of agent-1 \(.*\) has not been verified: SHA256:·{16,20}[^\s·]{23,27}\.$/,
+      message:
+        /^muster: agent-1: The host key of agent-1 \(.*\) has not been verified: SHA256:·{16,20}[^\s·]{23,27}\.$/,
       fix: /-> Verify the fingerprint at the host's console, or add it to the site file\./,
     },
   ];
-  test.each(logins)('reports $title', expectTold);
+  test.each(logins)('reports $title', expectError);
 
   test('reports a wrong key', async () => {
     const key = join(scratch, 'other-key');
     await run('ssh-keygen', ['-q', '-t', 'ed25519', '-N', '', '-f', key]);
-    await expectTold({
+    await expectError({
       edit: (file) => {
         file.setIn(['credentials', 'other'], { user: 'keyed', key: { file: key } });
         file.setIn(['hosts', 'agent-1', 'credential'], 'other');
       },
       code: 5,
-      says: /^muster: agent-1: Cannot log in to agent-1 \(.*\) as keyed \(login "other"\): key rejected\.$/,
+      message:
+        /^muster: agent-1: Cannot log in to agent-1 \(.*\) as keyed \(login "other"\): key rejected\.$/,
       fix: /-> Add the public key to ~keyed\/\.ssh\/authorized_keys on agent-1/,
     });
   });
@@ -177,9 +182,10 @@ describe.skipIf(!isRoot)('faults of hosts and artifacts (skipped without root: h
     );
     try {
       const known = lab.host('agent-1').hostKeys.map(({ fingerprint }) => fingerprint);
-      await expectTold({
+      await expectError({
         code: 5,
-        says: /^muster: agent-1: The host key of agent-1 \(.*\) has changed: expected .*, got SHA256:·{16,20}[^\s·]{23,27}\.$/,
+        message:
+          /^muster: agent-1: The host key of agent-1 \(.*\) has changed: expected .*, got SHA256:·{16,20}[^\s·]{23,27}\.$/,
         fix: /-> The host was reinstalled, or the connection is being intercepted/,
       });
       const { stderr } = await up(undefined);
@@ -192,9 +198,10 @@ describe.skipIf(!isRoot)('faults of hosts and artifacts (skipped without root: h
   test('reports a jump host that is down', async () => {
     await lab.cut('jump');
     try {
-      await expectTold({
+      await expectError({
         code: 5,
-        says: /^muster: server-1 cannot be reached because its jump host jump failed: jump \(.*\) (?:cannot be reached: no host responds at that address|timed out while connecting)\. \(and 1 more in the same phase\)$/,
+        message:
+          /^muster: server-1 cannot be reached because its jump host jump failed: jump \(.*\) (?:cannot be reached: no host responds at that address|timed out while connecting)\. \(and 1 more in the same phase\)$/,
         fix: /-> Check that the host is powered on/,
       });
     } finally {
@@ -229,9 +236,9 @@ describe.skipIf(!isRoot)('faults of hosts and artifacts (skipped without root: h
       ],
       [other, /^muster: \d findings block the install: F352 \S+: the bundle has no .+ for amd64/],
     ] as const;
-    for (const [path, says] of cases) {
+    for (const [path, message] of cases) {
       const edit = (file: Document) => file.setIn(['clusters', 'edge', 'bundle'], path);
-      await expectTold({ edit, code: 3, says, fix: /-> Fix the problems in the findings/ });
+      await expectError({ edit, code: 3, message, fix: /-> Fix the problems in the findings/ });
     }
   });
 
@@ -272,6 +279,6 @@ describe.skipIf(!isRoot)('faults of hosts and artifacts (skipped without root: h
 });
 
 /** An unused address in the nodes' network. */
-function noHostBeside(file: Document): string {
+function unusedAddress(file: Document): string {
   return String(file.getIn(['hosts', 'agent-1', 'address'])).replace(/\d+$/, '99');
 }

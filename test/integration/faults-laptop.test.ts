@@ -28,11 +28,11 @@ clusters:
 `;
 
 /** Expects exactly this message for a fault. */
-function expectTold(result: CliResult, told: { code: number; says: RegExp; fix: RegExp }): void {
-  expect(result.stderr.split('\n')[0]).toMatch(told.says);
-  expect(result.stderr).toMatch(told.fix);
+function expectError(result: CliResult, expected: { code: number; message: RegExp; fix: RegExp }): void {
+  expect(result.stderr.split('\n')[0]).toMatch(expected.message);
+  expect(result.stderr).toMatch(expected.fix);
   expect(stackOf(result)).toEqual([]);
-  expect(result.code).toBe(told.code);
+  expect(result.code).toBe(expected.code);
 }
 
 describe('faults on the laptop', () => {
@@ -56,9 +56,9 @@ describe('faults on the laptop', () => {
     const holder = join(cli.home, 'muster.db.holder');
     await expect.poll(() => readFile(holder, 'utf8').catch(() => '')).toContain('pid');
     const result = await cli.run(['up', file]);
-    expectTold(result, {
+    expectError(result, {
       code: 6,
-      says: /^muster: The database \S+\/muster\.db is in use by process \d+ on \S+, since \S+\.$/,
+      message: /^muster: The database \S+\/muster\.db is in use by process \d+ on \S+, since \S+\.$/,
       fix: /-> Wait for that process to finish, or stop it/,
     });
     expect(result.stderr).toContain(`process ${serving.pid} `);
@@ -75,8 +75,8 @@ describe('faults on the laptop', () => {
     try {
       other.pragma('locking_mode = EXCLUSIVE');
       other.exec('BEGIN EXCLUSIVE');
-      const says = /^muster: \S+\/muster\.db is locked by another program\.$/;
-      expectTold(await cli.run(['up', file]), { code: 6, says, fix: /-> Close the other program/ });
+      const message = /^muster: \S+\/muster\.db is locked by another program\.$/;
+      expectError(await cli.run(['up', file]), { code: 6, message, fix: /-> Close the other program/ });
     } finally {
       other.close();
     }
@@ -91,9 +91,10 @@ describe('faults on the laptop', () => {
     const before = await readFile(path);
     const file = await cli.file('site.yaml', site);
     for (const words of [['up', file], ['status']]) {
-      expectTold(await cli.run(words), {
+      expectError(await cli.run(words), {
         code: 6,
-        says: /^muster: The database \S+ has schema version 999, but this version of Muster supports only up to \d+\.$/,
+        message:
+          /^muster: The database \S+ has schema version 999, but this version of Muster supports only up to \d+\.$/,
         fix: /-> Use a newer version of Muster/,
       });
     }
@@ -104,8 +105,8 @@ describe('faults on the laptop', () => {
     await mkdir(cli.home);
     await writeFile(join(cli.home, 'muster.db'), 'this was overwritten by something else\n'.repeat(400));
     const file = await cli.file('site.yaml', site);
-    const says = /^muster: \S+\/muster\.db is damaged or is not a database\.$/;
-    expectTold(await cli.run(['up', file]), { code: 6, says, fix: /-> Restore the newest backup/ });
+    const message = /^muster: \S+\/muster\.db is damaged or is not a database\.$/;
+    expectError(await cli.run(['up', file]), { code: 6, message, fix: /-> Restore the newest backup/ });
   });
 
   const malformed = [
@@ -127,9 +128,9 @@ describe('faults on the laptop', () => {
   ] as const;
   test.each(malformed)('names line, column and fix of a site file with %s', async (_, text, where) => {
     const file = await cli.file('site.yaml', text);
-    const says = /^muster: site\.yaml has \d+ problems?\.$/;
+    const message = /^muster: site\.yaml has \d+ problems?\.$/;
     const result = await cli.run(['up', file]);
-    expectTold(result, { code: 2, says, fix: /-> Fix the lines above\. Nothing was changed\./ });
+    expectError(result, { code: 2, message, fix: /-> Fix the lines above\. Nothing was changed\./ });
     expect(result.stderr).toMatch(where);
     expect(result.stderr).not.toContain('hunter2');
     const status = await cli.run(['--json', 'status']);

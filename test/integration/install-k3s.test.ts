@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { defaultVersions } from '../lab/distribution/pack.ts';
 import { createLab, type Lab, removeLab } from '../lab/lab.ts';
 import { cliFor, processesOf, siteFor, stackOf } from '../support/cli-lab.ts';
-import { courseOf, outcomesOf, worksIn } from '../support/install-trial.ts';
+import { isTaskIn, outcomesOf, statusesOf } from '../support/install-state.ts';
 import { linesOf, type MusterCli } from '../support/muster-cli.ts';
 
 const name = `test-k3s-up-${process.pid}`;
@@ -37,11 +37,11 @@ describe.skipIf(!isRoot)('a K3s cluster behind a jump host (skipped without root
 
   test('stops at the second Ctrl-C in the middle of a join, and leaves nothing running', async () => {
     const command = up();
-    await command.event(worksIn('join-first-agent'));
-    const heard = command.said('Stopping after the current steps');
+    await command.event(isTaskIn('join-first-agent'));
+    const stopping = command.waitForStderr('Stopping after the current steps');
     command.signal('SIGINT');
     // Two signals at the same time would be merged into one.
-    await heard;
+    await stopping;
     command.signal('SIGINT');
     const result = await command.ended;
     expect(result.code, result.stdout.slice(-800)).toBe(130);
@@ -82,15 +82,15 @@ describe.skipIf(!isRoot)('a K3s cluster behind a jump host (skipped without root
 
   test('continues, and survives a network outage while the agent joins', async () => {
     const command = up();
-    await command.event(worksIn('join-first-agent'));
+    await command.event(isTaskIn('join-first-agent'));
     await lab.cut('agent-1');
     await sleep(10_000);
     await lab.heal('agent-1');
     const result = await command.ended;
     expect(result.code, result.stdout.slice(-800)).toBe(0);
     expect(linesOf(result.stdout).at(-1)).toMatchObject({ type: 'end', status: 'done' });
-    expect(courseOf(command.events, 'install-initial-server/server-1')).toEqual(['unchanged']);
-    expect(courseOf(command.events, 'stage-bundle/agent-1')).toEqual(['unchanged']);
+    expect(statusesOf(command.events, 'install-initial-server/server-1')).toEqual(['unchanged']);
+    expect(statusesOf(command.events, 'stage-bundle/agent-1')).toEqual(['unchanged']);
     const nodes = await lab.sh('server-1', 'k3s kubectl get nodes --no-headers');
     for (const host of ['server-1', 'agent-1']) {
       const line = nodes.split('\n').find((each) => each.startsWith(`${host} `));

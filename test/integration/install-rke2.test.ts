@@ -9,8 +9,8 @@ import { ensureControlPlane } from '../lab/distribution/control-plane.ts';
 import { defaultVersions } from '../lab/distribution/pack.ts';
 import { createLab, type Lab, removeLab } from '../lab/lab.ts';
 import { run } from '../lab/run-command.ts';
-import { cliFor, processesOf, signsOf, siteFor, stackOf } from '../support/cli-lab.ts';
-import { courseOf, hostState, outcomesOf, serviceHistory, worksIn } from '../support/install-trial.ts';
+import { cliFor, leftoversOn, processesOf, siteFor, stackOf } from '../support/cli-lab.ts';
+import { hostState, isTaskIn, outcomesOf, serviceHistory, statusesOf } from '../support/install-state.ts';
 import { type LeakWatch, watchForLeaks } from '../support/leak-watch.ts';
 import { eventsOf, linesOf, type MusterCli } from '../support/muster-cli.ts';
 
@@ -76,7 +76,7 @@ describe.skipIf(!isRoot)('an RKE2 cluster of five hosts (skipped without root: h
 
   test('survives being killed in the middle of a join', async () => {
     const first = up();
-    await first.event(worksIn('join-servers'));
+    await first.event(isTaskIn('join-servers'));
     first.signal('SIGKILL');
     expect((await first.ended).code).toBe(137);
     const { nodes } = await cli.status();
@@ -114,7 +114,7 @@ describe.skipIf(!isRoot)('an RKE2 cluster of five hosts (skipped without root: h
         [`prepare-hosts/${host}`]: 'unchanged',
       });
     }
-    expect(courseOf(events, 'install-initial-server/server-1')).toEqual(['unchanged']);
+    expect(statusesOf(events, 'install-initial-server/server-1')).toEqual(['unchanged']);
     expect(await serviceHistory(lab, 'server-1', 'rke2-server')).toBe(before);
     expect(await processesOf(cli)).toEqual([]);
   });
@@ -212,9 +212,9 @@ describe.skipIf(!isRoot)('an RKE2 cluster of five hosts (skipped without root: h
     const wrong = await cli.run(['down', '--yes', 'egde']);
     expect(wrong.code).toBe(130);
     expect(wrong.stdout).toContain('The name does not match. Nothing was changed.');
-    const unasked = await cli.run(['down']);
-    expect(unasked.code).toBe(2);
-    expect(unasked.stderr).toContain('add `--yes edge`');
+    const unconfirmed = await cli.run(['down']);
+    expect(unconfirmed.code).toBe(2);
+    expect(unconfirmed.stderr).toContain('add `--yes edge`');
     expect(await histories()).toEqual(before);
   });
 
@@ -226,7 +226,7 @@ describe.skipIf(!isRoot)('an RKE2 cluster of five hosts (skipped without root: h
     for (const [index, state] of after.entries()) {
       expect(missingAndExtra(bare[index] ?? '', state), hosts[index]).toEqual([]);
     }
-    for (const host of hosts) expect(await signsOf(lab, host)).toBe('');
+    for (const host of hosts) expect(await leftoversOn(lab, host)).toBe('');
     const { cluster, nodes } = await cli.status();
     expect(cluster.installStage).toBe('none');
     expect(nodes).toEqual([]);
@@ -246,6 +246,6 @@ async function keyBody(path: string): Promise<string> {
 function missingAndExtra(before: string, after: string): readonly string[] {
   const [old, now] = [before.split('\n'), after.split('\n')];
   const gone = old.filter((line) => !now.includes(line)).map((line) => `- ${line}`);
-  const come = now.filter((line) => !old.includes(line)).map((line) => `+ ${line}`);
-  return [...gone, ...come];
+  const added = now.filter((line) => !old.includes(line)).map((line) => `+ ${line}`);
+  return [...gone, ...added];
 }

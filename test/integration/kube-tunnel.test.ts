@@ -15,10 +15,10 @@ import {
   credentialOf,
   errorOf,
   hostTarget,
-  type RemoteWorld,
-  remoteWorld,
-} from '../support/remote-world.ts';
-import { Trial, until } from './distribution-trial.ts';
+  type RemoteHarness,
+  remoteHarness,
+} from '../support/remote-harness.ts';
+import { ManualCluster, until } from './manual-cluster.ts';
 
 const name = `kube-${process.pid}`;
 const isRoot = process.getuid?.() === 0;
@@ -27,24 +27,24 @@ const cluster = clusterRow({ version });
 
 describe.skipIf(!isRoot)('a real API server through SSH (skipped without root: hosts need it)', () => {
   let lab: Lab;
-  let trial: Trial;
-  let world: RemoteWorld;
+  let manual: ManualCluster;
+  let harness: RemoteHarness;
   let access: ClusterAccess;
   let server: HostTarget;
-  const through = () => access.connect(world.ctx, server, cluster);
+  const through = () => access.connect(harness.ctx, server, cluster);
 
   beforeAll(async () => {
     lab = await createLab({ name, servers: 1, agents: 0, jump: true });
-    trial = new Trial(lab, 'rke2');
+    manual = new ManualCluster(lab, 'rke2');
     const key = await readFile(lab.keyPath, 'utf8');
-    world = remoteWorld({ secrets: { 'credential-key/keyed': key } });
+    harness = remoteHarness({ secrets: { 'credential-key/keyed': key } });
     const login = credentialOf({ id: 'keyed', user: 'keyed', auth: byKey });
     server = hostTarget(lab.host('server-1'), login, hostTarget(lab.host('jump'), login));
-    access = createClusterAccess({ hosts: world.hosts });
+    access = createClusterAccess({ hosts: harness.hosts });
     await stage();
     const staged = '/var/lib/muster/bundle';
     await lab.sh('server-1', `INSTALL_RKE2_ARTIFACT_PATH=${staged} sh ${staged}/install.sh`);
-    await trial.configure('server-1', { token: 'secret-token' });
+    await manual.configure('server-1', { token: 'secret-token' });
   });
 
   /** Uploads the bundle through the jump host, as a run would. */
@@ -54,16 +54,16 @@ describe.skipIf(!isRoot)('a real API server through SSH (skipped without root: h
       settings: memorySettings(),
     });
     const artifacts = await packDistribution(rootContext(), { distribution: 'rke2', version });
-    const { bundle, findings } = await library.verify(world.ctx, artifacts);
+    const { bundle, findings } = await library.verify(harness.ctx, artifacts);
     if (bundle === null) throw new Error(JSON.stringify(findings));
-    const node = await world.hosts.writer(world.ctx, server);
-    const gaps = await library.findGaps(world.ctx, node, library.filesFor(bundle, cluster, 'amd64'));
-    await library.stage(world.ctx, node, { bundle, gaps });
+    const node = await harness.hosts.writer(harness.ctx, server);
+    const gaps = await library.findGaps(harness.ctx, node, library.filesFor(bundle, cluster, 'amd64'));
+    await library.stage(harness.ctx, node, { bundle, gaps });
   }
 
   afterAll(async () => {
     await access?.close();
-    await world?.hosts.close();
+    await harness?.hosts.close();
     await removeLab(name);
   });
 
@@ -75,18 +75,18 @@ describe.skipIf(!isRoot)('a real API server through SSH (skipped without root: h
 
   test('either answers or gives a reason to wait while it starts', async () => {
     const reasons = new Set<string>();
-    const started = trial.start('server-1', 'server');
+    const started = manual.start('server-1', 'server');
     await until(async () => {
-      const looked = await through()
-        .then((api) => api.readiness(world.ctx))
+      const readiness = await through()
+        .then((api) => api.readiness(harness.ctx))
         .catch((error: unknown) => {
           if (error instanceof Error && 'retryable' in error && error.retryable === true) {
             return { ready: false, reason: error.message };
           }
           throw error;
         });
-      reasons.add(looked.reason);
-      expect(looked).toEqual({ ready: true, reason: 'ok' });
+      reasons.add(readiness.reason);
+      expect(readiness).toEqual({ ready: true, reason: 'ok' });
     });
     expect(await started).toBe(0);
     expect(reasons.size).toBeGreaterThan(1);
@@ -96,7 +96,7 @@ describe.skipIf(!isRoot)('a real API server through SSH (skipped without root: h
   test('lists nodes with their conditions over a reused connection', async () => {
     const api = await through();
     const node = await until(async () => {
-      const [first, second] = await api.nodes(world.ctx);
+      const [first, second] = await api.nodes(harness.ctx);
       expect(second).toBeUndefined();
       expect(first?.conditions).toContainEqual(expect.objectContaining({ type: 'Ready', status: 'True' }));
       expect(first?.conditions).toContainEqual(
@@ -112,7 +112,7 @@ describe.skipIf(!isRoot)('a real API server through SSH (skipped without root: h
       unschedulable: false,
     });
     const began = performance.now();
-    for (let count = 0; count < 20; count += 1) await api.nodes(world.ctx);
+    for (let count = 0; count < 20; count += 1) await api.nodes(harness.ctx);
     // A request takes tens of milliseconds. The limit only distinguishes a reused connection from a new handshake.
     expect((performance.now() - began) / 20).toBeLessThan(1_000);
   });
@@ -121,22 +121,22 @@ describe.skipIf(!isRoot)('a real API server through SSH (skipped without root: h
     const api = await through();
     const manifest = `'{"apiVersion":"v1","kind":"Node","metadata":{"name":"ghost"}}'`;
     await lab.sh('server-1', `echo ${manifest} | rke2 kubectl apply -f - && rke2 kubectl cordon ghost`);
-    const ghost = (await api.nodes(world.ctx)).find((node) => node.name === 'ghost');
+    const ghost = (await api.nodes(harness.ctx)).find((node) => node.name === 'ghost');
     expect(ghost).toMatchObject({ unschedulable: true, internalIp: null, kubeletVersion: '' });
-    await api.deleteNode(world.ctx, 'ghost');
-    await api.deleteNode(world.ctx, 'ghost');
-    expect((await api.nodes(world.ctx)).map((node) => node.name)).toEqual(['server-1']);
+    await api.deleteNode(harness.ctx, 'ghost');
+    await api.deleteNode(harness.ctx, 'ghost');
+    expect((await api.nodes(harness.ctx)).map((node) => node.name)).toEqual(['server-1']);
   });
 
   test('exports a kubeconfig that is valid for its address', async () => {
-    const text = await access.adminKubeconfig(world.ctx, server, cluster);
+    const text = await access.adminKubeconfig(harness.ctx, server, cluster);
     const address = lab.host('server-1').address;
     const portable = rewriteKubeconfig(text, { address, name: 'edge' });
     const file = '/run/portable.yaml';
     await lab.exec('server-1', ['sh', '-c', `umask 077; cat >${file}`], { input: portable });
-    const seen = await trial.kubectl('server-1', `--kubeconfig ${file} --context edge get nodes -o name`);
+    const seen = await manual.kubectl('server-1', `--kubeconfig ${file} --context edge get nodes -o name`);
     expect(seen.trim()).toBe('node/server-1');
-    expect(await trial.kubectl('server-1', `--kubeconfig ${file} cluster-info`)).toContain(
+    expect(await manual.kubectl('server-1', `--kubeconfig ${file} cluster-info`)).toContain(
       `https://${address}:6443`,
     );
   });
@@ -144,12 +144,12 @@ describe.skipIf(!isRoot)('a real API server through SSH (skipped without root: h
   test('waits for a stopped server, and reconnects when it is back', async () => {
     const api = await through();
     await lab.sh('server-1', 'rke2-killall.sh');
-    const gone = await api.readiness(world.ctx);
+    const gone = await api.readiness(harness.ctx);
     expect(gone.ready).toBe(false);
     expect(gone.reason).toMatch(/^(Port 6443 of|The Kubernetes API on) server-1/);
-    expect(await trial.start('server-1', 'server')).toBe(0);
+    expect(await manual.start('server-1', 'server')).toBe(0);
     await until(async () =>
-      expect(await (await through()).readiness(world.ctx)).toEqual({ ready: true, reason: 'ok' }),
+      expect(await (await through()).readiness(harness.ctx)).toEqual({ ready: true, reason: 'ok' }),
     );
   });
 });

@@ -13,7 +13,7 @@ const cli = new URL('../lab/cli.ts', import.meta.url).pathname;
 const isRoot = process.getuid?.() === 0;
 
 /** Waits until the lab has a resource whose description contains `text`. */
-async function firstSign(text: string): Promise<void> {
+async function waitForResource(text: string): Promise<void> {
   const seen = async () => (await traces(name)).some((trace) => trace.includes(text));
   await expect.poll(seen, { interval: 20 }).toBe(true);
 }
@@ -74,7 +74,7 @@ describe.skipIf(!isRoot)('labs of other shapes (skipped without root: hosts need
       stdio: 'ignore',
     });
     const ended = new Promise((resolve) => up.once('close', resolve));
-    await firstSign('systemd-nspawn');
+    await waitForResource('systemd-nspawn');
     up.kill('SIGKILL');
     await ended;
     expect(await traces(name)).not.toEqual([]);
@@ -92,7 +92,7 @@ describe.skipIf(!isRoot)('labs of other shapes (skipped without root: hosts need
       env: { ...process.env, PATH: [programs, process.env.PATH].join(delimiter) },
     });
     const ended = new Promise((resolve) => up.once('close', resolve));
-    await firstSign('systemd-nspawn');
+    await waitForResource('systemd-nspawn');
     up.kill('SIGINT');
     expect(await ended).toBe(1);
     await rm(programs, { recursive: true });
@@ -121,9 +121,9 @@ describe.skipIf(!isRoot)('labs of other shapes (skipped without root: hosts need
     const shape = { name, servers: 1, agents: 0 };
     const first = await acquireLab(shape);
     const order: string[] = [];
-    const second = acquireLab(shape).then((held) => {
+    const second = acquireLab(shape).then((reservation) => {
       order.push('second has it');
-      return held;
+      return reservation;
     });
     await first.lab.sh('server-1', 'sleep 1');
     order.push('first lets go');

@@ -31,7 +31,7 @@ async function controlGroups(name: string): Promise<string[]> {
 
 async function commandLines(): Promise<string[]> {
   const pids = (await list('/proc')).filter((entry) => /^\d+$/.test(entry) && Number(entry) !== process.pid);
-  // A process may end between the two looks.
+  // A process may end between the two reads.
   return Promise.all(pids.map((pid) => readFile(`/proc/${pid}/cmdline`, 'utf8').catch(() => '')));
 }
 

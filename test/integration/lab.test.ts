@@ -151,9 +151,7 @@ describe.skipIf(!isRoot)('the lab (skipped without root: hosts need it)', () => 
   test('reports a host that cannot boot, and resets it', async () => {
     await lab.sh('server-1', 'rm /sbin/init /lib/systemd/systemd');
     await lab.kill('server-1');
-    await expect(lab.boot('server-1')).rejects.toThrow(
-      'server-1 went off while it booted; its console says:',
-    );
+    await expect(lab.boot('server-1')).rejects.toThrow('server-1 powered off during boot. Console output:');
     await lab.reset('server-1');
     expect(await lab.isOn('server-1')).toBe(true);
   });

@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { createLab, type Lab, removeLab } from '../lab/lab.ts';
 import { cliFor, siteFor } from '../support/cli-lab.ts';
-import { hostState, serviceHistory } from '../support/install-trial.ts';
+import { hostState, serviceHistory } from '../support/install-state.ts';
 import type { MusterCli } from '../support/muster-cli.ts';
 
 const name = `test-limit-${process.pid}`;

@@ -38,15 +38,15 @@ describe.skipIf(!isRoot)('a cluster for one laptop at a time (skipped without ro
 
   const site = (cli: MusterCli) => siteFor(lab, cli, { distribution: 'k3s' });
   const ours = () => lab.sh('server-1', 'ls -d /var/lib/muster 2>/dev/null || true');
-  const note = () => lab.sh('server-1', `cat ${file} 2>/dev/null || true`);
+  const readLease = () => lab.sh('server-1', `cat ${file} 2>/dev/null || true`);
 
   test('is locked during a run, refuses other laptops, and leaves no lock file afterwards', async () => {
     const running = one.start(['--json', 'up', await site(one)]);
     await running.event(({ body }) => body.type === 'phase' && body.phaseId === 'stage-bundle');
     // Suspended, so that it cannot finish first. Its lock stays valid for two minutes.
     running.signal('SIGSTOP');
-    const held = await note();
-    expect(held).toContain('"operation":"install"');
+    const lease = await readLease();
+    expect(lease).toContain('"operation":"install"');
 
     const refused = await two.run(['up', await site(two)]);
     expect(refused.code, refused.stdout + refused.stderr).toBe(4);
@@ -54,7 +54,7 @@ describe.skipIf(!isRoot)('a cluster for one laptop at a time (skipped without ro
       /^muster: Cluster edge is locked by \S+ at \S+ \(install, run-\S+\), since \S+, last renewed \d+ s ago\.$/m,
     );
     expect(refused.stderr).toMatch(/-> Wait for that run to finish\.\n.*muster unlock edge/);
-    expect(await note()).toContain(/"id": "(.*)"/.exec(held)?.[1] ?? 'no id');
+    expect(await readLease()).toContain(/"id": "(.*)"/.exec(lease)?.[1] ?? 'no id');
     expect((await two.status()).run?.status).toBe('stopped');
     running.signal('SIGCONT');
 
@@ -70,10 +70,10 @@ describe.skipIf(!isRoot)('a cluster for one laptop at a time (skipped without ro
     running.signal('SIGCONT');
 
     expect((await running.ended).code).toBe(0);
-    expect(await note()).toBe('');
+    expect(await readLease()).toBe('');
     const again = await one.run(['--json', 'up', await site(one)]);
     expect(linesOf(again.stdout).at(-1)).toMatchObject({ type: 'end', status: 'unchanged' });
-    expect(await note()).toBe('');
+    expect(await readLease()).toBe('');
 
     const down = await one.run(['down', '--yes', 'edge']);
     expect(down.code, down.stderr).toBe(0);
@@ -95,7 +95,7 @@ describe.skipIf(!isRoot)('a cluster for one laptop at a time (skipped without ro
     expect(unconfirmed.code).toBe(2);
     expect(unconfirmed.stdout).toMatch(shown);
     expect((await one.run(['unlock', 'edge', '--yes', 'egde'])).code).toBe(130);
-    expect(await note()).toContain('laptop-7');
+    expect(await readLease()).toContain('laptop-7');
     const freed = await one.run(['unlock', 'edge', '--yes', 'edge']);
     expect([freed.code, freed.stdout.trim().split('\n').at(-1)]).toEqual([0, 'Cluster edge is unlocked.']);
     expect(await ours()).toBe('');
@@ -108,20 +108,20 @@ describe.skipIf(!isRoot)('a cluster for one laptop at a time (skipped without ro
     await first.event(({ body }) => body.type === 'phase' && body.phaseId === 'stage-bundle');
     first.signal('SIGKILL');
     await first.ended;
-    const left = await note();
+    const left = await readLease();
     expect(left).not.toBe('');
 
     // The other data directory knows only the lock file on the host.
     const second = two.start(['--json', 'up', await site(two)]);
-    const told = await second.event(
+    const warning = await second.event(
       ({ body }) => body.type === 'log' && body.text.includes('Taking over the lock.'),
     );
-    expect(told.body).toMatchObject({ level: 'warn' });
+    expect(warning.body).toMatchObject({ level: 'warn' });
     await second.event(({ body }) => body.type === 'phase' && body.phaseId === 'stage-bundle');
-    expect(await note()).not.toContain(/"id": "(.*)"/.exec(left)?.[1] ?? 'no id');
+    expect(await readLease()).not.toContain(/"id": "(.*)"/.exec(left)?.[1] ?? 'no id');
     second.signal('SIGINT');
     expect((await second.ended).code).toBe(130);
-    expect(await note()).toBe('');
+    expect(await readLease()).toBe('');
     expect(await processesOf(two)).toEqual([]);
   });
 
@@ -141,7 +141,7 @@ describe.skipIf(!isRoot)('a cluster for one laptop at a time (skipped without ro
     expect(ended.stdout).toContain('"code":"lock-lost"');
     expect(ended.stdout).toContain('It is now locked by anna at laptop-7');
     expect((await one.status()).run?.status).toBe('stopped');
-    expect(await note()).toContain('laptop-7');
+    expect(await readLease()).toContain('laptop-7');
     expect(await processesOf(one)).toEqual([]);
   });
 });

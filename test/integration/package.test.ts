@@ -8,7 +8,7 @@ import { extractFile, listPackage } from '@electron/asar';
 import { FuseV1Options, getCurrentFuseWire } from '@electron/fuses';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { readPackages } from '../../src/main/ansible/launcher.ts';
-import { pretendElectron } from '../support/pretend-electron.ts';
+import { fakeElectron } from '../support/fake-electron.ts';
 
 const root = join(import.meta.dirname, '../..');
 const run = promisify(execFile);
@@ -23,7 +23,7 @@ beforeAll(async () => {
   if (!existsSync(join(root, 'out/main/index.js'))) throw new Error('build first: npm run build');
   directory = await mkdtemp(join(tmpdir(), 'muster-package-'));
   const { version } = JSON.parse(await readFile(join(root, 'node_modules/electron/package.json'), 'utf8'));
-  const dist = await pretendElectron(directory, version);
+  const dist = await fakeElectron(directory, version);
   const output = join(directory, 'dist');
   const builder = join(root, 'node_modules/electron-builder/cli.js');
   const args = [

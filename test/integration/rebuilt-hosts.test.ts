@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { createLab, type Lab, removeLab } from '../lab/lab.ts';
-import { cliFor, signsOf, siteFor } from '../support/cli-lab.ts';
+import { cliFor, leftoversOn, siteFor } from '../support/cli-lab.ts';
 import { etcdOn } from '../support/etcd-on-host.ts';
 import type { MusterCli } from '../support/muster-cli.ts';
 
@@ -63,7 +63,7 @@ describe.skipIf(!isRoot)('hosts that were rebuilt (skipped without root: hosts n
     }
     const whole = await other.run(['up', await siteFor(lab, other, { distribution: 'k3s', user: 'keyed' })]);
     expect(whole.stdout).toContain('work from the laptop that installed it');
-    expect(await signsOf(lab, 'server-1')).toBe('');
+    expect(await leftoversOn(lab, 'server-1')).toBe('');
   });
 
   test('a new disk in the initial server: it joins the running cluster and creates no second one', async () => {

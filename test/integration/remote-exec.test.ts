@@ -2,14 +2,14 @@ import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { withDeadline } from '../../src/main/platform/call-context.ts';
 import { existsCommand, versionCommand } from '../../src/main/ports/commands.ts';
 import { toWireError } from '../../src/shared/model/error.ts';
-import { errorOf } from '../support/remote-world.ts';
+import { errorOf } from '../support/remote-harness.ts';
 import { logins, openRemoteLab, openSockets, type RemoteLab, until } from './remote-lab.ts';
 
 let at: RemoteLab;
 beforeAll(async () => {
   at = await openRemoteLab();
 });
-afterEach(() => at.closeWorlds());
+afterEach(() => at.closeHarnesses());
 afterAll(() => at.release());
 
 /** Whether a process with this text in its arguments runs on a host. */
@@ -19,10 +19,10 @@ async function runs(host: string, text: string): Promise<boolean> {
 }
 
 /** A writer with a direct connection, to the jump host. */
-async function open(login: keyof typeof logins = 'keyed', options: Parameters<RemoteLab['world']>[0] = {}) {
-  const world = at.world(options);
-  const writer = await world.hosts.writer(world.ctx, at.jump(logins[login]));
-  return { ...world, writer };
+async function open(login: keyof typeof logins = 'keyed', options: Parameters<RemoteLab['harness']>[0] = {}) {
+  const harness = at.harness(options);
+  const writer = await harness.hosts.writer(harness.ctx, at.jump(logins[login]));
+  return { ...harness, writer };
 }
 
 describe('commands', () => {
@@ -69,7 +69,7 @@ describe('commands', () => {
   });
 
   it('that are read-only run through the reader', async () => {
-    const { hosts, ctx } = at.world();
+    const { hosts, ctx } = at.harness();
     const reader = await hosts.reader(ctx, at.jump());
     expect((await reader.read(ctx, existsCommand('/etc/shadow'))).exitCode).toBe(0);
     expect((await reader.read(ctx, existsCommand('/nonexistent'))).exitCode).toBe(1);
@@ -89,10 +89,10 @@ describe('commands', () => {
     const { writer, ctx } = await open();
     const numbers = Array.from({ length: 20 }, (_, index) => String(index));
     // A connection allows eight sessions. None of the first eight ends before the eighth has started.
-    const meet =
+    const barrier =
       'mkdir -p /tmp/met; touch "/tmp/met/$1"; until [ "$(ls /tmp/met | wc -l)" -ge 8 ]; do sleep 0.1; done; echo "$1"';
     const results = await Promise.all(
-      numbers.map((number) => writer.exec(ctx, { argv: ['sh', '-c', meet, 'sh', number] })),
+      numbers.map((number) => writer.exec(ctx, { argv: ['sh', '-c', barrier, 'sh', number] })),
     );
     expect(results.map(({ stdout }) => stdout.trim())).toEqual(numbers);
     expect(await openSockets(at.lab.host('jump').address)).toBe(1);
@@ -155,9 +155,9 @@ describe('sudo', () => {
   it('never shows the password in a process list, log or error', async () => {
     const { writer, ctx, log } = await open('asking');
     const password = at.lab.passwords.asking;
-    const look =
+    const inspectCommand =
       'touch /run/looking; while [ -e /run/looking ]; do cat /proc/[0-9]*/cmdline /proc/[0-9]*/environ 2>/dev/null; sleep 0.05; done';
-    const looking = at.lab.exec('jump', ['sh', '-c', `${look} | tr "\\0" "\\n"`]);
+    const watching = at.lab.exec('jump', ['sh', '-c', `${inspectCommand} | tr "\\0" "\\n"`]);
     await until(async () => (await at.lab.exec('jump', ['test', '-e', '/run/looking'])).code === 0);
     const working = Array.from({ length: 6 }, () => writer.exec(ctx, { argv: ['sleep', '1.3'], sudo: true }));
     const error = errorOf(
@@ -165,7 +165,7 @@ describe('sudo', () => {
     );
     await Promise.all([error, ...working]);
     await at.lab.sh('jump', 'rm /run/looking');
-    const seen = await looking;
+    const seen = await watching;
     expect(seen.stdout).toContain('sleep\n1.3');
     expect(seen.stdout).not.toContain(password);
     expect(JSON.stringify([toWireError(await error), log])).not.toContain(password);
@@ -248,7 +248,7 @@ describe('a connection that breaks', () => {
 
 describe('streamed output', () => {
   it('arrives while the command runs, and ends it if the receiver throws', async () => {
-    const { hosts, ctx } = at.world();
+    const { hosts, ctx } = at.harness();
     const writer = await hosts.writer(ctx, at.server());
     const onStdout = (chunk: Buffer) => {
       throw new Error(`received ${chunk.toString()}`);

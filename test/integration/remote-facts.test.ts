@@ -1,21 +1,21 @@
 import { once } from 'node:events';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { errorOf } from '../support/remote-world.ts';
+import { errorOf } from '../support/remote-harness.ts';
 import { logins, openRemoteLab, type RemoteLab } from './remote-lab.ts';
 
 let at: RemoteLab;
 beforeAll(async () => {
   at = await openRemoteLab();
 });
-afterEach(() => at.closeWorlds());
+afterEach(() => at.closeHarnesses());
 afterAll(() => at.release());
 
 describe('facts', () => {
   it('come in one command, through the jump host', async () => {
-    const { hosts, ctx } = at.world();
+    const { hosts, ctx } = at.harness();
     const began = performance.now();
     const facts = await hosts.facts(ctx, at.server());
-    const lookedMs = performance.now() - began;
+    const elapsedMs = performance.now() - began;
     expect(facts).toMatchObject({
       hostname: 'server-1',
       os: { id: 'debian' },
@@ -37,7 +37,7 @@ describe('facts', () => {
     });
     expect(facts.mounts.find(({ path }) => path === '/var/lib')).toMatchObject({ type: 'tmpfs' });
     // The host shares this machine's clock. The measured skew is accurate to half the duration of the command.
-    expect(Math.abs(facts.clockSkewMs)).toBeLessThan(500 + lookedMs / 2);
+    expect(Math.abs(facts.clockSkewMs)).toBeLessThan(500 + elapsedMs / 2);
   });
 
   it.each([
@@ -46,13 +46,13 @@ describe('facts', () => {
     ['mute', 'denied'],
     ['worded', 'passwordless'],
   ] as const)('report the privileges of %s: %s', async (login, sudo) => {
-    const { hosts, ctx } = at.world();
+    const { hosts, ctx } = at.harness();
     const facts = await hosts.facts(ctx, at.jump(logins[login]));
     expect(facts).toMatchObject({ hostname: 'jump', sudo, missingCommands: [] });
   });
 
   it('fail with a wrong sudo password', async () => {
-    const { hosts, ctx } = at.world({ secrets: { 'credential-sudo/asking': 'wrong' } });
+    const { hosts, ctx } = at.harness({ secrets: { 'credential-sudo/asking': 'wrong' } });
     expect(await errorOf(hosts.facts(ctx, at.jump(logins.asking)))).toMatchObject({
       code: 'sudo',
       message: expect.stringContaining('is wrong'),
@@ -67,7 +67,7 @@ describe('facts', () => {
        printf '[Service]\\nExecStart=/bin/sleep 1000\\n[Install]\\nWantedBy=multi-user.target\\n' >/etc/systemd/system/k3s.service
        systemctl daemon-reload && systemctl enable --now k3s 2>&1`,
     );
-    const { hosts, ctx } = at.world();
+    const { hosts, ctx } = at.harness();
     const { installed } = await hosts.facts(ctx, at.jump());
     expect(installed).toEqual([
       {
@@ -91,7 +91,7 @@ describe('facts', () => {
 
 describe('tunnels', () => {
   it('reach a port on the loopback of a host behind a jump host', async () => {
-    const { hosts, ctx } = at.world();
+    const { hosts, ctx } = at.harness();
     const stream = await hosts.tunnel(ctx, at.server(), 22);
     const [banner] = await once(stream, 'data');
     expect(String(banner)).toMatch(/^SSH-2\.0-OpenSSH/);
@@ -99,7 +99,7 @@ describe('tunnels', () => {
   });
 
   it('fail clearly if the port is closed', async () => {
-    const { hosts, ctx } = at.world();
+    const { hosts, ctx } = at.harness();
     expect(await errorOf(hosts.tunnel(ctx, at.server(), 6443))).toMatchObject({
       code: 'host-unreachable',
       message: expect.stringMatching(
@@ -112,7 +112,7 @@ describe('tunnels', () => {
 
 describe('speed', () => {
   it('is low for a command and for facts, on an open connection', async () => {
-    const { hosts, ctx } = at.world();
+    const { hosts, ctx } = at.harness();
     const writer = await hosts.writer(ctx, at.jump());
     /** The fastest of many runs. The slower ones only show the machine's load. */
     const time = async (count: number, work: () => Promise<unknown>) => {

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import type { Progress } from '../../src/main/platform/call-context.ts';
 import type { UploadRequest, WriteRunner } from '../../src/main/ports/hosts.ts';
-import { errorOf } from '../support/remote-world.ts';
+import { errorOf } from '../support/remote-harness.ts';
 import { logins, openRemoteLab, type RemoteLab, until } from './remote-lab.ts';
 
 const MIB = 2 ** 20;
@@ -20,7 +20,7 @@ beforeAll(async () => {
 beforeEach(async () => {
   for (const host of ['jump', 'server-1']) await at.lab.sh(host, 'rm -rf /var/lib/muster /var/lib/filler');
 });
-afterEach(() => at.closeWorlds());
+afterEach(() => at.closeHarnesses());
 afterAll(async () => {
   rmSync(dir, { recursive: true, force: true });
   await at.release();
@@ -36,13 +36,13 @@ function artifact(name: string, bytes: number): UploadRequest {
 }
 
 async function open(login: keyof typeof logins = 'keyed', target = at.jump(logins[login])) {
-  const world = at.world();
+  const harness = at.harness();
   const seen: Progress[] = [];
-  const ctx = { ...world.ctx, progress: (progress: Progress) => void seen.push(progress) };
-  return { ...world, ctx, seen, writer: await world.hosts.writer(ctx, target) };
+  const ctx = { ...harness.ctx, progress: (progress: Progress) => void seen.push(progress) };
+  return { ...harness, ctx, seen, writer: await harness.hosts.writer(ctx, target) };
 }
 
-/** Mode, owner, size and sum of what lies in the directory; partial files included. */
+/** Mode, owner, size and checksum of each file in the directory, including partial files. */
 async function listing(host = 'jump'): Promise<string[]> {
   const text = await at.lab.sh(host, `find ${there} -type f -printf "%m %U:%G %s %f\\n" | sort`);
   return text.split('\n').filter((line) => line !== '');

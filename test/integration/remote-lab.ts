@@ -7,15 +7,15 @@ import { acquireLab, type Lab } from '../lab/lab.ts';
 import {
   byAgent,
   byKey,
+  byKeyboardInteractive,
   byPassword,
-  byQuestions,
   bySealedKey,
   credentialOf,
   hostTarget,
-  type RemoteWorld,
-  type RemoteWorldOptions,
-  remoteWorld,
-} from '../support/remote-world.ts';
+  type RemoteHarness,
+  type RemoteHarnessOptions,
+  remoteHarness,
+} from '../support/remote-harness.ts';
 
 const run = promisify(execFile);
 
@@ -24,10 +24,10 @@ export interface RemoteLab {
   readonly lab: Lab;
   readonly jump: (credential?: Credential) => HostTarget;
   readonly server: (credential?: Credential, jumpCredential?: Credential) => HostTarget;
-  /** A world that has every secret of the lab. */
-  readonly world: (options?: RemoteWorldOptions) => RemoteWorld;
-  /** Closes what the worlds of a test have open. */
-  readonly closeWorlds: () => Promise<void>;
+  /** A harness that has every secret of the lab. */
+  readonly harness: (options?: RemoteHarnessOptions) => RemoteHarness;
+  /** Closes what the harnesses of a test have open. */
+  readonly closeHarnesses: () => Promise<void>;
   /** Prepends settings to sshd's configuration, or removes them if there are none. Open sessions stay. */
   readonly configureSshd: (host: string, ...settings: readonly string[]) => Promise<void>;
   /** Ends every session of the login `keyed` on a host, as its sshd would by dying. Resolves when none of them is left. */
@@ -40,7 +40,7 @@ export const logins = {
   keyed: credentialOf({ id: 'keyed', user: 'keyed', auth: byKey }),
   sealed: credentialOf({ id: 'sealed', user: 'keyed', auth: bySealedKey }),
   worded: credentialOf({ id: 'worded', user: 'worded', auth: byPassword }),
-  questioned: credentialOf({ id: 'worded', user: 'worded', auth: byQuestions }),
+  questioned: credentialOf({ id: 'worded', user: 'worded', auth: byKeyboardInteractive }),
   agent: credentialOf({ id: 'agent', user: 'keyed', auth: byAgent }),
   asking: credentialOf({ id: 'asking', user: 'asking', auth: byKey, sudo: true }),
   askingSilently: credentialOf({ id: 'asking', user: 'asking', auth: byKey }),
@@ -65,20 +65,20 @@ export async function openRemoteLab(): Promise<RemoteLab> {
     'credential-password/worded': lab.passwords.worded,
     'credential-sudo/asking': lab.passwords.asking,
   };
-  const worlds: RemoteWorld[] = [];
+  const harnesses: RemoteHarness[] = [];
   const jump: RemoteLab['jump'] = (credential = logins.keyed) => hostTarget(lab.host('jump'), credential);
   return {
     lab,
     jump,
     server: (credential = logins.keyed, jumpCredential = logins.keyed) =>
       hostTarget(lab.host('server-1'), credential, jump(jumpCredential)),
-    world: (options = {}) => {
-      const world = remoteWorld({ ...options, secrets: { ...secrets, ...options.secrets } });
-      worlds.push(world);
-      return world;
+    harness: (options = {}) => {
+      const harness = remoteHarness({ ...options, secrets: { ...secrets, ...options.secrets } });
+      harnesses.push(harness);
+      return harness;
     },
-    closeWorlds: async () => {
-      await Promise.all(worlds.splice(0).map(({ hosts }) => hosts.close()));
+    closeHarnesses: async () => {
+      await Promise.all(harnesses.splice(0).map(({ hosts }) => hosts.close()));
     },
     configureSshd: async (host, ...settings) => {
       const file = '/etc/ssh/sshd_config.d/00-test.conf';
@@ -105,7 +105,7 @@ export async function startAgent(files: readonly string[]): Promise<{ socket: st
   const { stdout } = await run('ssh-agent', ['-s']);
   const socket = /SSH_AUTH_SOCK=([^;]+)/.exec(stdout)?.[1];
   const pid = Number(/SSH_AGENT_PID=(\d+)/.exec(stdout)?.[1]);
-  if (socket === undefined || !(pid > 1)) throw new Error(`ssh-agent said: ${stdout}`);
+  if (socket === undefined || !(pid > 1)) throw new Error(`ssh-agent printed: ${stdout}`);
   for (const file of files)
     await run('ssh-add', ['-q', file], { env: { ...process.env, SSH_AUTH_SOCK: socket } });
   return { socket, stop: () => process.kill(pid) };

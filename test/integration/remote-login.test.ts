@@ -1,19 +1,19 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { withDeadline } from '../../src/main/platform/call-context.ts';
 import { endpointOf } from '../../src/shared/model/host-key.ts';
-import { byKey, bySealedKey, credentialOf, errorOf, hostTarget } from '../support/remote-world.ts';
+import { byKey, bySealedKey, credentialOf, errorOf, hostTarget } from '../support/remote-harness.ts';
 import { logins, openRemoteLab, openSockets, type RemoteLab, startAgent } from './remote-lab.ts';
 
 let at: RemoteLab;
 beforeAll(async () => {
   at = await openRemoteLab();
 });
-afterEach(() => at.closeWorlds());
+afterEach(() => at.closeHarnesses());
 afterAll(() => at.release());
 
 describe('login methods', () => {
   it.each(['keyed', 'sealed', 'worded', 'questioned', 'asking', 'mute'] as const)('%s', async (name) => {
-    const { hosts, ctx } = at.world();
+    const { hosts, ctx } = at.harness();
     const reader = await hosts.writer(ctx, at.jump(logins[name]));
     const { stdout } = await reader.exec(ctx, { argv: ['id', '-un'] });
     expect(stdout.trim()).toBe(logins[name].user);
@@ -23,7 +23,7 @@ describe('login methods', () => {
   it('agent', async () => {
     const agent = await startAgent([at.lab.keyPath]);
     try {
-      const { hosts, ctx } = at.world({ agentSocket: agent.socket });
+      const { hosts, ctx } = at.harness({ agentSocket: agent.socket });
       const writer = await hosts.writer(ctx, at.jump(logins.agent));
       expect((await writer.exec(ctx, { argv: ['id', '-un'] })).stdout).toBe('keyed\n');
     } finally {
@@ -32,7 +32,7 @@ describe('login methods', () => {
   });
 
   it('through a jump host, each with a credential of its own', async () => {
-    const { hosts, ctx, hostKeys } = at.world();
+    const { hosts, ctx, hostKeys } = at.harness();
     const target = at.server(logins.asking, logins.worded);
     const writer = await hosts.writer(ctx, target);
     const { stdout } = await writer.exec(ctx, { argv: ['hostname'], sudo: true });
@@ -46,7 +46,7 @@ describe('login methods', () => {
 
 describe('reading a host key', () => {
   it('through a jump host, without a login to the host itself', async () => {
-    const { hosts, ctx, hostKeys } = at.world();
+    const { hosts, ctx, hostKeys } = at.harness();
     await hosts.reader(ctx, at.jump());
     const target = at.server();
     const { verdict, offered, pinned } = await hosts.checkKey(ctx, target);
@@ -61,10 +61,10 @@ describe('reading a host key', () => {
 
 describe('failed logins have their own message', () => {
   const failing = (
-    options: Parameters<RemoteLab['world']>[0],
+    options: Parameters<RemoteLab['harness']>[0],
     target: () => ReturnType<RemoteLab['jump']>,
   ) => {
-    const { hosts, ctx } = at.world(options);
+    const { hosts, ctx } = at.harness(options);
     return errorOf(hosts.reader(ctx, target()));
   };
 
@@ -102,7 +102,7 @@ describe('failed logins have their own message', () => {
     });
     const needless = credentialOf({ id: 'keyed', user: 'keyed', auth: bySealedKey });
     const secrets = { 'credential-passphrase/keyed': 'not needed' };
-    const { hosts, ctx } = at.world({ secrets });
+    const { hosts, ctx } = at.harness({ secrets });
     await hosts.reader(ctx, at.jump(needless));
   });
 
@@ -123,7 +123,7 @@ describe('failed logins have their own message', () => {
   });
 
   it('an unused address', async () => {
-    const { hosts, ctx } = at.world();
+    const { hosts, ctx } = at.harness();
     const { address } = at.lab.host('jump');
     const unconfirmed = hostTarget(
       { name: 'ghost', address: address.replace(/\d+$/, '250'), port: 22 },
@@ -142,7 +142,7 @@ describe('failed logins have their own message', () => {
   it('an account that may not run commands', async () => {
     await at.lab.sh('jump', 'usermod -s /usr/sbin/nologin worded');
     try {
-      const { hosts, ctx } = at.world();
+      const { hosts, ctx } = at.harness();
       const reader = await hosts.writer(ctx, at.jump(logins.worded));
       expect(await errorOf(reader.exec(ctx, { argv: ['true'] }))).toMatchObject({
         code: 'host-login',
@@ -169,7 +169,7 @@ describe('failed logins have their own message', () => {
 
 describe('host keys', () => {
   it('asks once for concurrent connections, and pins the confirmed key', async () => {
-    const { hosts, ctx, asked, hostKeys } = at.world();
+    const { hosts, ctx, asked, hostKeys } = at.harness();
     await Promise.all([
       hosts.reader(ctx, at.jump()),
       hosts.reader(ctx, at.jump()),
@@ -182,7 +182,7 @@ describe('host keys', () => {
   });
 
   it('does not connect without confirmation', async () => {
-    const { hosts, ctx, hostKeys } = at.world({ confirm: false });
+    const { hosts, ctx, hostKeys } = at.harness({ confirm: false });
     expect(await errorOf(hosts.reader(ctx, at.jump()))).toMatchObject({
       code: 'host-key-unknown',
       message: expect.stringContaining('SHA256:'),
@@ -191,7 +191,7 @@ describe('host keys', () => {
   });
 
   it('finds and pins the key that matches a fingerprint in the site file', async () => {
-    const { hosts, ctx, hostKeys, asked } = at.world();
+    const { hosts, ctx, hostKeys, asked } = at.harness();
     const pinned = at.lab.host('jump').hostKeys.find(({ type }) => type.startsWith('ecdsa'));
     const fingerprint = pinned?.fingerprint ?? 'none';
     const now = new Date().toISOString();
@@ -203,7 +203,7 @@ describe('host keys', () => {
   });
 
   it('blocks a changed key without asking, and shows both fingerprints', async () => {
-    const before = at.world();
+    const before = at.harness();
     await before.hosts.reader(before.ctx, at.server());
     await before.hosts.close();
     const old = before.hostKeys.byEndpoint(endpointOf(at.server()))[0]?.fingerprint ?? '';
@@ -212,7 +212,7 @@ describe('host keys', () => {
       'cd /etc/ssh && mkdir /root/old && mv ssh_host_ed25519_key* /root/old/ && ssh-keygen -q -t ed25519 -N "" -f ssh_host_ed25519_key && systemctl restart ssh',
     );
     try {
-      const after = at.world();
+      const after = at.harness();
       for (const key of before.hostKeys.keys) after.hostKeys.pin(key);
       const error = await errorOf(after.hosts.reader(after.ctx, at.server()));
       expect(error).toMatchObject({ code: 'host-key-changed', retryable: false });
@@ -233,7 +233,7 @@ describe('host keys', () => {
 
 describe('jump hosts', () => {
   it('that fail are named, with the host behind them', async () => {
-    const { hosts, ctx } = at.world({ secrets: { 'credential-password/worded': 'wrong' } });
+    const { hosts, ctx } = at.harness({ secrets: { 'credential-password/worded': 'wrong' } });
     expect(await errorOf(hosts.reader(ctx, at.server(logins.keyed, logins.worded)))).toMatchObject({
       code: 'jump-host',
       message: expect.stringMatching(
@@ -243,7 +243,7 @@ describe('jump hosts', () => {
   });
 
   it('that are off are named', async () => {
-    const { hosts, ctx } = at.world();
+    const { hosts, ctx } = at.harness();
     await at.lab.kill('jump');
     try {
       const error = await errorOf(
@@ -260,7 +260,7 @@ describe('jump hosts', () => {
   });
 
   it('are not blamed if only the host behind them fails', async () => {
-    const { hosts, ctx } = at.world();
+    const { hosts, ctx } = at.harness();
     const closed = { ...at.server(), port: 2222 };
     expect(await errorOf(hosts.reader(ctx, closed))).toMatchObject({
       code: 'host-unreachable',
@@ -273,7 +273,7 @@ describe('jump hosts', () => {
   it('are named if they forbid forwarding', async () => {
     await at.configureSshd('jump', 'AllowTcpForwarding no');
     try {
-      const { hosts, ctx } = at.world();
+      const { hosts, ctx } = at.harness();
       expect(await errorOf(hosts.reader(ctx, at.server()))).toMatchObject({
         code: 'jump-host',
         message: 'Jump host jump does not allow forwarding to server-1.',
@@ -287,7 +287,7 @@ describe('jump hosts', () => {
 
 describe('connections', () => {
   it('are shared, reconnected after a loss, and closed at the end', async () => {
-    const { hosts, ctx } = at.world();
+    const { hosts, ctx } = at.harness();
     const { address } = at.lab.host('jump');
     const before = await openSockets(address);
     const [first, second] = await Promise.all([hosts.writer(ctx, at.jump()), hosts.writer(ctx, at.server())]);
@@ -300,7 +300,7 @@ describe('connections', () => {
   });
 
   it('stay connected while a caller is waiting', async () => {
-    const { hosts, ctx } = at.world();
+    const { hosts, ctx } = at.harness();
     const stop = new AbortController();
     const impatient = hosts.reader({ ...ctx, signal: stop.signal }, at.server());
     const patient = hosts.reader(ctx, at.server());

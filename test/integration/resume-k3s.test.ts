@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { createLab, type Lab, removeLab } from '../lab/lab.ts';
 import { cliFor, processesOf, siteFor, stackOf } from '../support/cli-lab.ts';
-import { journalOf, outcomesOf, worksIn } from '../support/install-trial.ts';
+import { isTaskIn, journalOf, outcomesOf } from '../support/install-state.ts';
 import { type CliResult, eventsOf, linesOf, type MusterCli } from '../support/muster-cli.ts';
 
 const name = `test-resume-${process.pid}`;
@@ -28,11 +28,11 @@ describe.skipIf(!isRoot)('resuming a run (skipped without root: hosts need it)',
 
   const journal = () => journalOf(cli);
   const endOf = ({ stdout }: CliResult) => linesOf(stdout).find((line) => line.type === 'end');
-  const offerOf = ({ stdout }: CliResult) => linesOf(stdout).find((line) => line.type === 'resume');
+  const resumeLineOf = ({ stdout }: CliResult) => linesOf(stdout).find((line) => line.type === 'resume');
 
   test('shows the run as interrupted after its process is killed', async () => {
     const command = cli.start(['--json', 'up', site, '--pause-before', 'join-first-agent']);
-    await command.event(worksIn('install-initial-server'));
+    await command.event(isTaskIn('install-initial-server'));
     command.signal('SIGKILL');
     await command.ended;
     // The first command that owns the database notices.
@@ -44,7 +44,7 @@ describe.skipIf(!isRoot)('resuming a run (skipped without root: hosts need it)',
   test('says where and why it stopped, resumes there, and pauses as planned', async () => {
     const result = await cli.run(['--json', 'resume', 'edge']);
     expect(result.code, result.stdout.slice(-800)).toBe(0);
-    expect(offerOf(result)).toMatchObject({
+    expect(resumeLineOf(result)).toMatchObject({
       was: 'interrupted',
       why: expect.stringMatching(/^Process \d+ on \S+ exited before the run finished\.$/),
       resumesAt: { stepId: 'install-initial-server/server-1' },
@@ -56,12 +56,12 @@ describe.skipIf(!isRoot)('resuming a run (skipped without root: hosts need it)',
       resumeCommand: 'muster resume edge',
     });
     expect((await cli.status()).run?.status).toBe('paused');
-    const told = outcomesOf(eventsOf(result.stdout));
-    expect(Object.keys(told)).toEqual(
+    const outcomes = outcomesOf(eventsOf(result.stdout));
+    expect(Object.keys(outcomes)).toEqual(
       expect.arrayContaining(['connect/server-1', 'install-initial-server/server-1']),
     );
-    expect(Object.keys(told)).not.toEqual(expect.arrayContaining(['stage-bundle/server-1']));
-    expect(Object.keys(told)).not.toEqual(expect.arrayContaining(['prepare-hosts/agent-1']));
+    expect(Object.keys(outcomes)).not.toEqual(expect.arrayContaining(['stage-bundle/server-1']));
+    expect(Object.keys(outcomes)).not.toEqual(expect.arrayContaining(['prepare-hosts/agent-1']));
     expect(journal().get('join-first-agent/agent-1')).toBe('pending 0');
   });
 
@@ -89,7 +89,7 @@ describe.skipIf(!isRoot)('resuming a run (skipped without root: hosts need it)',
 
   test('stops an uninstall after the current steps at Ctrl-C, and resumes the rest', async () => {
     const command = cli.start(['--json', 'down', 'edge', '--yes', 'edge']);
-    await command.event(worksIn('uninstall-agents'));
+    await command.event(isTaskIn('uninstall-agents'));
     command.signal('SIGINT');
     const stopped = await command.ended;
     expect(stopped.code, stopped.stdout.slice(-800)).toBe(130);
@@ -100,15 +100,15 @@ describe.skipIf(!isRoot)('resuming a run (skipped without root: hosts need it)',
     expect(journal().get('uninstall-agents/agent-1')).toBe('done 1');
     expect(journal().get('uninstall-servers/server-1')).toBe('pending 0');
     expect(await processesOf(cli)).toEqual([]);
-    const unasked = await cli.run(['resume']);
-    expect(unasked.code).toBe(2);
-    expect(unasked.stdout).toContain('Resuming UNINSTALLS cluster edge');
-    expect(unasked.stderr).toContain('--yes edge');
+    const unconfirmed = await cli.run(['resume']);
+    expect(unconfirmed.code).toBe(2);
+    expect(unconfirmed.stdout).toContain('Resuming UNINSTALLS cluster edge');
+    expect(unconfirmed.stderr).toContain('--yes edge');
     expect((await cli.run(['resume', '--yes', 'egde'])).code).toBe(130);
     expect(journal().get('uninstall-servers/server-1')).toBe('pending 0');
     const result = await cli.run(['--json', 'resume', '--yes', 'edge']);
     expect(result.code, result.stdout.slice(-800)).toBe(0);
-    expect(offerOf(result)).toMatchObject({
+    expect(resumeLineOf(result)).toMatchObject({
       was: 'cancelled',
       resumesAt: { stepId: 'uninstall-servers/server-1' },
     });

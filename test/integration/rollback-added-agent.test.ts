@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { createLab, type Lab, removeLab } from '../lab/lab.ts';
 import { cliFor, siteFor } from '../support/cli-lab.ts';
 import { hostSnapshot, snapshotDiff } from '../support/host-snapshot.ts';
-import { outcomesOf } from '../support/install-trial.ts';
+import { outcomesOf } from '../support/install-state.ts';
 import { crashingEntry } from '../support/kill-rounds.ts';
 import { eventsOf, linesOf, type MusterCli } from '../support/muster-cli.ts';
 

@@ -4,8 +4,8 @@ import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { rollbackItems } from '../../src/shared/model/rollback.ts';
 import { describeFix } from '../../src/shared/words/fixes.ts';
 import { createLab, type Lab, removeLab } from '../lab/lab.ts';
-import { cliFor, processesOf, signsOf, siteFor, stackOf } from '../support/cli-lab.ts';
-import { outcomesOf } from '../support/install-trial.ts';
+import { cliFor, leftoversOn, processesOf, siteFor, stackOf } from '../support/cli-lab.ts';
+import { outcomesOf } from '../support/install-state.ts';
 import { eventsOf, linesOf, type MusterCli } from '../support/muster-cli.ts';
 
 const name = `test-back-${process.pid}`;
@@ -21,7 +21,7 @@ describe.skipIf(!isRoot)('rolling back a K3s cluster (skipped without root: host
 
   const hosts = ['server-1', 'agent-1'] as const;
   const state = async () => {
-    const found = await Promise.all(hosts.map(async (host) => [host, await signsOf(lab, host)] as const));
+    const found = await Promise.all(hosts.map(async (host) => [host, await leftoversOn(lab, host)] as const));
     return Object.fromEntries(found);
   };
   const rollback = (...words: readonly string[]) =>

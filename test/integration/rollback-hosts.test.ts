@@ -3,7 +3,7 @@ import { createLab, type Lab, removeLab } from '../lab/lab.ts';
 import { cliFor, siteFor } from '../support/cli-lab.ts';
 import { etcdOn } from '../support/etcd-on-host.ts';
 import { hostSnapshot, snapshotDiff } from '../support/host-snapshot.ts';
-import { outcomesOf, serviceHistory, worksIn } from '../support/install-trial.ts';
+import { isTaskIn, outcomesOf, serviceHistory } from '../support/install-state.ts';
 import { readSavedRuns } from '../support/journal-faults.ts';
 import { crashingEntry } from '../support/kill-rounds.ts';
 import { eventsOf, linesOf, type MusterCli } from '../support/muster-cli.ts';
@@ -78,7 +78,7 @@ describe.skipIf(!isRoot).each(shapes)(
 
     testJoining('takes back one server whose join broke off, and its member leaves etcd', async () => {
       const command = cli.start(['--json', 'resume', 'edge']);
-      await command.event(worksIn('join-servers'));
+      await command.event(isTaskIn('join-servers'));
       await expect
         .poll(() =>
           lab.sh('server-3', 'test -e /var/lib/rancher/rke2/server/db/etcd/name && echo begun || true'),
@@ -96,8 +96,8 @@ describe.skipIf(!isRoot).each(shapes)(
 
     /** Resumes the run of the earlier tests, because a rollback covers only one run. */
     async function install(): Promise<void> {
-      const isBegun = readSavedRuns(cli.home).length > 0;
-      const installed = await cli.run(isBegun ? ['resume', 'edge'] : ['up', site]);
+      const hasStarted = readSavedRuns(cli.home).length > 0;
+      const installed = await cli.run(hasStarted ? ['resume', 'edge'] : ['up', site]);
       expect(installed.code, installed.stderr).toBe(0);
     }
 

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { createLab, type Lab, removeLab } from '../lab/lab.ts';
 import { run } from '../lab/run-command.ts';
 import { cliFor, processesOf, siteFor, stackOf } from '../support/cli-lab.ts';
-import { journalOf, worksIn } from '../support/install-trial.ts';
+import { isTaskIn, journalOf } from '../support/install-state.ts';
 import { type CliResult, linesOf, type MusterCli, type RunningCli } from '../support/muster-cli.ts';
 
 const name = `test-survival-${process.pid}`;
@@ -19,7 +19,7 @@ vi.setConfig({ testTimeout: 900_000 });
 const endOf = ({ stdout }: CliResult) => linesOf(stdout).find((line) => line.type === 'end');
 const errorOf = ({ stdout }: CliResult) =>
   linesOf(stdout).flatMap((line) => (line.type === 'error' ? [line.error] : []))[0];
-const offerOf = ({ stdout }: CliResult) => linesOf(stdout).find((line) => line.type === 'resume');
+const resumeLineOf = ({ stdout }: CliResult) => linesOf(stdout).find((line) => line.type === 'resume');
 
 /** Two installs on two hosts. The tests build on each other: a fault, then the recovery. */
 describe.skipIf(!isRoot)('a run with faults (skipped without root: hosts need it)', () => {
@@ -32,27 +32,27 @@ describe.skipIf(!isRoot)('a run with faults (skipped without root: hosts need it
   });
   afterAll(() => removeLab(name), 60_000);
 
-  const note = () => lab.sh('server-1', `cat ${lease} 2>/dev/null || true`);
+  const readLease = () => lab.sh('server-1', `cat ${lease} 2>/dev/null || true`);
   const all = (work: (host: string) => Promise<void>) => Promise.all(hosts.map(work));
 
-  async function begun(words: readonly string[], phaseId: string): Promise<RunningCli> {
+  async function startUntilPhase(words: readonly string[], phaseId: string): Promise<RunningCli> {
     const running = cli.start(['--json', ...words]);
-    await running.event(worksIn(phaseId));
+    await running.event(isTaskIn(phaseId));
     return running;
   }
 
   /** Expects a failed run with one message and a fix, which can be resumed. */
-  async function expectStopped(result: CliResult, says: RegExp): Promise<void> {
+  async function expectStopped(result: CliResult, message: RegExp): Promise<void> {
     expect(result.code, result.stdout.slice(-1500)).toBeGreaterThan(3);
-    const told = errorOf(result);
-    expect(told?.message).toMatch(says);
-    expect(told?.fix).toBeDefined();
-    expect(told?.code).not.toBe('internal');
+    const error = errorOf(result);
+    expect(error?.message).toMatch(message);
+    expect(error?.fix).toBeDefined();
+    expect(error?.code).not.toBe('internal');
     expect(stackOf(result)).toEqual([]);
     expect(await processesOf(cli)).toEqual([]);
   }
 
-  async function expectSound(): Promise<void> {
+  async function expectConsistent(): Promise<void> {
     expect((await cli.run(['db', 'verify'])).stdout).toBe('No problems found in the database.\n');
   }
 
@@ -63,9 +63,9 @@ describe.skipIf(!isRoot)('a run with faults (skipped without root: hosts need it
     const listed = await lab.sh('server-1', 'k3s kubectl get nodes --no-headers');
     expect(listed.trim().split('\n')).toHaveLength(2);
     expect(listed.match(/ Ready /g)).toHaveLength(2);
-    expect(await note()).toBe('');
+    expect(await readLease()).toBe('');
     expect(await processesOf(cli)).toEqual([]);
-    await expectSound();
+    await expectConsistent();
   }
 
   describe('in networks, disk and time', () => {
@@ -97,7 +97,7 @@ describe.skipIf(!isRoot)('a run with faults (skipped without root: hosts need it
     });
 
     test("stops when the database's disk is full, and loses nothing", async () => {
-      const running = await begun(['resume'], 'prepare-hosts');
+      const running = await startUntilPhase(['resume'], 'prepare-hosts');
       await run('sh', ['-c', `dd if=/dev/zero of=${filler()} bs=4k 2>/dev/null || true`]);
       const stopped = await running.ended;
       const full = /^Cannot write to \S+muster\.db: the disk is full\.$/;
@@ -105,37 +105,37 @@ describe.skipIf(!isRoot)('a run with faults (skipped without root: hosts need it
       expect(errorOf(stopped)?.code).toBe('disk-full');
       expect(stopped.code).toBe(4);
       expect(stopped.stderr).toBe('');
-      expect(await note()).toBe('');
-      const still = await cli.run(['resume']);
-      expect(still.code).toBe(4);
-      expect(still.stderr).toMatch(
+      expect(await readLease()).toBe('');
+      const refused = await cli.run(['resume']);
+      expect(refused.code).toBe(4);
+      expect(refused.stderr).toMatch(
         /^muster: Cannot write to .*: the disk is full\.\n.*\n {2}-> Free some space/,
       );
-      expect(stackOf(still)).toEqual([]);
+      expect(stackOf(refused)).toEqual([]);
       // Everything up to the moment the disk was full is saved.
       expect(journalOf(cli).get('stage-bundle/server-1')).toMatch(/^done /);
       await run('rm', [filler()]);
-      await expectSound();
+      await expectConsistent();
     });
 
     test('continues after its process was suspended for a minute', async () => {
-      const running = await begun(['resume'], 'install-initial-server');
+      const running = await startUntilPhase(['resume'], 'install-initial-server');
       const staged = journalOf(cli).get('stage-bundle/server-1');
       running.signal('SIGSTOP');
-      const held = await note();
+      const lease = await readLease();
       await sleep(60_000);
-      expect(await note()).toBe(held);
+      expect(await readLease()).toBe(lease);
       running.signal('SIGCONT');
       const result = await running.ended;
       expect(result.code, result.stdout.slice(-1500)).toBe(0);
       expect(endOf(result)).toMatchObject({ status: 'paused' });
       expect(journalOf(cli).get('stage-bundle/server-1')).toBe(staged);
       expect(journalOf(cli).get('install-initial-server/server-1')).toMatch(/^done /);
-      expect(await note()).toBe('');
+      expect(await readLease()).toBe('');
     });
 
     test('fails and names the host if its network goes down while it joins', async () => {
-      const running = await begun(['resume'], 'join-first-agent');
+      const running = await startUntilPhase(['resume'], 'join-first-agent');
       await lab.cut('agent-1');
       const stopped = await running.ended;
       await expectStopped(stopped, /agent-1/);
@@ -147,7 +147,7 @@ describe.skipIf(!isRoot)('a run with faults (skipped without root: hosts need it
       const before = journalOf(cli);
       const result = await cli.run(['--json', 'resume']);
       expect(result.code, result.stdout.slice(-1500)).toBe(0);
-      expect(offerOf(result)).toMatchObject({ resumesAt: { stepId: 'join-first-agent/agent-1' } });
+      expect(resumeLineOf(result)).toMatchObject({ resumesAt: { stepId: 'join-first-agent/agent-1' } });
       for (const phase of ['stage-bundle', 'prepare-hosts', 'install-initial-server']) {
         const id = `${phase}/server-1`;
         expect(before.get(id)).toMatch(/^done /);
@@ -178,7 +178,7 @@ describe.skipIf(!isRoot)('a run with faults (skipped without root: hosts need it
     });
 
     test('survives the reboot of a host during its install', async () => {
-      const running = await begun(
+      const running = await startUntilPhase(
         ['up', site, '--pause-before', 'join-first-agent'],
         'install-initial-server',
       );
@@ -217,7 +217,7 @@ describe.skipIf(!isRoot)('a run with faults (skipped without root: hosts need it
       await copyFile(join(first.home, 'vault.key'), join(cli.home, 'vault.key'));
       const result = await cli.run(['--json', 'resume', '--accept', 'laptop'], { through });
       expect(result.code, result.stdout.slice(-1500)).toBe(0);
-      expect(offerOf(result)).toMatchObject({ accepted: ['laptop'] });
+      expect(resumeLineOf(result)).toMatchObject({ accepted: ['laptop'] });
       expect(journalOf(cli).get('install-initial-server/server-1')).toBe(
         journalOf(first).get('install-initial-server/server-1'),
       );

@@ -3,8 +3,13 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { createLab, type Lab, removeLab } from '../lab/lab.ts';
 import { cliFor, processesOf, siteFor } from '../support/cli-lab.ts';
-import { clusterShape, countedOf, onceMade, type ShapedCluster } from '../support/cluster-shape.ts';
-import type { CrashPlace } from '../support/crash-trigger.ts';
+import {
+  clusterShape,
+  countServiceEvents,
+  type ShapedCluster,
+  stableIdsOf,
+} from '../support/cluster-shape.ts';
+import type { CrashLocation } from '../support/crash-trigger.ts';
 import { programsOn } from '../support/host-programs.ts';
 import { hostSnapshot, snapshotDiff } from '../support/host-snapshot.ts';
 import { completedSteps, journalFaults, readSavedRuns } from '../support/journal-faults.ts';
@@ -22,7 +27,7 @@ vi.setConfig({ testTimeout: 1_800_000 });
 const budgetMs = 240_000;
 
 /** One install is killed at each of these points, in order. */
-const installPlaces: readonly CrashPlace[] = [
+const installCrashes: readonly CrashLocation[] = [
   'run-started',
   'phase-started@connect',
   'step-verified@connect/agent-1',
@@ -57,7 +62,7 @@ const installPlaces: readonly CrashPlace[] = [
 ];
 
 /** The same for the rollback. */
-const undoPlaces: readonly CrashPlace[] = [
+const rollbackCrashes: readonly CrashLocation[] = [
   'rollback-started',
   'undo-started@fetch-kubeconfig',
   'undo-finished@fetch-kubeconfig',
@@ -77,8 +82,8 @@ describe.skipIf(!isRoot)('repeated kills (skipped without root: hosts need it)',
   let cli: MusterCli;
   let site: string;
   let cluster: ShapedCluster;
-  let bare: ReadonlyMap<string, Bare>;
-  let undisturbed: Awaited<ReturnType<typeof clusterShape>>;
+  let bare: ReadonlyMap<string, BareState>;
+  let uninterrupted: Awaited<ReturnType<typeof clusterShape>>;
   const random = randomNumbers(seed);
   const killed: Record<string, number> = {};
 
@@ -92,10 +97,10 @@ describe.skipIf(!isRoot)('repeated kills (skipped without root: hosts need it)',
     cluster = { lab, server: 'server-1', agents: ['agent-1'] };
     // Logs in once first, so that the files a login creates are in the snapshot.
     expect((await cli.run(['check', site])).stderr).toBe('');
-    bare = new Map(await Promise.all(hosts.map(async (host) => [host, await bareOf(host)] as const)));
+    bare = new Map(await Promise.all(hosts.map(async (host) => [host, await bareStateOf(host)] as const)));
     const installed = await cli.run(['up', site]);
     expect(installed.code, installed.stdout.slice(-1500) + installed.stderr).toBe(0);
-    undisturbed = await clusterShape(cluster);
+    uninterrupted = await clusterShape(cluster);
     const taken = await cli.run(back);
     expect(taken.code, taken.stdout.slice(-1500) + taken.stderr).toBe(0);
   });
@@ -105,18 +110,18 @@ describe.skipIf(!isRoot)('repeated kills (skipped without root: hosts need it)',
     await removeLab(name);
   }, 60_000);
 
-  interface Bare {
+  interface BareState {
     readonly snapshot: readonly string[];
     readonly programs: string;
   }
-  async function bareOf(host: string): Promise<Bare> {
+  async function bareStateOf(host: string): Promise<BareState> {
     return { snapshot: await hostSnapshot(lab, host), programs: await programsOn(lab, host) };
   }
 
   /** After each kill, checks that nothing is lost or repeated. */
   function installRounds(): KillRounds {
     let settled: ReadonlyMap<string, string> = new Map();
-    let settledOf = '';
+    let completedRunId = '';
     const made = new Map<string, string>();
     return killRounds({
       cli,
@@ -125,14 +130,14 @@ describe.skipIf(!isRoot)('repeated kills (skipped without root: hosts need it)',
         const run = readSavedRuns(cli.home).at(-1);
         if (run?.run.operation !== 'install') return;
         // A kill can come before the new run is saved. Steps of another run do not count.
-        if (run.run.id !== settledOf) settled = new Map();
-        settledOf = run.run.id;
+        if (run.run.id !== completedRunId) settled = new Map();
+        completedRunId = run.run.id;
         const now = completedSteps(run);
         expect(Object.fromEntries([...now].filter(([step]) => settled.has(step)))).toEqual(
           Object.fromEntries(settled),
         );
         settled = now;
-        for (const [what, is] of await onceMade(cluster)) {
+        for (const [what, is] of await stableIdsOf(cluster)) {
           expect(is, 'made once').toBe(made.get(what) ?? is);
           made.set(what, is);
         }
@@ -140,7 +145,7 @@ describe.skipIf(!isRoot)('repeated kills (skipped without root: hosts need it)',
     });
   }
 
-  async function expectSound(): Promise<void> {
+  async function expectConsistent(): Promise<void> {
     const kept = readSavedRuns(cli.home);
     expect(kept.flatMap((run) => journalFaults(run).map((fault) => `${run.run.id}: ${fault}`))).toEqual([]);
     const verified = await cli.run(['--json', 'db', 'verify']);
@@ -164,54 +169,54 @@ describe.skipIf(!isRoot)('repeated kills (skipped without root: hosts need it)',
 
   /** Expects that the services were started once since then, and never stopped. */
   async function expectStartedOnce(before: Readonly<Record<string, number>>): Promise<void> {
-    const now = await countedOf(cluster, 'starts');
+    const now = await countServiceEvents(cluster, 'starts');
     const since = hosts.map((host) => (now[host] ?? 0) - (before[host] ?? 0));
     expect(since).toEqual([1, 1]);
   }
 
-  async function expectAsUndisturbed(): Promise<void> {
-    expect(await clusterShape(cluster)).toEqual(undisturbed);
-    const { nodes, cluster: recorded } = await cli.status();
+  async function expectSameAsUninterrupted(): Promise<void> {
+    expect(await clusterShape(cluster)).toEqual(uninterrupted);
+    const { nodes, cluster: saved } = await cli.status();
     expect(nodes.map(({ status }) => status)).toEqual(['active', 'active']);
-    expect(recorded.installStage).toBe('completed');
+    expect(saved.installStage).toBe('completed');
     // A new run must find no changes.
     const again = await cli.run(['--json', 'up', site]);
     expect(linesOf(again.stdout).at(-1), again.stderr).toMatchObject({ type: 'end', status: 'unchanged' });
   }
 
   test('end in the same cluster, at every crash point of an install', async () => {
-    const starts = await countedOf(cluster, 'starts');
+    const starts = await countServiceEvents(cluster, 'starts');
     const rounds = installRounds();
-    for (const [index, place] of installPlaces.entries()) {
+    for (const [index, place] of installCrashes.entries()) {
       await rounds.at(place, index === 0 ? ['up', site] : ['resume', 'edge']);
     }
     killed.install = rounds.kills();
-    expect(rounds.kills()).toBe(installPlaces.length);
+    expect(rounds.kills()).toBe(installCrashes.length);
     expect((await cli.status()).run).toMatchObject({ operation: 'install', status: 'done' });
     await expectStartedOnce(starts);
-    await expectAsUndisturbed();
+    await expectSameAsUninterrupted();
     await expectNothingLeft();
-    await expectSound();
+    await expectConsistent();
   });
 
   test('end with bare hosts, at every crash point of a rollback', async () => {
-    const stops = await countedOf(cluster, 'stops');
+    const stops = await countServiceEvents(cluster, 'stops');
     const rounds = killRounds({ cli, budgetMs, afterEach: () => Promise.resolve() });
     // The killed install itself; the run after it found nothing to do.
     const install = readSavedRuns(cli.home).at(-2)?.run.id ?? '';
-    for (const place of undoPlaces) await rounds.at(place, ['rollback', install, '--yes', 'edge']);
+    for (const place of rollbackCrashes) await rounds.at(place, ['rollback', install, '--yes', 'edge']);
     killed.rollback = rounds.kills();
     expect(readSavedRuns(cli.home).at(-2)?.run.status).toBe('rolled-back');
-    await expectTakenBackOnce(stops);
+    await expectRolledBackOnce(stops);
   });
 
-  async function expectTakenBackOnce(stops: Readonly<Record<string, number>>): Promise<void> {
+  async function expectRolledBackOnce(stops: Readonly<Record<string, number>>): Promise<void> {
     await expectBare();
-    const now = await countedOf(cluster, 'stops');
+    const now = await countServiceEvents(cluster, 'stops');
     expect(hosts.map((host) => (now[host] ?? 0) - (stops[host] ?? 0))).toEqual([1, 1]);
     expect((await cli.status()).nodes).toEqual([]);
     await expectNothingLeft();
-    await expectSound();
+    await expectConsistent();
   }
 
   async function expectBare(): Promise<void> {
@@ -225,7 +230,7 @@ describe.skipIf(!isRoot)('repeated kills (skipped without root: hosts need it)',
   }
 
   test(`end in the same cluster, at random moments of an install (seed ${seed})`, async () => {
-    const starts = await countedOf(cluster, 'starts');
+    const starts = await countServiceEvents(cluster, 'starts');
     const rounds = installRounds();
     // Always the same run: a rollback undoes one run, and the next test wants bare hosts.
     const next = () => {
@@ -238,25 +243,26 @@ describe.skipIf(!isRoot)('repeated kills (skipped without root: hosts need it)',
     expect(rounds.kills()).toBeGreaterThanOrEqual(6);
     await rounds.toEnd(next());
     await expectStartedOnce(starts);
-    await expectAsUndisturbed();
+    await expectSameAsUninterrupted();
     await expectNothingLeft();
-    await expectSound();
+    await expectConsistent();
   });
 
   test(`end with bare hosts, at random moments of a rollback (seed ${seed})`, async () => {
-    const stops = await countedOf(cluster, 'stops');
+    const stops = await countServiceEvents(cluster, 'stops');
     const rounds = killRounds({ cli, budgetMs, afterEach: () => Promise.resolve() });
-    const takenBack = () => readSavedRuns(cli.home).filter(({ run }) => run.status === 'rolled-back').length;
-    const before = takenBack();
+    const rolledBackCount = () =>
+      readSavedRuns(cli.home).filter(({ run }) => run.status === 'rolled-back').length;
+    const before = rolledBackCount();
     // A kill can come after the end was saved. Then there is nothing left to roll back.
-    const isOver = () => takenBack() > before;
+    const isOver = () => rolledBackCount() > before;
     // The runs after it changed nothing.
     const install = readSavedRuns(cli.home).findLast(({ run }) => run.status === 'done')?.run.id ?? '';
     const rollBack = ['rollback', install, '--yes', 'edge'];
     while (!isOver() && rounds.kills() < 6) if (!(await rounds.atMoment(anyMoment(random), rollBack))) break;
     killed.rollbackAtRandom = rounds.kills();
     if (!isOver()) await rounds.toEnd(rollBack);
-    await expectTakenBackOnce(stops);
+    await expectRolledBackOnce(stops);
     const sum = Object.values(killed).reduce((all, some) => all + some, 0);
     expect(sum).toBeGreaterThanOrEqual(40);
   });

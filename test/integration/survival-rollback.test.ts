@@ -1,15 +1,15 @@
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { createLab, type Lab, removeLab } from '../lab/lab.ts';
 import { cliFor, processesOf, siteFor } from '../support/cli-lab.ts';
-import type { CrashPlace } from '../support/crash-trigger.ts';
+import type { CrashLocation } from '../support/crash-trigger.ts';
 import { etcdOn } from '../support/etcd-on-host.ts';
 import { hostSnapshot, snapshotDiff } from '../support/host-snapshot.ts';
-import { outcomesOf, serviceHistory, worksIn } from '../support/install-trial.ts';
+import { isTaskIn, outcomesOf, serviceHistory } from '../support/install-state.ts';
 import { journalFaults, readSavedRuns } from '../support/journal-faults.ts';
 import { killRounds, type Moment, randomNumbers } from '../support/kill-rounds.ts';
 import { eventsOf, linesOf, type MusterCli } from '../support/muster-cli.ts';
 
-const name = `test-wayback-${process.pid}`;
+const name = `test-surv-rb-${process.pid}`;
 const isRoot = process.getuid?.() === 0;
 const servers = ['server-1', 'server-2', 'server-3'];
 const agents = ['agent-1', 'agent-2'];
@@ -21,7 +21,7 @@ vi.setConfig({ testTimeout: 1_800_000 });
 const budgetMs = 300_000;
 
 /** One rollback is killed at each of these points, in order. A step that was complete at the kill has no further crash points. */
-const undoPlaces: readonly CrashPlace[] = [
+const rollbackCrashes: readonly CrashLocation[] = [
   'rollback-started',
   'undo-finished@fetch-kubeconfig',
   'undo-started@join-agents/agent-2',
@@ -76,7 +76,7 @@ describe.skipIf(!isRoot)('rolling back RKE2, 3 + 2 (skipped without root: hosts 
     return outcomes.flatMap(([stepId, outcome]) => (outcome === 'rolled-back' ? [stepId] : [])).toSorted();
   }
 
-  async function goOn(words: readonly string[]): Promise<void> {
+  async function runToEnd(words: readonly string[]): Promise<void> {
     const result = await cli.run(words);
     expect(result.code, result.stdout.slice(-1500) + result.stderr).toBe(0);
     expect((await cli.status()).nodes.map(({ status }) => status)).toEqual(hosts.map(() => 'active'));
@@ -90,7 +90,7 @@ describe.skipIf(!isRoot)('rolling back RKE2, 3 + 2 (skipped without root: hosts 
       expect(snapshotDiff(bare.get(host) ?? [], await hostSnapshot(lab, host)), host).toEqual([]);
   }
 
-  async function expectSound(): Promise<void> {
+  async function expectConsistent(): Promise<void> {
     const kept = readSavedRuns(cli.home);
     expect(kept.flatMap((run) => journalFaults(run).map((fault) => `${run.run.id}: ${fault}`))).toEqual([]);
     const verified = await cli.run(['--json', 'db', 'verify']);
@@ -100,7 +100,7 @@ describe.skipIf(!isRoot)('rolling back RKE2, 3 + 2 (skipped without root: hosts 
 
   test('with --only-failed removes the failed node and touches no other', async () => {
     const running = cli.start(['--json', 'up', site]);
-    await running.event(worksIn('join-agents'));
+    await running.event(isTaskIn('join-agents'));
     await lab.cut('agent-2');
     expect((await running.ended).code).not.toBe(0);
     await lab.heal('agent-2');
@@ -116,7 +116,7 @@ describe.skipIf(!isRoot)('rolling back RKE2, 3 + 2 (skipped without root: hosts 
   });
 
   test('installs that node again on resume', async () => {
-    await goOn(['resume', 'edge']);
+    await runToEnd(['resume', 'edge']);
   });
 
   test('with --to rolls back later phases and keeps earlier ones', async () => {
@@ -139,7 +139,7 @@ describe.skipIf(!isRoot)('rolling back RKE2, 3 + 2 (skipped without root: hosts 
   });
 
   test('with --to an earlier phase removes the joined servers and keeps one member', async () => {
-    // The newest run is the one that was taken back in part.
+    // The newest run is the one that was partly rolled back.
     const id = readSavedRuns(cli.home).at(-1)?.run.id ?? '';
     const stopped = await cli.run([
       '--json',
@@ -155,18 +155,18 @@ describe.skipIf(!isRoot)('rolling back RKE2, 3 + 2 (skipped without root: hosts 
   });
 
   test('installs everything again on resume', async () => {
-    await goOn(['resume', 'edge']);
-    await expectSound();
+    await runToEnd(['resume', 'edge']);
+    await expectConsistent();
   });
 
   test('ends with bare hosts and never loses quorum when killed at every crash point', async () => {
     const rounds = killRounds({ cli, budgetMs, afterEach: expectQuorum });
     const run = readSavedRuns(cli.home).at(-1)?.run.id ?? '';
-    for (const place of undoPlaces) await rounds.at(place, ['rollback', run, '--yes', 'edge']);
-    expect(rounds.kills()).toBe(undoPlaces.length);
+    for (const place of rollbackCrashes) await rounds.at(place, ['rollback', run, '--yes', 'edge']);
+    expect(rounds.kills()).toBe(rollbackCrashes.length);
     expect(readSavedRuns(cli.home).at(-1)?.run.status).toBe('rolled-back');
     await expectBare();
-    await expectSound();
+    await expectConsistent();
   });
 
   /** While the initial server exists, etcd must answer, and each member's host must still have its data. */
@@ -181,17 +181,18 @@ describe.skipIf(!isRoot)('rolling back RKE2, 3 + 2 (skipped without root: hosts 
   }
 
   test(`ends with bare hosts when killed at random moments (seed ${seed})`, async () => {
-    await goOn(['up', site]);
+    await runToEnd(['up', site]);
     const rounds = killRounds({ cli, budgetMs, afterEach: () => Promise.resolve() });
-    const takenBack = () => readSavedRuns(cli.home).filter(({ run }) => run.status === 'rolled-back').length;
-    const before = takenBack();
+    const rolledBackCount = () =>
+      readSavedRuns(cli.home).filter(({ run }) => run.status === 'rolled-back').length;
+    const before = rolledBackCount();
     // A kill can come after the end was saved. Then there is nothing left to roll back.
-    const isOver = () => takenBack() > before;
+    const isOver = () => rolledBackCount() > before;
     while (!isOver() && rounds.kills() < 8) if (!(await rounds.atMoment(anyMoment(random), back))) break;
     expect(rounds.kills()).toBeGreaterThanOrEqual(3);
     if (!isOver()) await rounds.toEnd(back);
     await expectBare();
-    await expectSound();
+    await expectConsistent();
   });
 });
 

@@ -26,7 +26,7 @@ beforeAll(async () => {
 });
 beforeEach(() => {
   terminals = createTerminals({
-    hosts: at.world().hosts,
+    hosts: at.harness().hosts,
     clock: systemClock,
     log: silentLogger,
     createRedactor: () => createRedactor().pieces(),
@@ -36,7 +36,7 @@ beforeEach(() => {
 });
 afterEach(async () => {
   await terminals.closeAll();
-  await at.closeWorlds();
+  await at.closeHarnesses();
 });
 afterAll(async () => {
   rmSync(directory, { recursive: true, force: true });
@@ -60,7 +60,7 @@ function window(id: TerminalId) {
     text: () => text,
     bytes: () => bytes,
     close: () => stop.abort(),
-    shows: (wanted: string) => until(() => text.includes(wanted)),
+    shows: (expected: string) => until(() => text.includes(expected)),
   };
 }
 
@@ -145,7 +145,7 @@ describe('files sent to a host', () => {
   const request = { directory: '', name: "a 'quoted' name", sizeBytes: content.length, replace: false };
 
   async function send(id: TerminalId, data: Buffer, more: Partial<typeof request> = {}) {
-    const { ctx } = at.world();
+    const { ctx } = at.harness();
     const { sendingId, path } = await terminals.send(ctx, id, { ...request, ...more });
     const step = 100_000;
     for (let place = 0; place < data.length; place += step)

@@ -2,9 +2,9 @@ import { readFile } from 'node:fs/promises';
 import { createServer, type Server, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { runCliInProcess } from '../support/in-process-cli.ts';
 import { directoryWith, k3sFiles } from '../support/make-bundle.ts';
 import { linesOf, MusterCli } from '../support/muster-cli.ts';
-import { musterHere } from '../support/muster-here.ts';
 
 let cli: MusterCli;
 let silent: Server;
@@ -45,13 +45,13 @@ afterEach(async () => {
 });
 
 /** Each start of the real command takes a second, on a busy machine many. */
-const PATIENCE_MS = 400_000;
+const TIMEOUT_MS = 400_000;
 
-const stepBegins = ({ body }: { body: { type: string } }) => body.type === 'step';
+const isStepEvent = ({ body }: { body: { type: string } }) => body.type === 'step';
 
 describe('two processes that want the same run', () => {
   it(
-    'lets one win if both start at once, and tells the other who has it',
+    'lets one win if both start at once, and names the owner to the other',
     async () => {
       const both = [cli.start(['--json', 'up', site]), cli.start(['--json', 'up', site])];
       const loser = await Promise.race(both.map(async (one) => ({ one, result: await one.ended })));
@@ -60,48 +60,48 @@ describe('two processes that want the same run', () => {
       expect(loser.result.code).toBe(6);
       const [error] = linesOf(loser.result.stdout);
       expect(error).toMatchObject({ type: 'error', error: { code: 'database-busy' } });
-      await winner.event(stepBegins);
+      await winner.event(isStepEvent);
       // The owner has saved its process id by now.
       const third = await cli.run(['up', site]);
       expect(third).toMatchObject({ code: 6, stderr: expect.stringContaining(`process ${winner.pid} on `) });
-      const runs = await musterHere(cli.home, ['runs']);
+      const runs = await runCliInProcess(cli.home, ['runs']);
       expect(runs.out.trimEnd().split('\n')).toHaveLength(2);
       expect(runs.out).toMatch(/ running /);
     },
-    PATIENCE_MS,
+    TIMEOUT_MS,
   );
 
   it(
     'lets the next take over after a kill, without losing events',
     async () => {
       const first = cli.start(['--json', 'up', site]);
-      await first.event(stepBegins);
-      const following = musterHere(cli.home, ['logs', '--follow']);
+      await first.event(isStepEvent);
+      const following = runCliInProcess(cli.home, ['logs', '--follow']);
       first.signal('SIGKILL');
       await first.ended;
       for (const words of [['status'], ['runs'], ['show']]) {
-        const { out, code } = await musterHere(cli.home, words);
+        const { out, code } = await runCliInProcess(cli.home, words);
         expect(code).toBe(0);
         expect(out).toContain('interrupted, its process has exited');
       }
       expect((await following).out).toContain('The process for this run has exited');
       const second = cli.start(['--json', 'up', site]);
-      await second.event(stepBegins);
-      const list = await musterHere(cli.home, ['--json', 'runs']);
+      await second.event(isStepEvent);
+      const list = await runCliInProcess(cli.home, ['--json', 'runs']);
       const runs = list.out
         .trimEnd()
         .split('\n')
         .map((line) => JSON.parse(line).run);
       expect(runs).toMatchObject([{ status: 'running', owner: 'alive' }, { status: 'interrupted' }]);
-      const log = await musterHere(cli.home, ['logs', runs[1].id]);
+      const log = await runCliInProcess(cli.home, ['logs', runs[1].id]);
       expect(log.out).toContain('run interrupted');
       await expect
         .poll(() => readFile(join(cli.home, 'runs', runs[1].id, 'log.txt'), 'utf8').catch(() => ''), {
-          timeout: PATIENCE_MS / 4,
+          timeout: TIMEOUT_MS / 4,
         })
         .toContain('run interrupted');
-      expect((await musterHere(cli.home, ['db', 'verify'])).code).toBe(0);
+      expect((await runCliInProcess(cli.home, ['db', 'verify'])).code).toBe(0);
     },
-    PATIENCE_MS,
+    TIMEOUT_MS,
   );
 });

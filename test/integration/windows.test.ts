@@ -5,7 +5,7 @@ import { defaultVersions } from '../lab/distribution/pack.ts';
 import { createLab, type Lab, removeLab } from '../lab/lab.ts';
 import { acquireWindows, type WindowsLaptop } from '../lab/windows.ts';
 import { acceptOptions } from '../support/accepted-site.ts';
-import { signsOf, standInBundle } from '../support/cli-lab.ts';
+import { leftoversOn, standInBundle } from '../support/cli-lab.ts';
 import { labSecrets, labSiteFile } from '../support/lab-site.ts';
 
 const name = `test-windows-${process.pid}`;
@@ -77,7 +77,7 @@ describe.skipIf(process.getuid?.() !== 0 || process.arch !== 'x64')(
       await muster('db', 'backup', String.raw`C:\Field work\backup.db`);
 
       await muster('rollback', '--yes', 'edge');
-      for (const host of lab.hosts) expect(await signsOf(lab, host.name)).toBe('');
+      for (const host of lab.hosts) expect(await leftoversOn(lab, host.name)).toBe('');
     });
   },
 );

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { createLab, type Lab, removeLab } from '../lab/lab.ts';
-import { cliFor, signsOf, siteFor } from '../support/cli-lab.ts';
+import { cliFor, leftoversOn, siteFor } from '../support/cli-lab.ts';
 import type { MusterCli } from '../support/muster-cli.ts';
 
 const name = `test-without-${process.pid}`;
@@ -59,10 +59,10 @@ describe.skipIf(!isRoot)('a cluster with dead hosts (skipped without root: hosts
     expect(refused.code).toBe(2);
     expect(refused.stderr).toContain('server-2 is reachable, so it cannot be skipped.');
 
-    const unasked = await cli.run(['resume', 'edge', '--without', 'agent-1']);
-    expect(unasked.code).not.toBe(0);
-    expect(unasked.stdout).toContain('Continuing without agent-1: all steps on this host are skipped.');
-    expect(unasked.stdout).toContain(
+    const unconfirmed = await cli.run(['resume', 'edge', '--without', 'agent-1']);
+    expect(unconfirmed.code).not.toBe(0);
+    expect(unconfirmed.stdout).toContain('Continuing without agent-1: all steps on this host are skipped.');
+    expect(unconfirmed.stdout).toContain(
       'edge would be created, but agent-1 cannot be checked and may already run it',
     );
     expect((await cli.run(['resume', 'edge', '--new-cluster', 'Edge'])).code).toBe(2);
@@ -97,7 +97,7 @@ describe.skipIf(!isRoot)('a cluster with dead hosts (skipped without root: hosts
     expect((await cli.run(['status'])).stdout).toMatch(left);
     const again = await cli.run(['rollback', 'edge', '--yes', 'edge']);
     expect(again.code, again.stdout + again.stderr).toBe(0);
-    expect(await signsOf(lab, 'agent-1')).toBe('');
+    expect(await leftoversOn(lab, 'agent-1')).toBe('');
     expect(await nodesOn('server-1')).toEqual(['server-1 Ready', 'server-2 Ready', 'server-3 Ready']);
     expect((await cli.run(['status'])).stdout).not.toContain('still has');
   });
@@ -121,18 +121,18 @@ describe.skipIf(!isRoot)('a cluster with dead hosts (skipped without root: hosts
     const left =
       /server-1 still has K3s \(server\) with its data in \/var\/lib\/rancher\/k3s of cluster edge\./;
     expect(down.stdout).toMatch(left);
-    expect(await signsOf(lab, 'server-2')).toBe('');
+    expect(await leftoversOn(lab, 'server-2')).toBe('');
     expect((await cli.run(['status'])).stdout).toMatch(left);
 
     await lab.boot('server-1');
-    expect(await signsOf(lab, 'server-1')).toContain('/var/lib/rancher');
+    expect(await leftoversOn(lab, 'server-1')).toContain('/var/lib/rancher');
     const unclean = await cli.run(['up', site]);
     expect(unclean.code).not.toBe(0);
     expect(unclean.stdout).toMatch(/BLOCKER F143 server-1: an earlier installation exists: K3s/);
     expect(unclean.stdout).toMatch(left);
     const again = await cli.run(['down', 'edge', '--yes', 'edge']);
     expect(again.code, again.stdout + again.stderr).toBe(0);
-    expect(await signsOf(lab, 'server-1')).toBe('');
+    expect(await leftoversOn(lab, 'server-1')).toBe('');
     expect((await cli.run(['status'])).stdout).not.toContain('still has');
   });
 });

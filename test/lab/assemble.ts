@@ -10,7 +10,7 @@ import { raiseLimits, restoreLimits } from './kernel-limits.ts';
 import { withLock } from './lock.ts';
 import { prepareMachine } from './machine.ts';
 import { createSwitch, jumpInside, removeNetwork, takeSubnet } from './network.ts';
-import { dataRoot, type LabPlaces, labCgroup, netnsPrefix, sharedLock, stateRoot } from './paths.ts';
+import { dataRoot, type LabPaths, labCgroup, netnsPrefix, sharedLock, stateRoot } from './paths.ts';
 import { type HostState, hostInLab, type LabState, writeLabState } from './state.ts';
 
 /** What hosts a lab has. */
@@ -49,42 +49,42 @@ export function hostsOf(shape: LabShape, subnet: number): HostState[] {
 }
 
 /** Creates everything up to booting the hosts. The state file is written last. */
-export async function assemble(ctx: CallContext, places: LabPlaces, shape: LabShape): Promise<LabState> {
+export async function assemble(ctx: CallContext, paths: LabPaths, shape: LabShape): Promise<LabState> {
   await prepareMachine(ctx);
   const base = await ensureBaseTree(ctx);
   // Without a state file anything that is there is left over from a process that died.
-  await dismantle(ctx, places);
+  await dismantle(ctx, paths);
   const subnet = await withLock(ctx, sharedLock(), async () => {
-    await mkdir(places.state, { recursive: true, mode: 0o700 });
+    await mkdir(paths.state, { recursive: true, mode: 0o700 });
     await raiseLimits(ctx);
-    return takeSubnet(places.name);
+    return takeSubnet(paths.name);
   });
   const secret = () => randomBytes(12).toString('base64url');
   const lab: LabState = {
-    name: places.name,
+    name: paths.name,
     base,
     subnet,
-    keyPath: join(places.state, 'keys', 'id_ed25519'),
-    sealedKeyPath: join(places.state, 'keys', 'id_ed25519_sealed'),
+    keyPath: join(paths.state, 'keys', 'id_ed25519'),
+    sealedKeyPath: join(paths.state, 'keys', 'id_ed25519_sealed'),
     passwords: { worded: secret(), asking: secret(), key: secret() },
     hosts: hostsOf(shape, subnet),
   };
-  await createSwitch(places, subnet, shape.jump ?? false);
-  await createKeys(places, lab);
-  await mapLimited(lab.hosts, 4, (host) => createTree(hostInLab(places, lab, host.name)));
-  await writeLabState(places, lab);
+  await createSwitch(paths, subnet, shape.jump ?? false);
+  await createKeys(paths, lab);
+  await mapLimited(lab.hosts, 4, (host) => createTree(hostInLab(paths, lab, host.name)));
+  await writeLabState(paths, lab);
   return lab;
 }
 
 /** Removes every process, mount, network and file of a lab. It finds them by name, so it needs no state file. */
-export async function dismantle(ctx: CallContext, places: LabPlaces): Promise<void> {
-  const { name } = places;
+export async function dismantle(ctx: CallContext, paths: LabPaths): Promise<void> {
+  const { name } = paths;
   await killCgroup(labCgroup(name));
   await removeCgroup(labCgroup(name));
-  await unmountBelow(places.state);
+  await unmountBelow(paths.state);
   await removeNetwork(name);
-  await rm(places.data, { recursive: true, force: true });
-  await rm(places.state, { recursive: true, force: true });
+  await rm(paths.data, { recursive: true, force: true });
+  await rm(paths.state, { recursive: true, force: true });
   await forgetMachines(name);
   // Cleanup continues after Ctrl-C, so it waits for the lock with its own context.
   await withLock(rootContext({ progress: ctx.progress }), sharedLock(), removeSharedFolders);

@@ -18,7 +18,7 @@ export const basePackages = [
 ] as const;
 
 /** The users of a host. Their passwords and keys are added when a host is created. */
-export const people = [
+export const users = [
   { name: 'keyed', uid: 1001, key: true, password: false, sudo: 'NOPASSWD:' },
   { name: 'worded', uid: 1002, key: false, password: true, sudo: 'NOPASSWD:' },
   { name: 'asking', uid: 1003, key: true, password: true, sudo: '' },
@@ -36,7 +36,7 @@ MaxSessions 100
 LogLevel VERBOSE
 `;
 
-const sudoers = people
+const sudoers = users
   .filter((person) => person.sudo !== undefined)
   .map((person) => `${person.name} ALL=(ALL:ALL) ${person.sudo}ALL\n`)
   .join('');
@@ -95,9 +95,9 @@ export const baseFiles: readonly { readonly path: string; readonly text: string;
 
 /** Shell lines run inside the tree. */
 export const baseSetup: readonly string[] = [
-  ...people.map((person) => `useradd --uid ${person.uid} --create-home --shell /bin/bash ${person.name}`),
+  ...users.map((person) => `useradd --uid ${person.uid} --create-home --shell /bin/bash ${person.name}`),
   // "*" and not "!": no password, but the account is not locked.
-  ...people.map((person) => `usermod --password '*' ${person.name}`),
+  ...users.map((person) => `usermod --password '*' ${person.name}`),
   'passwd --lock root',
   'systemctl disable e2scrub_all.timer apt-daily.timer apt-daily-upgrade.timer dpkg-db-backup.timer e2scrub_reap.service',
   'systemctl enable lab-kernel-settings.service',

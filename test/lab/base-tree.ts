@@ -62,7 +62,7 @@ async function build(ctx: CallContext, path: string): Promise<void> {
     signal: ctx.signal,
     onLine: (line) => reportStage(ctx, line, started),
   });
-  await furnish(unfinished);
+  await configureTree(unfinished);
   await rename(unfinished, path);
   ctx.progress({ text: `base tree ready after ${Math.round((Date.now() - started) / 1000)} s` });
 }
@@ -82,7 +82,7 @@ function reportStage(ctx: CallContext, line: string, started: number): void {
   });
 }
 
-async function furnish(tree: string): Promise<void> {
+async function configureTree(tree: string): Promise<void> {
   for (const { path, text, mode } of baseFiles) {
     const target = join(tree, path);
     await mkdir(dirname(target), { recursive: true });

@@ -38,11 +38,11 @@ async function delegate(hierarchy: string, group: string): Promise<void> {
   let dir = hierarchy;
   for (const part of group.split('/')) {
     const controllers = (await readFile(join(dir, 'cgroup.controllers'), 'utf8')).trim();
-    const wanted = controllers
+    const desired = controllers
       .split(' ')
       .filter((name) => ['cpu', 'memory', 'pids', 'io', 'cpuset'].includes(name));
-    if (wanted.length > 0) {
-      await writeFile(join(dir, 'cgroup.subtree_control'), wanted.map((name) => `+${name}`).join(' '));
+    if (desired.length > 0) {
+      await writeFile(join(dir, 'cgroup.subtree_control'), desired.map((name) => `+${name}`).join(' '));
     }
     dir = join(dir, part);
   }

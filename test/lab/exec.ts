@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
-import { leaderOf } from './host-life.ts';
-import type { HostPlaces } from './paths.ts';
+import { leaderOf } from './host-power.ts';
+import type { HostPaths } from './paths.ts';
 import { type RunOptions, type RunResult, tryRun } from './run-command.ts';
 
 const environment = {
@@ -11,7 +11,7 @@ const environment = {
   TERM: process.env.TERM ?? 'dumb',
 };
 
-async function enter(host: string, own: HostPlaces, command: readonly string[]): Promise<string[]> {
+async function enter(host: string, own: HostPaths, command: readonly string[]): Promise<string[]> {
   const leader = await leaderOf(own);
   if (leader === undefined) throw new Error(`${host} is off: boot it first.`);
   return ['--all', '--root', '--wd', `--target=${leader}`, '--', ...command];
@@ -20,7 +20,7 @@ async function enter(host: string, own: HostPlaces, command: readonly string[]):
 /** Runs a command as root inside a host, without SSH. */
 export async function execInside(
   host: string,
-  own: HostPlaces,
+  own: HostPaths,
   command: readonly string[],
   options: RunOptions = {},
 ): Promise<RunResult> {
@@ -30,7 +30,7 @@ export async function execInside(
 /** The same with this process's own terminal; returns the exit code. */
 export async function execAttached(
   host: string,
-  own: HostPlaces,
+  own: HostPaths,
   command: readonly string[],
 ): Promise<number> {
   const args = await enter(host, own, command);

@@ -1,9 +1,9 @@
 import { existsSync } from 'node:fs';
 import { chmod, chown, cp, mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { people } from './base-recipe.ts';
+import { users } from './base-recipe.ts';
 import { describeBuiltIns } from './kernel.ts';
-import type { HostPlaces, LabPlaces } from './paths.ts';
+import type { HostPaths, LabPaths } from './paths.ts';
 import { run, tryRun } from './run-command.ts';
 import type { HostInLab, HostState, LabState } from './state.ts';
 
@@ -13,13 +13,13 @@ export async function createTree(at: HostInLab): Promise<void> {
   for (const dir of [own.root, own.upper, own.work]) await mkdir(dir, { recursive: true });
   const layers = `lowerdir=${lab.base},upperdir=${own.upper},workdir=${own.work}`;
   await run('mount', ['-t', 'overlay', `muster.${lab.name}.${host.name}`, '-o', layers, own.root]);
-  await furnish(at);
+  await configureTree(at);
   await describeBuiltIns(own.root);
   if (host.diskMib !== undefined) await limitDisk(own, host.diskMib);
 }
 
 /** Removes the tree with everything the host wrote. The host must be off. */
-export async function removeTree(own: HostPlaces): Promise<void> {
+export async function removeTree(own: HostPaths): Promise<void> {
   await unmountBelow(own.dir);
   await rm(join(own.upper, '..'), { recursive: true, force: true });
   await rm(join('/run/systemd/nspawn/propagate', own.machine), { recursive: true, force: true });
@@ -37,7 +37,7 @@ export async function unmountBelow(dir: string): Promise<void> {
   }
 }
 
-async function furnish({ places, lab, host, own }: HostInLab): Promise<void> {
+async function configureTree({ paths, lab, host, own }: HostInLab): Promise<void> {
   const write = (path: string, text: string, mode = 0o644) => writeFile(join(own.root, path), text, { mode });
   await write('etc/hostname', `${host.name}\n`);
   const neighbours = lab.hosts.map((other) => `${other.innerAddress ?? other.address} ${other.name}`);
@@ -48,17 +48,17 @@ async function furnish({ places, lab, host, own }: HostInLab): Promise<void> {
   await write('etc/resolv.conf', '');
   for (const type of ['ed25519', 'ecdsa']) {
     const key = join('etc/ssh', `ssh_host_${type}_key`);
-    await cp(join(places.state, 'keys', `${host.name}_${type}`), join(own.root, key));
-    await cp(join(places.state, 'keys', `${host.name}_${type}.pub`), join(own.root, `${key}.pub`));
+    await cp(join(paths.state, 'keys', `${host.name}_${type}`), join(own.root, key));
+    await cp(join(paths.state, 'keys', `${host.name}_${type}.pub`), join(own.root, `${key}.pub`));
   }
-  await admitPeople(lab, own);
+  await addLogins(lab, own);
 }
 
-async function admitPeople(lab: LabState, own: HostPlaces): Promise<void> {
+async function addLogins(lab: LabState, own: HostPaths): Promise<void> {
   const shadowFile = join(own.root, 'etc/shadow');
   let shadow = await readFile(shadowFile, 'utf8');
   const publicKey = await readFile(`${lab.keyPath}.pub`, 'utf8');
-  for (const person of people) {
+  for (const person of users) {
     if (person.password) {
       const hash = await run('openssl', ['passwd', '-6', '-stdin'], { input: lab.passwords[person.name] });
       shadow = shadow.replace(`${person.name}:*:`, `${person.name}:${hash.trim()}:`);
@@ -73,7 +73,7 @@ async function admitPeople(lab: LabState, own: HostPlaces): Promise<void> {
 }
 
 /** Puts /var/lib on a file system of its own size, kept over reboots, so that a full disk can be had. */
-async function limitDisk(own: HostPlaces, mib: number): Promise<void> {
+async function limitDisk(own: HostPaths, mib: number): Promise<void> {
   const target = join(own.root, 'var/lib');
   await mkdir(own.disk, { recursive: true });
   await run('mount', ['-t', 'tmpfs', '-o', `size=${mib}m,mode=0755`, 'muster-disk', own.disk]);
@@ -82,8 +82,8 @@ async function limitDisk(own: HostPlaces, mib: number): Promise<void> {
 }
 
 /** Creates the SSH host keys, and the lab's own key pair with and without a passphrase. */
-export async function createKeys(places: LabPlaces, lab: LabState): Promise<void> {
-  const dir = join(places.state, 'keys');
+export async function createKeys(paths: LabPaths, lab: LabState): Promise<void> {
+  const dir = join(paths.state, 'keys');
   await mkdir(dir, { recursive: true, mode: 0o700 });
   await keygen('ed25519', lab.keyPath, 'muster-lab');
   for (const suffix of ['', '.pub']) await cp(`${lab.keyPath}${suffix}`, `${lab.sealedKeyPath}${suffix}`);

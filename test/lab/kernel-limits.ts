@@ -5,22 +5,22 @@ import { stateRoot } from './paths.ts';
 
 /** All hosts' root users are one user to the kernel and share this limit; each systemd takes about eight. */
 const limit = '/proc/sys/fs/inotify/max_user_instances';
-const enough = 8192;
+const requiredInstances = 8192;
 
 function keptValue(): string {
   return join(stateRoot(), 'max_user_instances');
 }
 
-/** Raises the machine's limit on inotify instances when it is too low for many hosts; says so. Needs the shared lock. */
+/** Raises the machine's limit on inotify instances when it is too low for many hosts, and reports it. Needs the shared lock. */
 export async function raiseLimits(ctx: CallContext): Promise<void> {
   const now = (await readFile(limit, 'utf8')).trim();
-  if (Number(now) >= enough) return;
+  if (Number(now) >= requiredInstances) return;
   ctx.progress({
-    text: `raising fs.inotify.max_user_instances from ${now} to ${enough} while there are labs`,
+    text: `raising fs.inotify.max_user_instances from ${now} to ${requiredInstances} while there are labs`,
   });
   await mkdir(stateRoot(), { recursive: true });
   await writeFile(keptValue(), now);
-  await writeFile(limit, String(enough));
+  await writeFile(limit, String(requiredInstances));
 }
 
 /** Sets the limit back to what it was before the first lab. Needs the shared lock. */

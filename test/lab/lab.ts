@@ -5,11 +5,11 @@ import { mapLimited } from '../../src/main/platform/concurrency.ts';
 import { assemble, dismantle, hostsOf, type LabShape } from './assemble.ts';
 import { removeCgroup } from './cgroups.ts';
 import { execAttached, execInside } from './exec.ts';
-import { bootHost, leaderOf, powerOff, waitForSshd } from './host-life.ts';
+import { bootHost, leaderOf, powerOff, waitForSshd } from './host-power.ts';
 import { createTree, removeTree } from './host-tree.ts';
 import { takeLock, withLock } from './lock.ts';
 import { applyShaping } from './network.ts';
-import { type LabPlaces, labPlaces, stateRoot } from './paths.ts';
+import { type LabPaths, labPaths, stateRoot } from './paths.ts';
 import type { RunOptions, RunResult } from './run-command.ts';
 import {
   type HostInLab,
@@ -35,13 +35,13 @@ const bootsAtOnce = 8;
 /** A running lab. Its methods may be used from several processes at once. */
 export class Lab {
   readonly name: string;
-  readonly #places: LabPlaces;
+  readonly #paths: LabPaths;
   readonly #ctx: CallContext;
   #state: LabState;
 
-  constructor(places: LabPlaces, state: LabState, ctx: CallContext) {
-    this.name = places.name;
-    this.#places = places;
+  constructor(paths: LabPaths, state: LabState, ctx: CallContext) {
+    this.name = paths.name;
+    this.#paths = paths;
     this.#state = state;
     this.#ctx = ctx;
   }
@@ -156,7 +156,7 @@ export class Lab {
   }
 
   #find(host: string): HostInLab {
-    return hostInLab(this.#places, this.#state, host);
+    return hostInLab(this.#paths, this.#state, host);
   }
 
   async #boot(at: HostInLab): Promise<void> {
@@ -176,13 +176,13 @@ export class Lab {
     const hosts = this.#state.hosts.map((state) => (state.name === host ? change(state) : state));
     this.#find(host);
     this.#state = { ...this.#state, hosts };
-    await writeLabState(this.#places, this.#state);
+    await writeLabState(this.#paths, this.#state);
   }
 
   /** Another process may have changed the lab since: read again under the lock. */
   #locked<T>(work: () => Promise<T>): Promise<T> {
-    return withLock(this.#ctx, lockOf(this.#places), async () => {
-      const state = await readLabState(this.#places);
+    return withLock(this.#ctx, lockOf(this.#paths), async () => {
+      const state = await readLabState(this.#paths);
       if (state === undefined) throw noSuchLab(this.name);
       this.#state = state;
       return work();
@@ -196,21 +196,21 @@ export class Lab {
  */
 export async function createLab(options: LabOptions): Promise<Lab> {
   const ctx = options.context ?? rootContext();
-  const places = labPlaces(options.name ?? 'lab');
-  return withLock(ctx, lockOf(places), async () => {
-    const existing = await readLabState(places);
+  const paths = labPaths(options.name ?? 'lab');
+  return withLock(ctx, lockOf(paths), async () => {
+    const existing = await readLabState(paths);
     if (existing !== undefined) {
       requireShape(existing, options);
-      const lab = new Lab(places, existing, ctx);
+      const lab = new Lab(paths, existing, ctx);
       await lab.bootAll();
       return lab;
     }
     try {
-      const lab = new Lab(places, await assemble(ctx, places, options), ctx);
+      const lab = new Lab(paths, await assemble(ctx, paths, options), ctx);
       await lab.bootAll();
       return lab;
     } catch (error) {
-      await dismantle(ctx, places);
+      await dismantle(ctx, paths);
       throw error;
     }
   });
@@ -221,20 +221,20 @@ export async function createLab(options: LabOptions): Promise<Lab> {
  * @throws Error when there is none.
  */
 export async function openLab(name = 'lab', ctx: CallContext = rootContext()): Promise<Lab> {
-  const places = labPlaces(name);
-  const state = await readLabState(places);
+  const paths = labPaths(name);
+  const state = await readLabState(paths);
   if (state === undefined) throw noSuchLab(name);
-  return new Lab(places, state, ctx);
+  return new Lab(paths, state, ctx);
 }
 
 /** Removes a lab completely, including what a crashed process left. */
 export async function removeLab(name = 'lab', ctx: CallContext = rootContext()): Promise<void> {
-  const places = labPlaces(name);
-  await withLock(ctx, lockOf(places), () => dismantle(ctx, places));
+  const paths = labPaths(name);
+  await withLock(ctx, lockOf(paths), () => dismantle(ctx, paths));
 }
 
-/** A lab held by one test run. */
-export interface HeldLab {
+/** A lab reserved for one test run. */
+export interface ReservedLab {
   readonly lab: Lab;
   /** Removes the lab, unless `MUSTER_LAB_KEEP` is set, and releases its name. */
   readonly release: () => Promise<void>;
@@ -244,14 +244,14 @@ export interface HeldLab {
  * Reserves a lab for a whole test run, replacing one of another shape. Test files use {@link openLab}, and `reset` the hosts they
  * change.
  */
-export async function acquireLab(options: LabOptions): Promise<HeldLab> {
+export async function acquireLab(options: LabOptions): Promise<ReservedLab> {
   const ctx = options.context ?? rootContext();
-  const places = labPlaces(options.name ?? 'test');
-  const unlock = await takeLock(ctx, `${places.lockFile}.held`, `lab "${places.name}"`);
+  const paths = labPaths(options.name ?? 'test');
+  const unlock = await takeLock(ctx, `${paths.lockFile}.held`, `lab "${paths.name}"`);
   try {
-    const existing = await readLabState(places);
-    if (existing !== undefined && !sameShape(existing, options)) await removeLab(places.name, ctx);
-    const lab = await createLab({ ...options, name: places.name });
+    const existing = await readLabState(paths);
+    if (existing !== undefined && !sameShape(existing, options)) await removeLab(paths.name, ctx);
+    const lab = await createLab({ ...options, name: paths.name });
     const release = async () => {
       try {
         if (process.env.MUSTER_LAB_KEEP === undefined) await lab.down();
@@ -276,8 +276,8 @@ export async function labNames(): Promise<string[]> {
   }
 }
 
-function lockOf(places: LabPlaces): { readonly file: string; readonly what: string } {
-  return { file: places.lockFile, what: `lab "${places.name}"` };
+function lockOf(paths: LabPaths): { readonly file: string; readonly what: string } {
+  return { file: paths.lockFile, what: `lab "${paths.name}"` };
 }
 
 function noSuchLab(name: string): Error {
@@ -293,7 +293,7 @@ function requireShape(state: LabState, shape: LabShape): void {
 }
 
 function sameShape(state: LabState, shape: LabShape): boolean {
-  const essence = (hosts: readonly HostState[]) =>
+  const shapeKey = (hosts: readonly HostState[]) =>
     JSON.stringify(hosts.map((h) => [h.name, h.address, h.diskMib ?? 0]));
-  return essence(state.hosts) === essence(hostsOf(shape, state.subnet));
+  return shapeKey(state.hosts) === shapeKey(hostsOf(shape, state.subnet));
 }

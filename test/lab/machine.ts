@@ -4,14 +4,14 @@ import { delimiter, join } from 'node:path';
 import type { CallContext } from '../../src/main/platform/call-context.ts';
 import { run, tryRun } from './run-command.ts';
 
-interface Need {
+interface Requirement {
   readonly package: string;
   readonly command: string;
   readonly why: string;
 }
 
 /** The Debian packages that the machine needs, each detected by one command. */
-const needs: readonly Need[] = [
+const needs: readonly Requirement[] = [
   { package: 'mmdebstrap', command: 'mmdebstrap', why: "builds the hosts' base tree" },
   { package: 'debian-archive-keyring', command: '', why: "checks the packages' signatures" },
   { package: 'systemd-container', command: 'systemd-nspawn', why: 'runs the hosts' },
@@ -22,12 +22,12 @@ const needs: readonly Need[] = [
 ];
 const keyring = '/usr/share/keyrings/debian-archive-keyring.gpg';
 
-/** What the machine still needs before it can carry a lab. */
-export function missingPackages(): readonly Need[] {
+/** What the machine still needs to run a lab. */
+export function missingPackages(): readonly Requirement[] {
   return needs.filter((need) => (need.command === '' ? !existsSync(keyring) : !onPath(need.command)));
 }
 
-/** Installs what a lab needs on this machine, and says so first. @throws Error if this is not Debian or Ubuntu, or not root. */
+/** Installs what a lab needs on this machine, and reports it first. @throws Error if this is not Debian or Ubuntu, or not root. */
 export async function prepareMachine(ctx: CallContext): Promise<void> {
   if (process.platform !== 'linux') throw new Error('The lab needs Linux: its hosts are Linux containers.');
   if (process.getuid?.() !== 0) throw new Error('The lab needs root to run hosts: start it again with sudo.');
@@ -35,7 +35,7 @@ export async function prepareMachine(ctx: CallContext): Promise<void> {
   if (missing.length > 0) await install(ctx, missing);
 }
 
-async function install(ctx: CallContext, missing: readonly Need[]): Promise<void> {
+async function install(ctx: CallContext, missing: readonly Requirement[]): Promise<void> {
   const names = missing.map((need) => need.package);
   if (!(await isDebianLike())) {
     throw new Error(

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type LabPlaces, netnsPrefix, stateRoot } from './paths.ts';
+import { type LabPaths, netnsPrefix, stateRoot } from './paths.ts';
 import { run, tryRun } from './run-command.ts';
 import type { HostInLab, HostState } from './state.ts';
 
@@ -23,7 +23,7 @@ export async function takeSubnet(labName: string): Promise<number> {
       if (!(error instanceof Error && 'code' in error && error.code === 'EEXIST')) throw error;
     }
   }
-  throw new Error('No subnet 10.77.X.0/24 is free: take down labs that nobody needs.');
+  throw new Error('No subnet 10.77.X.0/24 is free: remove unused labs.');
 }
 
 async function subnetsOf(labName: string): Promise<number[]> {
@@ -40,8 +40,8 @@ async function subnetsOf(labName: string): Promise<number[]> {
  * Creates the lab's switch: a bridge in its own network namespace, connected to the laptop. The machine's firewall does not affect
  * traffic between hosts there.
  */
-export async function createSwitch(places: LabPlaces, subnet: number, inner: boolean): Promise<void> {
-  const ns = places.switchNetns;
+export async function createSwitch(paths: LabPaths, subnet: number, inner: boolean): Promise<void> {
+  const ns = paths.switchNetns;
   const laptop = laptopLink(subnet);
   const script = [
     `ip netns add ${ns}`,
@@ -85,7 +85,7 @@ function laptopLink(subnet: number): string {
  * The shell script that gives a host a fresh network, as a power cycle does; it plugs its cables into the switch.
  * Run before every boot, so that nothing a node set up in its network outlives a reboot.
  */
-export function networkScript({ places, lab, host, own }: HostInLab): string {
+export function networkScript({ paths, lab, host, own }: HostInLab): string {
   const behind = lab.hosts.some((other) => other.role === 'jump') && host.role !== 'jump';
   const gateway = behind ? jumpInside(lab.subnet) : `10.77.${lab.subnet}.1`;
   const cables = [
@@ -97,7 +97,7 @@ export function networkScript({ places, lab, host, own }: HostInLab): string {
   return [
     '#!/bin/sh',
     'set -eu',
-    `switch=${places.switchNetns} own=${own.netns}`,
+    `switch=${paths.switchNetns} own=${own.netns}`,
     'ip netns del $own 2> /dev/null || true',
     'ip netns add $own',
     'ip -n $own link set lo up',
@@ -150,9 +150,9 @@ function portsOf(host: HostState): string[] {
 
 /** Applies `cut` and `mbit` of a host to its running cables, and to the script a reboot from inside plugs them in by. */
 export async function applyShaping(at: HostInLab): Promise<void> {
-  const { places, host, own } = at;
+  const { paths, host, own } = at;
   await writeFile(own.networkScript, networkScript(at));
-  const script = [`switch=${places.switchNetns} own=${own.netns}`, ...shaping(host)].join('\n');
+  const script = [`switch=${paths.switchNetns} own=${own.netns}`, ...shaping(host)].join('\n');
   await run('sh', ['-euc', script]);
 }
 

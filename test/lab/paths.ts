@@ -15,8 +15,8 @@ export function dataRoot(): string {
   return process.env.MUSTER_LAB_DATA ?? '/var/lib/muster-lab';
 }
 
-/** The places and names of one lab. Everything a lab makes carries its name, so clean-up needs no state file. */
-export interface LabPlaces {
+/** The paths and names of one lab. Everything a lab makes carries its name, so clean-up needs no state file. */
+export interface LabPaths {
   readonly name: string;
   readonly state: string;
   readonly stateFile: string;
@@ -28,10 +28,10 @@ export interface LabPlaces {
 const labName = /^[a-z][a-z0-9-]{0,23}$/;
 
 /**
- * Places of the lab called `name`.
+ * Paths of the lab called `name`.
  * @throws Error when the name cannot be part of file, network and machine names.
  */
-export function labPlaces(name: string): LabPlaces {
+export function labPaths(name: string): LabPaths {
   if (!labName.test(name)) {
     throw new Error(
       `"${name}" is no lab name: use up to 24 small letters, digits and hyphens, a letter first.`,
@@ -47,8 +47,8 @@ export function labPlaces(name: string): LabPlaces {
   };
 }
 
-/** The places and names of one host of a lab. */
-export interface HostPlaces {
+/** The paths and names of one host of a lab. */
+export interface HostPaths {
   readonly dir: string;
   readonly root: string;
   readonly upper: string;
@@ -63,10 +63,10 @@ export interface HostPlaces {
   readonly cgroup: string;
 }
 
-/** Places of one host of the lab at `places`. */
-export function hostPlaces(places: LabPlaces, host: string): HostPlaces {
-  const dir = join(places.state, 'hosts', host);
-  const data = join(places.data, host);
+/** Paths of one host of the lab at `paths`. */
+export function hostPaths(paths: LabPaths, host: string): HostPaths {
+  const dir = join(paths.state, 'hosts', host);
+  const data = join(paths.data, host);
   return {
     dir,
     root: join(dir, 'root'),
@@ -76,9 +76,9 @@ export function hostPlaces(places: LabPlaces, host: string): HostPlaces {
     console: join(dir, 'console.log'),
     networkScript: join(dir, 'network.sh'),
     superviseScript: join(dir, 'supervise.sh'),
-    netns: `${netnsPrefix(places.name)}${host}`,
-    machine: `${netnsPrefix(places.name)}${host}`,
-    cgroup: `${labCgroup(places.name)}/${host}`,
+    netns: `${netnsPrefix(paths.name)}${host}`,
+    machine: `${netnsPrefix(paths.name)}${host}`,
+    cgroup: `${labCgroup(paths.name)}/${host}`,
   };
 }
 

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import type { CallContext } from '../../src/main/platform/call-context.ts';
 import type { Lab } from './lab.ts';
 import { withLock } from './lock.ts';
-import { cacheRoot, hostPlaces, labPlaces } from './paths.ts';
+import { cacheRoot, hostPaths, labPaths } from './paths.ts';
 import { run } from './run-command.ts';
 
 /** Debian has one Python version per release, so the others come from conda-forge. */
@@ -40,6 +40,6 @@ export async function installPython(
       await writeFile(join(prefix, 'complete'), '');
     },
   );
-  await run('cp', ['-a', prefix, join(hostPlaces(labPlaces(lab.name), host).root, 'opt/python')]);
+  await run('cp', ['-a', prefix, join(hostPaths(labPaths(lab.name), host).root, 'opt/python')]);
   await lab.sh(host, 'ln -s /opt/python/bin/python3 /usr/local/bin/python3');
 }

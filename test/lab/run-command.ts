@@ -48,7 +48,7 @@ export function tryRun(
 
 /**
  * Runs a command that must succeed and returns its standard output.
- * @throws Error naming the command, its exit code and what it said.
+ * @throws Error naming the command, its exit code and its output.
  */
 export async function run(
   command: string,
@@ -57,8 +57,8 @@ export async function run(
 ): Promise<string> {
   const result = await tryRun(command, args, options);
   if (result.code !== 0) {
-    const said = (result.stderr || result.stdout).trim().split('\n').slice(-15).join('\n');
-    throw new Error(`${command} ${args.join(' ')} ended with ${result.code}: ${said}`);
+    const output = (result.stderr || result.stdout).trim().split('\n').slice(-15).join('\n');
+    throw new Error(`${command} ${args.join(' ')} ended with ${result.code}: ${output}`);
   }
   return result.stdout;
 }

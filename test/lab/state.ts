@@ -1,13 +1,13 @@
 import { readFile, rename, writeFile } from 'node:fs/promises';
 import { z } from 'zod';
-import { type HostPlaces, hostPlaces, type LabPlaces } from './paths.ts';
+import { type HostPaths, hostPaths, type LabPaths } from './paths.ts';
 
 const hostSchema = z.object({
   name: z.string(),
   role: z.enum(['server', 'agent', 'bare', 'jump']),
   /** The address that other hosts use. Behind a jump host, the laptop cannot reach it. */
   address: z.string(),
-  /** Only a jump host stands in both networks. */
+  /** Only a jump host is in both networks. */
   innerAddress: z.string().optional(),
   port: z.number(),
   diskMib: z.number().optional(),
@@ -32,10 +32,10 @@ const labSchema = z.object({
 export type LabState = z.infer<typeof labSchema>;
 
 /** Reads a lab's state; undefined if there is no such lab. @throws Error if the file does not parse. */
-export async function readLabState(places: LabPlaces): Promise<LabState | undefined> {
+export async function readLabState(paths: LabPaths): Promise<LabState | undefined> {
   let text: string;
   try {
-    text = await readFile(places.stateFile, 'utf8');
+    text = await readFile(paths.stateFile, 'utf8');
   } catch (error) {
     if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return undefined;
     throw error;
@@ -44,29 +44,29 @@ export async function readLabState(places: LabPlaces): Promise<LabState | undefi
 }
 
 /** Writes a lab's state atomically. */
-export async function writeLabState(places: LabPlaces, state: LabState): Promise<void> {
-  const next = `${places.stateFile}.next`;
+export async function writeLabState(paths: LabPaths, state: LabState): Promise<void> {
+  const next = `${paths.stateFile}.next`;
   await writeFile(next, `${JSON.stringify(state, undefined, 2)}\n`, { mode: 0o600 });
-  await rename(next, places.stateFile);
+  await rename(next, paths.stateFile);
 }
 
 /** A host with its lab and the paths of both. */
 export interface HostInLab {
-  readonly places: LabPlaces;
+  readonly paths: LabPaths;
   readonly lab: LabState;
   readonly host: HostState;
-  readonly own: HostPlaces;
+  readonly own: HostPaths;
 }
 
 /**
  * Finds a host of a lab by name.
  * @throws Error naming the hosts there are.
  */
-export function hostInLab(places: LabPlaces, lab: LabState, name: string): HostInLab {
+export function hostInLab(paths: LabPaths, lab: LabState, name: string): HostInLab {
   const host = lab.hosts.find((candidate) => candidate.name === name);
   if (host === undefined) {
     const names = lab.hosts.map((candidate) => candidate.name).join(', ');
     throw new Error(`Lab "${lab.name}" has no host "${name}"; it has ${names}.`);
   }
-  return { places, lab, host, own: hostPlaces(places, name) };
+  return { paths, lab, host, own: hostPaths(paths, name) };
 }

@@ -19,15 +19,15 @@ const often = fc.integer({ min: 0, max: 3 }).map((n) => n < 3);
 type Draft = Omit<PhaseSpec, 'id'>;
 
 function phase(kind: PhaseSpec['kind'], group: fc.Arbitrary<PhaseSpec['group']>): fc.Arbitrary<Draft> {
-  const ordinary = kind === 'change' || kind === 'look';
+  const ordinary = kind === 'change' || kind === 'observe';
   return fc.record({
     kind: fc.constant(kind),
     group,
     touches:
-      kind === 'change' || kind === 'hold'
+      kind === 'change' || kind === 'lock'
         ? rarely.map((home) => (home ? 'laptop' : 'hosts'))
         : fc.constant('hosts' as const),
-    rollback: kind === 'change' ? often : fc.constant(kind !== 'look' && kind !== 'hold'),
+    rollback: kind === 'change' ? often : fc.constant(kind !== 'observe' && kind !== 'lock'),
     skip: ordinary ? rarely : fc.constant(false),
     pauseBefore: fc.integer({ min: 0, max: 7 }).map((n) => n === 7),
     slow: fc.nat(3),
@@ -43,8 +43,8 @@ const hostGroup = fc.constantFrom('together', 'pairs', 'one-by-one') satisfies f
 >;
 const ordinary = fc.oneof(
   { weight: 4, arbitrary: phase('change', anyGroup) },
-  { weight: 1, arbitrary: phase('look', anyGroup) },
-  { weight: 1, arbitrary: phase('hold', fc.constant('cluster')) },
+  { weight: 1, arbitrary: phase('observe', anyGroup) },
+  { weight: 1, arbitrary: phase('lock', fc.constant('cluster')) },
 );
 
 /** Some ordinary phases, sometimes with the creation of a cluster among them. */
@@ -72,15 +72,15 @@ const phases: fc.Arbitrary<readonly PhaseSpec[]> = fc
   .filter((all) => all.length > 0);
 
 const fault: fc.Arbitrary<Fault> = fc.record({
-  call: fc.constantFrom('act', 'look', 'undo', 'look-back', 'gate'),
+  call: fc.constantFrom('apply', 'check', 'undo', 'check-undone', 'gate'),
   phase: fc.nat(5),
   step: fc.nat(4),
   nth: fc.integer({ min: 1, max: 3 }),
   kind: fc.constantFrom(
     'fails',
     'works-but-reports-failure',
-    'is-never-seen',
-    'is-forgotten',
+    'never-visible',
+    'drops-result',
     'host-gone',
     'defect',
   ),
@@ -89,7 +89,7 @@ const fault: fc.Arbitrary<Fault> = fc.record({
 const moment: fc.Arbitrary<Moment> = fc.oneof(
   fc.record({ moment: fc.integer({ min: 1, max: 70 }) }),
   fc.record({
-    point: fc.constantFrom(...crashPoints, 'world' as const),
+    point: fc.constantFrom(...crashPoints, 'host-call' as const),
     nth: fc.integer({ min: 1, max: 6 }),
   }),
 );

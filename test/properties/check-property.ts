@@ -9,7 +9,7 @@ export interface PropertyOptions {
   readonly cases: number;
 }
 
-const EVERYDAY_SEED = 7;
+const DEFAULT_SEED = 7;
 
 /**
  * Runs many scenarios. `MUSTER_PROPERTY_SEED` reproduces a run.
@@ -23,12 +23,12 @@ export async function checkProperty(
   await withDatabases(async (runOne) => {
     const property = fc.asyncProperty(scenarios, async (scenario) => throwViolations(await runOne(scenario)));
     // A fixed seed makes everyday failures point to a recent change. A soak test uses a random seed to find new ones.
-    const given = seed ?? (caseCount === undefined ? EVERYDAY_SEED : undefined);
-    const course = {
+    const given = seed ?? (caseCount === undefined ? DEFAULT_SEED : undefined);
+    const parameters = {
       numRuns: Number(caseCount ?? cases),
       ...(given !== undefined && { seed: Number(given) }),
     };
-    await fc.assert(property, course);
+    await fc.assert(property, parameters);
   });
 }
 

@@ -5,7 +5,7 @@ import type { Trace } from './trace.ts';
 
 export interface Faults {
   /** Counts the call. @returns its fault, or null. */
-  meet(call: CallKind, stepId: string): FaultKind | null;
+  next(call: CallKind, stepId: string): FaultKind | null;
   /** Clears all faults. */
   heal(): void;
 }
@@ -17,7 +17,7 @@ export function createFaults(faults: readonly Fault[], layout: Layout, trace: Tr
   const calls = new Map<string, number>();
   let healed = false;
   return {
-    meet: (call, stepId) => {
+    next: (call, stepId) => {
       const nth = (calls.get(`${call} ${stepId}`) ?? 0) + 1;
       calls.set(`${call} ${stepId}`, nth);
       const kind = planned.get(`${call} ${stepId} ${nth}`);
@@ -39,13 +39,13 @@ export function errorOf(kind: FaultKind, stepId: string): Error {
         fix,
         retryable: true,
       });
-    case 'is-forgotten':
+    case 'drops-result':
       return new MusterError('cluster-api', `${stepId}: no answer in time.`, { fix, retryable: true });
     case 'defect':
-      return new Error(`${stepId}: a made-up defect`);
+      return new Error(`${stepId}: an injected defect`);
     case 'fails':
     case 'works-but-reports-failure':
-    case 'is-never-seen':
+    case 'never-visible':
       return new MusterError('remote-command', `${stepId}: the command failed.`, { fix });
   }
 }

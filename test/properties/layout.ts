@@ -12,7 +12,7 @@ import type { Node } from '../../src/shared/model/node.ts';
 import type { PhaseSpec, Scenario } from './scenario.ts';
 
 /** A step's position in the plan. */
-export interface Place {
+export interface StepPosition {
   readonly spec: PhaseSpec;
   /** The number of its batch in the whole plan. */
   readonly group: number;
@@ -24,7 +24,7 @@ export interface Place {
 export interface Layout {
   /** Phases that have a step, in order, with the ids of their steps. */
   readonly phases: readonly { readonly spec: PhaseSpec; readonly stepIds: readonly string[] }[];
-  readonly place: (stepId: string) => Place;
+  readonly locate: (stepId: string) => StepPosition;
   /** Whether a phase runs again on every resume. */
   readonly repeats: (phaseId: string) => boolean;
   /** Looks up a step by its numbers, which wrap around. */
@@ -47,7 +47,7 @@ function nodesOf(kind: PhaseSpec['kind'], desired: Desired): readonly Node[] {
 }
 
 export function layoutOf({ phases }: Scenario, desired: Desired): Layout {
-  const places = new Map<string, Place>();
+  const places = new Map<string, StepPosition>();
   let group = 0;
   const laidOut = phases.map((spec) => {
     const batches = stepsOf(spec, desired);
@@ -63,14 +63,14 @@ export function layoutOf({ phases }: Scenario, desired: Desired): Layout {
   const filled = laidOut.filter(({ stepIds }) => stepIds.length > 0);
   return {
     phases: filled,
-    place: (stepId) => {
+    locate: (stepId) => {
       const place = places.get(stepId);
       if (place === undefined) throw new Error(`no step ${stepId} in the scenario`);
       return place;
     },
     repeats: (phaseId) => {
       const kind = phases.find(({ id }) => id === phaseId)?.kind;
-      return kind === 'look' || kind === 'hold';
+      return kind === 'observe' || kind === 'lock';
     },
     stepAt: ({ phase, step }) => {
       const ids = filled[phase % Math.max(1, filled.length)]?.stepIds ?? [];

@@ -11,25 +11,25 @@ import { MusterError } from '../../src/shared/model/error.ts';
 import type { NodeId, RunId } from '../../src/shared/model/ids.ts';
 import { type RollbackLimit, type RollbackPlan, stepsToUndo } from '../../src/shared/model/rollback.ts';
 import type { Run, RunStatus } from '../../src/shared/model/run.ts';
-import { noCleanups } from '../support/engine-world.ts';
+import { noCleanups } from '../support/engine-harness.ts';
 import type { CaseDatabase, OpenedDatabase } from './case-database.ts';
-import { checkAsBefore, checkRest, checkUndone, type Scene } from './checks.ts';
+import { type CheckContext, checkIdle, checkRestored, checkUndone } from './checks.ts';
+import { openDatabaseReader } from './database-reader.ts';
+import { createFakeHosts } from './fake-hosts.ts';
 import { createFaults } from './faults.ts';
+import { canResume, desiredOf, killableJournal, nodesOf, owner, runOf, toolsOf } from './fixtures.ts';
 import { checkHistory } from './history.ts';
 import { layoutOf } from './layout.ts';
 import { createMonitor } from './monitor.ts';
-import { canResume, desiredOf, mortal, nodesOf, owner, runOf, toolsOf } from './parts.ts';
 import { operationOf } from './phases.ts';
 import { createProcess, type Process } from './process.ts';
 import type { Command, Interruption, Scenario } from './scenario.ts';
 import { fakeClock, runTimersUntil } from './time.ts';
 import { createTrace, type Trace } from './trace.ts';
-import { openWitness } from './witness.ts';
-import { createWorld } from './world.ts';
 
 export interface ScenarioResult {
   readonly trace: Trace;
-  /** Crash points and `world` at which a process died. */
+  /** Crash points and `host-call` at which a process died. */
   readonly deaths: readonly string[];
 }
 
@@ -55,40 +55,40 @@ export async function runScenario(scenario: Scenario, database: CaseDatabase): P
   const clock = fakeClock();
   const trace = createTrace();
   let opened: OpenedDatabase = database.open(clock);
-  const witness = openWitness(database.directory);
+  const reader = openDatabaseReader(database.directory);
   const all = nodesOf(scenario, opened);
   const fullDesired = desiredOf(opened, all);
   const layout = layoutOf(scenario, fullDesired);
   const faults = createFaults(scenario.faults, layout, trace);
-  const monitor = createMonitor({ scenario, layout, witness, trace });
-  const world = createWorld({ scenario, layout, faults, monitor, trace });
-  const before = new Set(world.effects.keys());
-  const operation: Operation = operationOf(scenario, world);
+  const monitor = createMonitor({ scenario, layout, reader, trace });
+  const hosts = createFakeHosts({ scenario, layout, faults, monitor, trace });
+  const before = new Set(hosts.effects.keys());
+  const operation: Operation = operationOf(scenario, hosts);
   const runIds: RunId[] = [];
   const answered = new Map<RunId, Set<string>>();
   const deaths: string[] = [];
-  const scene = (): Scene => ({
+  const context = (): CheckContext => ({
     journal: opened.journal,
-    witness,
+    reader,
     layout,
-    world,
+    hosts,
     trace,
     runIds,
     nodeIds: all.map(({ id }) => id),
   });
 
   /** One process works on a run until it ends or dies. */
-  async function work(run: Run, interruption: Interruption, doIt: Work, mode: ProcessMode): Promise<void> {
-    const process = createProcess(interruption, { clock, trace, newestEvent: () => witness.now(run.id) });
+  async function work(run: Run, interruption: Interruption, execute: Work, mode: ProcessMode): Promise<void> {
+    const process = createProcess(interruption, { clock, trace, newestEvent: () => reader.now(run.id) });
     monitor.enter({ process, runId: run.id, answered: answered.get(run.id) ?? new Set(), ...mode });
-    world.enter(process, run.id);
-    const journal = mortal(opened.journal, process);
+    hosts.enter(process, run.id);
+    const journal = killableJournal(opened.journal, process);
     const deps: EngineDeps = {
       journal,
       clusters: opened.stores.clusters,
       tools: toolsOf(
         run,
-        mode.isRollback ? fullDesired : { ...fullDesired, nodes: all.filter(({ id }) => isHere(id)) },
+        mode.isRollback ? fullDesired : { ...fullDesired, nodes: all.filter(({ id }) => isInCluster(id)) },
         opened,
       ),
       nodeStatuses: createNodeStatuses({
@@ -103,17 +103,17 @@ export async function runScenario(scenario: Scenario, database: CaseDatabase): P
       pollMs: POLL_MS,
       parallel: 10,
     };
-    await awaitProcess(run.id, process, { execution: doIt(process, deps), isRollback: mode.isRollback });
+    await awaitProcess(run.id, process, { execution: execute(process, deps), isRollback: mode.isRollback });
     const killedAt = process.killedAt();
     if (killedAt !== null) {
       deaths.push(killedAt);
       opened.close();
       opened = database.open(clock);
       opened.journal.reap(() => false);
-      trace.log(`  = ${witness.runStatus(run.id)}, as the next process finds`);
+      trace.log(`  = ${reader.runStatus(run.id)}, as the next process finds`);
     }
-    rested(run.id);
-    if (mode.isRollback) checkUndone(scene(), run.id);
+    afterProcess(run.id);
+    if (mode.isRollback) checkUndone(context(), run.id);
   }
 
   /** Waits until the process has ended or died, and checks its result. */
@@ -126,8 +126,8 @@ export async function runScenario(scenario: Scenario, database: CaseDatabase): P
     try {
       const { status, error } = await runTimersUntil(Promise.race([execution, process.death]));
       trace.log(`  = ${status}${error === null ? '' : `: ${error.message}`}`);
-      if (witness.runStatus(runId) !== status)
-        trace.violation('rest', `the result is ${status}, the row says something else`);
+      if (reader.runStatus(runId) !== status)
+        trace.violation('idle', `the result is ${status}, the row says something else`);
       if (error !== null && !isExpected(error)) trace.violation('defect', error.message);
     } catch (error) {
       if (process.isDead()) trace.log('  = dead');
@@ -136,17 +136,16 @@ export async function runScenario(scenario: Scenario, database: CaseDatabase): P
     }
   }
 
-  function rested(runId: RunId): void {
-    checkRest(scene(), runId);
-    const status = witness.runStatus(runId);
+  function afterProcess(runId: RunId): void {
+    checkIdle(context(), runId);
+    const status = reader.runStatus(runId);
     const asked = answered.get(runId) ?? new Set<string>();
     answered.set(runId, asked);
-    for (const phase of witness.phases(runId))
-      if (phase.status === 'rolled-back') asked.delete(phase.phaseId);
+    for (const phase of reader.phases(runId)) if (phase.status === 'rolled-back') asked.delete(phase.phaseId);
     if (status !== 'paused') return;
     // Resuming passes the pause before the first phase with an incomplete step.
     const complete = ['done', 'unchanged', 'skipped'];
-    const open = witness.steps(runId).find((step) => !complete.includes(step.status));
+    const open = reader.steps(runId).find((step) => !complete.includes(step.status));
     if (open !== undefined) asked.add(open.phaseId);
   }
 
@@ -162,14 +161,14 @@ export async function runScenario(scenario: Scenario, database: CaseDatabase): P
     return run;
   }
 
-  function isHere(nodeId: NodeId): boolean {
-    return witness.nodeStatus(nodeId) !== 'removed';
+  function isInCluster(nodeId: NodeId): boolean {
+    return reader.nodeStatus(nodeId) !== 'removed';
   }
 
   async function up(interruption: Interruption): Promise<void> {
     trace.log('up');
     // Importing the site file again adds removed nodes back.
-    for (const { id } of all) if (!isHere(id)) opened.stores.nodes.setStatus(id, { status: 'pending' });
+    for (const { id } of all) if (!isInCluster(id)) opened.stores.nodes.setStatus(id, { status: 'pending' });
     const run = runOf(scenario, operation, fullDesired, clock.now());
     opened.journal.begin(run);
     runIds.push(run.id);
@@ -194,8 +193,8 @@ export async function runScenario(scenario: Scenario, database: CaseDatabase): P
   /** The site file never changes, so nothing needs accepting. But a run cannot be resumed after another run has removed its nodes. */
   function passesResumeCheck(run: Run): boolean {
     const activeStatuses = readRunState(opened.journal, run);
-    const left = all.filter(({ id }) => !isHere(id));
-    const desired = { ...fullDesired, nodes: all.filter(({ id }) => isHere(id)) };
+    const left = all.filter(({ id }) => !isInCluster(id));
+    const desired = { ...fullDesired, nodes: all.filter(({ id }) => isInCluster(id)) };
     const here = { version: appVersion, host: owner.host, editedSiteFile: null };
     const ask = () => {
       const changes = resumeChanges({
@@ -206,12 +205,12 @@ export async function runScenario(scenario: Scenario, database: CaseDatabase): P
         removedNodes: left,
         here,
       });
-      for (const { what } of changes) trace.violation('way-out', `resuming needs acceptance: ${what}`);
+      for (const { what } of changes) trace.violation('can-finish', `resuming needs acceptance: ${what}`);
     };
     return accepts(ask, left.length > 0 ? 'perhaps' : true);
   }
 
-  function planBack(runId: RunId, limit: RollbackLimit): RollbackPlan {
+  function rollbackPlanOf(runId: RunId, limit: RollbackLimit): RollbackPlan {
     return planRollback({
       past: { run: read(runId), steps: opened.journal.steps(runId) },
       operation,
@@ -223,24 +222,24 @@ export async function runScenario(scenario: Scenario, database: CaseDatabase): P
   /** The newest run with changes left, which a user would roll back next. */
   function newestToRollBack(): RunId | undefined {
     return runIds.toReversed().find((runId) => {
-      const status = witness.runStatus(runId);
-      if (status === 'rolled-back' || witness.steps(runId).every((step) => step.status === 'pending'))
+      const status = reader.runStatus(runId);
+      if (status === 'rolled-back' || reader.steps(runId).every((step) => step.status === 'pending'))
         return false;
-      return status === 'needs-attention' || stepsToUndo(planBack(runId, { kind: 'all' })).length > 0;
+      return status === 'needs-attention' || stepsToUndo(rollbackPlanOf(runId, { kind: 'all' })).length > 0;
     });
   }
 
-  async function back(limit: RollbackLimit, interruption: Interruption): Promise<void> {
+  async function rollBack(limit: RollbackLimit, interruption: Interruption): Promise<void> {
     const runId = newestToRollBack();
-    if (runId === undefined) return trace.log('back: there is nothing to roll back');
+    if (runId === undefined) return trace.log('rollback: there is nothing to roll back');
     const run = read(runId);
-    trace.log(`back ${JSON.stringify(limit)} of run ${runIds.indexOf(runId) + 1} that is ${run.status}`);
+    trace.log(`rollback ${JSON.stringify(limit)} of run ${runIds.indexOf(runId) + 1} that is ${run.status}`);
     let plan: RollbackPlan;
     try {
-      plan = planBack(runId, limit);
+      plan = rollbackPlanOf(runId, limit);
     } catch (error) {
       const named = error instanceof MusterError && error.code === 'bad-input' && error.fix !== undefined;
-      if (!named || limit.kind === 'all') trace.violation('way-out', `refused with ${String(error)}`);
+      if (!named || limit.kind === 'all') trace.violation('can-finish', `refused with ${String(error)}`);
       return trace.log(`  refused: ${String(error)}`);
     }
     opened.journal.claim(runId, 'rolling-back', owner);
@@ -266,10 +265,10 @@ export async function runScenario(scenario: Scenario, database: CaseDatabase): P
     } catch (error) {
       trace.log(`  refused: ${String(error)}`);
       const named = error instanceof MusterError && error.code === 'run-mismatch' && error.fix !== undefined;
-      if (expected === true || !named) trace.violation('way-out', `refused with ${String(error)}`);
+      if (expected === true || !named) trace.violation('can-finish', `refused with ${String(error)}`);
       return false;
     }
-    if (expected === false) trace.violation('way-out', 'accepted an invalid command');
+    if (expected === false) trace.violation('can-finish', 'accepted an invalid command');
     return true;
   }
 
@@ -280,45 +279,46 @@ export async function runScenario(scenario: Scenario, database: CaseDatabase): P
       await resume(interruption);
       return;
     }
-    return back(limitOf(command), interruption);
+    return rollBack(limitOf(command), interruption);
   }
 
   /** Without further faults a bounded number of commands reaches the end. */
-  async function goForward(): Promise<void> {
-    const bound = 4 + 2 * witness.steps(newest()).length + 2 * scenario.phases.length;
+  async function finishRun(): Promise<void> {
+    const bound = 4 + 2 * reader.steps(newest()).length + 2 * scenario.phases.length;
     for (let tries = 0; tries < bound; tries += 1) {
-      const status = witness.runStatus(newest());
+      const status = reader.runStatus(newest());
       if (status === 'done' || status === 'unchanged') return;
       if (tries > 0 && status !== 'paused' && status !== 'rolled-back')
-        trace.violation('way-out', `there are no faults, but the run is ${status}`);
+        trace.violation('can-finish', `there are no faults, but the run is ${status}`);
       const isResumed = canResume(status) && (await resume(noInterruption));
       if (!isResumed) await up(noInterruption);
     }
-    trace.violation('way-out', `the run is not done after ${bound} commands`);
+    trace.violation('can-finish', `the run is not done after ${bound} commands`);
   }
 
   /** Rolls back all runs, each at the first attempt. */
-  async function goBack(): Promise<void> {
+  async function rollBackAll(): Promise<void> {
     for (const _ of runIds) {
       const runId = newestToRollBack();
       if (runId === undefined) break;
-      await back({ kind: 'all' }, noInterruption);
-      const status = witness.runStatus(runId);
+      await rollBack({ kind: 'all' }, noInterruption);
+      const status = reader.runStatus(runId);
       if (status !== 'rolled-back')
-        trace.violation('way-out', `there are no faults, but the run is ${status}`);
+        trace.violation('can-finish', `there are no faults, but the run is ${status}`);
     }
-    if (newestToRollBack() !== undefined) trace.violation('way-out', 'there is still something to roll back');
-    checkAsBefore(scene(), before);
+    if (newestToRollBack() !== undefined)
+      trace.violation('can-finish', 'there is still something to roll back');
+    checkRestored(context(), before);
   }
 
   try {
     for (const command of scenario.commands) await follow(command);
     trace.log('no faults from here on');
-    world.heal();
-    await (scenario.ending === 'back' ? goBack() : goForward());
-    checkHistory(scene());
+    hosts.heal();
+    await (scenario.ending === 'rollback' ? rollBackAll() : finishRun());
+    checkHistory(context());
   } finally {
-    witness.close();
+    reader.close();
     opened.close();
   }
   return { trace, deaths };
@@ -327,6 +327,6 @@ export async function runScenario(scenario: Scenario, database: CaseDatabase): P
 /** A MusterError or an injected defect. */
 function isExpected(error: unknown): boolean {
   if (error instanceof MusterError)
-    return error.code !== 'internal' || error.message.includes('a made-up defect');
-  return error instanceof Error && error.message.includes('a made-up defect');
+    return error.code !== 'internal' || error.message.includes('an injected defect');
+  return error instanceof Error && error.message.includes('an injected defect');
 }

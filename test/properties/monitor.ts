@@ -1,16 +1,16 @@
 import type { Step } from '../../src/main/orchestrator/engine/phase.ts';
 import type { RunId } from '../../src/shared/model/ids.ts';
+import type { DatabaseReader, StepRow } from './database-reader.ts';
+import type { Effect } from './fake-hosts.ts';
 import type { Layout } from './layout.ts';
 import type { Process } from './process.ts';
 import type { PhaseSpec, Scenario } from './scenario.ts';
 import type { Trace } from './trace.ts';
-import type { Witness, WitnessedStep } from './witness.ts';
-import type { Effect } from './world.ts';
 
 /** The result of a check: met, unmet, a wrong answer, or an error. */
-export type Seen = boolean | 'wrong' | 'failed';
+export type CheckOutcome = boolean | 'wrong' | 'failed';
 
-/** Checks that each change to the world is allowed, at the moment it happens. */
+/** Checks that each change to the fake hosts is allowed, at the moment it happens. */
 export interface Monitor {
   /** Called when a process starts on a run. `answered` holds the phases whose pause was passed. */
   enter(work: {
@@ -20,17 +20,17 @@ export interface Monitor {
     readonly isRollback: boolean;
     readonly isPartial: boolean;
   }): void;
-  looked(call: 'look' | 'look-back', stepId: string, seen: Seen): void;
-  acts(spec: PhaseSpec, batch: readonly Step[], effects: ReadonlyMap<string, Effect>): void;
-  makes(stepId: string, there: Effect | undefined): void;
-  undoes(spec: PhaseSpec, batch: readonly Step[], effects: ReadonlyMap<string, Effect>): void;
-  unmakes(stepId: string, there: Effect | undefined): void;
+  onCheck(call: 'check' | 'check-undone', stepId: string, seen: CheckOutcome): void;
+  onApply(spec: PhaseSpec, batch: readonly Step[], effects: ReadonlyMap<string, Effect>): void;
+  onCreate(stepId: string, there: Effect | undefined): void;
+  onUndo(spec: PhaseSpec, batch: readonly Step[], effects: ReadonlyMap<string, Effect>): void;
+  onRemove(stepId: string, there: Effect | undefined): void;
 }
 
-export interface MonitorParts {
+export interface MonitorDeps {
   readonly scenario: Scenario;
   readonly layout: Layout;
-  readonly witness: Witness;
+  readonly reader: DatabaseReader;
   readonly trace: Trace;
 }
 
@@ -46,13 +46,13 @@ const activeStatuses = [
 ];
 
 /** Changed by this run, and still to be rolled back. */
-function needsRollback({ status, found }: WitnessedStep): boolean {
+function needsRollback({ status, found }: StepRow): boolean {
   return activeStatuses.includes(status) && found === 0;
 }
 
-export function createMonitor({ scenario, layout, witness, trace }: MonitorParts): Monitor {
+export function createMonitor({ scenario, layout, reader, trace }: MonitorDeps): Monitor {
   let work: Parameters<Monitor['enter']>[0];
-  const looks = new Map<string, Seen>();
+  const checkResults = new Map<string, CheckOutcome>();
   /** Steps that earlier processes of this run started and did not roll back. */
   let started: ReadonlySet<string> = new Set();
   let hostGroups = 0;
@@ -65,8 +65,8 @@ export function createMonitor({ scenario, layout, witness, trace }: MonitorParts
     batch: readonly Step[],
     allowed: { readonly run: string; readonly step: readonly string[] },
   ) {
-    const rows = witness.steps(work.runId);
-    const run = witness.runStatus(work.runId);
+    const rows = reader.steps(work.runId);
+    const run = reader.runStatus(work.runId);
     if (run !== allowed.run) violation('journal-first', `${names(batch)} is touched while the run is ${run}`);
     for (const { id } of batch) {
       const row = rows.find(({ stepId }) => stepId === id);
@@ -84,27 +84,27 @@ export function createMonitor({ scenario, layout, witness, trace }: MonitorParts
     return rows;
   }
 
-  function checkLooked(call: 'look' | 'look-back', batch: readonly Step[]): void {
+  function requireChecked(call: 'check' | 'check-undone', batch: readonly Step[]): void {
     for (const { id } of batch) {
-      const seen = looks.get(`${call} ${id}`);
-      if (seen === undefined) violation('look-first', `${id} was not checked by this process`);
-      if (seen === true) violation('look-first', `${id} was already met`);
-      if (seen === 'failed' && call === 'look' && !started.has(id))
-        violation('look-first', `${id} is applied although its check failed`);
+      const seen = checkResults.get(`${call} ${id}`);
+      if (seen === undefined) violation('check-first', `${id} was not checked by this process`);
+      if (seen === true) violation('check-first', `${id} was already met`);
+      if (seen === 'failed' && call === 'check' && !started.has(id))
+        violation('check-first', `${id} is applied although its check failed`);
     }
   }
 
   /** All earlier batches must be complete. */
-  function checkOrder(batch: readonly Step[], rows: readonly WitnessedStep[]): void {
+  function checkOrder(batch: readonly Step[], rows: readonly StepRow[]): void {
     const [first] = batch;
     if (first === undefined) return;
-    const { group } = layout.place(first.id);
+    const { group } = layout.locate(first.id);
     const open = rows.filter(
-      ({ stepId, status }) => layout.place(stepId).group < group && !complete.includes(status),
+      ({ stepId, status }) => layout.locate(stepId).group < group && !complete.includes(status),
     );
     for (const { stepId, status } of open)
-      violation('in-order', `${names(batch)} acts while ${stepId} is ${status}`);
-    if (batch.some(({ id }) => layout.place(id).group !== group))
+      violation('in-order', `${names(batch)} is applied while ${stepId} is ${status}`);
+    if (batch.some(({ id }) => layout.locate(id).group !== group))
       violation('in-order', `${names(batch)} are from two batches`);
   }
 
@@ -115,7 +115,7 @@ export function createMonitor({ scenario, layout, witness, trace }: MonitorParts
       }
       if (earlier.id === spec.id) break;
     }
-    if (spec.touches === 'laptop' || spec.kind === 'hold') return;
+    if (spec.touches === 'laptop' || spec.kind === 'lock') return;
     hostGroups += 1;
     if (scenario.pauseBetween && hostGroups > 1)
       violation('pause', `${names(batch)} is applied after another batch, without a pause`);
@@ -124,7 +124,7 @@ export function createMonitor({ scenario, layout, witness, trace }: MonitorParts
   function checkStop(batch: readonly Step[]): void {
     const stoppedAt = work.process.stoppedAt();
     if (stoppedAt === null) return;
-    const started = witness.startedAfter(work.runId, stoppedAt);
+    const started = reader.startedAfter(work.runId, stoppedAt);
     if (batch.every(({ id }) => started.has(id)))
       violation('stop', `${names(batch)} started after a stop request`);
   }
@@ -133,12 +133,12 @@ export function createMonitor({ scenario, layout, witness, trace }: MonitorParts
     if (spec.kind !== 'start' && spec.kind !== 'join') return;
     if (batch.length > 1) violation('one-join', `${names(batch)} join at once`);
     const members = layout.phases.filter((one) => one.spec.kind === 'start' || one.spec.kind === 'join');
-    const own = Math.min(...batch.map(({ id }) => layout.place(id).position));
+    const own = Math.min(...batch.map(({ id }) => layout.locate(id).position));
     for (const stepId of members.flatMap(({ stepIds }) => stepIds)) {
       if (batch.some(({ id }) => id === stepId)) continue;
       const effect = effects.get(stepId);
       const votes = effect !== undefined && effect.checksLeft === 0;
-      if (layout.place(stepId).position < own && !votes)
+      if (layout.locate(stepId).position < own && !votes)
         violation('earlier-vote', `${names(batch)} joins and ${stepId} does not vote`);
       if (effect !== undefined && !votes)
         violation('one-join', `${names(batch)} joins while ${stepId} is joining`);
@@ -151,16 +151,16 @@ export function createMonitor({ scenario, layout, witness, trace }: MonitorParts
     phases: Layout['phases'],
     effects: ReadonlyMap<string, Effect>,
   ): void {
-    const holds = phases.filter(({ spec }) => spec.kind === 'hold').flatMap(({ stepIds }) => stepIds);
-    for (const stepId of holds) {
+    const locks = phases.filter(({ spec }) => spec.kind === 'lock').flatMap(({ stepIds }) => stepIds);
+    for (const stepId of locks) {
       if (effects.get(stepId)?.checksLeft !== 0)
         violation('relock', `${names(batch)} is touched without ${stepId}`);
     }
   }
 
   /** Later steps must already be rolled back, in reverse order. */
-  function checkReverse(batch: readonly Step[], rows: readonly WitnessedStep[]): void {
-    const places = batch.map(({ id }) => layout.place(id));
+  function checkReverse(batch: readonly Step[], rows: readonly StepRow[]): void {
+    const places = batch.map(({ id }) => layout.locate(id));
     const [first] = places;
     if (first === undefined) return;
     if (first.group >= lastUndone)
@@ -173,7 +173,7 @@ export function createMonitor({ scenario, layout, witness, trace }: MonitorParts
     }
     if (work.isPartial) return;
     for (const row of rows) {
-      const { spec, group } = layout.place(row.stepId);
+      const { spec, group } = layout.locate(row.stepId);
       if (group > first.group && spec.rollback && needsRollback(row))
         violation('reverse', `${names(batch)} is rolled back while ${row.stepId} is ${row.status}`);
     }
@@ -182,24 +182,24 @@ export function createMonitor({ scenario, layout, witness, trace }: MonitorParts
   return {
     enter: (next) => {
       work = next;
-      const own = witness
+      const own = reader
         .steps(next.runId)
         .filter(({ attempt, status }) => attempt > 0 && status !== 'rolled-back');
       started = new Set(own.map(({ stepId }) => stepId));
-      looks.clear();
+      checkResults.clear();
       hostGroups = 0;
       lastUndone = Number.POSITIVE_INFINITY;
     },
-    looked: (call, stepId, seen) => void looks.set(`${call} ${stepId}`, seen),
-    acts: (spec, batch, effects) => {
+    onCheck: (call, stepId, seen) => void checkResults.set(`${call} ${stepId}`, seen),
+    onApply: (spec, batch, effects) => {
       if (work.isRollback) {
-        if (spec.kind !== 'hold') violation('left-out', `${names(batch)} is applied during a rollback`);
+        if (spec.kind !== 'lock') violation('skipped', `${names(batch)} is applied during a rollback`);
         return;
       }
       const rows = checkRows(batch, { run: 'running', step: ['running', 'waiting'] });
-      if (spec.skip) violation('left-out', `${names(batch)} acts`);
-      if (spec.kind === 'look') violation('left-out', `${names(batch)} is read-only`);
-      checkLooked('look', batch);
+      if (spec.skip) violation('skipped', `${names(batch)} is applied`);
+      if (spec.kind === 'observe') violation('skipped', `${names(batch)} is read-only`);
+      requireChecked('check', batch);
       checkOrder(batch, rows);
       checkPauses(spec, batch);
       checkStop(batch);
@@ -207,20 +207,20 @@ export function createMonitor({ scenario, layout, witness, trace }: MonitorParts
       checkLocks(batch, layout.phases.slice(0, at), effects);
       checkJoin(spec, batch, effects);
     },
-    makes: (stepId, there) => {
-      const seen = looks.get(`look ${stepId}`) === false;
+    onCreate: (stepId, there) => {
+      const seen = checkResults.get(`check ${stepId}`) === false;
       if (seen && there?.checksLeft === 0) violation('once', `${stepId} is made twice`);
     },
-    undoes: (spec, batch, effects) => {
+    onUndo: (spec, batch, effects) => {
       checkLocks(batch, layout.phases, effects);
       const rows = checkRows(batch, { run: 'rolling-back', step: ['rolling-back'] });
-      if (!spec.rollback) violation('left-out', `${names(batch)} is irreversible`);
-      checkLooked('look-back', batch);
+      if (!spec.rollback) violation('skipped', `${names(batch)} is irreversible`);
+      requireChecked('check-undone', batch);
       checkReverse(batch, rows);
     },
-    unmakes: (stepId, there) => {
+    onRemove: (stepId, there) => {
       if (there !== undefined && there.by !== work.runId)
-        violation('before-stays', `${stepId} was there before this run`);
+        violation('keeps-existing', `${stepId} was there before this run`);
     },
   };
 }

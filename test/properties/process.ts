@@ -20,14 +20,14 @@ export interface Process {
   readonly death: Promise<never>;
   /** Lets time pass, during which the interruption may happen. Never resolves for a dead process. */
   readonly pass: (what: string) => Promise<void>;
-  /** Where it was killed: a crash point, or `world`. */
+  /** Where it was killed: a crash point, or `host-call`. */
   readonly killedAt: () => string | null;
 }
 
-/** The duration of one call into the world, on the fake clock. */
+/** The duration of one call to a fake host, on the fake clock. */
 const CALL_MS = 10;
 
-export interface ProcessParts {
+export interface ProcessDeps {
   readonly clock: Clock;
   readonly trace: Trace;
   /** The sequence number of its run's newest event. */
@@ -36,7 +36,7 @@ export interface ProcessParts {
 
 export function createProcess(
   interruption: Interruption,
-  { clock, trace, newestEvent }: ProcessParts,
+  { clock, trace, newestEvent }: ProcessDeps,
 ): Process {
   const soon = new AbortController();
   const now = new AbortController();
@@ -50,7 +50,7 @@ export function createProcess(
   });
   death.catch(() => undefined);
 
-  function strike(point: string, where: string): void {
+  function interrupt(point: string, where: string): void {
     trace.log(`  ** ${interruption.kind} at ${point} ${where}`);
     if (interruption.kind === 'kill') {
       killedAt = point;
@@ -67,7 +67,7 @@ export function createProcess(
     const count = (counts.get(point) ?? 0) + 1;
     counts.set(point, count);
     if (interruption.kind === 'none' || soon.signal.aborted) return;
-    if (isAt(interruption.at, { point, count, moments })) strike(point, where);
+    if (isAt(interruption.at, { point, count, moments })) interrupt(point, where);
     if (killedAt !== null) throw new Killed('dead');
   }
 
@@ -80,7 +80,7 @@ export function createProcess(
     pass: async (what) => {
       await clock.sleep(CALL_MS, new AbortController().signal);
       try {
-        reach('world', what);
+        reach('host-call', what);
       } catch {
         // A dead process never gets a response.
         await new Promise<never>(() => undefined);

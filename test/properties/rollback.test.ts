@@ -12,7 +12,9 @@ describe('a rollback', () => {
   it(
     'keeps every rule in any order of resuming and rolling back, and ends in the original or the desired state',
     async () => {
-      await checkProperty(scenarios(['up', 'resume', 'back', 'back'], ['forward', 'back']), { cases: 1000 });
+      await checkProperty(scenarios(['up', 'resume', 'rollback', 'rollback'], ['forward', 'rollback']), {
+        cases: 1000,
+      });
     },
     SOAK_MS,
   );
@@ -20,10 +22,10 @@ describe('a rollback', () => {
   it('restores the original state after its process dies at any moment', async () => {
     const deaths = await checkEveryMoment((at) => ({
       ...fullScenario,
-      commands: [up, { ...up, do: 'back', interruption: { kind: 'kill', at } }],
-      ending: 'back',
+      commands: [up, { ...up, do: 'rollback', interruption: { kind: 'kill', at } }],
+      ending: 'rollback',
     }));
     const backward = crashPoints.filter((point) => /undo|rollback|run-finished/.test(point));
-    expect(new Set(deaths)).toEqual(new Set([...backward, 'world']));
+    expect(new Set(deaths)).toEqual(new Set([...backward, 'host-call']));
   });
 });

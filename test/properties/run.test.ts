@@ -21,6 +21,6 @@ describe('a run', () => {
       commands: [{ do: 'up', limit: 'all', to: 0, interruption: { kind: 'kill', at } }],
     }));
     const forward = crashPoints.filter((point) => !/undo|rollback/.test(point));
-    expect(new Set(deaths)).toEqual(new Set([...forward, 'world']));
+    expect(new Set(deaths)).toEqual(new Set([...forward, 'host-call']));
   });
 });

@@ -4,8 +4,8 @@ import type { CrashPoint } from '../../src/main/orchestrator/engine/crash-points
 export interface PhaseSpec {
   /** Its kind and index, such as `join3`. */
   readonly id: string;
-  /** `hold` is a lock and runs on every resume. `start`, `join` and `agents` join nodes to the cluster. */
-  readonly kind: 'look' | 'change' | 'hold' | 'start' | 'join' | 'agents';
+  /** `lock` is a lock and runs on every resume. `start`, `join` and `agents` join nodes to the cluster. */
+  readonly kind: 'observe' | 'change' | 'lock' | 'start' | 'join' | 'agents';
   readonly group: 'together' | 'pairs' | 'one-by-one' | 'cluster';
   readonly touches: 'hosts' | 'laptop';
   readonly rollback: boolean;
@@ -18,14 +18,14 @@ export interface PhaseSpec {
 }
 
 /** The calls that can have a fault. */
-export type CallKind = 'look' | 'act' | 'gate' | 'undo' | 'look-back';
+export type CallKind = 'check' | 'apply' | 'gate' | 'undo' | 'check-undone';
 
 /** A fault that does not apply to a kind of call is treated as the first one that does. */
 export type FaultKind =
   | 'fails'
   | 'works-but-reports-failure'
-  | 'is-never-seen'
-  | 'is-forgotten'
+  | 'never-visible'
+  | 'drops-result'
   | 'host-gone'
   | 'defect';
 
@@ -40,8 +40,8 @@ export interface Fault {
 }
 
 export type Moment =
-  | { readonly point: CrashPoint | 'world'; readonly nth: number }
-  /** Any crash point or call into the world. */
+  | { readonly point: CrashPoint | 'host-call'; readonly nth: number }
+  /** Any crash point or call to a fake host. */
   | { readonly moment: number };
 
 /** `soon` and `now` are the first and the second Ctrl-C. */
@@ -51,7 +51,7 @@ export interface Interruption {
 }
 
 export interface Command {
-  readonly do: 'up' | 'resume' | 'back';
+  readonly do: 'up' | 'resume' | 'rollback';
   readonly limit: 'all' | 'only-failed' | 'to';
   /** For `to`: the number of the last phase to keep. */
   readonly to: number;
@@ -69,12 +69,12 @@ export interface Scenario {
   readonly faults: readonly Fault[];
   readonly commands: readonly Command[];
   /** How the scenario ends once its faults are cleared. */
-  readonly ending: 'forward' | 'back';
+  readonly ending: 'forward' | 'rollback';
 }
 
 export function describeScenario(scenario: Scenario): string {
   const lines = [
-    `${scenario.servers} servers, ${scenario.agents} agents${scenario.pauseBetween ? ', a pause between groups' : ''}`,
+    `${scenario.servers} servers, ${scenario.agents} agents${scenario.pauseBetween ? ', a pause between batches' : ''}`,
     ...scenario.phases.map((phase) => `  phase ${describePhase(phase)}`),
     ...scenario.before.map(({ phase, step }) => `  before: step ${step} of phase ${phase} is there`),
     ...scenario.faults.map(
@@ -102,7 +102,8 @@ function describePhase(spec: PhaseSpec): string {
 }
 
 function describeCommand({ do: what, limit, to, interruption }: Command): string {
-  const part = what !== 'back' || limit === 'all' ? '' : limit === 'to' ? ` to phase ${to}` : ' only failed';
+  const part =
+    what !== 'rollback' || limit === 'all' ? '' : limit === 'to' ? ` to phase ${to}` : ' only failed';
   return `${what}${part}${describeInterruption(interruption)}`;
 }
 
@@ -127,8 +128,8 @@ export const fullScenario: Scenario = {
   servers: 2,
   agents: 2,
   phases: [
-    { ...plain, id: 'hold0', kind: 'hold', group: 'cluster', touches: 'laptop', rollback: false },
-    { ...plain, id: 'look1', kind: 'look', rollback: false },
+    { ...plain, id: 'lock0', kind: 'lock', group: 'cluster', touches: 'laptop', rollback: false },
+    { ...plain, id: 'observe1', kind: 'observe', rollback: false },
     { ...plain, id: 'change2', kind: 'change' },
     { ...plain, id: 'start3', kind: 'start', group: 'one-by-one', gate: 1 },
     { ...plain, id: 'join4', kind: 'join', group: 'one-by-one' },

@@ -34,7 +34,7 @@ export async function siteFor(lab: Lab, cli: MusterCli, site: CliSite): Promise<
 }
 
 /** Everything Muster or a distribution would leave on a host; nothing on a bare one. */
-export async function signsOf(lab: Lab, host: string): Promise<string> {
+export async function leftoversOn(lab: Lab, host: string): Promise<string> {
   const places = [
     '/etc/rancher',
     '/var/lib/rancher',

@@ -53,7 +53,7 @@ const hostShape = [
 ].join('; ');
 
 /** The identifiers that are created once per node: its object, password, secret and etcd member. Missing ones are omitted. */
-export async function onceMade(cluster: ShapedCluster): Promise<ReadonlyMap<string, string>> {
+export async function stableIdsOf(cluster: ShapedCluster): Promise<ReadonlyMap<string, string>> {
   const { lab, server } = cluster;
   const nodes = `${kubectl} get nodes -o jsonpath='{range .items[*]}node {.metadata.name}={.metadata.uid} {.metadata.creationTimestamp}{"\\n"}{end}'`;
   const secrets = `${kubectl} get secrets -n kube-system -o jsonpath='{range .items[*]}secret {.metadata.name}={.metadata.uid}{"\\n"}{end}' | grep node-password`;
@@ -73,7 +73,7 @@ export async function onceMade(cluster: ShapedCluster): Promise<ReadonlyMap<stri
 }
 
 /** How often the service of each host was started, or stopped, since the host booted. */
-export async function countedOf(
+export async function countServiceEvents(
   cluster: ShapedCluster,
   what: keyof typeof messages,
 ): Promise<Readonly<Record<string, number>>> {

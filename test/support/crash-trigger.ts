@@ -1,7 +1,7 @@
 import { type CrashHook, crashPoints } from '../../src/main/orchestrator/engine/crash-points.ts';
 
 /** Where a command is killed, such as `step-applied` or `step-applied@join-first-agent/agent-1`. */
-export type CrashPlace = `${(typeof crashPoints)[number]}${'' | `@${string}`}`;
+export type CrashLocation = `${(typeof crashPoints)[number]}${'' | `@${string}`}`;
 
 /** Returns whether the process is killed at a crash point. */
 export type CrashTrigger = (...passed: Parameters<CrashHook>) => boolean;

@@ -46,12 +46,7 @@ const transitions: Readonly<Record<StepStatus, readonly StepStatus[]>> = {
 
 /** The inconsistencies in the journal of a finished run, one sentence each. */
 export function journalFaults(saved: SavedRun): readonly string[] {
-  return [
-    ...gaps(saved),
-    ...invalidTransitions(saved),
-    ...rowsUnlikeEvents(saved),
-    ...effectsWithoutRow(saved),
-  ];
+  return [...gaps(saved), ...invalidTransitions(saved), ...rowMismatches(saved), ...effectsWithoutRow(saved)];
 }
 
 function gaps({ events }: SavedRun): readonly string[] {
@@ -72,7 +67,7 @@ function invalidTransitions({ events }: SavedRun): readonly string[] {
   });
 }
 
-function rowsUnlikeEvents({ run, steps, events }: SavedRun): readonly string[] {
+function rowMismatches({ run, steps, events }: SavedRun): readonly string[] {
   const planned = run.plan.phases.flatMap(({ batches }) => batches.flat());
   const missing = planned.filter(({ id }) => !steps.some(({ stepId }) => stepId === id));
   const faults = steps.flatMap((step) => {

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { RunEvent } from '../../src/shared/model/event.ts';
-import type { CrashPlace } from './crash-trigger.ts';
+import type { CrashLocation } from './crash-trigger.ts';
 import type { CliResult, MusterCli, RunningCli } from './muster-cli.ts';
 
 /** The command line that dies where `MUSTER_TEST_CRASH` says. */
@@ -26,7 +26,7 @@ export interface KillRounds {
   /** How many real processes were killed so far. */
   readonly kills: () => number;
   /** Runs a command that kills itself at a crash point. @throws Error if it never got there. */
-  at(place: CrashPlace, words: readonly string[]): Promise<void>;
+  at(place: CrashLocation, words: readonly string[]): Promise<void>;
   /** Kills a command from outside. @returns false if it had already ended. */
   atMoment(moment: Moment, words: readonly string[]): Promise<boolean>;
   /** Runs a command to its end. @throws Error if it fails. */
@@ -58,7 +58,9 @@ export function killRounds({ cli, budgetMs, afterEach }: KillRoundsOptions): Kil
         const options = { entry: crashingEntry, env: { MUSTER_TEST_CRASH: place } };
         const result = await endOf(cli.start(['--json', ...words], options));
         if (result.code !== 137 || !result.stderr.includes('killed at ')) {
-          throw new Error(`muster ${words.join(' ')} was to die there, but ${told(result)}`);
+          throw new Error(
+            `muster ${words.join(' ')} should have been killed there, but it ${describeExit(result)}`,
+          );
         }
         await died(place);
       }),
@@ -67,14 +69,14 @@ export function killRounds({ cli, budgetMs, afterEach }: KillRoundsOptions): Kil
       return inRound(where, async () => {
         const command = cli.start(['--json', ...words]);
         if (after === 'first-task') {
-          // A command that ends without a task is judged by its end.
+          // A command that ends without a task is checked by its exit code.
           await Promise.race([command.event(isTask).catch(() => undefined), endOf(command)]);
         }
         await Promise.race([sleep(ms), command.ended]);
         command.signal('SIGKILL');
         const result = await endOf(command);
         if (result.code === 0) return false;
-        if (result.code !== 137) throw new Error(`muster ${words.join(' ')} ${told(result)}`);
+        if (result.code !== 137) throw new Error(`muster ${words.join(' ')} ${describeExit(result)}`);
         await died(where);
         return true;
       });
@@ -82,7 +84,7 @@ export function killRounds({ cli, budgetMs, afterEach }: KillRoundsOptions): Kil
     toEnd: (words) =>
       inRound('to the end', async () => {
         const result = await endOf(cli.start(['--json', ...words]));
-        if (result.code !== 0) throw new Error(`muster ${words.join(' ')} ${told(result)}`);
+        if (result.code !== 0) throw new Error(`muster ${words.join(' ')} ${describeExit(result)}`);
         return result;
       }),
   };
@@ -100,15 +102,15 @@ async function withinBudget(command: RunningCli, budgetMs: number): Promise<CliR
   }, budgetMs);
   try {
     const result = await command.ended;
-    if (over) throw new Error(`no end after ${budgetMs} ms; it ${told(result)}`);
+    if (over) throw new Error(`no end after ${budgetMs} ms; it ${describeExit(result)}`);
     return result;
   } finally {
     clearTimeout(timer);
   }
 }
 
-function told({ code, stdout, stderr }: CliResult): string {
-  return `ended with ${code}; the last it said:\n${stdout.slice(-1500)}\n${stderr.slice(-1500)}`;
+function describeExit({ code, stdout, stderr }: CliResult): string {
+  return `exited with ${code}. Its last output:\n${stdout.slice(-1500)}\n${stderr.slice(-1500)}`;
 }
 
 /** Numbers from 0 to 1, the same for the same seed (mulberry32, a generator in the public domain). */

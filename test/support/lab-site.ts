@@ -17,10 +17,10 @@ export interface LabSiteOptions {
 /** A site file for a lab. It has the fingerprints, so there are no prompts. */
 export function labSiteFile(lab: Lab, options: LabSiteOptions): string {
   const { distribution, version, bundle, clusterName = 'edge', user = 'keyed' } = options;
-  const taking = (role: string) =>
+  const hostsWith = (role: string) =>
     lab.hosts.filter((host) => host.role === role && (options.hosts?.includes(host.name) ?? true));
   const jump = lab.hosts.find(({ role }) => role === 'jump');
-  const nodes = [...taking('server'), ...taking('agent')];
+  const nodes = [...hostsWith('server'), ...hostsWith('agent')];
   return stringify({
     muster: 1,
     site: { name: `lab ${lab.name}` },
@@ -44,9 +44,9 @@ export function labSiteFile(lab: Lab, options: LabSiteOptions): string {
         credential: 'engineer',
         ...(options.agentBatchSize !== undefined && { agentBatchSize: options.agentBatchSize }),
         servers: Object.fromEntries(
-          taking('server').map((host, index) => [host.name, index === 0 ? { initial: true } : {}]),
+          hostsWith('server').map((host, index) => [host.name, index === 0 ? { initial: true } : {}]),
         ),
-        agents: taking('agent').map(({ name }) => name),
+        agents: hostsWith('agent').map(({ name }) => name),
       },
     },
   });

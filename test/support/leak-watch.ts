@@ -29,12 +29,12 @@ export function watchForLeaks(options: LeakWatchOptions): LeakWatch {
   const leaks = new Set<string>();
   const stop = new AbortController();
 
-  const judge = (where: string, text: string) => {
+  const search = (where: string, text: string) => {
     for (const [name, secret] of secrets) {
       if (text.includes(secret)) leaks.add(`${name} in ${where}`);
     }
   };
-  const look = async () => {
+  const sample = async () => {
     const seen = await everythingReadable(options.directories);
     // Asked afterwards: a command may have been started while the sample was taken.
     const trusted = new Set(options.trusted().map((pid) => `/proc/${pid}/environ`));
@@ -46,7 +46,7 @@ export function watchForLeaks(options: LeakWatchOptions): LeakWatch {
       const program = programOf(where);
       // A forked child shows its parent's data until it execs.
       if (where.endsWith('/environ') && program !== undefined && trustedPrograms.has(program)) continue;
-      judge(program === undefined ? where : `${where} (${program})`, text);
+      search(program === undefined ? where : `${where} (${program})`, text);
       keep({ where, text });
     }
   };
@@ -58,19 +58,19 @@ export function watchForLeaks(options: LeakWatchOptions): LeakWatch {
   };
   const watching = (async () => {
     while (!stop.signal.aborted) {
-      await look();
+      await sample();
       await sleep(PAUSE_MS);
     }
   })();
   return {
     secret: (name, text) => {
       secrets.set(name, text);
-      for (const [where, texts] of kept) for (const seen of texts) judge(where, seen);
+      for (const [where, texts] of kept) for (const seen of texts) search(where, seen);
     },
     stop: async () => {
       stop.abort();
       await watching;
-      await look();
+      await sample();
       return [...leaks];
     },
   };

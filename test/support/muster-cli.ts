@@ -87,10 +87,10 @@ export interface RunningCli {
   readonly pid: number;
   /** Events so far. */
   readonly events: readonly RunEvent[];
-  /** Resolves with the first event, past or to come, that fits. @throws Error when the command ends without one. */
-  event(fits: (event: RunEvent) => boolean): Promise<RunEvent>;
+  /** Resolves with the first event, past or future, that matches. @throws Error when the command ends without one. */
+  event(matches: (event: RunEvent) => boolean): Promise<RunEvent>;
   /** Resolves once this has been written to standard error. @throws Error when the command ends without it. */
-  said(text: string): Promise<void>;
+  waitForStderr(text: string): Promise<void>;
   signal(name: NodeJS.Signals): void;
   readonly ended: Promise<CliResult>;
 }
@@ -163,7 +163,7 @@ export class MusterCli {
       pid,
       events: follower.events,
       event: follower.event,
-      said: (text) => said(child, text),
+      waitForStderr: (text) => waitForStderr(child, text),
       signal: (name) => void child.kill(name),
       ended,
     };
@@ -179,7 +179,7 @@ export class MusterCli {
     const { code, stdout, stderr } = await this.run(['--json', 'status']);
     if (code !== 0) throw new Error(`status ended with ${code}: ${stdout}${stderr}`);
     const [cluster] = linesOf(stdout).flatMap((line) => (line.type === 'status' ? line.clusters : []));
-    if (cluster === undefined) throw new Error('nothing is recorded');
+    if (cluster === undefined) throw new Error('no cluster is saved');
     return cluster;
   }
 
@@ -243,19 +243,19 @@ function resultOf(child: ChildProcess): Promise<CliResult> {
 }
 
 /** Earlier output is ignored. */
-function said(child: ChildProcess, text: string): Promise<void> {
+function waitForStderr(child: ChildProcess, text: string): Promise<void> {
   return new Promise((resolve, reject) => {
-    let heard = '';
+    let received = '';
     child.stderr?.on('data', (more: string) => {
-      heard += more;
-      if (heard.includes(text)) resolve();
+      received += more;
+      if (received.includes(text)) resolve();
     });
-    child.once('close', () => reject(new Error(`the command ended without saying: ${text}`)));
+    child.once('close', () => reject(new Error(`the command ended without printing: ${text}`)));
   });
 }
 
 interface Waiter {
-  readonly fits: (event: RunEvent) => boolean;
+  readonly matches: (event: RunEvent) => boolean;
   readonly resolve: (event: RunEvent) => void;
   readonly reject: (error: Error) => void;
 }
@@ -273,7 +273,7 @@ function followEvents(child: ChildProcess): Pick<RunningCli, 'events' | 'event'>
       const [event] = eventsOf(line);
       if (event === undefined) continue;
       events.push(event);
-      for (const waiter of [...waiters].filter(({ fits }) => fits(event))) {
+      for (const waiter of [...waiters].filter(({ matches }) => matches(event))) {
         waiters.delete(waiter);
         waiter.resolve(event);
       }
@@ -281,11 +281,11 @@ function followEvents(child: ChildProcess): Pick<RunningCli, 'events' | 'event'>
   });
   return {
     events,
-    event: (fits) => {
-      const past = events.find(fits);
+    event: (matches) => {
+      const past = events.find(matches);
       if (past !== undefined) return Promise.resolve(past);
       if (over) return Promise.reject(new Error('the command has ended without that event'));
-      return new Promise((resolve, reject) => waiters.add({ fits, resolve, reject }));
+      return new Promise((resolve, reject) => waiters.add({ matches, resolve, reject }));
     },
     end: () => {
       over = true;

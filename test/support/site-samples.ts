@@ -171,7 +171,7 @@ function samplePhases(): PlannedPhase[] {
     title: `Do ${id}`,
     purpose: 'To see it done',
     deadlineMs: 60_000,
-    undo: 'Nothing to take back',
+    undo: 'Nothing to roll back',
     reversal: 'nothing' as const,
     skip: null,
     pauseBefore: false,

@@ -9,7 +9,7 @@ import { MusterError } from '../../src/shared/model/error.ts';
 import type { Node } from '../../src/shared/model/node.ts';
 
 /** The effects of toy phases, and a log of their changes in order. */
-export interface ToyWorld {
+export interface ToyState {
   readonly done: Set<string>;
   readonly log: string[];
 }
@@ -23,14 +23,14 @@ export interface ToyOptions {
   /** Hostnames whose check is never met after the step is applied. */
   readonly stuck?: ReadonlySet<string>;
   /** The number of checks until an applied step is met. */
-  readonly looks?: number;
+  readonly checksUntilMet?: number;
   readonly nodeStatus?: ChangingPhase['nodeStatus'];
   readonly gate?: ChangingPhase['gate'];
 }
 
-/** A phase over an in-memory world: `run` adds the host to a set, and `verify` checks the set. */
-export function toyPhase(world: ToyWorld, options: ToyOptions = {}): ChangingPhase {
-  const { id = 'toy', size = 50, looks = 0 } = options;
+/** A phase over an in-memory state: `run` adds the host to a set, and `verify` checks the set. */
+export function toyPhase(state: ToyState, options: ToyOptions = {}): ChangingPhase {
+  const { id = 'toy', size = 50, checksUntilMet = 0 } = options;
   const seen = new Map<string, number>();
   const key = (step: Step) => `${id}/${nodeOf(step).hostname}`;
   return {
@@ -51,15 +51,15 @@ export function toyPhase(world: ToyWorld, options: ToyOptions = {}): ChangingPha
       const { hostname } = nodeOf(step);
       const count = seen.get(key(step)) ?? 0;
       if (step.appliedAt !== null) seen.set(key(step), count + 1);
-      const ready = world.done.has(key(step)) && count >= looks && !options.stuck?.has(hostname);
+      const ready = state.done.has(key(step)) && count >= checksUntilMet && !options.stuck?.has(hostname);
       return ready
         ? { state: 'met', evidence: `${hostname} plays` }
-        : { state: 'pending', waitingFor: `${hostname} to play`, reason: `look ${count}` };
+        : { state: 'pending', waitingFor: `${hostname} to play`, reason: `check ${count}` };
     },
     run: async (_ctx, batch) => {
-      world.log.push(`${id}: ${batch.map((step) => nodeOf(step).hostname).join(' ')}`);
+      state.log.push(`${id}: ${batch.map((step) => nodeOf(step).hostname).join(' ')}`);
       for (const step of batch) {
-        if (!options.fails?.has(nodeOf(step).hostname)) world.done.add(key(step));
+        if (!options.fails?.has(nodeOf(step).hostname)) state.done.add(key(step));
       }
       const results = new Map(allApplied(batch));
       for (const step of batch) {
@@ -80,19 +80,19 @@ export interface ToyRollbackOptions
   /** Unreachable hostnames. */
   readonly lost?: ReadonlySet<string>;
   /** The number of checks for which an undone step is still visible. */
-  readonly looks?: number;
+  readonly checksUntilMet?: number;
 }
 
 /** Adds a rollback to a toy phase: `undo` removes the host from the set. */
 export function withRollback(
   phase: ChangingPhase,
-  world: ToyWorld,
+  state: ToyState,
   options: ToyRollbackOptions = {},
 ): ChangingPhase {
   const {
     fails,
     lost,
-    looks = 0,
+    checksUntilMet = 0,
     singleBatch = false,
     gate,
     removeFromCluster,
@@ -112,16 +112,16 @@ export function withRollback(
       if (lost?.has(hostname)) throw new MusterError('host-unreachable', `${hostname} does not answer.`);
       const count = seen.get(key(step)) ?? 0;
       if (step.appliedAt !== null) seen.set(key(step), count + 1);
-      const gone = !world.done.has(key(step)) && (step.appliedAt === null || count >= looks);
+      const gone = !state.done.has(key(step)) && (step.appliedAt === null || count >= checksUntilMet);
       return gone
         ? { state: 'met', evidence: `${hostname} is quiet` }
-        : { state: 'pending', waitingFor: `${hostname} to be quiet`, reason: `look ${count}` };
+        : { state: 'pending', waitingFor: `${hostname} to be quiet`, reason: `check ${count}` };
     },
     undo: async (_ctx, batch) => {
-      world.log.push(`undo ${phase.id}: ${batch.map((step) => nodeOf(step).hostname).join(' ')}`);
+      state.log.push(`undo ${phase.id}: ${batch.map((step) => nodeOf(step).hostname).join(' ')}`);
       const results = new Map(allApplied(batch));
       for (const step of batch) {
-        if (!fails?.has(nodeOf(step).hostname)) world.done.delete(key(step));
+        if (!fails?.has(nodeOf(step).hostname)) state.done.delete(key(step));
         else {
           const error = new MusterError('ansible-failed', 'the toy is stuck', { fix: 'Pull harder.' });
           results.set(step.id, { ok: false, error });

@@ -1,9 +1,9 @@
 import type { Page } from '@playwright/test';
 import { softwareBrowser } from '../browser.ts';
-import { withSheet } from '../canvas-page.ts';
-import { type Figure, median } from '../figures.ts';
+import { withCanvas } from '../canvas-page.ts';
 import { framesDuring, scrollAgents } from '../frames.ts';
-import { type Manner, type Section, waitForCalm } from '../section.ts';
+import { type Metric, median } from '../metrics.ts';
+import { type BenchOptions, type Section, waitForIdle } from '../section.ts';
 
 const SIZES = [200, 2000, 5000] as const;
 const SCROLL_MS = 2000;
@@ -21,48 +21,54 @@ const gestures = {
 } as const;
 type Gesture = keyof typeof gestures;
 
-/** The topology of 200, 2 000 and 5 000 nodes in a browser that draws with the processor alone. */
+/** The topology of 200, 2 000 and 5 000 nodes in a browser that uses software rendering. */
 export const canvas: Section = {
   name: 'canvas',
-  title: 'topology in Chromium, software rendering: frames a second with 200, 2 000 and 5 000 nodes',
-  measure: async (ctx, { directory }, manner) => {
-    await waitForCalm(ctx, manner);
+  title: 'topology in Chromium, software rendering: frames per second with 200, 2 000 and 5 000 nodes',
+  measure: async (ctx, { directory }, options) => {
+    await waitForIdle(ctx, options);
     const browser = await softwareBrowser();
     ctx.progress({ text: `browser: Chromium ${browser.version()}, headless, software rendering` });
     try {
-      const figures: Figure[] = [];
+      const metrics: Metric[] = [];
       for (const agents of SIZES) {
         ctx.progress({ text: `topology with ${agents} nodes` });
-        figures.push(
-          ...(await withSheet(browser, { directory, agents }, (page) => measured(page, agents, manner))),
+        metrics.push(
+          ...(await withCanvas(browser, { directory, agents }, (page) =>
+            measureGestures(page, agents, options),
+          )),
         );
       }
-      return figures;
+      return metrics;
     } finally {
       await browser.close();
     }
   },
 };
 
-async function measured(page: Page, agents: number, { cheap }: Manner): Promise<readonly Figure[]> {
+async function measureGestures(
+  page: Page,
+  agents: number,
+  { shortRepeats }: BenchOptions,
+): Promise<readonly Metric[]> {
   const frames: Record<Gesture, number[]> = { pan: [], fling: [], zoom: [], drag: [] };
   const delays: number[] = [];
-  for (let round = 0; round < cheap; round += 1) {
+  for (let round = 0; round < shortRepeats; round += 1) {
     for (const name of Object.keys(gestures).filter((key): key is Gesture => key in gestures)) {
-      const drawn = await framesDuring(page, () => gestures[name](page));
-      frames[name].push(drawn.framesPerSecond);
-      if (name === 'drag') delays.push(median(drawn.delaysMs));
+      const stats = await framesDuring(page, () => gestures[name](page));
+      frames[name].push(stats.framesPerSecond);
+      if (name === 'drag') delays.push(median(stats.delaysMs));
     }
   }
-  const aims: Partial<Record<Gesture, number>> =
+  const targets: Partial<Record<Gesture, number>> =
     agents === 2000 ? { pan: 50, drag: 50 } : agents === 5000 ? { fling: 40 } : {};
-  const rows = Object.entries(frames).map(([name, values]): Figure => {
-    const aim = name in aims ? aims[name as Gesture] : undefined;
+  const rows = Object.entries(frames).map(([name, values]): Metric => {
+    const target = name in targets ? targets[name as Gesture] : undefined;
     return {
       name: `Topology, ${agents} nodes: ${name}`,
       unit: 'fps',
       values,
-      ...(aim !== undefined && { aim: { atLeast: aim } }),
+      ...(target !== undefined && { target: { atLeast: target } }),
     };
   });
   return [...rows, { name: '  from a movement to its frame, while dragging', unit: 'ms', values: delays }];

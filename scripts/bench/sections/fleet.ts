@@ -1,31 +1,31 @@
 import type { CallContext } from '../../../src/main/platform/call-context.ts';
 import { withHosts } from '../bench-lab.ts';
 import { type Muster, newMuster } from '../muster.ts';
-import { type Section, waitForCalm } from '../section.ts';
+import { type Section, waitForIdle } from '../section.ts';
 
 /** On twenty hosts: memory during the install, a second `muster up` with no changes, and `muster status`. */
 export const fleet: Section = {
   name: 'fleet',
   title: 'memory during an install of 20 hosts, second up, status',
-  measure: (ctx, workshop, manner) =>
+  measure: (ctx, workspace, options) =>
     withHosts(ctx, { servers: 3, agents: 17 }, async (lab) => {
-      const muster = await newMuster(workshop, lab);
+      const muster = await newMuster(workspace, lab);
       ctx.progress({ text: 'installing 3 + 17 with muster up' });
       const up = ['up', muster.site, ...muster.accept];
       const first = await muster.run(ctx, up, (text) => ctx.progress({ text: `  ${text}` }));
       const peak = first.peakMegabytes;
       ctx.progress({ text: `installed in ${first.seconds.toFixed(1)} s, peak ${peak.toFixed(0)} MB` });
-      await waitForCalm(ctx, manner);
-      const again = await repeated(manner.cheap, () => unchangedUp(ctx, muster));
+      await waitForIdle(ctx, options);
+      const again = await repeated(options.shortRepeats, () => unchangedUp(ctx, muster));
       const status = await repeated(
-        3 * manner.cheap,
+        3 * options.shortRepeats,
         async () => (await muster.run(ctx, ['status'])).seconds * 1000,
       );
       return [
         { name: 'Install 3 + 17', unit: 's', values: [first.seconds] },
-        { name: '  resident memory at its highest', unit: 'MB', values: [peak], aim: { atMost: 200 } },
-        { name: 'Second muster up, 20 hosts', unit: 's', values: again, aim: { atMost: 5 } },
-        { name: 'muster status, 20 hosts', unit: 'ms', values: status, aim: { atMost: 300 } },
+        { name: '  peak resident memory', unit: 'MB', values: [peak], target: { atMost: 200 } },
+        { name: 'Second muster up, 20 hosts', unit: 's', values: again, target: { atMost: 5 } },
+        { name: 'muster status, 20 hosts', unit: 'ms', values: status, target: { atMost: 300 } },
       ];
     }),
 };

@@ -7,26 +7,26 @@ import { syncRunFiles } from '../../../src/main/use-cases/run-files/run-files.ts
 import type { RunId } from '../../../src/shared/model/ids.ts';
 import { beginLongRun, type LongRun, logLines } from '../long-run.ts';
 import { musterAt } from '../muster.ts';
-import { type Section, waitForCalm } from '../section.ts';
+import { type Section, waitForIdle } from '../section.ts';
 
 const LARGE = { servers: 5, agents: 195 };
 const EVENTS = 100_000;
 /** Events per commit in a busy run, where playbook lines are batched. */
-const TOGETHER = 50;
+const BATCH_SIZE = 50;
 const FOLLOWERS = 3;
 
 /** Measures the journal: the cost of a step, event throughput with three readers, and the start after a kill. */
 export const journal: Section = {
   name: 'journal',
-  title: 'journal: cost of a step, events a second, growth, start after a kill',
-  measure: async (ctx, { directory }, manner) => {
+  title: 'journal: cost of a step, events per second, growth, start after a kill',
+  measure: async (ctx, { directory }, options) => {
     const own = await mkdtemp(join(directory, 'j-'));
     try {
-      await waitForCalm(ctx, manner);
+      await waitForIdle(ctx, options);
       const steps: number[] = [];
       const rates: number[] = [];
       const growths: number[] = [];
-      for (let round = 0; round < manner.cheap; round += 1) {
+      for (let round = 0; round < options.shortRepeats; round += 1) {
         ctx.progress({ text: `journal, round ${round + 1}` });
         steps.push(await stepCost(join(own, `s${round}`)));
         const { perSecond, growth } = await eventRate(join(own, `e${round}`));
@@ -34,21 +34,21 @@ export const journal: Section = {
         growths.push(growth);
       }
       ctx.progress({ text: `a killed run of 200 nodes and ${EVENTS} events` });
-      const starts = await startsAfterKill(ctx, join(own, 'k'), manner.cheap);
+      const starts = await startsAfterKill(ctx, join(own, 'k'), options.shortRepeats);
       return [
         { name: 'Journal of one step (begin, wait, end)', unit: 'µs', values: steps },
         {
-          name: `Events kept, ${FOLLOWERS} followers and files`,
+          name: `Events saved, ${FOLLOWERS} followers and files`,
           unit: '/s',
           values: rates,
-          aim: { atLeast: 20_000 },
+          target: { atLeast: 20_000 },
         },
-        { name: '  growth of the database for each', unit: 'B', values: growths },
+        { name: '  database growth per event', unit: 'B', values: growths },
         {
-          name: 'Where a killed run of 200 nodes stands',
+          name: 'muster show of a killed run, 200 nodes',
           unit: 'ms',
           values: starts,
-          aim: { atMost: 1000 },
+          target: { atMost: 1000 },
         },
       ];
     } finally {
@@ -91,8 +91,8 @@ async function eventRate(
   const last = kept.lastSequence(run.id) + lines.length;
   const followers = Array.from({ length: FOLLOWERS }, () => follow(long, run.id, { last, stop }));
   const startedAt = performance.now();
-  for (let at = 0; at < lines.length; at += TOGETHER) {
-    kept.append(run.id, lines.slice(at, at + TOGETHER));
+  for (let at = 0; at < lines.length; at += BATCH_SIZE) {
+    kept.append(run.id, lines.slice(at, at + BATCH_SIZE));
     await setImmediate();
   }
   await Promise.all(followers);
@@ -146,7 +146,7 @@ async function startsAfterKill(ctx: CallContext, home: string, times: number): P
   for (let round = 0; round < times; round += 1) {
     const { seconds, output } = await muster.run(ctx, ['show', run.id]);
     if (!output.includes('interrupted'))
-      throw new Error(`muster show does not say where it stands:\n${output}`);
+      throw new Error(`muster show does not report the run as interrupted:\n${output}`);
     values.push(seconds * 1000);
   }
   return values;

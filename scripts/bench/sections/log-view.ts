@@ -2,22 +2,22 @@ import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promi
 import type { Browser, Page } from '@playwright/test';
 import type { App } from '../../../src/main/app.ts';
 import type { RunId } from '../../../src/shared/model/ids.ts';
-import { openAppOnHome } from '../../../test/support/app/app-on-home.ts';
+import { openTestApp } from '../../../test/support/app/test-app.ts';
 import { softwareBrowser } from '../browser.ts';
 import { beginLongRun, logLines } from '../long-run.ts';
-import { type Section, waitForCalm } from '../section.ts';
+import { type Section, waitForIdle } from '../section.ts';
 
 const PER_SECOND = 20_000;
 const SECONDS = 5;
 /** Lines of one commit, as a run's own log writes them. */
-const TOGETHER = 50;
+const BATCH_SIZE = 50;
 const FRAME_MS = 1000 / 60;
 
-interface Watched {
-  /** Share of the frames of those seconds that were not drawn. */
+interface LogViewStats {
+  /** The percentage of frames that were dropped. */
   readonly droppedPercent: number;
   readonly longestMs: number;
-  /** From the last line's writing to its being on the screen. */
+  /** From writing the last line to showing it. */
   readonly behindMs: number;
   readonly perSecond: number;
 }
@@ -25,15 +25,15 @@ interface Watched {
 /** Measures dropped frames and lag of the run screen at 20,000 log lines per second. */
 export const logView: Section = {
   name: 'log-view',
-  title: 'log view in Chromium, software rendering: dropped frames at 20,000 lines a second',
-  measure: async (ctx, { directory }, manner) => {
-    await waitForCalm(ctx, manner);
+  title: 'log view in Chromium, software rendering: dropped frames at 20,000 lines per second',
+  measure: async (ctx, { directory }, options) => {
+    await waitForIdle(ctx, options);
     const browser = await softwareBrowser();
     ctx.progress({ text: `browser: Chromium ${browser.version()}, headless, software rendering` });
     try {
-      const idle: Watched[] = [];
-      const busy: Watched[] = [];
-      for (let round = 0; round < manner.cheap; round += 1) {
+      const idle: LogViewStats[] = [];
+      const busy: LogViewStats[] = [];
+      for (let round = 0; round < options.shortRepeats; round += 1) {
         ctx.progress({ text: `log view, round ${round + 1}` });
         idle.push(await watch(browser, directory, 0));
         busy.push(await watch(browser, directory, PER_SECOND));
@@ -43,10 +43,10 @@ export const logView: Section = {
           name: 'Log view at 20,000 lines/s: dropped frames',
           unit: '%',
           values: busy.map(({ droppedPercent }) => droppedPercent),
-          aim: { atMost: 5 },
+          target: { atMost: 5 },
         },
         {
-          name: '  of the same screen while nothing is said',
+          name: '  the same screen without new lines',
           unit: '%',
           values: idle.map(({ droppedPercent }) => droppedPercent),
         },
@@ -68,16 +68,16 @@ export const logView: Section = {
   },
 };
 
-async function watch(browser: Browser, directory: string, perSecond: number): Promise<Watched> {
-  const at = await openAppOnHome(directory);
+async function watch(browser: Browser, directory: string, perSecond: number): Promise<LogViewStats> {
+  const at = await openTestApp(directory);
   const long = beginLongRun(at.home, { servers: 3, agents: 20 });
   const { run } = long;
   long.close();
   const { app } = at;
-  const face = await at.serve();
+  const server = await at.serve();
   const page = await browser.newPage({ viewport: { width: 1366, height: 768 } });
   try {
-    await page.goto(face.url);
+    await page.goto(server.url);
     await page.getByText('Fleet').first().waitFor();
     await page.evaluate((id) => {
       location.hash = `#/run/${encodeURIComponent(id)}`;
@@ -85,10 +85,14 @@ async function watch(browser: Browser, directory: string, perSecond: number): Pr
     await page.locator('.log-line').first().waitFor();
     await page.evaluate(() => document.fonts.ready.then(() => undefined));
     const frames = framesOf(page);
-    const written = await say(app, { runId: run.id, lines: logLines(run, perSecond * SECONDS), perSecond });
+    const written = await writeLines(app, {
+      runId: run.id,
+      lines: logLines(run, perSecond * SECONDS),
+      perSecond,
+    });
     const intervals = await frames;
     const behindMs = perSecond === 0 ? 0 : await lastLineShown(page, written.lines, written.endedAt);
-    return { ...judge(intervals), behindMs, perSecond: written.perSecond };
+    return { ...frameStats(intervals), behindMs, perSecond: written.perSecond };
   } finally {
     await page.close();
     await at.close();
@@ -116,7 +120,7 @@ function framesOf(page: Page): Promise<readonly number[]> {
   );
 }
 
-function judge(intervals: readonly number[]): Pick<Watched, 'droppedPercent' | 'longestMs'> {
+function frameStats(intervals: readonly number[]): Pick<LogViewStats, 'droppedPercent' | 'longestMs'> {
   const dropped = intervals.reduce((sum, ms) => sum + Math.max(0, Math.round(ms / FRAME_MS) - 1), 0);
   return {
     droppedPercent: (100 * dropped) / (dropped + intervals.length),
@@ -125,16 +129,16 @@ function judge(intervals: readonly number[]): Pick<Watched, 'droppedPercent' | '
 }
 
 /** Writes lines at a steady rate, as a busy run does: in the process that serves the window. */
-async function say(
+async function writeLines(
   { deps }: App,
   request: { runId: RunId; lines: ReturnType<typeof logLines>; perSecond: number },
 ): Promise<{ readonly lines: number; readonly endedAt: number; readonly perSecond: number }> {
   const { runId, lines, perSecond } = request;
   const startedAt = performance.now();
-  for (let at = 0; at < lines.length; at += TOGETHER) {
+  for (let at = 0; at < lines.length; at += BATCH_SIZE) {
     const aheadMs = startedAt + (at * 1000) / perSecond - performance.now();
     await (aheadMs > 1 ? sleep(aheadMs) : nextTurn());
-    deps.journal.append(runId, lines.slice(at, at + TOGETHER));
+    deps.journal.append(runId, lines.slice(at, at + BATCH_SIZE));
   }
   const seconds = (performance.now() - startedAt) / 1000;
   return {

@@ -5,29 +5,29 @@ import { join } from 'node:path';
 import { exportInventory } from '../../../src/main/ansible/inventory.ts';
 import type { CallContext } from '../../../src/main/platform/call-context.ts';
 import { bundleDirectory } from '../../../test/integration/ansible-bundle.ts';
-import { openBench, playbooksDirectory } from '../../../test/integration/ansible-lab.ts';
+import { openAnsibleHarness, playbooksDirectory } from '../../../test/integration/ansible-lab.ts';
 import { createCgroup, limitCpu } from '../../../test/lab/cgroups.ts';
 import type { Lab } from '../../../test/lab/lab.ts';
 import { labCgroup } from '../../../test/lab/paths.ts';
 import { aCluster } from '../../../test/support/ansible-fixtures.ts';
 import { withHosts } from '../bench-lab.ts';
-import { type Figure, ratios } from '../figures.ts';
-import type { Workshop } from '../muster.ts';
-import { runOnControlNode } from '../rivals.ts';
-import { alternate, type Manner, type Section, waitForCalm } from '../section.ts';
+import { runOnControlNode } from '../comparisons.ts';
+import { type Metric, ratios } from '../metrics.ts';
+import type { Workspace } from '../muster.ts';
+import { alternate, type BenchOptions, type Section, waitForIdle } from '../section.ts';
 
 const LAPTOP_CORES = 4;
 
 /** `prepare_hosts` on prepared hosts. */
 export const playbooks: Section = {
   name: 'playbooks',
-  title: 'one playbook on 1 and on 20 hosts, beside ansible-playbook on a control node',
-  measure: async (ctx, workshop, manner) => [
+  title: 'one playbook on 1 and on 20 hosts, compared with ansible-playbook on a control node',
+  measure: async (ctx, workspace, options) => [
     ...(await withHosts(ctx, { servers: 1, agents: 0 }, (lab) =>
-      compare(ctx, lab, { workshop, manner, atMost: 1.1 }),
+      compare(ctx, lab, { workspace, options, atMost: 1.1 }),
     )),
     ...(await withHosts(ctx, { servers: 3, agents: 17 }, (lab) =>
-      compare(ctx, lab, { workshop, manner, atMost: 0.7 }),
+      compare(ctx, lab, { workspace, options, atMost: 0.7 }),
     )),
   ],
 };
@@ -36,12 +36,12 @@ async function compare(
   ctx: CallContext,
   lab: Lab,
   {
-    workshop,
-    manner,
+    workspace,
+    options,
     atMost,
-  }: { readonly workshop: Workshop; readonly manner: Manner; readonly atMost: number },
-): Promise<readonly Figure[]> {
-  const bench = await openBench(lab);
+  }: { readonly workspace: Workspace; readonly options: BenchOptions; readonly atMost: number },
+): Promise<readonly Metric[]> {
+  const bench = await openAnsibleHarness(lab);
   const hosts = lab.hosts.map(({ name }) => bench.host(name));
   const nodes = hosts.map(({ node }) => node);
   const common = { cluster: aCluster(), bundleDirectory };
@@ -61,31 +61,32 @@ async function compare(
     for (const { error } of result.hosts.values()) if (error !== null) throw new Error(error.message);
     return (performance.now() - start) / 1000;
   };
-  const onControlNode = async () => (await runOnControlNode(ctx, workshop, lab, { argv, inventory })).seconds;
+  const onControlNode = async () =>
+    (await runOnControlNode(ctx, workspace, lab, { argv, inventory })).seconds;
   const sentPerHost = () => bench.uploads.splice(0).reduce((sum, bytes) => sum + bytes, 0) / hosts.length;
   try {
-    await waitForCalm(ctx, manner);
+    await waitForIdle(ctx, options);
     const cold = await onHosts();
     const sent = sentPerHost();
     const cpu: Record<'muster' | 'controlNode', number[]> = { muster: [], controlNode: [] };
     const { first, second } = await alternate(
-      manner.cheap,
+      options.shortRepeats,
       addCpuTime(cpu.muster, onHosts),
       addCpuTime(cpu.controlNode, onControlNode),
     );
     const scaled =
       hosts.length + LAPTOP_CORES > availableParallelism() && hosts.length > 1
-        ? await withOwnCores(lab, () => alternate(manner.dear, onHosts, onControlNode))
+        ? await withOwnCores(lab, () => alternate(options.longRepeats, onHosts, onControlNode))
         : null;
     return [
       { name: `One playbook, hosts: ${hosts.length}`, unit: 's', values: first },
       { name: '  from a control node', unit: 's', values: second },
-      ...ratioFigures(ratios(first, second), scaled && ratios(scaled.first, scaled.second), atMost),
+      ...ratioMetrics(ratios(first, second), scaled && ratios(scaled.first, scaled.second), atMost),
       { name: '  CPU time on the laptop', unit: 's', values: cpu.muster },
       { name: '  CPU time on the control node', unit: 's', values: cpu.controlNode },
-      { name: '  first time, with login and delivery', unit: 's', values: [cold] },
-      { name: '  sent per host, first time', unit: 'kB', values: [sent / 1000], aim: { atMost: 3000 } },
-      { name: '  sent per host, later', unit: 'B', values: [sentPerHost()], aim: { atMost: 0 } },
+      { name: '  first time, with login and upload', unit: 's', values: [cold] },
+      { name: '  sent per host, first time', unit: 'kB', values: [sent / 1000], target: { atMost: 3000 } },
+      { name: '  sent per host, later', unit: 'B', values: [sentPerHost()], target: { atMost: 0 } },
     ];
   } finally {
     await bench.dispose();
@@ -93,12 +94,12 @@ async function compare(
 }
 
 /** The target applies to the scale model if there is one. */
-function ratioFigures(shared: readonly number[], scaled: readonly number[] | null, atMost: number): Figure[] {
-  const figure: Figure = { name: '  as a ratio to it', unit: '×', values: shared };
-  if (scaled === null) return [{ ...figure, aim: { atMost } }];
+function ratioMetrics(shared: readonly number[], scaled: readonly number[] | null, atMost: number): Metric[] {
+  const metric: Metric = { name: '  ratio', unit: '×', values: shared };
+  if (scaled === null) return [{ ...metric, target: { atMost } }];
   return [
-    figure,
-    { name: '  the same, each machine with its own cores', unit: '×', values: scaled, aim: { atMost } },
+    metric,
+    { name: '  the same, each machine with its own cores', unit: '×', values: scaled, target: { atMost } },
   ];
 }
 

@@ -3,28 +3,28 @@ import type { CallContext } from '../../../src/main/platform/call-context.ts';
 import { openTerminalsApp, type TerminalsApp, TerminalsSheet } from '../../../test/e2e/terminals-app.ts';
 import { importAccepted } from '../../../test/support/accepted-site.ts';
 import { rendererMegabytes, softwareBrowser } from '../browser.ts';
-import { hallText } from '../canvas-page.ts';
-import { type Figure, median, quantile } from '../figures.ts';
-import { floodFigures } from '../flood.ts';
-import { type Section, waitForCalm } from '../section.ts';
+import { largeSiteText } from '../canvas-page.ts';
+import { floodMetrics } from '../flood.ts';
+import { type Metric, median, quantile } from '../metrics.ts';
+import { type Section, waitForIdle } from '../section.ts';
 
 const TERMINALS = 20;
 const NODES = 2000;
 const KEYS = 40;
 
-/** Terminals in a real browser on real hosts: against xterm alone, beside one that prints without end, and twenty at once. */
+/** Terminals in a real browser on real hosts: against xterm alone, while another one is flooded, and twenty at once. */
 export const terminals: Section = {
   name: 'terminals',
   title:
-    'terminals in Chromium: throughput beside bare xterm, keys beside a flood, memory of twenty and 2 000 nodes',
-  measure: async (ctx, _workshop, manner) => {
+    'terminals in Chromium: throughput compared with bare xterm, key latency during a flood, memory of twenty and 2 000 nodes',
+  measure: async (ctx, _workspace, options) => {
     const at = await openTerminalsApp();
     const browser = await softwareBrowser();
     try {
-      await waitForCalm(ctx, manner);
+      await waitForIdle(ctx, options);
       ctx.progress({ text: `browser: Chromium ${browser.version()}, headless, software rendering` });
       return [
-        ...(await floodFigures(ctx, at, manner.cheap)),
+        ...(await floodMetrics(ctx, at, options.shortRepeats)),
         ...(await fairness(ctx, at, browser)),
         ...(await memory(ctx, at, browser)),
       ];
@@ -37,31 +37,31 @@ export const terminals: Section = {
 
 declare global {
   interface Window {
-    /** Milliseconds from each key to its sign. */
+    /** Milliseconds from each key press to its echo. */
     keyTimes?: number[];
   }
 }
 
-async function fairness(ctx: CallContext, at: TerminalsApp, browser: Browser): Promise<readonly Figure[]> {
-  const face = await at.serve();
+async function fairness(ctx: CallContext, at: TerminalsApp, browser: Browser): Promise<readonly Metric[]> {
+  const server = await at.serve();
   const page = await browser.newPage({ viewport: { width: 1366, height: 768 } });
   const sheet = new TerminalsSheet(page);
-  await sheet.enter(face.url);
+  await sheet.enter(server.url);
   await sheet.open('server-2');
   const alone = await keyLatencies(sheet, 'server-2');
   await sheet.open('server-1');
   await sheet.type('server-1', 'yes printed without end');
   await sheet.shown('server-1').getByText('printed without end').first().waitFor();
   const beside = await keyLatencies(sheet, 'server-2');
-  await face.close();
+  await server.close();
   await page.close();
   for (const { id } of at.app.terminals.list()) await at.app.terminals.close(id);
   ctx.progress({
-    text: `a key: ${median(alone).toFixed(0)} ms alone, ${median(beside).toFixed(0)} ms beside a flood`,
+    text: `a key: ${median(alone).toFixed(0)} ms alone, ${median(beside).toFixed(0)} ms during a flood`,
   });
   return [
-    { name: 'Terminal: from a key to its sign on the screen', unit: 'ms', values: alone },
-    { name: '  beside one that prints without end', unit: 'ms', values: beside },
+    { name: 'Terminal: from a key press to its echo', unit: 'ms', values: alone },
+    { name: '  while another terminal is flooded', unit: 'ms', values: beside },
     { name: '    its 95th percentile', unit: 'ms', values: [quantile(beside, 0.95)] },
   ];
 }
@@ -95,13 +95,13 @@ async function keyLatencies(sheet: TerminalsSheet, hostname: string): Promise<re
   return sheet.page.evaluate(() => window.keyTimes ?? []);
 }
 
-async function memory(ctx: CallContext, at: TerminalsApp, browser: Browser): Promise<readonly Figure[]> {
-  const face = await at.serve();
+async function memory(ctx: CallContext, at: TerminalsApp, browser: Browser): Promise<readonly Metric[]> {
+  const server = await at.serve();
   const page = await browser.newPage({ viewport: { width: 1366, height: 768 } });
   const sheet = new TerminalsSheet(page);
-  importAccepted(at.app.deps, { text: hallText(NODES), fileName: 'hall.yaml', directory: at.home });
-  await page.goto(face.url);
-  // The large topology is drawn first, so that its memory counts too.
+  importAccepted(at.app.deps, { text: largeSiteText(NODES), fileName: 'hall.yaml', directory: at.home });
+  await page.goto(server.url);
+  // The large topology is rendered first, so that its memory counts too.
   const hall = at.app.deps.stores.clusters.list().find(({ name }) => name === 'hall');
   await show(page, `#/topology/${hall?.id ?? ''}`);
   await page.locator('[data-square]').first().waitFor();
@@ -119,14 +119,14 @@ async function memory(ctx: CallContext, at: TerminalsApp, browser: Browser): Pro
   }
   const megabytes = await rendererMegabytes(browser);
   ctx.progress({ text: `${NODES} nodes and ${TERMINALS} terminals: ${megabytes.toFixed(0)} MB` });
-  await face.close();
+  await server.close();
   await page.close();
   return [
     {
       name: `Memory of the renderer with ${NODES} nodes and ${TERMINALS} terminals`,
       unit: 'MB',
       values: [megabytes],
-      aim: { atMost: 300 },
+      target: { atMost: 300 },
     },
   ];
 }

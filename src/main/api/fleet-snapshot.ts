@@ -6,12 +6,11 @@ import {
   isNotableStep,
 } from '../../shared/contract/fleet.ts';
 import { type HostDetails, hostDetailsSchema } from '../../shared/contract/topology.ts';
-import type { Cleanup } from '../../shared/model/cleanup.ts';
 import { MusterError } from '../../shared/model/error.ts';
 import type { Finding } from '../../shared/model/finding.ts';
 import type { ClusterId, NodeId } from '../../shared/model/ids.ts';
 import type { Node } from '../../shared/model/node.ts';
-import type { Run } from '../../shared/model/run.ts';
+import type { Cleanup, Run } from '../../shared/model/run.ts';
 import { registryHosts } from '../../shared/rules/cluster/registry-hosts.ts';
 import { knownVoters } from '../../shared/rules/cluster/voters.ts';
 import { withCommand } from '../../shared/rules/runs/cleanup.ts';

@@ -1,6 +1,5 @@
 import type { AuditEntry, AuditResult } from '../../shared/model/audit.ts';
 import type { Bundle } from '../../shared/model/bundle.ts';
-import type { SavedCleanup } from '../../shared/model/cleanup.ts';
 import type { Cluster, InstallStage } from '../../shared/model/cluster.ts';
 import type { Credential } from '../../shared/model/credential.ts';
 import type { HostFacts } from '../../shared/model/facts.ts';
@@ -8,6 +7,7 @@ import type { Finding } from '../../shared/model/finding.ts';
 import type { HostKey } from '../../shared/model/host-key.ts';
 import type { ClusterId, CredentialId, NodeId, RunId, SiteId } from '../../shared/model/ids.ts';
 import type { Node, NodeStatus } from '../../shared/model/node.ts';
+import type { SavedCleanup } from '../../shared/model/run.ts';
 import type { Site } from '../../shared/model/site.ts';
 
 /**

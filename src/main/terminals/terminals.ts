@@ -73,13 +73,13 @@ export function createTerminals(options: TerminalsOptions): Terminals {
     reconnect: (id) => session(id).reconnect(),
     close,
     record: async (id, on) => {
-      const recorded = session(id);
-      if (!on) await recorded.stopRecording();
-      else if (!recorded.isRecording && !startingRecordings.has(id)) {
+      const target = session(id);
+      if (!on) await target.stopRecording();
+      else if (!target.isRecording && !startingRecordings.has(id)) {
         startingRecordings.add(id);
-        await startRecording(options, recorded).finally(() => startingRecordings.delete(id));
+        await startRecording(options, target).finally(() => startingRecordings.delete(id));
       }
-      return recorded.terminal;
+      return target.terminal;
     },
     send: (ctx, id, { sizeBytes, ...request }) => {
       const { nodeId } = session(id).terminal;

@@ -1,10 +1,9 @@
 import { z } from 'zod';
-import { cleanupSchema } from '../model/cleanup.ts';
 import { clusterSchema } from '../model/cluster.ts';
 import { hostFactsSchema } from '../model/facts.ts';
 import { clusterIdSchema, nodeIdSchema } from '../model/ids.ts';
 import { nodeSchema } from '../model/node.ts';
-import { runPhaseSchema, runStepSchema, type StepStatus } from '../model/run.ts';
+import { cleanupSchema, runPhaseSchema, runStepSchema, type StepStatus } from '../model/run.ts';
 import { revisionSchema, siteSchema } from '../model/site.ts';
 import { query } from './entry.ts';
 import { runHeaderSchema } from './runs.ts';

@@ -1,7 +1,6 @@
 import { z } from 'zod';
-import { runEventSchema } from '../model/event.ts';
+import { logFilterSchema, runEventSchema, sequenceRangeSchema } from '../model/event.ts';
 import { nodeIdSchema, runIdSchema } from '../model/ids.ts';
-import { logFilterSchema, sequenceRangeSchema } from '../model/log-filter.ts';
 import { query, stream } from './entry.ts';
 
 /** The most lines in one call. The app requests only the lines that it shows. */

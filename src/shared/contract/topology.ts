@@ -1,10 +1,10 @@
 import { z } from 'zod';
+import { templateSchema } from '../model/cluster.ts';
 import { hostFactsSchema } from '../model/facts.ts';
 import { findingSchema } from '../model/finding.ts';
 import { clusterIdSchema, nodeIdSchema, siteIdSchema } from '../model/ids.ts';
 import { nodeRoleSchema, nodeSchema } from '../model/node.ts';
 import { revisionSchema } from '../model/site.ts';
-import { templateSchema } from '../model/template.ts';
 import { command, query, stream } from './entry.ts';
 
 /** A host's role in one cluster. A null role means that it is not in the cluster. */

@@ -22,7 +22,7 @@ export const logText = {
   depth: 'Log level',
   depths: {
     everything: 'everything',
-    story: 'main events',
+    main: 'main events',
     warnings: 'warnings and errors',
     errors: 'errors only',
   },

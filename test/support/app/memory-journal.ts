@@ -11,7 +11,7 @@ export interface MemoryJournal extends ReadJournal {
   findings(runId: RunId): readonly Finding[];
 }
 
-interface Kept {
+interface StoredRun {
   run: Run;
   phases: RunPhase[];
   steps: SavedStep[];
@@ -20,15 +20,15 @@ interface Kept {
 
 /** An empty journal. `nowMs` gives the time of what is appended. */
 export function memoryJournal(nowMs: () => number = Date.now): MemoryJournal {
-  const runs = new Map<RunId, Kept>();
+  const runs = new Map<RunId, StoredRun>();
   const listeners = new Set<(events: readonly RunEvent[]) => void>();
-  const kept = (runId: RunId): Kept | undefined => runs.get(runId);
+  const stored = (runId: RunId): StoredRun | undefined => runs.get(runId);
   return {
     begin: (run) => {
       runs.set(run.id, { run, ...rowsOf(run), events: [] });
     },
     append: (runId, bodies) => {
-      const target = kept(runId);
+      const target = stored(runId);
       if (target === undefined) throw new Error(`no run ${runId}`);
       const events = bodies.map((body) => {
         const event: RunEvent = {
@@ -44,8 +44,8 @@ export function memoryJournal(nowMs: () => number = Date.now): MemoryJournal {
       for (const listener of listeners) listener(events);
     },
     findings: (runId) =>
-      (kept(runId)?.events ?? []).flatMap(({ body }) => (body.type === 'finding' ? [body.finding] : [])),
-    run: (runId) => kept(runId)?.run ?? null,
+      (stored(runId)?.events ?? []).flatMap(({ body }) => (body.type === 'finding' ? [body.finding] : [])),
+    run: (runId) => stored(runId)?.run ?? null,
     runsOf: (clusterId) =>
       [...runs.values()]
         .map(({ run }) => run)
@@ -65,10 +65,10 @@ export function memoryJournal(nowMs: () => number = Date.now): MemoryJournal {
       const all = [...runs.values()].map(({ run }) => run).filter((run) => run.clusterId === clusterId);
       return all.findLast(isBusy) ?? all.at(-1) ?? null;
     },
-    phases: (runId) => kept(runId)?.phases ?? [],
-    steps: (runId) => kept(runId)?.steps ?? [],
-    events: (runId, after, limit) => (kept(runId)?.events ?? []).slice(after, after + limit),
-    lastSequence: (runId) => kept(runId)?.events.length ?? 0,
+    phases: (runId) => stored(runId)?.phases ?? [],
+    steps: (runId) => stored(runId)?.steps ?? [],
+    events: (runId, after, limit) => (stored(runId)?.events ?? []).slice(after, after + limit),
+    lastSequence: (runId) => stored(runId)?.events.length ?? 0,
     onDidAppend: (listener) => {
       listeners.add(listener);
       return () => listeners.delete(listener);
@@ -107,17 +107,17 @@ function rowsOf(run: Run): { phases: RunPhase[]; steps: SavedStep[] } {
   return { phases, steps };
 }
 
-function apply(kept: Kept, { at, body }: RunEvent): void {
+function apply(stored: StoredRun, { at, body }: RunEvent): void {
   if (body.type === 'run') {
-    kept.run = {
-      ...kept.run,
+    stored.run = {
+      ...stored.run,
       status: body.status,
       error: body.error,
       finishedAt: isBusy(body) ? null : at,
     };
   }
   if (body.type === 'phase') {
-    kept.phases = kept.phases.map((phase) => {
+    stored.phases = stored.phases.map((phase) => {
       if (phase.phaseId !== body.phaseId) return phase;
       const begins = body.status === 'running';
       return {
@@ -129,7 +129,7 @@ function apply(kept: Kept, { at, body }: RunEvent): void {
     });
   }
   if (body.type !== 'step') return;
-  kept.steps = kept.steps.map((step) => (step.stepId === body.stepId ? moved(step, body, at) : step));
+  stored.steps = stored.steps.map((step) => (step.stepId === body.stepId ? moved(step, body, at) : step));
 }
 
 /** The previous state of every step on a bare host. */
@@ -137,11 +137,11 @@ const bareHost = { staged: false, prepared: false, names: [], installed: false, 
 
 function moved(step: SavedStep, body: Extract<RunEventBody, { type: 'step' }>, at: string): SavedStep {
   const { status, attempt, waitingFor, lastReason, error } = body;
-  const said = { ...step, status, attempt, waitingFor, lastReason, error };
-  if (status === 'rolling-back') return { ...said, undoStartedAt: at, undoFinishedAt: null };
-  if (status === 'rolled-back' || status === 'rollback-failed') return { ...said, undoFinishedAt: at };
+  const updated = { ...step, status, attempt, waitingFor, lastReason, error };
+  if (status === 'rolling-back') return { ...updated, undoStartedAt: at, undoFinishedAt: null };
+  if (status === 'rolled-back' || status === 'rollback-failed') return { ...updated, undoFinishedAt: at };
   const begins = status === 'running';
   const before = begins ? (step.before ?? bareHost) : step.before;
   const ends = !begins && status !== 'waiting' && status !== 'pending';
-  return { ...said, before, startedAt: begins ? at : step.startedAt, finishedAt: ends ? at : null };
+  return { ...updated, before, startedAt: begins ? at : step.startedAt, finishedAt: ends ? at : null };
 }

@@ -61,23 +61,23 @@ export const DIED = 'died';
 export async function playInstall(play: Play): Promise<void> {
   const { run, journal, signal } = play;
   if (play.script === 'still') return;
-  const say = (...bodies: RunEventBody[]) => journal.append(run.id, bodies);
-  say({ type: 'run', status: 'running', error: null });
+  const emit = (...bodies: RunEventBody[]) => journal.append(run.id, bodies);
+  emit({ type: 'run', status: 'running', error: null });
   try {
     for (const phase of run.plan.phases) {
       if (play.script === 'pauses' && phase.id === 'join-first-agent') {
-        say({ type: 'run', status: 'paused', error: null });
+        emit({ type: 'run', status: 'paused', error: null });
         return;
       }
-      if (!(await playPhase(play, phase, say))) {
-        say({ type: 'run', status: 'stopped', error: tokenError });
+      if (!(await playPhase(play, phase, emit))) {
+        emit({ type: 'run', status: 'stopped', error: tokenError });
         return;
       }
     }
-    say({ type: 'run', status: 'done', error: null });
+    emit({ type: 'run', status: 'done', error: null });
   } catch (error) {
     if (!signal.aborted) throw error;
-    cutOff(play, say);
+    interruptRun(play, emit);
   }
 }
 
@@ -89,53 +89,53 @@ const processEnded: WireError = {
 };
 
 /** Steps in progress are interrupted, whether the run was cancelled or its process died. */
-function cutOff({ run, journal, signal }: Play, say: Say): void {
+function interruptRun({ run, journal, signal }: Play, emit: Emit): void {
   const died = signal.reason === DIED;
   const error = died ? processEnded : toWireError(cancelledError());
-  for (const { stepId, phaseId, nodeId, attempt } of journal.steps(run.id).filter(isUnderWay)) {
+  for (const { stepId, phaseId, nodeId, attempt } of journal.steps(run.id).filter(isInProgress)) {
     const nothing = { attempt, waitingFor: null, lastReason: null };
-    say({ type: 'step', stepId, phaseId, nodeId, status: 'interrupted', error, ...nothing });
+    emit({ type: 'step', stepId, phaseId, nodeId, status: 'interrupted', error, ...nothing });
   }
   for (const { phaseId, status } of journal.phases(run.id)) {
-    if (status === 'running') say({ type: 'phase', phaseId, status: 'failed' });
+    if (status === 'running') emit({ type: 'phase', phaseId, status: 'failed' });
   }
-  say({ type: 'run', status: died ? 'interrupted' : 'cancelled', error });
+  emit({ type: 'run', status: died ? 'interrupted' : 'cancelled', error });
 }
 
-function isUnderWay({ status }: { readonly status: StepStatus }): boolean {
+function isInProgress({ status }: { readonly status: StepStatus }): boolean {
   return status === 'running' || status === 'waiting';
 }
 
-type Say = (...bodies: RunEventBody[]) => void;
+type Emit = (...bodies: RunEventBody[]) => void;
 
-async function playPhase(play: Play, phase: PlannedPhase, say: Say): Promise<boolean> {
+async function playPhase(play: Play, phase: PlannedPhase, emit: Emit): Promise<boolean> {
   if (play.gate?.phaseId === phase.id) await play.gate.opened;
-  say({ type: 'phase', phaseId: phase.id, status: 'running' });
-  if (phase.id === 'preflight') sayFindings(say);
+  emit({ type: 'phase', phaseId: phase.id, status: 'running' });
+  if (phase.id === 'preflight') emitFindings(emit);
   for (const batch of phase.batches) {
-    const ends = await Promise.all(batch.map((step, index) => playStep(play, { phase, step, index }, say)));
+    const ends = await Promise.all(batch.map((step, index) => playStep(play, { phase, step, index }, emit)));
     if (ends.includes('failed')) {
-      say({ type: 'phase', phaseId: phase.id, status: 'failed' });
+      emit({ type: 'phase', phaseId: phase.id, status: 'failed' });
       return false;
     }
   }
-  say({ type: 'phase', phaseId: phase.id, status: 'done' });
+  emit({ type: 'phase', phaseId: phase.id, status: 'done' });
   const stage = stages[phase.id];
   if (stage !== undefined) {
     play.nodes.setStage(play.cluster.id, stage);
-    say({ type: 'cluster', clusterId: play.cluster.id, installStage: stage });
+    emit({ type: 'cluster', clusterId: play.cluster.id, installStage: stage });
   }
   return true;
 }
 
-interface Place {
+interface StepContext {
   readonly phase: PlannedPhase;
   readonly step: PlannedStep;
   readonly index: number;
 }
 
-async function playStep(play: Play, place: Place, say: Say): Promise<StepStatus> {
-  const { phase, step, index } = place;
+async function playStep(play: Play, context: StepContext, emit: Emit): Promise<StepStatus> {
+  const { phase, step, index } = context;
   const { pace, signal, script } = play;
   const body = (status: StepStatus, more: object = {}): RunEventBody => ({
     type: 'step',
@@ -150,36 +150,36 @@ async function playStep(play: Play, place: Place, say: Say): Promise<StepStatus>
     ...more,
   });
   const move = (status: 'installing' | 'active' | 'failed') => {
-    if (joins.has(phase.id) && step.nodeId !== null) moveNode(play, step.nodeId, status, say);
+    if (joins.has(phase.id) && step.nodeId !== null) moveNode(play, step.nodeId, status, emit);
   };
   const log = (level: 'info' | 'error', text: string) =>
-    say({ type: 'log', level, phaseId: phase.id, nodeId: step.nodeId, text });
-  say(body('running'));
+    emit({ type: 'log', level, phaseId: phase.id, nodeId: step.nodeId, text });
+  emit(body('running'));
   move('installing');
   log('info', `TASK [${phase.id}] changed`);
   await sleep(pace * (0.6 + 0.25 * index), undefined, { signal });
-  if (joins.has(phase.id)) await playWait(play, place, { say, body });
+  if (joins.has(phase.id)) await playWait(play, context, { emit, body });
   if (script === 'fails' && step.id === 'join-agents/km7-a3') {
     log('error', tokenError.detail?.split('\n')[0] ?? '');
-    say(body('failed', { error: tokenError }));
+    emit(body('failed', { error: tokenError }));
     move('failed');
     return 'failed';
   }
-  const held = phase.id === 'stage-bundle' && index === 0;
-  say(body(held ? 'unchanged' : 'done'));
+  const isUnchanged = phase.id === 'stage-bundle' && index === 0;
+  emit(body(isUnchanged ? 'unchanged' : 'done'));
   move('active');
   return 'done';
 }
 
-interface Teller {
-  readonly say: Say;
+interface Emitter {
+  readonly emit: Emit;
   readonly body: (status: StepStatus, more?: object) => RunEventBody;
 }
 
 async function playWait(
   { pace, script, signal }: Play,
-  { phase, step }: Place,
-  { say, body }: Teller,
+  { phase, step }: StepContext,
+  { emit, body }: Emitter,
 ): Promise<void> {
   const server = phase.id !== 'join-agents' && phase.id !== 'join-first-agent';
   const waitingFor = server ? 'etcd learner, not yet voter' : 'node Ready';
@@ -189,7 +189,7 @@ async function playWait(
     const lastReason = server
       ? `raft index 48 112 of 48 390, learner is ${behind} entries behind`
       : 'NotReady: cni plugin not initialized';
-    say(body('waiting', { waitingFor, lastReason }));
+    emit(body('waiting', { waitingFor, lastReason }));
     await sleep(stays ? 1000 : pace / 3, undefined, { signal });
   }
 }
@@ -198,17 +198,17 @@ function moveNode(
   { nodes }: Play,
   nodeId: NonNullable<PlannedStep['nodeId']>,
   status: 'installing' | 'active' | 'failed',
-  say: Say,
+  emit: Emit,
 ): void {
   nodes.move(nodeId, status);
-  say({ type: 'node', nodeId, status });
+  emit({ type: 'node', nodeId, status });
 }
 
-function sayFindings(say: Say): void {
-  say(lateDisk);
+function emitFindings(emit: Emit): void {
+  emit(slowDisk);
   const names = ['km7-s1', 'km7-s2', 'km7-a1'];
   for (const name of names) {
-    say({
+    emit({
       type: 'finding',
       finding: {
         rule: 'F101',
@@ -223,7 +223,7 @@ function sayFindings(say: Say): void {
 }
 
 /** What preflight finds on one of the script's hosts. */
-export const lateDisk: RunEventBody = {
+export const slowDisk: RunEventBody = {
   type: 'finding',
   finding: {
     rule: 'F207',

@@ -5,7 +5,7 @@ import type { Run } from '../../../src/shared/model/run.ts';
 import type { MemoryJournal } from './memory-journal.ts';
 import type { SampleNodes } from './sample-site.ts';
 
-export interface PlayedWayBack {
+export interface RollbackPlay {
   readonly run: Run;
   readonly plan: RollbackPlan;
   readonly journal: MemoryJournal;
@@ -13,11 +13,11 @@ export interface PlayedWayBack {
   /** Milliseconds a step takes. */
   readonly pace: number;
   /** The id of a step whose rollback fails. */
-  readonly sticks: string | null;
+  readonly failingUndo: string | null;
   readonly signal: AbortSignal;
 }
 
-const stuck = {
+const undoError = {
   code: 'host-unreachable',
   message: 'km7-s3 does not answer.',
   fix: ['Check the network cable of km7-s3, then resume the rollback.'],
@@ -25,40 +25,43 @@ const stuck = {
 } as const;
 
 /** Emits the events that the engine would emit for a rollback. */
-export async function playRollback(play: PlayedWayBack): Promise<void> {
+export async function playRollback(play: RollbackPlay): Promise<void> {
   const { run, plan, journal } = play;
-  const say = (...bodies: RunEventBody[]) => journal.append(run.id, bodies);
-  say({ type: 'run', status: 'rolling-back', error: null });
+  const emit = (...bodies: RunEventBody[]) => journal.append(run.id, bodies);
+  emit({ type: 'run', status: 'rolling-back', error: null });
   for (const phase of plan.phases) {
     const items = phase.batches.flat().filter(({ action }) => action === 'undo');
     if (items.length === 0) continue;
-    say({ type: 'phase', phaseId: phase.id, status: 'rolling-back' });
+    emit({ type: 'phase', phaseId: phase.id, status: 'rolling-back' });
     for (const item of items) {
-      say(stepBody(item, 'rolling-back'));
+      emit(stepBody(item, 'rolling-back'));
       if (!(await undone(play, item))) {
-        say(stepBody(item, 'rollback-failed'), { type: 'phase', phaseId: phase.id, status: 'failed' });
-        say({ type: 'run', status: 'needs-attention', error: stuck });
+        emit(stepBody(item, 'rollback-failed'), { type: 'phase', phaseId: phase.id, status: 'failed' });
+        emit({ type: 'run', status: 'needs-attention', error: undoError });
         return;
       }
-      say(stepBody(item, 'rolled-back'));
+      emit(stepBody(item, 'rolled-back'));
     }
-    say({ type: 'phase', phaseId: phase.id, status: 'rolled-back' });
+    emit({ type: 'phase', phaseId: phase.id, status: 'rolled-back' });
   }
   for (const { nodeId } of stepsToUndo(plan)) {
     if (nodeId === null) continue;
     play.nodes.move(nodeId, 'pending');
-    say({ type: 'node', nodeId, status: 'pending' });
+    emit({ type: 'node', nodeId, status: 'pending' });
   }
   play.nodes.setStage(run.clusterId, 'none');
-  say({ type: 'cluster', clusterId: run.clusterId, installStage: 'none' });
-  say({ type: 'run', status: plan.limit.kind === 'all' ? 'rolled-back' : 'stopped', error: null });
+  emit({ type: 'cluster', clusterId: run.clusterId, installStage: 'none' });
+  emit({ type: 'run', status: plan.limit.kind === 'all' ? 'rolled-back' : 'stopped', error: null });
 }
 
 /** @returns false if the step failed or the rollback was cancelled. */
-async function undone({ pace, sticks, signal }: PlayedWayBack, { stepId }: RollbackItem): Promise<boolean> {
+async function undone(
+  { pace, failingUndo, signal }: RollbackPlay,
+  { stepId }: RollbackItem,
+): Promise<boolean> {
   try {
     await sleep(pace, undefined, { signal });
-    return stepId !== sticks;
+    return stepId !== failingUndo;
   } catch (error) {
     if (signal.aborted) return false;
     throw error;
@@ -70,7 +73,7 @@ function stepBody(
   status: 'rolling-back' | 'rolled-back' | 'rollback-failed',
 ): RunEventBody {
   const { stepId, phaseId, nodeId } = item;
-  const error = status === 'rollback-failed' ? stuck : null;
+  const error = status === 'rollback-failed' ? undoError : null;
   return {
     type: 'step',
     stepId,

@@ -18,5 +18,9 @@ const script = scripts.find((name) => name === values.script) ?? 'good';
 const app = scriptedApp({ pace: Number(values.pace), script, empty: values.empty });
 if (values.start) app.start();
 const rendererDirectory = join(import.meta.dirname, '../../../out/renderer');
-const face = await createWebServer({ handlers: app.handlers, rendererDirectory, port: Number(values.port) });
-process.stdout.write(`${face.url}\n`);
+const server = await createWebServer({
+  handlers: app.handlers,
+  rendererDirectory,
+  port: Number(values.port),
+});
+process.stdout.write(`${server.url}\n`);

@@ -82,7 +82,7 @@ export function sampleNodes(nowMs: number = Date.now(), moreAgents = 0): SampleN
     move: (nodeId, status) => {
       nodes = nodes.map((candidate) => (candidate.id === nodeId ? { ...candidate, status } : candidate));
     },
-    stageOf: (wanted) => stages.get(wanted.id) ?? wanted.installStage,
+    stageOf: (desiredCluster) => stages.get(desiredCluster.id) ?? desiredCluster.installStage,
     setStage: (clusterId, stage) => stages.set(clusterId, stage),
   };
 }
@@ -103,14 +103,14 @@ function rackAgent(index: number): Node {
 
 /** The plan of a run: the product's own. */
 export function samplePlan(
-  wanted: Cluster,
+  desiredCluster: Cluster,
   nodes: readonly Node[],
   { operation, options }: Pick<PlanRequest, 'operation' | 'options'> = {
     operation: 'install',
     options: defaultRunOptions,
   },
 ): Plan {
-  const desired = { site: sampleSite.site, cluster: wanted, nodes, bundle: null, targets: new Map() };
+  const desired = { site: sampleSite.site, cluster: desiredCluster, nodes, bundle: null, targets: new Map() };
   const skip = new Map(options.skip.map(({ phaseId, reason }) => [phaseId, reason]));
   return makePlan({
     operation: operations[operation],
@@ -124,7 +124,7 @@ export function samplePlan(
 const defaultRunOptions = { pauseBefore: [], pauseBetween: false, skip: [] };
 
 /** The dry-run lines of the first hosts. */
-export function sampleLook(nodes: readonly Node[]): readonly DryRunLine[] {
+export function sampleDryRun(nodes: readonly Node[]): readonly DryRunLine[] {
   const diff = [
     '--- before: /etc/rancher/rke2/config.yaml',
     '+++ after: /etc/rancher/rke2/config.yaml',
@@ -132,7 +132,7 @@ export function sampleLook(nodes: readonly Node[]): readonly DryRunLine[] {
     '-cni: canal',
     '+cni: <b>cilium</b>',
   ].join('\n');
-  const foreseen = ['would-change', 'unchanged', 'unknown'] as const;
+  const statuses = ['would-change', 'unchanged', 'unknown'] as const;
   const steps = nodes.slice(0, 3).map((node, index) => ({
     type: 'step' as const,
     phaseId: 'prepare-hosts',
@@ -140,7 +140,7 @@ export function sampleLook(nodes: readonly Node[]): readonly DryRunLine[] {
     nodeId: node.id,
     host: node.hostname,
     title: `Prepare ${node.hostname}`,
-    status: foreseen[index] ?? 'unknown',
+    status: statuses[index] ?? 'unknown',
     text: index === 2 ? 'until "Stage bundle" is done' : '',
     diff: index === 0 ? diff : null,
   }));

@@ -26,8 +26,8 @@ import { DIED, playInstall, type Script } from './play-install.ts';
 import { playRollback } from './play-rollback.ts';
 import {
   type SampleNodes,
+  sampleDryRun,
   sampleFindings,
-  sampleLook,
   sampleNodes,
   samplePlan,
   sampleSite,
@@ -45,7 +45,7 @@ export interface ScriptedApp {
   /** Starts an install without a front end. */
   start(): RunId;
   /** Releases the phase that is waiting. */
-  goOn(): void;
+  releasePhase(): void;
   /** Ends a run as if its process had died. */
   kill(runId: RunId): void;
 }
@@ -56,19 +56,19 @@ export interface ScriptedAppOptions {
   readonly script?: Script;
   /** No site at all. */
   readonly empty?: boolean;
-  /** The id of a phase that waits for `goOn`; `rollback` for a rollback that waits and is then refused. */
+  /** The id of a phase that waits for `releasePhase`; `rollback` for a rollback that waits and is then refused. */
   readonly holdBefore?: string;
   /** A fixed time or a clock, in milliseconds since the epoch, for screenshots. */
   readonly stillAt?: number | (() => number);
   /** Additional agents in the first cluster, in racks. */
   readonly moreAgents?: number;
   /** Whether the first cluster has an address and registries of its own. */
-  readonly hasStations?: boolean;
+  readonly hasEndpoints?: boolean;
   readonly terminals?: TerminalServices;
   /** Answers requests for host keys. By default, no host answers. */
   readonly hostKeys?: Handlers['hosts.keys'];
   /** The id of a step whose rollback fails. */
-  readonly sticks?: string;
+  readonly failingUndo?: string;
   /** What protects the stored secrets. */
   readonly vault?: Partial<VaultStatus>;
 }
@@ -79,10 +79,10 @@ export function scriptedApp(options: ScriptedAppOptions): ScriptedApp {
   const { stillAt } = options;
   const nowMs = () => (typeof stillAt === 'function' ? stillAt() : (stillAt ?? Date.now()));
   const nodes = sampleNodes(nowMs(), options.moreAgents);
-  const stillPlan = (plan: Plan): Plan => ({ ...plan, madeAt: new Date(nowMs()).toISOString() });
+  const withFixedTime = (plan: Plan): Plan => ({ ...plan, madeAt: new Date(nowMs()).toISOString() });
   const journal = memoryJournal(nowMs);
   const stops = new Map<RunId, AbortController>();
-  const { promise: opened, resolve: goOn } = Promise.withResolvers<void>();
+  const { promise: opened, resolve: releasePhase } = Promise.withResolvers<void>();
   const gate = options.holdBefore === undefined ? {} : { gate: { phaseId: options.holdBefore, opened } };
   const sites = options.empty === true ? [] : [site];
   const start = (clusterId: ClusterId = clusters[0].id): RunId => {
@@ -92,7 +92,7 @@ export function scriptedApp(options: ScriptedAppOptions): ScriptedApp {
       clusterId,
       operation: 'install',
       status: 'running',
-      plan: stillPlan(samplePlan(cluster, nodes.ofCluster(clusterId))),
+      plan: withFixedTime(samplePlan(cluster, nodes.ofCluster(clusterId))),
       owner: { pid: process.pid, startedAt: '', host: 'laptop' },
       startedAt: new Date(nowMs()).toISOString(),
       finishedAt: null,
@@ -157,14 +157,14 @@ export function scriptedApp(options: ScriptedAppOptions): ScriptedApp {
       const cluster = clusters.find(({ id }) => id === clusterId);
       if (cluster === undefined)
         throw new MusterError('not-found', `There is no cluster ${clusterId} in the database.`);
-      const plan = stillPlan(samplePlan(cluster, nodes.ofCluster(clusterId), { operation, options }));
+      const plan = withFixedTime(samplePlan(cluster, nodes.ofCluster(clusterId), { operation, options }));
       return { ...plan, revision: 1 };
     },
     'runs.start': async ({ ctx, input: { typedName, shown, ...request } }) => {
       const { clusterId, operation } = request;
       if (options.holdBefore === 'start') {
         await opened;
-        throw new MusterError('run-locked', 'Cluster km7 has a run under way.', {
+        throw new MusterError('run-locked', 'Cluster km7 has a run in progress.', {
           fix: 'Wait until it has ended.',
         });
       }
@@ -185,7 +185,7 @@ export function scriptedApp(options: ScriptedAppOptions): ScriptedApp {
     }),
     'runs.dryRun': ({ ctx, input: { clusterId } }) =>
       followDryRun(ctx, async (onLine) => {
-        for (const line of sampleLook(nodes.ofCluster(clusterId))) onLine(line);
+        for (const line of sampleDryRun(nodes.ofCluster(clusterId))) onLine(line);
         const findings = options.script === 'fails' ? sampleFindings : [];
         return { summary: { unchanged: 1, wouldChange: 1, unknown: 1 }, findings, error: null };
       }),
@@ -239,8 +239,16 @@ export function scriptedApp(options: ScriptedAppOptions): ScriptedApp {
       }
       const stop = new AbortController();
       stops.set(runId, stop);
-      const { pace, sticks = null } = options;
-      void playRollback({ run: runNamed(runId), plan, journal, nodes, pace, sticks, signal: stop.signal });
+      const { pace, failingUndo = null } = options;
+      void playRollback({
+        run: runNamed(runId),
+        plan,
+        journal,
+        nodes,
+        pace,
+        failingUndo,
+        signal: stop.signal,
+      });
       return { runId };
     },
     'runs.cancel': ({ input: { runId } }) => {
@@ -261,11 +269,19 @@ export function scriptedApp(options: ScriptedAppOptions): ScriptedApp {
       content: Buffer.from(`${format} of ${runId}`).toString('base64'),
     }),
   };
-  return { handlers, sources, journal, nodes, start, goOn, kill: (runId) => stops.get(runId)?.abort(DIED) };
+  return {
+    handlers,
+    sources,
+    journal,
+    nodes,
+    start,
+    releasePhase,
+    kill: (runId) => stops.get(runId)?.abort(DIED),
+  };
 }
 
 function refuseEdit(): never {
-  throw new MusterError('unsupported', 'A script records nothing.');
+  throw new MusterError('unsupported', 'A scripted app saves nothing.');
 }
 
 async function* noItems(): AsyncGenerator<never> {
@@ -300,9 +316,9 @@ const readOnlySite = {
   'sites.saved': ({ ctx }) => followSaves(createListeners(), ctx.signal),
 } satisfies Partial<Handlers>;
 
-function clustersOf({ hasStations = false }: ScriptedAppOptions) {
+function clustersOf({ hasEndpoints = false }: ScriptedAppOptions) {
   const [first, second] = sampleSite.clusters;
-  if (!hasStations) return sampleSite.clusters;
+  if (!hasEndpoints) return sampleSite.clusters;
   const mirrors = { 'docker.io': { endpoints: ['https://eng:secret@10.47.7.9/v2'] } };
   const registry = { systemDefault: 'registry.km7.site:5000', mirrors, configs: {} };
   return [{ ...first, apiAddress: 'k8s.km7.site', registry }, second] as const;

@@ -6,9 +6,9 @@ import { scriptedApp } from './scripted-app.ts';
 
 /** Connects a client to these handlers through the real router. */
 export function connectClient(handlers: Handlers): Client {
-  const [face, main] = wirePair();
+  const [renderer, main] = wirePair();
   serveWire(main, { handlers, log: silentLogger });
-  return createClient(face);
+  return createClient(renderer);
 }
 
 /** Connects a client to a scripted app in which some handlers are replaced. */

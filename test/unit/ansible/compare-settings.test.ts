@@ -79,7 +79,7 @@ function differences(given: Case): readonly string[] {
   const now = { ...node, ...given.nodeAfter };
   const nodes = given.nodesAfter ?? was.nodes.map((each) => (each.id === now.id ? now : each));
   const { config, registries, live } = host(installed(node, was));
-  const said = desiredSettings({
+  const settings = desiredSettings({
     ...was,
     site: { id: cluster.siteId, name: 'x', notes: '' },
     bundle: null,
@@ -88,7 +88,7 @@ function differences(given: Case): readonly string[] {
   const configuration = printed({ 'config.yaml': config, 'registries.yaml': registries, ...given.files });
   const found = compareSettings(
     { node: now, configuration, live, registryPasswords: passwordsFor(cluster) },
-    { cluster, nodes, earlier: () => [said] },
+    { cluster, nodes, earlier: () => [settings] },
   );
   return found.map(
     ({ setting, actual, desired, kind }) =>
@@ -320,7 +320,7 @@ describe('an installed node does not differ', () => {
       },
     ],
     [
-      'for registry settings that somebody else wrote, where the site file has none',
+      'for registry settings from another source, where the site file has none',
       { files: { 'registries.yaml': 'mirrors: {quay.io: {endpoint: [https://q]}}' } },
     ],
     [

@@ -153,7 +153,7 @@ describe('configuration of a node', () => {
     });
   });
 
-  test('leaves out unset values', () => {
+  test('omits unset values', () => {
     expect(buildNodeConfig(aNode('n1'))).toEqual({ 'node-name': 'n1', 'node-ip': '10.0.0.9' });
   });
 });

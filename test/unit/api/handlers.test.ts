@@ -2,13 +2,13 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { Client } from '../../../src/renderer/api/client.ts';
 import { contract } from '../../../src/shared/contract/contract.ts';
 import { outlineOf } from '../../../src/shared/contract/runs.ts';
-import { type AppOnHome, openAppOnHome } from '../../support/app/app-on-home.ts';
 import { connectClient } from '../../support/app/scripted-client.ts';
+import { openTestApp, type TestApp } from '../../support/app/test-app.ts';
 
-let at: AppOnHome;
+let at: TestApp;
 let client: Client;
 beforeEach(async () => {
-  at = await openAppOnHome();
+  at = await openTestApp();
   client = connectClient(at.app.handlers);
 });
 afterEach(() => at.close());

@@ -9,7 +9,7 @@ const read = { nodeId, masked: 'SHA256:A', typed };
 
 describe('host verification through the API', () => {
   it('returns the key of each host and no other fields', async () => {
-    const look: FetchedKey = {
+    const fetched: FetchedKey = {
       nodeId,
       state: 'unknown',
       askedAt: '2026-11-20T12:00:00Z',
@@ -20,7 +20,7 @@ describe('host verification through the API', () => {
     };
     const api = scriptedClient({
       async *'hosts.keys'() {
-        yield { ...look, ...{ fingerprint: 'SHA256:Aabcdef' } };
+        yield { ...fetched, ...{ fingerprint: 'SHA256:Aabcdef' } };
       },
       async *'hosts.test'({ input }) {
         for (const id of input.nodeIds) yield { nodeId: id, error: null, facts: null };
@@ -37,7 +37,7 @@ describe('host verification through the API', () => {
       });
     await all('hosts.keys');
     await all('hosts.test');
-    expect(items).toEqual([look, { nodeId, error: null, facts: null }]);
+    expect(items).toEqual([fetched, { nodeId, error: null, facts: null }]);
   });
 
   it('reports the progress of a scan, and refuses an invalid port', async () => {
@@ -47,17 +47,17 @@ describe('host verification through the API', () => {
         yield { ...item, ...{ socket: 'kept here' } };
       },
     });
-    const told: unknown[] = [];
+    const items: unknown[] = [];
     const scan = (port: number) =>
       new Promise<{ code: string } | null>((resolve) => {
         api.stream(
           'hosts.scan',
           { range: '10.0.0.1-2', port, mayBePublic: false },
-          { onItem: (one) => void told.push(one), onEnd: resolve },
+          { onItem: (one) => void items.push(one), onEnd: resolve },
         );
       });
     expect(await scan(22)).toBeNull();
-    expect(told).toEqual([item]);
+    expect(items).toEqual([item]);
     expect(await scan(0)).toMatchObject({ code: 'bad-input' });
   });
 

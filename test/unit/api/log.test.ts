@@ -7,22 +7,28 @@ import { scriptedApp } from '../../support/app/scripted-app.ts';
 import { connectClient } from '../../support/app/scripted-client.ts';
 
 /** A run that has not progressed yet, and a connected client. */
-async function rested() {
+async function idleRun() {
   const app = scriptedApp({ pace: 1_000_000 });
   const runId = app.start();
-  const say = (...texts: string[]) =>
+  const appendLines = (...texts: string[]) =>
     app.journal.append(
       runId,
       texts.map((text): RunEventBody => ({ type: 'log', level: 'info', phaseId: null, nodeId: null, text })),
     );
-  return { app, runId, client: connectClient(app.handlers), say, first: app.journal.lastSequence(runId) + 1 };
+  return {
+    app,
+    runId,
+    client: connectClient(app.handlers),
+    appendLines,
+    first: app.journal.lastSequence(runId) + 1,
+  };
 }
 
 type Filter = InputOf<'log.matches'>['filter'];
 const everyLine: Filter = { depth: 'everything', nodeId: null, phaseId: null, text: '' };
 
 /** Collects items until a condition is true. */
-function told<T>(
+function collect<T>(
   open: (onItem: (item: T) => void) => { close(): void },
   until: (items: readonly T[]) => boolean,
 ): Promise<readonly T[]> {
@@ -41,16 +47,16 @@ const onEnd = () => undefined;
 
 describe('the log through the API', () => {
   it('reports the existing and new lines that match, and returns only those', async () => {
-    const { client, runId, say, first } = await rested();
-    say('token a', 'other', 'Token b', 'token c');
+    const { client, runId, appendLines, first } = await idleRun();
+    appendLines('token a', 'other', 'Token b', 'token c');
     const filter = { ...everyLine, text: 'token' };
     const upTo = (count: number) => (items: readonly ItemOf<'log.matches'>[]) =>
       items.flatMap(({ ranges }) => ranges).reduce((sum, [from, to]) => sum + to - from + 1, 0) >= count;
-    let spoken = false;
-    const items = await told<ItemOf<'log.matches'>>((onItem) => {
+    let appended = false;
+    const items = await collect<ItemOf<'log.matches'>>((onItem) => {
       const seen = (item: ItemOf<'log.matches'>) => {
-        if (!spoken) say('no', 'token d');
-        spoken = true;
+        if (!appended) appendLines('no', 'token d');
+        appended = true;
         onItem(item);
       };
       return client.stream('log.matches', { runId, filter }, { onItem: seen, onEnd });
@@ -72,9 +78,9 @@ describe('the log through the API', () => {
   });
 
   it('reports a complete search when nothing matches', async () => {
-    const { client, runId, app } = await rested();
+    const { client, runId, app } = await idleRun();
     const filter = { ...everyLine, text: 'not in it' };
-    const [item] = await told<ItemOf<'log.matches'>>(
+    const [item] = await collect<ItemOf<'log.matches'>>(
       (onItem) => client.stream('log.matches', { runId, filter }, { onItem, onEnd }),
       () => true,
     );
@@ -86,13 +92,13 @@ describe('the log through the API', () => {
     ['number nought', [[0, 4]]],
     ['more lines than a window draws', [[1, 3000]]],
   ] as const)('refuses %s', async (_what, ranges) => {
-    const { client, runId } = await rested();
+    const { client, runId } = await idleRun();
     const asked = client.call('log.lines', { runId, ranges: ranges.map(([from, to]) => [from, to]) });
     await expect(asked).rejects.toMatchObject({ code: 'bad-input' });
   });
 
   it('reports an unknown run as not found', async () => {
-    const { client } = await rested();
+    const { client } = await idleRun();
     const ended = new Promise((resolve) => {
       const reader = { onItem: () => undefined, onEnd: resolve };
       client.stream('log.matches', { runId: 'run-x', filter: everyLine }, reader);
@@ -101,26 +107,26 @@ describe('the log through the API', () => {
   });
 
   it('reads the journal of a host', async () => {
-    const { client, runId } = await rested();
+    const { client, runId } = await idleRun();
     const journal = await client.call('log.nodeJournal', { runId, nodeId: 'node-km7-a1', lines: 5 });
     expect(journal).toMatchObject({ host: 'km7-a1', unit: 'rke2-agent' });
     expect(journal.lines).toHaveLength(5);
   });
 
   it('streams the updates of a run without log lines, but counts them', async () => {
-    const { client, runId, app, say, first } = await rested();
+    const { client, runId, app, appendLines, first } = await idleRun();
     const nodeId = nodeIdSchema.parse('node-km7-s1');
-    say('x', 'y');
+    appendLines('x', 'y');
     app.journal.append(runId, [{ type: 'node', nodeId, status: 'installing' }]);
-    say('z');
+    appendLines('z');
     app.journal.append(runId, [{ type: 'node', nodeId, status: 'active' }]);
     const input = { runId, afterSequence: first - 1 };
-    const news = await told<RunUpdate>(
+    const updates = await collect<RunUpdate>(
       (onItem) => client.stream('runs.follow', input, { onItem, onEnd }),
       (items) => (items.at(-1)?.lastSequence ?? 0) >= first + 4,
     );
-    expect(news[0]?.after).toBe(first - 1);
-    expect(news.flatMap(({ events }) => events).map(({ sequence }) => sequence)).toEqual([
+    expect(updates[0]?.after).toBe(first - 1);
+    expect(updates.flatMap(({ events }) => events).map(({ sequence }) => sequence)).toEqual([
       first + 2,
       first + 4,
     ]);

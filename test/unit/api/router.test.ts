@@ -17,25 +17,26 @@ function open(overrides: Partial<Handlers> = {}) {
   const log = createLogger({ sink: (record) => records.push(record), redact: (text) => text });
   const [api, main] = wirePair();
   serveWire(main, { handlers: { ...app.handlers, ...overrides }, log });
-  return { app, face: api, records };
+  return { app, api, records };
 }
 
 /** All messages that the app sends to a scripted client. */
-function listen(api: ReturnType<typeof open>['face']) {
-  const said: { type: string; id: number; error?: { code: string; message: string; detail?: string } }[] = [];
+function listen(api: ReturnType<typeof open>['api']) {
+  const received: { type: string; id: number; error?: { code: string; message: string; detail?: string } }[] =
+    [];
   let closed: string | null = null;
-  api.onMessage((message) => said.push(message as (typeof said)[number]));
+  api.onMessage((message) => received.push(message as (typeof received)[number]));
   api.onClose((why) => {
     closed = why;
   });
-  return { said, closed: () => closed };
+  return { received, closed: () => closed };
 }
 
 const settled = () => new Promise((resolve) => setTimeout(resolve, 5));
 
 describe('router', () => {
   it('answers a call with the result of its handler', async () => {
-    const { face: api } = open();
+    const { api } = open();
     const client = createClient(api);
     expect((await client.call('app.about', {})).version).toBe('0.1.0');
     const fleet = await client.call('fleet.snapshot', {});
@@ -43,7 +44,7 @@ describe('router', () => {
   });
 
   it('starts, lists, cancels and reports a run', async () => {
-    const { app, face: api } = open();
+    const { app, api } = open();
     const client = createClient(api);
     const plan = await client.call('runs.plan', { clusterId: 'cluster-km7' });
     const shown = outlineOf(plan);
@@ -65,7 +66,7 @@ describe('router', () => {
   });
 
   it('starts only the plan that was shown', async () => {
-    const { app, face: api } = open();
+    const { app, api } = open();
     const client = createClient(api);
     const options = { pauseBetween: true };
     const shown = outlineOf(await client.call('runs.plan', { clusterId: 'cluster-km7', options: options }));
@@ -76,7 +77,7 @@ describe('router', () => {
   });
 
   it('plans with options, does a dry run, and returns the durations of earlier runs', async () => {
-    const { face: api } = open();
+    const { api } = open();
     const client = createClient(api);
     const options = { pauseBefore: ['join-servers'], skip: [{ phaseId: 'report', reason: 'later' }] };
     const { phases } = await client.call('runs.plan', { clusterId: 'cluster-km7', options: options });
@@ -104,7 +105,7 @@ describe('router', () => {
 
   it('cancels a run "soon" by default, and passes on the accepted changes of a resume', async () => {
     const asked: string[] = [];
-    const { face: api } = open({
+    const { api } = open({
       'runs.cancel': ({ input: { runId, mode } }) => {
         asked.push(`${runId} ${mode}`);
         return {};
@@ -126,7 +127,7 @@ describe('router', () => {
   });
 
   it('previews a rollback, and rolls back exactly those steps', async () => {
-    const { app, face: api } = open();
+    const { app, api } = open();
     const client = createClient(api);
     const runId = app.start();
     const ended = (status: string) =>
@@ -146,7 +147,7 @@ describe('router', () => {
   });
 
   it('passes on a MusterError unchanged', async () => {
-    const client = createClient(open().face);
+    const client = createClient(open().api);
     const failing = client.call('runs.snapshot', { runId: 'run-none' });
     await expect(failing).rejects.toMatchObject({
       code: 'not-found',
@@ -156,22 +157,26 @@ describe('router', () => {
 
   it('reports a bug without its stack, and logs the stack', async () => {
     const boom = () => Promise.reject(new TypeError('x is not a function'));
-    const { face: api, records } = open({ 'runs.plan': boom });
-    const { said } = listen(api);
+    const { api, records } = open({ 'runs.plan': boom });
+    const { received } = listen(api);
     api.send({ type: 'call', id: 1, name: 'runs.plan', input: { clusterId: 'cluster-km7' } });
     await settled();
-    expect(said[0]?.error).toEqual({ code: 'internal', message: 'x is not a function', retryable: false });
+    expect(received[0]?.error).toEqual({
+      code: 'internal',
+      message: 'x is not a function',
+      retryable: false,
+    });
     expect(records[0]?.text).toContain('router.test');
   });
 
   it('drops what the contract does not name, so that a new column cannot leak', async () => {
     const leaky = { version: '0.1.0', databasePath: '/muster.db', user: 'mika', vaultKey: 'secret' };
-    const { face: api } = open({ 'app.about': () => leaky });
-    const { said } = listen(api);
+    const { api } = open({ 'app.about': () => leaky });
+    const { received } = listen(api);
     api.send({ type: 'call', id: 1, name: 'app.about', input: {} });
     api.send({ type: 'call', id: 2, name: 'fleet.snapshot', input: {} });
     await settled();
-    expect(JSON.stringify(said)).not.toMatch(/secret|credentialId|variables|registry/);
+    expect(JSON.stringify(received)).not.toMatch(/secret|credentialId|variables|registry/);
   });
 
   it.each([
@@ -181,16 +186,16 @@ describe('router', () => {
     ['a call that is opened', { type: 'open', id: 1, name: 'app.about', input: {}, credit: 1 }],
     ['a wrong input', { type: 'call', id: 1, name: 'runs.start', input: { clusterId: 7 } }],
   ])('refuses %s and stays open', async (_what, message) => {
-    const { face: api } = open();
-    const { said, closed } = listen(api);
+    const { api } = open();
+    const { received, closed } = listen(api);
     api.send(message);
     await settled();
-    expect(said).toMatchObject([{ type: 'error', id: 1, error: { code: 'bad-input' } }]);
+    expect(received).toMatchObject([{ type: 'error', id: 1, error: { code: 'bad-input' } }]);
     expect(closed()).toBeNull();
   });
 
   it('closes the connection after a malformed message', async () => {
-    const { face: api } = open();
+    const { api } = open();
     const { closed } = listen(api);
     api.send({ type: 'eval', code: '1' });
     await settled();
@@ -198,7 +203,7 @@ describe('router', () => {
   });
 
   it('closes a connection that opens too many streams', async () => {
-    const { face: api } = open();
+    const { api } = open();
     const { closed } = listen(api);
     for (let id = 0; id < 200; id += 1) {
       api.send({
@@ -214,7 +219,7 @@ describe('router', () => {
   });
 
   it('lets a connection at its limit keep reading and closing', async () => {
-    const { face: api } = open();
+    const { api } = open();
     const { closed } = listen(api);
     const input = { runId: null, afterSequence: 0 };
     for (let id = 0; id < 128; id += 1) api.send({ type: 'open', id, name: 'runs.events', input, credit: 1 });
@@ -242,12 +247,12 @@ describe('router', () => {
     );
     await fc.assert(
       fc.asyncProperty(fc.array(message, { maxLength: 20 }), async (messages) => {
-        const { face: api } = open();
-        const { said } = listen(api);
+        const { api } = open();
+        const { received } = listen(api);
         for (const one of messages) api.send(one ?? null);
         await Promise.resolve();
         api.close();
-        expect(said.every(({ error }) => error === undefined || error.detail === undefined)).toBe(true);
+        expect(received.every(({ error }) => error === undefined || error.detail === undefined)).toBe(true);
       }),
       { numRuns: 300 },
     );
@@ -256,25 +261,25 @@ describe('router', () => {
 
 describe('streams', () => {
   it('sends no more items than the reader has credit for', async () => {
-    const { app, face: api } = open();
+    const { app, api } = open();
     const runId = app.start();
     for (let line = 0; line < 1000; line += 1) {
       app.journal.append(runId, [
         { type: 'log', level: 'info', phaseId: null, nodeId: null, text: `line ${line}` },
       ]);
     }
-    const { said } = listen(api);
+    const { received } = listen(api);
     api.send({ type: 'open', id: 1, name: 'runs.events', input: { runId, afterSequence: 0 }, credit: 2 });
     await settled();
-    expect(said).toHaveLength(2);
+    expect(received).toHaveLength(2);
     api.send({ type: 'credit', id: 1, count: 1 });
     await settled();
-    expect(said).toHaveLength(3);
+    expect(received).toHaveLength(3);
     api.close();
   });
 
   it('sends every event once and in order to a reader that joins in the middle', async () => {
-    const { app, face: api } = open();
+    const { app, api } = open();
     const client = createClient(api);
     const runId = app.start();
     await settled();
@@ -299,7 +304,7 @@ describe('streams', () => {
   });
 
   it('stops listening to the journal when the reader disconnects', async () => {
-    const { app, face: api } = open();
+    const { app, api } = open();
     const runId = app.start();
     const before = app.journal.onDidAppend;
     let listeners = 0;
@@ -315,7 +320,7 @@ describe('streams', () => {
       },
     };
     const second = open(readHandlers({ ...app.sources, journal: counted }));
-    const client = createClient(second.face);
+    const client = createClient(second.api);
     const reader = { onItem: () => undefined, onEnd: () => undefined };
     const stream = client.stream('runs.events', { runId: null, afterSequence: 0 }, reader);
     client.stream('runs.events', { runId, afterSequence: 0 }, reader);
@@ -324,14 +329,14 @@ describe('streams', () => {
     stream.close();
     await settled();
     expect(listeners).toBe(1);
-    second.face.close();
+    second.api.close();
     await settled();
     expect(listeners).toBe(0);
     api.close();
   });
 
   it('reports an unknown run as not found instead of waiting', async () => {
-    const { face: api } = open();
+    const { api } = open();
     const ended = new Promise((resolve) => {
       const reader = { onItem: () => undefined, onEnd: resolve };
       createClient(api).stream('runs.events', { runId: 'run-x', afterSequence: 0 }, reader);
@@ -341,7 +346,7 @@ describe('streams', () => {
   });
 
   it('omits log lines from the stream of all runs', async () => {
-    const { app, face: api } = open();
+    const { app, api } = open();
     const client = createClient(api);
     const seen: RunEvent[] = [];
     const ended = new Promise<void>((resolve) => {
@@ -369,7 +374,7 @@ describe('streams', () => {
 describe('client', () => {
   it('rejects pending and later calls when the connection closes', async () => {
     const never = () => new Promise<never>(() => undefined);
-    const { face: api } = open({ 'runs.plan': never });
+    const { api } = open({ 'runs.plan': never });
     const client = createClient(api);
     const ends: (MusterError | null)[] = [];
     client.stream(

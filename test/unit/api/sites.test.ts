@@ -31,7 +31,7 @@ describe('a site file through the API', () => {
   it.each([
     ['too long', { ...file, text: 'x'.repeat(SITE_FILE_LIMIT_BYTES + 1) }],
     ['without a name', { ...file, fileName: '' }],
-    ['without saying where it lies, or that nobody said', { fileName: 'a', text: 'b' }],
+    ['without a directory, not even null', { fileName: 'a', text: 'b' }],
   ])('is refused %s', async (_what, wrong) => {
     const api = scriptedClient({ 'sites.preview': () => Promise.reject(new Error('reached')) });
     // A front end of another version could send this.

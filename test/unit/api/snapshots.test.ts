@@ -56,7 +56,7 @@ describe('run snapshot', () => {
     const { sources, journal, start } = scriptedApp({ pace: 1000, script: 'still', stillAt });
     const runId = start();
     let view = runViewOf(runSnapshot(sources, runId));
-    const tell = (host: string, status: StepStatus, waitingFor?: string, lastReason?: string) => {
+    const setStatus = (host: string, status: StepStatus, waitingFor?: string, lastReason?: string) => {
       second += 1;
       const body = stepBody('connect', host, status, {
         ...(waitingFor !== undefined && { waitingFor }),
@@ -66,11 +66,11 @@ describe('run snapshot', () => {
       const events = journal.events(runId, view.snapshot.lastSequence, 10);
       view = applyRunEvents(view, events) ?? view;
     };
-    tell('km7-s1', 'running');
-    tell('km7-s1', 'waiting', 'an answer', 'refused');
-    tell('km7-s2', 'waiting', 'an answer', 'refused');
-    tell('km7-s1', 'waiting', 'a login', 'no key');
-    tell('km7-s1', 'waiting', 'a login', 'wrong key');
+    setStatus('km7-s1', 'running');
+    setStatus('km7-s1', 'waiting', 'an answer', 'refused');
+    setStatus('km7-s2', 'waiting', 'an answer', 'refused');
+    setStatus('km7-s1', 'waiting', 'a login', 'no key');
+    setStatus('km7-s1', 'waiting', 'a login', 'wrong key');
     const waits = new Map(runSnapshot(sources, runId).waits.map(({ stepId, since }) => [stepId, since]));
     expect(waits).toEqual(
       new Map([
@@ -79,8 +79,8 @@ describe('run snapshot', () => {
       ]),
     );
     expect(waits).toEqual(view.waitingSince);
-    tell('km7-s1', 'done');
-    tell('km7-s2', 'failed');
+    setStatus('km7-s1', 'done');
+    setStatus('km7-s2', 'failed');
     expect(runSnapshot(sources, runId).waits).toEqual([]);
   });
 

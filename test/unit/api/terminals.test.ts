@@ -89,7 +89,7 @@ describe('terminals through the API', () => {
 
   it.each([
     ['too many keys at once', 'terminals.write', { ids: [id], data: 'A'.repeat(50_000) }],
-    ['keys for nobody', 'terminals.write', { ids: [], data: 'QQ==' }],
+    ['input for no terminal', 'terminals.write', { ids: [], data: 'QQ==' }],
     ['a screen without end', 'terminals.resize', { id, size: { columns: 100_000, rows: 1 } }],
     ['a piece beyond its size', 'terminals.sendChunk', { id: sendingId, at: 0, data: 'A'.repeat(200_000) }],
     ['a piece before the beginning', 'terminals.sendChunk', { id: sendingId, at: -1, data: '' }],
@@ -99,7 +99,7 @@ describe('terminals through the API', () => {
     await expect(client({}).call(name, input as never)).rejects.toMatchObject({ code: 'bad-input' });
   });
 
-  it('send no more output than the window has drawn', async () => {
+  it('send no more output than the window has rendered', async () => {
     let given = 0;
     const api = client({
       async *output(): AsyncGenerator<TerminalItem> {
@@ -109,19 +109,19 @@ describe('terminals through the API', () => {
         }
       },
     });
-    const drawn: (() => void)[] = [];
+    const pendingRenders: (() => void)[] = [];
     const reading = api.stream(
       'terminals.output',
       { id },
-      { onItem: () => new Promise<void>((resolve) => drawn.push(resolve)), onEnd: () => undefined },
+      { onItem: () => new Promise<void>((resolve) => pendingRenders.push(resolve)), onEnd: () => undefined },
     );
     const settled = () => new Promise((resolve) => setTimeout(resolve, 20));
     await settled();
-    expect(drawn).toHaveLength(STREAM_CREDIT);
+    expect(pendingRenders).toHaveLength(STREAM_CREDIT);
     expect(given).toBe(STREAM_CREDIT + 1);
-    for (const done of drawn.slice(0, 3)) done();
+    for (const done of pendingRenders.slice(0, 3)) done();
     await settled();
-    expect(drawn).toHaveLength(STREAM_CREDIT + 3);
+    expect(pendingRenders).toHaveLength(STREAM_CREDIT + 3);
     reading.close();
   });
 });

@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { followSaves } from '../../../src/main/api/handlers.ts';
 import { createListeners } from '../../../src/main/platform/listeners.ts';
 import type { TopologyDraft } from '../../../src/shared/contract/topology.ts';
+import type { Template } from '../../../src/shared/model/cluster.ts';
 import { nodeIdSchema } from '../../../src/shared/model/ids.ts';
-import type { Template } from '../../../src/shared/model/template.ts';
 import { scriptedClient } from '../../support/app/scripted-client.ts';
 
 const change = { nodeId: 'node-1', desired: { role: 'server', isInitial: true } } as const;
@@ -87,25 +87,25 @@ describe('a topology through the API', () => {
   });
 
   it('notifies listeners of each save', async () => {
-    const recorded = createListeners<string>();
+    const saves = createListeners<string>();
     let listening = 0;
     const add = (listener: (at: string) => void) => {
       listening += 1;
-      const stop = recorded.add(listener);
+      const stop = saves.add(listener);
       return () => {
         listening -= 1;
         stop();
       };
     };
-    const heard: string[] = [];
+    const received: string[] = [];
     const turn = () => new Promise((resolve) => setTimeout(resolve, 5));
     const open = scriptedClient({
       'sites.saved': ({ ctx }) => followSaves({ add }, ctx.signal),
-    }).stream('sites.saved', {}, { onItem: ({ at }) => void heard.push(at), onEnd: () => undefined });
+    }).stream('sites.saved', {}, { onItem: ({ at }) => void received.push(at), onEnd: () => undefined });
     await turn();
-    recorded.emit('2026-03-01T08:00:00.000Z');
+    saves.emit('2026-03-01T08:00:00.000Z');
     await turn();
-    expect(heard).toEqual(['2026-03-01T08:00:00.000Z']);
+    expect(received).toEqual(['2026-03-01T08:00:00.000Z']);
     expect(listening).toBe(1);
     open.close();
     await turn();

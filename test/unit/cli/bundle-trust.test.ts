@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { createApp } from '../../../src/main/app.ts';
 import { testDirectory } from '../../support/database.ts';
+import { runCliInProcess } from '../../support/in-process-cli.ts';
 import { directoryWith, rke2Files, sha256 } from '../../support/make-bundle.ts';
-import { musterHere } from '../../support/muster-here.ts';
 import { sampleCluster, sampleDescription } from '../../support/site-samples.ts';
 
 const home = testDirectory();
@@ -17,10 +17,10 @@ it('verifies a bundle with imported checksums and with those that a site file pi
   mkdirSync(source);
   writeFileSync(join(source, 'sums.txt'), files['sha256sum-amd64.txt'] ?? '');
 
-  const trusted = await musterHere(home.path, ['bundle', 'trust', join(source, 'sums.txt')]);
+  const trusted = await runCliInProcess(home.path, ['bundle', 'trust', join(source, 'sums.txt')]);
   expect(trusted.err).toBe('');
   expect(trusted.out).toContain('Trusted: rke2.linux-amd64.tar.gz');
-  const first = await musterHere(home.path, ['bundle', 'verify', bundle]);
+  const first = await runCliInProcess(home.path, ['bundle', 'verify', bundle]);
   expect(first.out).toMatch(/not verified independently: install\.sh\./);
   expect(first.code).toBe(0);
 
@@ -41,7 +41,7 @@ it('verifies a bundle with imported checksums and with those that a site file pi
   app.deps.stores.descriptions.apply({ ...description, clusters: pinned });
   expect(app.deps.stores.audit.list(5).map(({ what }) => what)).toContain('trust checksums');
   await app.close();
-  const second = await musterHere(home.path, ['bundle', 'verify', bundle]);
+  const second = await runCliInProcess(home.path, ['bundle', 'verify', bundle]);
   expect(second.out).toContain('install.sh has sha256');
   expect(second.code).toBe(7);
 });

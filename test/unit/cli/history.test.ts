@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { currentHolder } from '../../../src/main/store/lock.ts';
 import { type TestDatabase, testDatabase } from '../../support/database.ts';
-import { musterHere, type Told } from '../../support/muster-here.ts';
+import { type CliOutput, runCliInProcess } from '../../support/in-process-cli.ts';
 import { sampleDescription, sampleRun, sampleRunId, sampleStepId } from '../../support/site-samples.ts';
 
 let database: TestDatabase;
@@ -13,7 +13,7 @@ beforeEach(() => {
 });
 afterEach(() => database.dispose());
 
-const muster = (...words: string[]): Promise<Told> => musterHere(database.directory, words);
+const muster = (...words: string[]): Promise<CliOutput> => runCliInProcess(database.directory, words);
 const runId = sampleRunId();
 const one = sampleStepId('prepare', 'server-1');
 const two = sampleStepId('prepare', 'server-2');
@@ -106,7 +106,7 @@ describe('muster report', () => {
     ['pdf', 'pdf', '%PDF-1.7'],
   ])('writes the latest run as %s, readable only by the user', async (format, ending, begin) => {
     stoppedRun();
-    const out = join(database.directory, `told.${ending}`);
+    const out = join(database.directory, `output.${ending}`);
     const result = await muster('--json', 'report', '--format', format, '--out', out);
     expect(result).toMatchObject({ code: 0, out: `${JSON.stringify({ type: 'report', path: out })}\n` });
     expect((await readFile(out, 'latin1')).startsWith(begin)).toBe(true);
@@ -260,7 +260,7 @@ describe('muster logs', () => {
     const { journal } = database;
     journal.begin(sampleRun('run-1', { owner: currentHolder() }));
     let seen = '';
-    const following = musterHere(database.directory, ['logs', '--follow'], (text) => {
+    const following = runCliInProcess(database.directory, ['logs', '--follow'], (text) => {
       seen += text;
     });
     await expect.poll(() => seen).toContain('run running');

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { createApp } from '../../../src/main/app.ts';
 import { runCommand } from '../../../src/main/cli/command-context.ts';
 import { testDirectory } from '../../support/database.ts';
-import { musterHere } from '../../support/muster-here.ts';
+import { runCliInProcess } from '../../support/in-process-cli.ts';
 import { sampleDescription } from '../../support/site-samples.ts';
 import { createAuthority, kubeconfigOf } from '../kube/certificates.ts';
 
@@ -31,7 +31,7 @@ afterAll(() => {
 
 describe('text from a host', () => {
   it('is not exported if it is a kubeconfig that runs a program', async () => {
-    const { code, out, err } = await musterHere(home.path, ['kubeconfig']);
+    const { code, out, err } = await runCliInProcess(home.path, ['kubeconfig']);
     expect(err).toContain('users.0.user.exec');
     expect(out).toBe('');
     expect(code).not.toBe(0);

@@ -7,7 +7,7 @@ import { BoundedOutput } from '../../../src/main/remote/exec/run-job.ts';
 import { writeRunReport } from '../../../src/main/use-cases/runs/reports.ts';
 import { nodeIdSchema } from '../../../src/shared/model/ids.ts';
 import { testDirectory } from '../../support/database.ts';
-import { musterHere } from '../../support/muster-here.ts';
+import { runCliInProcess } from '../../support/in-process-cli.ts';
 import { sampleDescription, sampleRun, sampleRunId, sampleStepId } from '../../support/site-samples.ts';
 
 const token = `K10${'0123456789abcdef'.repeat(4)}::server:7f3a9c51d0e24b86a1f0`;
@@ -116,11 +116,11 @@ it('no file or output about a run contains a secret', async () => {
       'log.txt': await file('log.txt'),
       'events.jsonl': await file('events.jsonl'),
       'report.md': await file('report.md'),
-      'logs.txt': (await musterHere(home.path, ['logs', '--level', 'debug'])).out,
-      'logs.jsonl': (await musterHere(home.path, ['--json', 'logs', '--level', 'debug'])).out,
-      'show.txt': (await musterHere(home.path, ['show'])).out,
-      'show.jsonl': (await musterHere(home.path, ['--json', 'show'])).out,
-      'runs.txt': (await musterHere(home.path, ['runs'])).out,
+      'logs.txt': (await runCliInProcess(home.path, ['logs', '--level', 'debug'])).out,
+      'logs.jsonl': (await runCliInProcess(home.path, ['--json', 'logs', '--level', 'debug'])).out,
+      'show.txt': (await runCliInProcess(home.path, ['show'])).out,
+      'show.jsonl': (await runCliInProcess(home.path, ['--json', 'show'])).out,
+      'runs.txt': (await runCliInProcess(home.path, ['runs'])).out,
     };
     for (const [name, text] of Object.entries({ ...outputs, 'report.html': await file('report.html') })) {
       expect(text, name).toContain('[redacted]');

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { createApp } from '../../../src/main/app.ts';
 import { testDirectory } from '../../support/database.ts';
-import { musterHere } from '../../support/muster-here.ts';
+import { runCliInProcess } from '../../support/in-process-cli.ts';
 import { sampleDescription } from '../../support/site-samples.ts';
 
 const PASSPHRASE = 'four random words here';
@@ -30,7 +30,7 @@ const openApp = () =>
     logSink: () => undefined,
   });
 const muster = (words: readonly string[], answers: string[] | null = null) =>
-  musterHere(home, words, () => undefined, answers);
+  runCliInProcess(home, words, () => undefined, answers);
 
 it('offers a passphrase with the first secret, and asks for it only when a secret is needed', async () => {
   const first = await muster(stored, ['sudo password']);

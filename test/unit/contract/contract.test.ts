@@ -49,9 +49,9 @@ describe('contract', () => {
 describe('an in-process wire', () => {
   it('delivers copies in order, and notifies both sides when it closes', async () => {
     const [left, right] = wirePair();
-    const heard: unknown[] = [];
+    const received: unknown[] = [];
     const ends: string[] = [];
-    right.onMessage((message) => heard.push(message));
+    right.onMessage((message) => received.push(message));
     left.onClose((why) => ends.push(`left ${why}`));
     right.onClose((why) => ends.push(`right ${why}`));
     const sent = { list: [1] };
@@ -59,12 +59,12 @@ describe('an in-process wire', () => {
     sent.list.push(2);
     left.send('second');
     await Promise.resolve();
-    expect(heard).toEqual([{ list: [1] }, 'second']);
+    expect(received).toEqual([{ list: [1] }, 'second']);
     right.close();
     left.send('late');
     left.close();
     await Promise.resolve();
-    expect(heard).toHaveLength(2);
+    expect(received).toHaveLength(2);
     expect(ends).toEqual(['left gone', 'right gone']);
   });
 });

@@ -19,13 +19,13 @@ function windowOf() {
       else sent.push(message);
     },
   });
-  const wires: { wire: Wire; heard: unknown[]; closed: number }[] = [];
+  const wires: { wire: Wire; received: unknown[]; closed: number }[] = [];
   const serve = (wire: Wire) => {
-    const life = { wire, heard: [] as unknown[], closed: 0 };
-    wires.push(life);
-    wire.onMessage((message) => life.heard.push(message));
+    const connection = { wire, received: [] as unknown[], closed: 0 };
+    wires.push(connection);
+    wire.onMessage((message) => connection.received.push(message));
     wire.onClose(() => {
-      life.closed += 1;
+      connection.closed += 1;
     });
   };
   // The emitters have only the events that the wire uses. Electron's types require hundreds more.
@@ -42,7 +42,7 @@ describe('the wire over IPC', () => {
     load();
     sendFromPage({ type: 'call' });
     wires[0]?.wire.send({ type: 'result' });
-    expect(wires[0]?.heard).toEqual([{ type: 'call' }]);
+    expect(wires[0]?.received).toEqual([{ type: 'call' }]);
     expect(sent).toEqual([{ type: 'result' }]);
   });
 
@@ -52,7 +52,7 @@ describe('the wire over IPC', () => {
     load();
     sendFromPage('again');
     wires[0]?.wire.send('late');
-    expect(wires.map(({ closed, heard }) => [closed, heard])).toEqual([
+    expect(wires.map(({ closed, received }) => [closed, received])).toEqual([
       [1, []],
       [0, ['again']],
     ]);
@@ -67,11 +67,11 @@ describe('the wire over IPC', () => {
     wires[0]?.wire.send('late');
     sendFromPage('unheard');
     expect(closedCount()).toBe(1);
-    expect(wires[0]).toMatchObject({ closed: 1, heard: [] });
+    expect(wires[0]).toMatchObject({ closed: 1, received: [] });
     expect(sent).toEqual([]);
     load();
-    sendFromPage('heard');
-    expect(wires[1]?.heard).toEqual(['heard']);
+    sendFromPage('received');
+    expect(wires[1]?.received).toEqual(['received']);
     expect(closedCount()).toBe(1);
   });
 
@@ -82,7 +82,7 @@ describe('the wire over IPC', () => {
     sendFromPage('gone', null);
     contents.mainFrame.url = 'https://evil.example/';
     sendFromPage('page');
-    expect(wires[0]?.heard).toEqual([]);
+    expect(wires[0]?.received).toEqual([]);
   });
 
   it('closes when the page crashes or the window is destroyed, and removes its listener', () => {

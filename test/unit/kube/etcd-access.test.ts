@@ -76,7 +76,7 @@ async function startEtcd(answer: (stream: ServerHttp2Stream, request: EtcdReques
   onTestFinished(() => void listener.close());
   const address = listener.address();
   if (address === null || typeof address === 'string') throw new Error('no port');
-  return { port: address.port, asked: requests };
+  return { port: address.port, requests };
 }
 
 function reply(stream: ServerHttp2Stream, message: Uint8Array, status = '0', reason = ''): void {
@@ -121,7 +121,7 @@ const allFiles = () => ({
 
 describe('listing etcd members', () => {
   it("uses the server's client certificates", async () => {
-    const { port, asked: requests } = await startEtcd((stream) => reply(stream, listed));
+    const { port, requests } = await startEtcd((stream) => reply(stream, listed));
     const { etcd, reads } = access(port);
     expect(await etcd.etcdMembers(rootContext(), server, cluster)).toEqual(asMembers);
     expect(requests).toEqual([
@@ -170,7 +170,7 @@ describe('removing an etcd member', () => {
     access(port).etcd.removeEtcdMember(rootContext(), { server, cluster, id });
 
   it('handles an id that is too large for a number', async () => {
-    const { port, asked: requests } = await startEtcd((stream) => reply(stream, new Uint8Array()));
+    const { port, requests } = await startEtcd((stream) => reply(stream, new Uint8Array()));
     await remove(port, '18446744073709551615');
     expect(requests).toMatchObject([
       { path: '/etcdserverpb.Cluster/MemberRemove', body: frameMessage(largest) },

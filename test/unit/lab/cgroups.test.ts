@@ -26,7 +26,7 @@ it('tolerates groups that appear and vanish while it reads', async () => {
       await Promise.all(Array.from({ length: 20 }, (_, index) => rmdir(join(top, `${index}.scope`))));
     }
   })();
-  for (let look = 0; look < 100; look += 1) expect(await foldersBelow(top)).toContain(top);
+  for (let round = 0; round < 100; round += 1) expect(await foldersBelow(top)).toContain(top);
   busy = false;
   await churn;
 });

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { hostsOf } from '../../lab/assemble.ts';
 import { networkScript } from '../../lab/network.ts';
-import { hostPlaces, labPlaces, netnsPrefix } from '../../lab/paths.ts';
+import { hostPaths, labPaths, netnsPrefix } from '../../lab/paths.ts';
 import { type HostState, hostInLab, type LabState } from '../../lab/state.ts';
 
 function aLab(hosts: HostState[]): LabState {
@@ -18,7 +18,7 @@ function aLab(hosts: HostState[]): LabState {
 }
 
 function scriptOf(hosts: HostState[], name: string): string {
-  return networkScript(hostInLab(labPlaces('demo'), aLab(hosts), name));
+  return networkScript(hostInLab(labPaths('demo'), aLab(hosts), name));
 }
 
 describe('the hosts of a lab', () => {
@@ -62,12 +62,12 @@ describe("a host's network", () => {
 
 describe('names', () => {
   test("of one lab are never a prefix of another lab's", () => {
-    const host = hostPlaces(labPlaces('demo-b'), 'server-1');
+    const host = hostPaths(labPaths('demo-b'), 'server-1');
     expect(host.netns.startsWith(netnsPrefix('demo'))).toBe(false);
     expect(host.netns).toBe('muster.demo-b.server-1');
   });
 
   test.each(['', 'Demo', '../x', 'a b', '-a', 'a'.repeat(25), '$(id)'])('refuse %j', (name) => {
-    expect(() => labPlaces(name)).toThrow('is no lab name');
+    expect(() => labPaths(name)).toThrow('is no lab name');
   });
 });

@@ -14,29 +14,29 @@ import { cancelledError, rootContext } from '../../../src/main/platform/call-con
 import { type DryRunLine, nothingToDo } from '../../../src/shared/model/dry-run.ts';
 import { MusterError } from '../../../src/shared/model/error.ts';
 import { install as installInfo } from '../../../src/shared/operations/install.ts';
-import { type EngineWorld, engineWorld } from '../../support/engine-world.ts';
-import { type ToyWorld, toyPhase } from '../../support/toy-phase.ts';
+import { type EngineHarness, engineHarness } from '../../support/engine-harness.ts';
+import { type ToyState, toyPhase } from '../../support/toy-phase.ts';
 
-let world: EngineWorld;
-let toys: ToyWorld;
+let harness: EngineHarness;
+let toys: ToyState;
 
 beforeEach(() => {
-  world = engineWorld({ servers: 1, agents: 1 });
+  harness = engineHarness({ servers: 1, agents: 1 });
   toys = { done: new Set(), log: [] };
 });
-afterEach(() => world.close());
+afterEach(() => harness.close());
 
-interface LookOptions {
+interface DryRunOptions {
   readonly ctx?: ReturnType<typeof rootContext>;
   readonly skip?: ReadonlyMap<string, string>;
   readonly deadlineMs?: number;
 }
 
-async function check(phases: readonly Phase[], { ctx, skip, deadlineMs = 2000 }: LookOptions = {}) {
+async function check(phases: readonly Phase[], { ctx, skip, deadlineMs = 2000 }: DryRunOptions = {}) {
   const operation = { ...installInfo, phases } as const;
   const plan = makePlan({
     operation,
-    desired: world.desired,
+    desired: harness.desired,
     findings: [],
     deadlineMs: deadlineMs,
     madeAt: new Date(0).toISOString(),
@@ -44,23 +44,23 @@ async function check(phases: readonly Phase[], { ctx, skip, deadlineMs = 2000 }:
   });
   const lines: DryRunLine[] = [];
   // The toy phases use no other tools.
-  const tools = { desired: world.desired, nodeById: world.nodeById } as unknown as PreviewTools;
+  const tools = { desired: harness.desired, nodeById: harness.nodeById } as unknown as PreviewTools;
   const result = await executeDryRun(ctx ?? rootContext(), plan, operation, {
     tools,
     pollMs: 2,
     parallel: 5,
     onLine: (line) => lines.push(line),
   });
-  return { ...result, told: lines.flatMap(inWords), lines };
+  return { ...result, reported: lines.flatMap(describeLine), lines };
 }
 
-function inWords(line: DryRunLine): string[] {
+function describeLine(line: DryRunLine): string[] {
   if (line.type === 'phase') return [`# ${line.title} ${line.number}/${line.of}`];
   return [`${line.host} ${line.status}: ${line.text}`];
 }
 
 /** A read-only phase with the same result for every host. */
-function looking(verify: () => Promise<CheckResult>, id = 'seeing'): ReadOnlyPhase {
+function readOnlyPhase(verify: () => Promise<CheckResult>, id = 'seeing'): ReadOnlyPhase {
   return {
     kind: 'observe',
     id,
@@ -72,7 +72,7 @@ function looking(verify: () => Promise<CheckResult>, id = 'seeing'): ReadOnlyPha
   };
 }
 
-const isSo = async (): Promise<CheckResult> => ({ state: 'met', evidence: 'as it should be' });
+const isMet = async (): Promise<CheckResult> => ({ state: 'met', evidence: 'as it should be' });
 const isBroken = new MusterError('node-failed', 'it broke', { fix: 'Fix it.' });
 
 function previewing(preview: Omit<Preview, 'nodeId'>): NonNullable<ChangingPhase['preview']> {
@@ -82,14 +82,14 @@ function previewing(preview: Omit<Preview, 'nodeId'>): NonNullable<ChangingPhase
 describe('a dry run', () => {
   it('reports what would and would not change, and changes nothing', async () => {
     toys.done.add('toy/s1');
-    const { told: reported, summary, error } = await check([looking(isSo), toyPhase(toys)]);
+    const { reported, summary, error } = await check([readOnlyPhase(isMet), toyPhase(toys)]);
     expect(reported).toEqual([
       '# See seeing 1/2',
       's1 passed: as it should be',
       'a1 passed: as it should be',
       '# Toy toy 2/2',
       's1 unchanged: s1 plays',
-      'a1 would-change: look 0',
+      'a1 would-change: check 0',
     ]);
     expect(summary).toEqual({ unchanged: 1, wouldChange: 1, unknown: 0 });
     expect(error).toBeNull();
@@ -99,19 +99,22 @@ describe('a dry run', () => {
 
   it('reports no changes if the desired state is already met', async () => {
     for (const host of ['s1', 'a1']) toys.done.add(`toy/${host}`);
-    const { summary } = await check([toyPhase(toys), looking(isSo)]);
+    const { summary } = await check([toyPhase(toys), readOnlyPhase(isMet)]);
     expect(summary).toEqual({ unchanged: 2, wouldChange: 0, unknown: 0 });
     expect(nothingToDo(summary)).toBe(true);
   });
 
-  it('leaves out phases that only serve the run itself', async () => {
-    const { told: reported, summary } = await check([{ ...toyPhase(toys), alwaysRuns: true }, looking(isSo)]);
+  it('omits phases that only serve the run itself', async () => {
+    const { reported, summary } = await check([
+      { ...toyPhase(toys), alwaysRuns: true },
+      readOnlyPhase(isMet),
+    ]);
     expect(reported[0]).toBe('# See seeing 1/1');
     expect(nothingToDo(summary)).toBe(true);
   });
 
   it('reports a later phase as unknown if an earlier one would change a host', async () => {
-    const { told: reported, summary, error } = await check([toyPhase(toys), looking(isSo)]);
+    const { reported, summary, error } = await check([toyPhase(toys), readOnlyPhase(isMet)]);
     expect(reported.slice(-2)).toEqual([
       's1 unknown: until "Toy toy" is done',
       'a1 unknown: until "Toy toy" is done',
@@ -121,17 +124,17 @@ describe('a dry run', () => {
   });
 
   it('still checks later phases after a change that affects only the laptop', async () => {
-    const { told: reported } = await check([{ ...toyPhase(toys), changes: 'laptop' }, looking(isSo)]);
+    const { reported } = await check([{ ...toyPhase(toys), changes: 'laptop' }, readOnlyPhase(isMet)]);
     expect(reported.at(-1)).toBe('a1 passed: as it should be');
   });
 
   it('ends with the error of a failed read-only step, after checking its whole batch', async () => {
     const half: ReadOnlyPhase = {
-      ...looking(isSo),
+      ...readOnlyPhase(isMet),
       verify: async (_ctx, step) =>
-        nodeOf(step).hostname === 's1' ? { state: 'failed', error: isBroken } : isSo(),
+        nodeOf(step).hostname === 's1' ? { state: 'failed', error: isBroken } : isMet(),
     };
-    const { told: reported, error, summary } = await check([half, toyPhase(toys), looking(isSo, 'more')]);
+    const { reported, error, summary } = await check([half, toyPhase(toys), readOnlyPhase(isMet, 'more')]);
     expect(error).toBe(isBroken);
     expect(reported).toEqual([
       '# See seeing 1/3',
@@ -154,14 +157,14 @@ describe('a dry run', () => {
       reason: 'sun',
       fix: 'Dance.',
     });
-    const { error } = await check([looking(notYet)], { deadlineMs: 30 });
+    const { error } = await check([readOnlyPhase(notYet)], { deadlineMs: 30 });
     expect(error?.code).toBe('deadline');
     expect(error?.message).toMatch(/waiting for rain; last status: sun$/);
     expect(error?.fix).toEqual(['Dance.']);
   });
 
   it('reports a skipped phase with the reason', async () => {
-    const { told: reported, summary } = await check([{ ...toyPhase(toys), skipWarning: 'May be.' }], {
+    const { reported, summary } = await check([{ ...toyPhase(toys), skipWarning: 'May be.' }], {
       skip: new Map([['toy', 'no toys here']]),
     });
     expect(reported.slice(1)).toEqual(['s1 skipped: no toys here', 'a1 skipped: no toys here']);
@@ -171,7 +174,7 @@ describe('a dry run', () => {
   it('stops when cancelled, without reporting unchecked steps', async () => {
     const stop = new AbortController();
     stop.abort(cancelledError());
-    const { told: reported, error } = await check([looking(isSo), toyPhase(toys)], {
+    const { reported, error } = await check([readOnlyPhase(isMet), toyPhase(toys)], {
       ctx: rootContext({ stopSoon: stop.signal }),
     });
     expect(error?.code).toBe('cancelled');
@@ -194,15 +197,15 @@ describe('a preview', () => {
       asked.push(...batch.map((step) => nodeOf(step).hostname));
       return [];
     };
-    const { told: reported } = await check([{ ...toyPhase(toys), preview }]);
+    const { reported } = await check([{ ...toyPhase(toys), preview }]);
     expect(asked).toEqual(['a1']);
-    expect(reported.at(-1)).toBe('a1 would-change: look 0');
+    expect(reported.at(-1)).toBe('a1 would-change: check 0');
   });
 
   it('that finds no changes is reported as unknown, because the check is not met', async () => {
     const preview = previewing({ would: 'nothing', text: 'check mode found no changes', diff: null });
-    const { told: reported, summary } = await check([{ ...toyPhase(toys), preview }]);
-    expect(reported.at(-1)).toBe('a1 unknown: because check mode found no changes, but look 0');
+    const { reported, summary } = await check([{ ...toyPhase(toys), preview }]);
+    expect(reported.at(-1)).toBe('a1 unknown: because check mode found no changes, but check 0');
     expect(summary.unknown).toBe(2);
   });
 
@@ -214,7 +217,7 @@ describe('a preview', () => {
 });
 
 describe('a step that depends on an earlier one', () => {
-  const shut = async (): Promise<CheckResult> => ({
+  const closedGate = async (): Promise<CheckResult> => ({
     state: 'pending',
     waitingFor: 'the door',
     reason: 'it is shut',
@@ -225,35 +228,35 @@ describe('a step that depends on an earlier one', () => {
   });
 
   it('is unknown if its gate is not met because of that step', async () => {
-    const { told: reported } = await check([toyPhase(toys), toyPhase(toys, { id: 'later', gate: shut })]);
+    const { reported } = await check([toyPhase(toys), toyPhase(toys, { id: 'later', gate: closedGate })]);
     expect(reported.at(-1)).toBe('a1 unknown: until "Toy toy" is done');
   });
 
   it('names what its gate waits for if no earlier step would change that', async () => {
-    const { told: reported } = await check([toyPhase(toys, { gate: shut })]);
+    const { reported } = await check([toyPhase(toys, { gate: closedGate })]);
     expect(reported.at(-1)).toBe('a1 unknown: until the door (it is shut)');
   });
 
   it('is unknown if its check fails because of that step', async () => {
-    const { told: reported, error } = await check([toyPhase(toys), fails(isBroken)]);
+    const { reported, error } = await check([toyPhase(toys), fails(isBroken)]);
     expect(reported.at(-1)).toBe('a1 unknown: until "Toy toy" is done');
     expect(error).toBeNull();
   });
 
   it('would change if its check fails and no earlier step explains it', async () => {
     const verify = async (): Promise<CheckResult> => ({ state: 'failed', error: isBroken });
-    const { told: reported } = await check([{ ...toyPhase(toys), verify }]);
+    const { reported } = await check([{ ...toyPhase(toys), verify }]);
     expect(reported.at(-1)).toBe('a1 would-change: it broke');
   });
 
   it('is unknown if it cannot be checked, because a run would not apply it', async () => {
-    const { told: reported } = await check([fails(isBroken)]);
+    const { reported } = await check([fails(isBroken)]);
     expect(reported.at(-1)).toBe('a1 unknown: because it broke');
   });
 
   it('ends the dry run if its host is unreachable', async () => {
     const gone = new MusterError('host-unreachable', 'a1 is gone');
-    const { error, told: reported } = await check([toyPhase(toys), fails(gone), looking(isSo)]);
+    const { error, reported } = await check([toyPhase(toys), fails(gone), readOnlyPhase(isMet)]);
     expect(error).toBe(gone);
     expect(reported.at(-1)).toBe('a1 unknown: until "Toy toy" is done');
   });

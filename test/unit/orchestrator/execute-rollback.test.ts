@@ -7,18 +7,18 @@ import { createJournal } from '../../../src/main/store/journal/create-journal.ts
 import { openDatabase } from '../../../src/main/store/open-database.ts';
 import { MusterError } from '../../../src/shared/model/error.ts';
 import type { RunId } from '../../../src/shared/model/ids.ts';
-import { type EngineWorld, engineWorld } from '../../support/engine-world.ts';
-import { operationOf, rollBackUntilDeath, rollback } from '../../support/rollback-world.ts';
-import { type ToyRollbackOptions, type ToyWorld, toyPhase, withRollback } from '../../support/toy-phase.ts';
+import { type EngineHarness, engineHarness } from '../../support/engine-harness.ts';
+import { operationOf, rollBackUntilKilled, rollback } from '../../support/rollback-harness.ts';
+import { type ToyRollbackOptions, type ToyState, toyPhase, withRollback } from '../../support/toy-phase.ts';
 
-let world: EngineWorld;
-let toys: ToyWorld;
+let harness: EngineHarness;
+let toys: ToyState;
 
 beforeEach(() => {
-  world = engineWorld({ servers: 2, agents: 2 });
+  harness = engineHarness({ servers: 2, agents: 2 });
   toys = { done: new Set(), log: [] };
 });
-afterEach(() => world.close());
+afterEach(() => harness.close());
 
 const joins = { during: 'installing', after: 'active' } as const;
 const leaves = { during: 'draining', after: 'removed' } as const;
@@ -28,44 +28,47 @@ function phasesWith(
   join: ToyRollbackOptions = {},
   prepare: ToyRollbackOptions = {},
 ): readonly ChangingPhase[] {
-  const of = (role: string) => (desired: EngineWorld['desired']) =>
+  const of = (role: string) => (desired: EngineHarness['desired']) =>
     desired.nodes.filter((node) => node.role === role);
-  const way = { nodeStatus: leaves, ...join };
+  const rollbackOptions = { nodeStatus: leaves, ...join };
   const servers = toyPhase(toys, { id: 'servers', size: 1, nodes: of('server'), nodeStatus: joins });
   const agents = toyPhase(toys, { id: 'agents', nodes: of('agent'), nodeStatus: joins });
   return [
     withRollback(toyPhase(toys, { id: 'prepare' }), toys, prepare),
-    withRollback({ ...servers, installStage: 'agents' }, toys, { ...way, installStage: 'none' }),
-    withRollback({ ...agents, installStage: 'completed' }, toys, { ...way, installStage: 'agents' }),
+    withRollback({ ...servers, installStage: 'agents' }, toys, { ...rollbackOptions, installStage: 'none' }),
+    withRollback({ ...agents, installStage: 'completed' }, toys, {
+      ...rollbackOptions,
+      installStage: 'agents',
+    }),
   ];
 }
 
 async function installed(phases: readonly ChangingPhase[]): Promise<RunId> {
-  const { run, status } = await world.run({ phases });
+  const { run, status } = await harness.run({ phases });
   expect(status).toBe('done');
   toys.log.length = 0;
   return run.id;
 }
 
 function statuses(runId: RunId): Record<string, string> {
-  return Object.fromEntries(world.journal.steps(runId).map(({ stepId, status }) => [stepId, status]));
+  return Object.fromEntries(harness.journal.steps(runId).map(({ stepId, status }) => [stepId, status]));
 }
-const nodeStatuses = () => world.desired.nodes.map(({ id }) => world.nodeById(id).status);
-const stage = () => world.stores.clusters.byId(world.desired.cluster.id)?.installStage;
+const nodeStatuses = () => harness.desired.nodes.map(({ id }) => harness.nodeById(id).status);
+const stage = () => harness.stores.clusters.byId(harness.desired.cluster.id)?.installStage;
 
 const reverse = ['undo agents: a2 a1', 'undo servers: s2', 'undo servers: s1', 'undo prepare: a2 a1 s2 s1'];
 
 describe('a rollback', () => {
   it('undoes and verifies the batches in reverse order, and leaves nothing behind', async () => {
-    const phases = phasesWith({ looks: 2 });
+    const phases = phasesWith({ checksUntilMet: 2 });
     const id = await installed(phases);
-    const result = await rollback(world, id, operationOf(phases));
+    const result = await rollback(harness, id, operationOf(phases));
     expect(result).toEqual({ status: 'rolled-back', error: null, rolledBack: 8 });
     expect(toys.log).toEqual(reverse);
     expect(toys.done.size).toBe(0);
     expect(new Set(Object.values(statuses(id)))).toEqual(new Set(['rolled-back']));
-    expect(new Set(world.journal.phases(id).map(({ status }) => status))).toEqual(new Set(['rolled-back']));
-    expect(world.journal.run(id)).toMatchObject({ status: 'rolled-back', error: null });
+    expect(new Set(harness.journal.phases(id).map(({ status }) => status))).toEqual(new Set(['rolled-back']));
+    expect(harness.journal.run(id)).toMatchObject({ status: 'rolled-back', error: null });
     expect(nodeStatuses()).toEqual(['removed', 'removed', 'removed', 'removed']);
     expect(stage()).toBe('none');
   });
@@ -73,7 +76,7 @@ describe('a rollback', () => {
   it('passes all batches at once to a phase that orders them itself', async () => {
     const phases = phasesWith({ singleBatch: true });
     const id = await installed(phases);
-    expect(await rollback(world, id, operationOf(phases))).toMatchObject({
+    expect(await rollback(harness, id, operationOf(phases))).toMatchObject({
       status: 'rolled-back',
       rolledBack: 8,
     });
@@ -94,13 +97,13 @@ describe('a rollback', () => {
         ...prepare.rollback,
         undo: (ctx, batch, tools) => {
           const ids = new Set<string>(batch.map((step) => step.id));
-          const steps = world.journal.steps(id).filter(({ stepId }) => ids.has(stepId));
+          const steps = harness.journal.steps(id).filter(({ stepId }) => ids.has(stepId));
           rows.push(steps.map(({ status }) => status));
           return undo(ctx, batch, tools);
         },
       },
     };
-    await rollback(world, id, operationOf([watched, servers, agents]));
+    await rollback(harness, id, operationOf([watched, servers, agents]));
     expect(rows).toEqual([['rolling-back', 'rolling-back', 'rolling-back', 'rolling-back']]);
   });
 
@@ -109,8 +112,8 @@ describe('a rollback', () => {
     const id = await installed(phases);
     const seen: unknown[] = [];
     const releaseLock = async () =>
-      void seen.push(world.journal.run(id)?.status, new Set(Object.values(statuses(id))));
-    await rollback(world, id, operationOf(phases), { releaseLock });
+      void seen.push(harness.journal.run(id)?.status, new Set(Object.values(statuses(id))));
+    await rollback(harness, id, operationOf(phases), { releaseLock });
     expect(seen).toEqual(['rolling-back', new Set(['rolled-back'])]);
   });
 
@@ -119,29 +122,29 @@ describe('a rollback', () => {
     const id = await installed(phases);
     toys.done.delete('agents/a1');
     toys.done.delete('servers/s2');
-    expect((await rollback(world, id, operationOf(phases))).status).toBe('rolled-back');
+    expect((await rollback(harness, id, operationOf(phases))).status).toBe('rolled-back');
     expect(toys.log).toEqual(['undo agents: a2', 'undo servers: s1', 'undo prepare: a2 a1 s2 s1']);
     expect(statuses(id)).toMatchObject({ 'agents/a1': 'rolled-back', 'servers/s2': 'rolled-back' });
     expect(nodeStatuses()).toEqual(['removed', 'removed', 'removed', 'removed']);
   });
 
   it('waits for the gate of a batch and reports why', async () => {
-    let looks = 0;
+    let checks = 0;
     const gate: ToyRollbackOptions['gate'] = async () => {
-      looks += 1;
-      return looks > 2
+      checks += 1;
+      return checks > 2
         ? { state: 'met', evidence: 'open' }
-        : { state: 'pending', waitingFor: 'the gate', reason: `look ${looks}` };
+        : { state: 'pending', waitingFor: 'the gate', reason: `check ${checks}` };
     };
     const phases = phasesWith({}, { gate });
     const id = await installed(phases);
-    expect((await rollback(world, id, operationOf(phases))).status).toBe('rolled-back');
-    const waits = world.journal
+    expect((await rollback(harness, id, operationOf(phases))).status).toBe('rolled-back');
+    const waits = harness.journal
       .events(id, 0, 1000)
       .flatMap(({ body }) =>
         body.type === 'step' && body.status === 'rolling-back' ? [body.lastReason] : [],
       );
-    expect(waits).toContain('look 2');
+    expect(waits).toContain('check 2');
   });
 });
 
@@ -150,7 +153,7 @@ describe('a step that cannot be rolled back', () => {
     const fails = new Set(['a1']);
     const phases = phasesWith({ fails });
     const id = await installed(phases);
-    const result = await rollback(world, id, operationOf(phases));
+    const result = await rollback(harness, id, operationOf(phases));
     expect(result).toMatchObject({ status: 'needs-attention', rolledBack: 1 });
     expect(result.error?.message).toBe('a1: the toy is stuck');
     expect(result.error?.fix).toEqual([
@@ -162,12 +165,12 @@ describe('a step that cannot be rolled back', () => {
       'agents/a2': 'rolled-back',
       'servers/s1': 'done',
     });
-    expect(world.journal.run(id)?.status).toBe('needs-attention');
+    expect(harness.journal.run(id)?.status).toBe('needs-attention');
     expect(nodeStatuses()).toEqual(['active', 'active', 'failed', 'removed']);
 
     fails.clear();
     toys.log.length = 0;
-    expect((await rollback(world, id, operationOf(phases))).status).toBe('rolled-back');
+    expect((await rollback(harness, id, operationOf(phases))).status).toBe('rolled-back');
     expect(toys.log).toEqual(['undo agents: a1', ...reverse.slice(1)]);
     expect(nodeStatuses()).toEqual(['removed', 'removed', 'removed', 'removed']);
     expect(stage()).toBe('none');
@@ -177,19 +180,19 @@ describe('a step that cannot be rolled back', () => {
     const lost = new Set(['a2']);
     const phases = phasesWith({ lost });
     const id = await installed(phases);
-    const result = await rollback(world, id, operationOf(phases));
+    const result = await rollback(harness, id, operationOf(phases));
     expect(result.error).toMatchObject({ code: 'host-unreachable', message: 'a2 does not answer.' });
     expect(toys.log).toEqual(['undo agents: a1']);
     expect(statuses(id)).toMatchObject({ 'agents/a1': 'rolled-back', 'agents/a2': 'rollback-failed' });
     lost.clear();
-    expect((await rollback(world, id, operationOf(phases))).status).toBe('rolled-back');
+    expect((await rollback(harness, id, operationOf(phases))).status).toBe('rolled-back');
   });
 
   it('is awaited with its batch even if the journal rejects one outcome', async () => {
-    const phases = phasesWith({}, { looks: 5 });
+    const phases = phasesWith({}, { checksUntilMet: 5 });
     const id = await installed(phases);
     const full = new MusterError('disk-full', "The laptop's disk is full.");
-    const result = await rollback(world, id, operationOf(phases), {
+    const result = await rollback(harness, id, operationOf(phases), {
       crash: (point, { stepId }) => {
         if (point === 'undo-applied' && stepId === 'prepare/s1') throw full;
       },
@@ -200,9 +203,9 @@ describe('a step that cannot be rolled back', () => {
   });
 
   it('says what it was waiting for when it times out', async () => {
-    const phases = phasesWith({ looks: 1_000_000 });
-    const { run } = await world.run({ phases }, { deadlineMs: 300 });
-    const result = await rollback(world, run.id, operationOf(phases));
+    const phases = phasesWith({ checksUntilMet: 1_000_000 });
+    const { run } = await harness.run({ phases }, { deadlineMs: 300 });
+    const result = await rollback(harness, run.id, operationOf(phases));
     expect(result).toMatchObject({ status: 'needs-attention', error: { code: 'deadline' } });
     expect(result.error?.message).toContain('Rolling back "Toy agents"');
     expect(result.error?.message).toMatch(/a[12] to be quiet/);
@@ -214,7 +217,7 @@ describe('stopping a rollback', () => {
     const stop = new AbortController();
     const phases = phasesWith();
     const id = await installed(phases);
-    const result = await rollback(world, id, operationOf(phases), {
+    const result = await rollback(harness, id, operationOf(phases), {
       ctx: rootContext({ stopSoon: stop.signal }),
       crash: (point, { stepId }) => {
         if (point === 'undo-finished' && stepId === 'servers/s2') stop.abort(cancelledError());
@@ -224,7 +227,7 @@ describe('stopping a rollback', () => {
     expect(result.error?.message).toBe('Rollback stopped as requested: 3 of 8 steps are rolled back.');
     expect(result.error?.fix).toMatchObject([{ action: 'rollback', target: id }]);
     expect(statuses(id)).toMatchObject({ 'servers/s1': 'done', 'servers/s2': 'rolled-back' });
-    expect((await rollback(world, id, operationOf(phases))).status).toBe('rolled-back');
+    expect((await rollback(harness, id, operationOf(phases))).status).toBe('rolled-back');
     expect(toys.log).toEqual(reverse);
   });
 
@@ -237,16 +240,16 @@ describe('stopping a rollback', () => {
     const phases = phasesWith({ gate });
     const id = await installed(phases);
     const ctx = rootContext({ stopSoon: stop.signal });
-    const result = await rollback(world, id, operationOf(phases), { ctx });
+    const result = await rollback(harness, id, operationOf(phases), { ctx });
     expect(result).toMatchObject({ status: 'needs-attention', error: { code: 'cancelled' } });
     expect(toys.log).toEqual([]);
   });
 
   it('can interrupt steps in progress', async () => {
     const stop = new AbortController();
-    const phases = phasesWith({ looks: 1_000_000 });
+    const phases = phasesWith({ checksUntilMet: 1_000_000 });
     const id = await installed(phases);
-    const result = await rollback(world, id, operationOf(phases), {
+    const result = await rollback(harness, id, operationOf(phases), {
       ctx: rootContext({ signal: stop.signal }),
       crash: (point) => point === 'undo-applied' && stop.abort(cancelledError()),
     });
@@ -269,10 +272,10 @@ describe('a partial rollback', () => {
       ...phases.slice(0, 2),
       withRollback(breaking, toys, { nodeStatus: leaves, installStage: 'agents' }),
     ];
-    const { run, status } = await world.run({ phases: failing });
+    const { run, status } = await harness.run({ phases: failing });
     expect(status).toBe('stopped');
     toys.log.length = 0;
-    const result = await rollback(world, run.id, operationOf(failing), { limit: { kind: 'only-failed' } });
+    const result = await rollback(harness, run.id, operationOf(failing), { limit: { kind: 'only-failed' } });
     expect(result).toMatchObject({ status: 'stopped', error: null, rolledBack: 2 });
     expect(toys.log).toEqual(['undo prepare: a1']);
     expect(statuses(run.id)).toMatchObject({
@@ -286,7 +289,7 @@ describe('a partial rollback', () => {
 
     fails.clear();
     toys.log.length = 0;
-    expect((await world.resume(run.id, { phases: failing })).status).toBe('done');
+    expect((await harness.resume(run.id, { phases: failing })).status).toBe('done');
     expect(toys.log).toEqual(['prepare: a1', 'agents: a1']);
     expect(nodeStatuses()).toEqual(['active', 'active', 'active', 'active']);
   });
@@ -295,12 +298,12 @@ describe('a partial rollback', () => {
     const phases = phasesWith();
     const id = await installed(phases);
     const limit = { kind: 'to', phaseId: 'servers' } as const;
-    const result = await rollback(world, id, operationOf(phases), { limit });
+    const result = await rollback(harness, id, operationOf(phases), { limit });
     expect(result).toMatchObject({ status: 'stopped', error: null, rolledBack: 2 });
     expect(toys.log).toEqual(['undo agents: a2 a1']);
     expect(stage()).toBe('agents');
     expect(nodeStatuses()).toEqual(['active', 'active', 'pending', 'pending']);
-    expect((await world.resume(id, { phases })).status).toBe('done');
+    expect((await harness.resume(id, { phases })).status).toBe('done');
     expect(stage()).toBe('completed');
   });
 });
@@ -310,11 +313,11 @@ describe('the prerequisites of a rollback', () => {
     const phases = phasesWith();
     const id = await installed(phases);
     const before = () => Promise.reject(new MusterError('disk-full', 'No room for evidence.'));
-    await expect(rollback(world, id, operationOf(phases), { before })).rejects.toMatchObject({
+    await expect(rollback(harness, id, operationOf(phases), { before })).rejects.toMatchObject({
       code: 'disk-full',
     });
     expect(toys.log).toEqual([]);
-    expect(world.journal.run(id)).toMatchObject({ status: 'done', error: null });
+    expect(harness.journal.run(id)).toMatchObject({ status: 'done', error: null });
   });
 
   it('release the lock if they fail, before the run is saved as unchanged', async () => {
@@ -322,36 +325,36 @@ describe('the prerequisites of a rollback', () => {
     const id = await installed(phases);
     const before = () => Promise.reject(new MusterError('disk-full', 'No room for evidence.'));
     const seen: unknown[] = [];
-    const releaseLock = async () => void seen.push(world.journal.run(id)?.status);
-    await expect(rollback(world, id, operationOf(phases), { before, releaseLock })).rejects.toThrow(
+    const releaseLock = async () => void seen.push(harness.journal.run(id)?.status);
+    await expect(rollback(harness, id, operationOf(phases), { before, releaseLock })).rejects.toThrow(
       'No room',
     );
     expect(seen).toEqual(['rolling-back']);
   });
 
   it('have a timeout', async () => {
-    const hold = toyPhase(toys, { id: 'hold', nodes: ({ nodes }) => nodes.slice(0, 1) });
-    const going = [{ ...hold, alwaysRuns: true }, ...phasesWith()];
-    const { run } = await world.run({ phases: going }, { deadlineMs: 300 });
-    toys.done.delete('hold/s1');
+    const lock = toyPhase(toys, { id: 'lock', nodes: ({ nodes }) => nodes.slice(0, 1) });
+    const forwardPhases = [{ ...lock, alwaysRuns: true }, ...phasesWith()];
+    const { run } = await harness.run({ phases: forwardPhases }, { deadlineMs: 300 });
+    toys.done.delete('lock/s1');
     const never = toyPhase(toys, {
-      id: 'hold',
+      id: 'lock',
       nodes: ({ nodes }) => nodes.slice(0, 1),
       stuck: new Set(['s1']),
     });
     const phases = [{ ...never, alwaysRuns: true }, ...phasesWith()];
-    await expect(rollback(world, run.id, operationOf(phases))).rejects.toMatchObject({ code: 'deadline' });
-    expect(world.journal.run(run.id)).toMatchObject({ status: 'done', error: null });
+    await expect(rollback(harness, run.id, operationOf(phases))).rejects.toMatchObject({ code: 'deadline' });
+    expect(harness.journal.run(run.id)).toMatchObject({ status: 'done', error: null });
   });
 
   it('repeat the phases that always run, before anything else', async () => {
-    const hold = toyPhase(toys, { id: 'hold', nodes: ({ nodes }) => nodes.slice(0, 1) });
-    const phases = [{ ...hold, alwaysRuns: true }, ...phasesWith()];
+    const lock = toyPhase(toys, { id: 'lock', nodes: ({ nodes }) => nodes.slice(0, 1) });
+    const phases = [{ ...lock, alwaysRuns: true }, ...phasesWith()];
     const id = await installed(phases);
     const before = async () => void toys.log.push('evidence');
-    expect((await rollback(world, id, operationOf(phases), { before })).status).toBe('rolled-back');
-    expect(toys.log).toEqual(['hold: s1', 'evidence', ...reverse]);
-    expect(statuses(id)['hold/s1']).toBe('done');
+    expect((await rollback(harness, id, operationOf(phases), { before })).status).toBe('rolled-back');
+    expect(toys.log).toEqual(['lock: s1', 'evidence', ...reverse]);
+    expect(statuses(id)['lock/s1']).toBe('done');
   });
 });
 
@@ -359,13 +362,13 @@ describe('a run that another run has partly undone', () => {
   it('is rolled back completely, with no phase left pending', async () => {
     const phases = [withRollback(toyPhase(toys, { id: 'one', size: 1 }), toys)];
     const first = await installed(phases);
-    await rollBackUntilDeath(world, first, operationOf(phases), {
+    await rollBackUntilKilled(harness, first, operationOf(phases), {
       dies: (point) => point === 'undo-finished',
     });
     const second = await installed(phases);
-    expect((await rollback(world, second, operationOf(phases))).status).toBe('rolled-back');
-    expect((await rollback(world, first, operationOf(phases))).status).toBe('rolled-back');
-    expect(world.journal.phases(first).map(({ status }) => status)).toEqual(['rolled-back']);
+    expect((await rollback(harness, second, operationOf(phases))).status).toBe('rolled-back');
+    expect((await rollback(harness, first, operationOf(phases))).status).toBe('rolled-back');
+    expect(harness.journal.phases(first).map(({ status }) => status)).toEqual(['rolled-back']);
   });
 });
 
@@ -384,19 +387,19 @@ describe('a process that dies during a rollback', () => {
           if (at === point) passed += 1;
           return passed === (point === 'rollback-started' ? 1 : nth);
         };
-        await rollBackUntilDeath(world, id, operationOf(phases), { dies });
-        expect(world.journal.run(id)?.status).toBe('needs-attention');
+        await rollBackUntilKilled(harness, id, operationOf(phases), { dies });
+        expect(harness.journal.run(id)?.status).toBe('needs-attention');
         expect(Object.values(statuses(id))).not.toContain('rolling-back');
-        expect((await rollback(world, id, operationOf(phases))).status).toBe('rolled-back');
+        expect((await rollback(harness, id, operationOf(phases))).status).toBe('rolled-back');
         expect(toys.done.size).toBe(0);
         expect(new Set(Object.values(statuses(id)))).toEqual(new Set(['rolled-back']));
-        expect(new Set(world.journal.phases(id).map(({ status }) => status))).toEqual(
+        expect(new Set(harness.journal.phases(id).map(({ status }) => status))).toEqual(
           new Set(['rolled-back']),
         );
         expect(nodeStatuses()).toEqual(['removed', 'removed', 'removed', 'removed']);
         expect(stage()).toBe('none');
-        for (const { id: nodeId } of world.desired.nodes) {
-          world.stores.nodes.setStatus(nodeId, { status: 'pending' });
+        for (const { id: nodeId } of harness.desired.nodes) {
+          harness.stores.nodes.setStatus(nodeId, { status: 'pending' });
         }
       }
     },
@@ -405,11 +408,13 @@ describe('a process that dies during a rollback', () => {
   it('leaves rows that another database connection reads identically', async () => {
     const phases = phasesWith();
     const id = await installed(phases);
-    await rollBackUntilDeath(world, id, operationOf(phases), { dies: (point) => point === 'undo-applied' });
-    const reader = openDatabase({ directory: world.directory, readOnly: true });
+    await rollBackUntilKilled(harness, id, operationOf(phases), {
+      dies: (point) => point === 'undo-applied',
+    });
+    const reader = openDatabase({ directory: harness.directory, readOnly: true });
     try {
       const journal = createJournal(reader, systemClock);
-      expect(journal.steps(id)).toEqual(world.journal.steps(id));
+      expect(journal.steps(id)).toEqual(harness.journal.steps(id));
       expect(journal.run(id)).toMatchObject({ status: 'needs-attention' });
     } finally {
       reader.close();

@@ -21,7 +21,7 @@ function serverWith(changes: Partial<Node>, installed: string | null = version):
   return nodeRow('s1', 'server', { isInitial: true, status: 'active', facts, ...changes });
 }
 
-interface World {
+interface ClusterState {
   readonly node: Node;
   readonly installStage?: 'none' | 'completed';
   readonly version?: string;
@@ -32,8 +32,8 @@ interface World {
 }
 
 /** Findings as `F145 block s1: …`. */
-async function judge(world: World): Promise<readonly string[]> {
-  const { node, running = version, ready = true, installStage = 'completed' } = world;
+async function findingsFor(clusterState: ClusterState): Promise<readonly string[]> {
+  const { node, running = version, ready = true, installStage = 'completed' } = clusterState;
   const live: LiveCluster =
     running === null
       ? { isReachable: false, reason: 'connection refused' }
@@ -64,12 +64,12 @@ async function judge(world: World): Promise<readonly string[]> {
           ],
         };
   const read = () =>
-    world.reading === undefined
+    clusterState.reading === undefined
       ? Promise.resolve({ exitCode: 0, stdout: '', stderr: '' })
-      : Promise.reject(new MusterError(world.reading, 'It failed.', { detail: 'password: secret' }));
+      : Promise.reject(new MusterError(clusterState.reading, 'It failed.', { detail: 'password: secret' }));
   const tools = {
     desired: {
-      cluster: clusterRow({ installStage, version: world.version ?? version }),
+      cluster: clusterRow({ installStage, version: clusterState.version ?? version }),
       nodes: [node],
       targets: new Map([[node.id, {}]]),
     },
@@ -89,45 +89,49 @@ const label = 'F145 block s1: labels.zone is a on the node, but the site file sa
 
 describe('comparing installed nodes', () => {
   it('names each setting that differs', async () => {
-    expect(await judge({ node: serverWith({}) })).toEqual([file, label]);
+    expect(await findingsFor({ node: serverWith({}) })).toEqual([file, label]);
   });
 
   it('compares the files if the API is unreachable, and says what is unknown', async () => {
-    expect(await judge({ node: serverWith({}), running: null })).toEqual([
+    expect(await findingsFor({ node: serverWith({}), running: null })).toEqual([
       file,
       'F145 warn edge: labels, taints and running versions are unknown: connection refused',
     ]);
   });
 
-  it.each<[string, Partial<World>, NodeStatus, boolean]>([
+  it.each<[string, Partial<ClusterState>, NodeStatus, boolean]>([
     ['never installed', {}, 'pending', false],
     ['taken out', {}, 'removed', false],
     ['half installed', { ready: false, installStage: 'none' }, 'failed', false],
     ['half installed, as far as anybody knows', { running: null, installStage: 'none' }, 'installing', false],
     ['Ready, though its run was stopped', { installStage: 'none' }, 'failed', true],
     ['the initial server of a finished cluster, found down by a later run', { ready: false }, 'failed', true],
-  ])('checks a node that is %s: %s', async (_what, world, status, compared) => {
-    const findings = await judge({ node: serverWith({ status }), ...world });
+  ])('checks a node that is %s: %s', async (_what, clusterState, status, compared) => {
+    const findings = await findingsFor({ node: serverWith({ status }), ...clusterState });
     expect(findings.includes(file)).toBe(compared);
   });
 
   it('ignores a host with a new disk', async () => {
-    expect(await judge({ node: serverWith({}, null) })).toEqual([]);
+    expect(await findingsFor({ node: serverWith({}, null) })).toEqual([]);
   });
 
   it('blocks if the files cannot be read, without showing their content', async () => {
-    const findings = await judge({ node: serverWith({}), reading: 'remote-command' });
+    const findings = await findingsFor({ node: serverWith({}), reading: 'remote-command' });
     expect(findings).toEqual(['F145 block s1: its settings cannot be read: It failed.']);
   });
 });
 
 describe('the version of installed nodes', () => {
-  const versions = async (world: Partial<World>, installed = version, status: NodeStatus = 'active') =>
-    (await judge({ node: serverWith({ status }, installed), ...world })).filter((text) =>
+  const versions = async (
+    clusterState: Partial<ClusterState>,
+    installed = version,
+    status: NodeStatus = 'active',
+  ) =>
+    (await findingsFor({ node: serverWith({ status }, installed), ...clusterState })).filter((text) =>
       text.startsWith('F146'),
     );
 
-  it.each<[string, Partial<World>, string, string]>([
+  it.each<[string, Partial<ClusterState>, string, string]>([
     [
       'a newer one in the site file',
       { version: newer },
@@ -152,13 +156,13 @@ describe('the version of installed nodes', () => {
       version,
       `RKE2 ${version} is installed; the site file says ${newer}`,
     ],
-  ])('blocks %s', async (_what, world, installed, seen) => {
-    expect(await versions(world, installed)).toEqual([`F146 block s1: ${seen}`]);
+  ])('blocks %s', async (_what, clusterState, installed, seen) => {
+    expect(await versions(clusterState, installed)).toEqual([`F146 block s1: ${seen}`]);
   });
 
   it('blocks if a node with an unfinished install has another version', async () => {
-    const world = { version: newer, ready: false, installStage: 'none' } as const;
-    expect(await versions(world, version, 'failed')).toHaveLength(1);
+    const clusterState = { version: newer, ready: false, installStage: 'none' } as const;
+    expect(await versions(clusterState, version, 'failed')).toHaveLength(1);
   });
 
   it('passes if it matches', async () => {

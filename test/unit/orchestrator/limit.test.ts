@@ -46,18 +46,18 @@ describe('a limit', () => {
     ]);
   });
 
-  const seenWith = (facts: HostFacts | null) => ({
+  const withFacts = (facts: HostFacts | null) => ({
     ...desiredWith(),
     nodes: nodes.map((node) => ({ node, facts, error: null })),
   });
 
   it('warns if it leaves an even number of servers', () => {
-    expect(checkLimit(seenWith(null), ['s2'])).toMatchObject([{ rule: 'F211', severity: 'warn' }]);
-    expect(checkLimit(seenWith(null), ['s2', 's3'])).toEqual([]);
+    expect(checkLimit(withFacts(null), ['s2'])).toMatchObject([{ rule: 'F211', severity: 'warn' }]);
+    expect(checkLimit(withFacts(null), ['s2', 's3'])).toEqual([]);
   });
 
   it('blocks if an installed server has lost its data and is not selected', () => {
-    expect(checkLimit(seenWith(sampleFacts()), ['a1'])).toMatchObject([
+    expect(checkLimit(withFacts(sampleFacts()), ['a1'])).toMatchObject([
       { severity: 'block', fact: expect.stringContaining('s1') },
     ]);
   });

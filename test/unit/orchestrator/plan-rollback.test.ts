@@ -4,19 +4,19 @@ import { hasChanges, planRollback } from '../../../src/main/orchestrator/engine/
 import { MusterError } from '../../../src/shared/model/error.ts';
 import type { RunId } from '../../../src/shared/model/ids.ts';
 import { type RollbackPlan, rollbackItems, stepsToUndo } from '../../../src/shared/model/rollback.ts';
-import { type EngineWorld, engineWorld } from '../../support/engine-world.ts';
-import { operationOf, rollback, rollbackPlanOf } from '../../support/rollback-world.ts';
+import { type EngineHarness, engineHarness } from '../../support/engine-harness.ts';
+import { operationOf, rollback, rollbackPlanOf } from '../../support/rollback-harness.ts';
 import { thrownBy } from '../../support/thrown.ts';
-import { type ToyWorld, toyPhase, withRollback } from '../../support/toy-phase.ts';
+import { type ToyState, toyPhase, withRollback } from '../../support/toy-phase.ts';
 
-let world: EngineWorld;
-let toys: ToyWorld;
+let harness: EngineHarness;
+let toys: ToyState;
 
 beforeEach(() => {
-  world = engineWorld({ servers: 1, agents: 2 });
+  harness = engineHarness({ servers: 1, agents: 2 });
   toys = { done: new Set(), log: [] };
 });
-afterEach(() => world.close());
+afterEach(() => harness.close());
 
 const joins = { during: 'installing', after: 'active' } as const;
 const all = { kind: 'all' } as const;
@@ -26,18 +26,18 @@ function prepareAnd(size: number, fails?: ReadonlySet<string>): readonly Changin
   return [withRollback(toyPhase(toys, { id: 'prepare' }), toys), withRollback(join, toys)];
 }
 
-const looking: ReadOnlyPhase = {
+const readOnlyPhase: ReadOnlyPhase = {
   kind: 'observe',
-  id: 'look',
-  title: 'Look',
+  id: 'observe',
+  title: 'Observe',
   purpose: 'See.',
-  undo: 'Nothing to take back.',
-  plan: (desired) => toyPhase({ done: new Set(), log: [] }, { id: 'look' }).plan(desired),
+  undo: 'Nothing to roll back.',
+  plan: (desired) => toyPhase({ done: new Set(), log: [] }, { id: 'observe' }).plan(desired),
   verify: async () => ({ state: 'met', evidence: 'seen' }),
 };
 
 async function ran(phases: readonly (ChangingPhase | ReadOnlyPhase)[]): Promise<RunId> {
-  return (await world.run({ phases })).run.id;
+  return (await harness.run({ phases })).run.id;
 }
 const reported = (plan: RollbackPlan) =>
   rollbackItems(plan).map(({ stepId, action }) => `${stepId} ${action}`);
@@ -46,7 +46,7 @@ const undone = (plan: RollbackPlan) => stepsToUndo(plan).map(({ stepId }) => ste
 describe('a rollback plan', () => {
   it('reverses the order of phases, batches and steps', async () => {
     const phases = prepareAnd(2);
-    const plan = rollbackPlanOf(world, await ran(phases), operationOf(phases));
+    const plan = rollbackPlanOf(harness, await ran(phases), operationOf(phases));
     expect(
       plan.phases.map(({ id, batches }) => [id, batches.map((batch) => batch.map((item) => item.stepId))]),
     ).toEqual([
@@ -59,28 +59,28 @@ describe('a rollback plan', () => {
     });
   });
 
-  it('leaves out steps that could not be checked, because they changed nothing', async () => {
+  it('omits steps that could not be checked, because they changed nothing', async () => {
     const [prepare, join] = prepareAnd(2);
     if (prepare === undefined || join === undefined) throw new Error('toys');
     const torn = new MusterError('remote-command', 'a1 does not say.');
     const verify: ChangingPhase['verify'] = (ctx, step, tools) =>
       step.id === 'prepare/a1' ? Promise.reject(torn) : prepare.verify(ctx, step, tools);
     const phases = [{ ...prepare, verify }, join];
-    const plan = rollbackPlanOf(world, await ran(phases), operationOf(phases));
+    const plan = rollbackPlanOf(harness, await ran(phases), operationOf(phases));
     expect(reported(plan)).toEqual(['prepare/a2 undo', 'prepare/s1 undo']);
   });
 
-  it('includes failed steps, and leaves out read-only steps and those that never started', async () => {
-    const phases = [looking, ...prepareAnd(1, new Set(['a1']))];
-    const plan = rollbackPlanOf(world, await ran(phases), operationOf(phases));
+  it('includes failed steps, and omits read-only steps and those that never started', async () => {
+    const phases = [readOnlyPhase, ...prepareAnd(1, new Set(['a1']))];
+    const plan = rollbackPlanOf(harness, await ran(phases), operationOf(phases));
     expect(undone(plan)).toEqual(['join/a1', 'join/s1', 'prepare/a2', 'prepare/a1', 'prepare/s1']);
-    expect(reported(plan).join()).not.toMatch(/look|join\/a2/);
+    expect(reported(plan).join()).not.toMatch(/observe|join\/a2/);
   });
 
   it('says why an irreversible step stays', async () => {
-    const { rollback: _none, ...oneWay } = withRollback(toyPhase(toys, { id: 'one-way' }), toys);
-    const phases = [...prepareAnd(2), { ...oneWay, undo: 'The letter is sent.' }];
-    const plan = rollbackPlanOf(world, await ran(phases), operationOf(phases));
+    const { rollback: _none, ...irreversible } = withRollback(toyPhase(toys, { id: 'irreversible' }), toys);
+    const phases = [...prepareAnd(2), { ...irreversible, undo: 'The letter is sent.' }];
+    const plan = rollbackPlanOf(harness, await ran(phases), operationOf(phases));
     expect(rollbackItems(plan)[0]).toMatchObject({
       action: 'irreversible',
       description: 'The letter is sent.',
@@ -94,7 +94,7 @@ describe('the state before a run', () => {
     const phases = prepareAnd(2);
     await ran(phases);
     for (const step of ['prepare/a2', 'join/a2']) toys.done.delete(step);
-    const plan = rollbackPlanOf(world, await ran(phases), operationOf(phases));
+    const plan = rollbackPlanOf(harness, await ran(phases), operationOf(phases));
     expect(undone(plan)).toEqual(['join/a2', 'prepare/a2']);
     expect(reported(plan)).toContain('join/s1 nothing');
     expect(rollbackItems(plan).at(-1)?.description).toBe('This run did not change it.');
@@ -104,7 +104,7 @@ describe('the state before a run', () => {
   it('leaves nothing to roll back if the run changed nothing', async () => {
     const phases = prepareAnd(2);
     await ran(phases);
-    const plan = rollbackPlanOf(world, await ran(phases), operationOf(phases));
+    const plan = rollbackPlanOf(harness, await ran(phases), operationOf(phases));
     expect(undone(plan)).toEqual([]);
     expect(hasChanges(plan)).toBe(false);
   });
@@ -115,15 +115,15 @@ describe('the state before a run', () => {
     const state = { names: ['old'] };
     const before: ChangingPhase['before'] = async () => structuredClone(state);
     const phases = [{ ...prepare, before }, join];
-    const id = await world.runUntilDeath({ phases }, (point) => point === 'step-applied');
+    const id = await harness.runUntilKilled({ phases }, (point) => point === 'step-applied');
     state.names = ['new'];
     toys.done.delete('prepare/s1');
-    await world.resume(id, { phases });
-    const rows = world.journal.steps(id).filter(({ phaseId }) => phaseId === 'prepare');
+    await harness.resume(id, { phases });
+    const rows = harness.journal.steps(id).filter(({ phaseId }) => phaseId === 'prepare');
     expect(rows.map(({ stepId, status, before: found }) => [stepId, status, found])).toEqual(
       ['s1', 'a1', 'a2'].map((host) => [`prepare/${host}`, 'done', { names: ['old'] }]),
     );
-    expect(undone(rollbackPlanOf(world, id, operationOf(phases)))).toContain('prepare/a1');
+    expect(undone(rollbackPlanOf(harness, id, operationOf(phases)))).toContain('prepare/a1');
   });
 
   it('is read again for a step that was rolled back and runs again', async () => {
@@ -133,10 +133,10 @@ describe('the state before a run', () => {
     const phases: readonly ChangingPhase[] = [{ ...prepare, before: async () => ({ ...state }) }];
     const id = await ran([...phases, toyPhase(toys, { id: 'late', fails: new Set(['a2']) })]);
     const all = [...phases, toyPhase(toys, { id: 'late' })];
-    await rollback(world, id, operationOf(all), { limit: { kind: 'only-failed' } });
+    await rollback(harness, id, operationOf(all), { limit: { kind: 'only-failed' } });
     state.round = 2;
-    await world.resume(id, { phases: all });
-    const found = new Map(world.journal.steps(id).map(({ stepId, before }) => [String(stepId), before]));
+    await harness.resume(id, { phases: all });
+    const found = new Map(harness.journal.steps(id).map(({ stepId, before }) => [String(stepId), before]));
     expect(found.get('prepare/a2')).toEqual({ round: 2 });
     expect(found.get('prepare/s1')).toEqual({ round: 1 });
   });
@@ -145,15 +145,15 @@ describe('the state before a run', () => {
     const [prepare, join] = prepareAnd(2);
     if (prepare?.rollback === undefined || join === undefined) throw new Error('toys');
     const before: ChangingPhase['before'] = async (_ctx, { node }) => ({ was: node?.hostname ?? '' });
-    const takeBackHere: ChangingPhase['rollback'] = {
+    const localRollback: ChangingPhase['rollback'] = {
       ...prepare.rollback,
       planUndo: ({ was }) =>
         was === 's1'
           ? { action: 'keep', description: 'It was there.' }
           : { action: 'restore', ...(was === 'a1' && { description: 'Restores the names.' }) },
     };
-    const phases = [{ ...prepare, before, rollback: takeBackHere }, join];
-    const plan = rollbackPlanOf(world, await ran(phases), operationOf(phases));
+    const phases = [{ ...prepare, before, rollback: localRollback }, join];
+    const plan = rollbackPlanOf(harness, await ran(phases), operationOf(phases));
     const words = rollbackItems(plan).flatMap((item) =>
       item.phaseId === 'prepare' ? [item.description] : [],
     );
@@ -168,7 +168,7 @@ describe('the state before a run', () => {
     const before: ChangingPhase['before'] = (_ctx, { id }) =>
       id === 'prepare/a1' ? Promise.reject(torn) : Promise.resolve({});
     const phases = [{ ...prepare, before }];
-    const plan = rollbackPlanOf(world, await ran(phases), operationOf(phases));
+    const plan = rollbackPlanOf(harness, await ran(phases), operationOf(phases));
     expect(reported(plan)).toEqual(['prepare/a2 undo', 'prepare/s1 undo']);
     expect(toys.done.has('prepare/a1')).toBe(false);
   });
@@ -177,14 +177,14 @@ describe('the state before a run', () => {
 describe('a limited rollback plan', () => {
   it('with --only-failed has all steps of the failed nodes, and no cluster steps', async () => {
     const phases = prepareAnd(5, new Set(['a2']));
-    const plan = rollbackPlanOf(world, await ran(phases), operationOf(phases), { kind: 'only-failed' });
+    const plan = rollbackPlanOf(harness, await ran(phases), operationOf(phases), { kind: 'only-failed' });
     expect(undone(plan)).toEqual(['join/a2', 'prepare/a2']);
   });
 
   it('with --only-failed includes a partly rolled back node', async () => {
     const phases = prepareAnd(5, new Set(['a2']));
     const id = await ran(phases);
-    const { journal } = world;
+    const { journal } = harness;
     const run = journal.run(id);
     if (run === null) throw new Error('no run');
     journal.claim(id, 'rolling-back', run.owner);
@@ -192,14 +192,14 @@ describe('a limited rollback plan', () => {
     if (joined === undefined) throw new Error('no step');
     journal.setStep(id, joined.stepId, { status: 'rolled-back', output: null });
     journal.reap(() => false);
-    const plan = rollbackPlanOf(world, id, operationOf(phases), { kind: 'only-failed' });
+    const plan = rollbackPlanOf(harness, id, operationOf(phases), { kind: 'only-failed' });
     expect(undone(plan)).toEqual(['prepare/a2']);
   });
 
   it('with --only-failed refuses to remove the initial server while others have joined it', async () => {
     const phases = prepareAnd(5, new Set(['s1']));
     const id = await ran(phases);
-    const error = thrownBy(() => rollbackPlanOf(world, id, operationOf(phases), { kind: 'only-failed' }));
+    const error = thrownBy(() => rollbackPlanOf(harness, id, operationOf(phases), { kind: 'only-failed' }));
     expect(error).toMatchObject({ code: 'bad-input' });
     expect(String(error)).toContain('other nodes of edge have joined it (2 in total)');
   });
@@ -207,10 +207,10 @@ describe('a limited rollback plan', () => {
   it('with --to has only the later phases', async () => {
     const phases = prepareAnd(2);
     const id = await ran(phases);
-    const plan = rollbackPlanOf(world, id, operationOf(phases), { kind: 'to', phaseId: 'prepare' });
+    const plan = rollbackPlanOf(harness, id, operationOf(phases), { kind: 'to', phaseId: 'prepare' });
     expect(plan.phases.map(({ id: phaseId }) => phaseId)).toEqual(['join']);
     const error = thrownBy(() =>
-      rollbackPlanOf(world, id, operationOf(phases), { kind: 'to', phaseId: 'moon' }),
+      rollbackPlanOf(harness, id, operationOf(phases), { kind: 'to', phaseId: 'moon' }),
     );
     expect(error).toMatchObject({
       code: 'bad-input',
@@ -222,9 +222,9 @@ describe('a limited rollback plan', () => {
 describe('a rollback is refused', () => {
   async function past(phases: readonly ChangingPhase[]) {
     const id = await ran(phases);
-    const run = world.journal.run(id);
+    const run = harness.journal.run(id);
     if (run === null) throw new Error('no run');
-    return { run, steps: world.journal.steps(id) };
+    return { run, steps: harness.journal.steps(id) };
   }
 
   it.each([1, 99])('with a fix for a plan of version %i', async (version) => {
@@ -246,7 +246,7 @@ describe('a rollback is refused', () => {
   it('for an unknown phase', async () => {
     const phases = prepareAnd(5);
     const id = await ran(phases);
-    const error = thrownBy(() => rollbackPlanOf(world, id, operationOf(phases.slice(0, 1))));
+    const error = thrownBy(() => rollbackPlanOf(harness, id, operationOf(phases.slice(0, 1))));
     expect(error).toMatchObject({ code: 'run-mismatch', message: expect.stringContaining('"join"') });
   });
 

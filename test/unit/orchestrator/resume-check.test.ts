@@ -9,16 +9,16 @@ import { readRunState } from '../../../src/main/orchestrator/engine/run-state.ts
 import { commandStep } from '../../../src/shared/model/fix.ts';
 import type { Run } from '../../../src/shared/model/run.ts';
 import { install as installInfo } from '../../../src/shared/operations/install.ts';
-import { type EngineWorld, engineWorld } from '../../support/engine-world.ts';
-import { type ToyWorld, toyPhase } from '../../support/toy-phase.ts';
+import { type EngineHarness, engineHarness } from '../../support/engine-harness.ts';
+import { type ToyState, toyPhase } from '../../support/toy-phase.ts';
 
-let world: EngineWorld;
-let toys: ToyWorld;
+let harness: EngineHarness;
+let toys: ToyState;
 beforeEach(() => {
-  world = engineWorld({ servers: 2, agents: 2 });
+  harness = engineHarness({ servers: 2, agents: 2 });
   toys = { done: new Set(), log: [] };
 });
-afterEach(() => world.close());
+afterEach(() => harness.close());
 
 const operation = () => ({
   ...installInfo,
@@ -30,13 +30,13 @@ async function resumeContext(changes: Partial<ResumeContext> = {}): Promise<Resu
   const [one] = operation().phases;
   if (one === undefined) throw new Error('no phase');
   const broken = toyPhase(toys, { id: 'two', size: 1, fails: new Set(['a1']) });
-  const { run } = await world.run({ phases: [one, broken] });
-  const stored = world.journal.run(run.id) ?? run;
+  const { run } = await harness.run({ phases: [one, broken] });
+  const stored = harness.journal.run(run.id) ?? run;
   return {
     run: stored,
     operation: operation(),
-    state: readRunState(world.journal, run),
-    desired: world.desired,
+    state: readRunState(harness.journal, run),
+    desired: harness.desired,
     removedNodes: [],
     here: { version: stored.plan.madeWith, host: stored.owner.host, editedSiteFile: null },
     ...changes,
@@ -64,13 +64,13 @@ describe('the resume point', () => {
   });
 
   it('is null if only the end of the run was not saved', async () => {
-    const id = await world.runUntilDeath(
+    const id = await harness.runUntilKilled(
       operation(),
       (point, at) => point === 'phase-finished' && at.phaseId === 'two',
     );
-    const run = world.journal.run(id);
+    const run = harness.journal.run(id);
     if (run === null) throw new Error('no run');
-    expect(resumePoint(run, readRunState(world.journal, run))).toBeNull();
+    expect(resumePoint(run, readRunState(harness.journal, run))).toBeNull();
   });
 });
 
@@ -81,11 +81,11 @@ describe('the resume check', () => {
 
   it('lists changed settings and added nodes', async () => {
     const context = await resumeContext();
-    const { nodes, cluster } = world.desired;
+    const { nodes, cluster } = harness.desired;
     const [s1] = nodes;
     if (s1 === undefined) throw new Error('no node');
     const desired = {
-      ...world.desired,
+      ...harness.desired,
       cluster: { ...cluster, version: 'v9', cni: 'calico' as const },
       nodes: [...nodes, { ...s1, hostname: 'a9' }],
     };
@@ -104,8 +104,8 @@ describe('the resume check', () => {
 
   it('ignores progress and facts', async () => {
     const context = await resumeContext();
-    const nodes = world.desired.nodes.map((node) => ({ ...node, status: 'failed' as const }));
-    expect(resumeChanges({ ...context, desired: { ...world.desired, nodes } })).toEqual([]);
+    const nodes = harness.desired.nodes.map((node) => ({ ...node, status: 'failed' as const }));
+    expect(resumeChanges({ ...context, desired: { ...harness.desired, nodes } })).toEqual([]);
   });
 
   it('reports an edited site file, another version and another laptop', async () => {
@@ -121,8 +121,11 @@ describe('the resume check', () => {
 
   it('ignores a node that this run removed', async () => {
     const context = await resumeContext();
-    const gone = world.desired.nodes.filter(({ hostname }) => hostname === 's2');
-    const desired = { ...world.desired, nodes: world.desired.nodes.filter((node) => !gone.includes(node)) };
+    const gone = harness.desired.nodes.filter(({ hostname }) => hostname === 's2');
+    const desired = {
+      ...harness.desired,
+      nodes: harness.desired.nodes.filter((node) => !gone.includes(node)),
+    };
     expect(resumeChanges({ ...context, desired, removedNodes: gone })).toEqual([]);
     expect(resumeChanges({ ...context, desired })[0]?.details).toEqual([
       'node s2 was removed; it has no remaining steps',
@@ -173,8 +176,8 @@ describe('resuming is always refused', () => {
 
   it('for a node with remaining steps that is no longer in the site file', async () => {
     const context = await resumeContext();
-    const nodes = world.desired.nodes.filter(({ hostname }) => hostname !== 'a2');
-    expect(refusal({ ...context, desired: { ...world.desired, nodes } })).toMatchObject({
+    const nodes = harness.desired.nodes.filter(({ hostname }) => hostname !== 'a2');
+    expect(refusal({ ...context, desired: { ...harness.desired, nodes } })).toMatchObject({
       code: 'run-mismatch',
       message: 'The plan has unfinished steps for hosts that are no longer in the site file: a2.',
       fix: ['Add the hosts to the site file again.', importStep, ...restartSteps],

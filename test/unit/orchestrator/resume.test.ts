@@ -6,39 +6,39 @@ import { inOneBatch } from '../../../src/main/orchestrator/phases/steps.ts';
 import { cancelledError, rootContext } from '../../../src/main/platform/call-context.ts';
 import { MusterError } from '../../../src/shared/model/error.ts';
 import type { RunId } from '../../../src/shared/model/ids.ts';
-import { type EngineWorld, engineWorld } from '../../support/engine-world.ts';
-import { operationOf, rollback, rollbackPlanOf } from '../../support/rollback-world.ts';
-import { type ToyWorld, toyPhase, withRollback } from '../../support/toy-phase.ts';
+import { type EngineHarness, engineHarness } from '../../support/engine-harness.ts';
+import { operationOf, rollback, rollbackPlanOf } from '../../support/rollback-harness.ts';
+import { type ToyState, toyPhase, withRollback } from '../../support/toy-phase.ts';
 
-let world: EngineWorld;
-let toys: ToyWorld;
+let harness: EngineHarness;
+let toys: ToyState;
 
 beforeEach(() => {
-  world = engineWorld({ servers: 3, agents: 2 });
+  harness = engineHarness({ servers: 3, agents: 2 });
   toys = { done: new Set(), log: [] };
 });
-afterEach(() => world.close());
+afterEach(() => harness.close());
 
 const installing = { during: 'installing', after: 'active' } as const;
 
 /** The saved steps with their status and attempts. */
 function rows(runId: RunId): readonly string[] {
-  return world.journal.steps(runId).map(({ stepId, status, attempt }) => `${stepId} ${status} ${attempt}`);
+  return harness.journal.steps(runId).map(({ stepId, status, attempt }) => `${stepId} ${status} ${attempt}`);
 }
-const phaseRows = (runId: RunId) => world.journal.phases(runId).map(({ status }) => status);
-const statuses = () => world.stores.nodes.ofCluster(world.desired.cluster.id).map(({ status }) => status);
+const phaseRows = (runId: RunId) => harness.journal.phases(runId).map(({ status }) => status);
+const statuses = () => harness.stores.nodes.ofCluster(harness.desired.cluster.id).map(({ status }) => status);
 
 /** A read-only phase that logs each check. */
-function looking(): ReadOnlyPhase {
+function readOnlyPhase(): ReadOnlyPhase {
   return {
     kind: 'observe',
-    id: 'look',
-    title: 'Look',
+    id: 'observe',
+    title: 'Observe',
     purpose: 'See.',
     undo: 'Nothing was changed.',
-    plan: ({ nodes }) => inOneBatch('look', nodes.slice(0, 1), ({ hostname }) => `Look at ${hostname}`),
+    plan: ({ nodes }) => inOneBatch('observe', nodes.slice(0, 1), ({ hostname }) => `Observe ${hostname}`),
     verify: async () => {
-      toys.log.push('look');
+      toys.log.push('observe');
       return { state: 'met', evidence: 'seen' };
     },
   };
@@ -47,16 +47,18 @@ function looking(): ReadOnlyPhase {
 describe('a resumed run', () => {
   it('repeats read-only phases, but not completed changes', async () => {
     const broken = toyPhase(toys, { size: 1, fails: new Set(['s3']) });
-    const first = await world.run({ phases: [looking(), broken] });
+    const first = await harness.run({ phases: [readOnlyPhase(), broken] });
     expect(first.status).toBe('stopped');
     toys.log.length = 0;
-    // Completed steps are not checked again: s1 is gone from the world, but still done in the journal.
+    // Completed steps are not checked again: s1 is gone from the fake state, but still done in the journal.
     toys.done.delete('toy/s1');
-    const second = await world.resume(first.run.id, { phases: [looking(), toyPhase(toys, { size: 1 })] });
+    const second = await harness.resume(first.run.id, {
+      phases: [readOnlyPhase(), toyPhase(toys, { size: 1 })],
+    });
     expect(second.status).toBe('done');
-    expect(toys.log).toEqual(['look', 'toy: s3', 'toy: a1', 'toy: a2']);
+    expect(toys.log).toEqual(['observe', 'toy: s3', 'toy: a1', 'toy: a2']);
     expect(rows(first.run.id)).toEqual([
-      'look/s1 done 2',
+      'observe/s1 done 2',
       'toy/s1 done 1',
       'toy/s2 done 1',
       'toy/s3 done 2',
@@ -68,13 +70,13 @@ describe('a resumed run', () => {
 
   it('releases its lock before its end is saved, on success or failure', async () => {
     const ends: string[] = [];
-    const newest = () => world.journal.runsOf(world.desired.cluster.id)[0]?.status;
+    const newest = () => harness.journal.runsOf(harness.desired.cluster.id)[0]?.status;
     const releaseLock = async () => void ends.push(`${newest()}`);
-    const stopped = await world.run(
+    const stopped = await harness.run(
       { phases: [toyPhase(toys, { fails: new Set(['s3']) })] },
       { releaseLock },
     );
-    const done = await world.resume(stopped.run.id, { phases: [toyPhase(toys)] }, { releaseLock });
+    const done = await harness.resume(stopped.run.id, { phases: [toyPhase(toys)] }, { releaseLock });
     expect([stopped.status, done.status]).toEqual(['stopped', 'done']);
     expect(ends).toEqual(['running', 'running']);
   });
@@ -84,30 +86,30 @@ describe('a resumed run', () => {
       toyPhase(toys, { id: 'one' }),
       toyPhase(toys, { id: 'two', fails: new Set(fails) }),
     ];
-    const first = await world.run({ phases: phases(['a2']) });
-    const [before] = world.journal.phases(first.run.id);
+    const first = await harness.run({ phases: phases(['a2']) });
+    const [before] = harness.journal.phases(first.run.id);
     toys.log.length = 0;
-    await world.resume(first.run.id, { phases: phases([]) });
+    await harness.resume(first.run.id, { phases: phases([]) });
     expect(toys.log).toEqual(['two: a2']);
-    expect(world.journal.phases(first.run.id)[0]).toEqual(before);
+    expect(harness.journal.phases(first.run.id)[0]).toEqual(before);
   });
 
   it('repeats the phases that always run', async () => {
     const phases = (fails: readonly string[]) => [
-      { ...toyPhase(toys, { id: 'hold', nodes: ({ nodes }) => nodes.slice(0, 1) }), alwaysRuns: true },
+      { ...toyPhase(toys, { id: 'lock', nodes: ({ nodes }) => nodes.slice(0, 1) }), alwaysRuns: true },
       toyPhase(toys, { id: 'two', fails: new Set(fails) }),
     ];
-    const first = await world.run({ phases: phases(['a2']) });
+    const first = await harness.run({ phases: phases(['a2']) });
     toys.log.length = 0;
-    toys.done.delete('hold/s1');
-    await world.resume(first.run.id, { phases: phases([]) });
-    expect(toys.log).toEqual(['hold: s1', 'two: a2']);
+    toys.done.delete('lock/s1');
+    await harness.resume(first.run.id, { phases: phases([]) });
+    expect(toys.log).toEqual(['lock: s1', 'two: a2']);
   });
 
   it('repeats steps that were rolled back', async () => {
     const phases = [toyPhase(toys, { id: 'one' }), toyPhase(toys, { id: 'two' })];
-    const first = await world.run({ phases });
-    const { journal } = world;
+    const first = await harness.run({ phases });
+    const { journal } = harness;
     journal.claim(first.run.id, 'rolling-back', first.run.owner);
     journal.setPhase(first.run.id, 'two', 'rolling-back');
     const [step] = journal.steps(first.run.id).filter(({ stepId }) => stepId === 'two/a2');
@@ -118,57 +120,57 @@ describe('a resumed run', () => {
     journal.finishRun(first.run.id, 'stopped', null);
     toys.done.delete('two/a2');
     toys.log.length = 0;
-    expect((await world.resume(first.run.id, { phases })).status).toBe('done');
+    expect((await harness.resume(first.run.id, { phases })).status).toBe('done');
     expect(toys.log).toEqual(['two: a2']);
     expect(phaseRows(first.run.id)).toEqual(['done', 'done']);
   });
 
   it('is not unchanged when only its earlier part changed a host', async () => {
     const phases = [toyPhase(toys, { id: 'one' }), toyPhase(toys, { id: 'two' })];
-    const id = await world.runUntilDeath(
+    const id = await harness.runUntilKilled(
       { phases },
       (point, at) => point === 'phase-finished' && at.phaseId === 'two',
     );
-    expect((await world.resume(id, { phases })).status).toBe('done');
+    expect((await harness.resume(id, { phases })).status).toBe('done');
   });
 
   it('marks a step as unchanged only if this run never started it', async () => {
     const phases = [toyPhase(toys, { size: 1 })];
-    const id = await world.runUntilDeath(
+    const id = await harness.runUntilKilled(
       { phases },
       (point, at) => point === 'step-applied' && at.stepId === 'toy/s2',
     );
     toys.done.add('toy/s3');
     toys.log.length = 0;
-    expect((await world.resume(id, { phases })).status).toBe('done');
+    expect((await harness.resume(id, { phases })).status).toBe('done');
     expect(toys.log).toEqual(['toy: a1', 'toy: a2']);
     expect(rows(id).slice(1, 3)).toEqual(['toy/s2 done 1', 'toy/s3 unchanged 0']);
   });
 
   it('applies a step that it had started again, even if it can no longer be checked', async () => {
     const toy = toyPhase(toys, { nodes: ({ nodes }) => nodes.slice(0, 1) });
-    const id = await world.runUntilDeath({ phases: [toy] }, (point) => point === 'step-applied');
+    const id = await harness.runUntilKilled({ phases: [toy] }, (point) => point === 'step-applied');
     toys.done.clear();
     const torn = new MusterError('remote-command', 'half a program');
     const verify: ChangingPhase['verify'] = (ctx, step, tools) =>
       step.appliedAt === null ? Promise.reject(torn) : toy.verify(ctx, step, tools);
-    expect((await world.resume(id, { phases: [{ ...toy, verify }] })).status).toBe('done');
+    expect((await harness.resume(id, { phases: [{ ...toy, verify }] })).status).toBe('done');
     expect(rows(id)).toEqual(['toy/s1 done 2']);
   });
 
   it('keeps the saved state of a rolled back step that cannot be checked', async () => {
     const toy = withRollback(toyPhase(toys, { nodes: ({ nodes }) => nodes.slice(0, 1) }), toys);
     const first = toyPhase(toys, { id: 'first', nodes: ({ nodes }) => nodes.slice(0, 1) });
-    const { run } = await world.run({ phases: [first, toy] });
-    await rollback(world, run.id, operationOf([first, toy]), { limit: { kind: 'to', phaseId: 'first' } });
+    const { run } = await harness.run({ phases: [first, toy] });
+    await rollback(harness, run.id, operationOf([first, toy]), { limit: { kind: 'to', phaseId: 'first' } });
     const torn = new MusterError('remote-command', 's1 does not say.');
-    const blind = { ...toy, verify: () => Promise.reject(torn) };
-    expect(await world.resume(run.id, { phases: [first, blind] })).toMatchObject({
+    const uncheckable = { ...toy, verify: () => Promise.reject(torn) };
+    expect(await harness.resume(run.id, { phases: [first, uncheckable] })).toMatchObject({
       status: 'stopped',
       error: { message: 's1 does not say.' },
     });
     expect(rows(run.id)).toEqual(['first/s1 done 1', 'toy/s1 rolled-back 1']);
-    expect(rollbackPlanOf(world, run.id, operationOf([first, toy])).phases).toMatchObject([
+    expect(rollbackPlanOf(harness, run.id, operationOf([first, toy])).phases).toMatchObject([
       { id: 'toy', batches: [[{ action: 'nothing' }]] },
       { id: 'first' },
     ]);
@@ -198,38 +200,38 @@ describe('a resumed run', () => {
       times.seen += 1;
       return times.seen === 2 || point === 'run-started';
     };
-    const id = await world.runUntilDeath({ phases }, (at) => second(at));
-    expect(world.journal.run(id)?.status).toBe('interrupted');
+    const id = await harness.runUntilKilled({ phases }, (at) => second(at));
+    expect(harness.journal.run(id)?.status).toBe('interrupted');
     expect(phaseRows(id)).not.toContain('running');
     times.seen = 1;
     if (point !== 'stage-reached' && point !== 'phase-finished') {
-      await world.runUntilDeath({ phases }, (at) => second(at), { resume: id });
+      await harness.runUntilKilled({ phases }, (at) => second(at), { resume: id });
     }
-    expect((await world.resume(id, { phases })).status).toBe('done');
-    expect(new Set(world.journal.steps(id).map(({ status }) => status))).toEqual(new Set(['done']));
+    expect((await harness.resume(id, { phases })).status).toBe('done');
+    expect(new Set(harness.journal.steps(id).map(({ status }) => status))).toEqual(new Set(['done']));
     expect(phaseRows(id)).toEqual(['done', 'done']);
     expect(statuses()).toEqual(Array(5).fill('active'));
-    expect(world.stores.clusters.byId(world.desired.cluster.id)?.installStage).toBe('completed');
+    expect(harness.stores.clusters.byId(harness.desired.cluster.id)?.installStage).toBe('completed');
   });
 });
 
 describe('a pause', () => {
   it('stops before the phase, and resuming passes it', async () => {
     const phases = [toyPhase(toys, { id: 'one' }), toyPhase(toys, { id: 'two' })];
-    const first = await world.run({ phases }, { runOptions: { pauseBefore: ['two'] } });
+    const first = await harness.run({ phases }, { runOptions: { pauseBefore: ['two'] } });
     expect(first).toMatchObject({ status: 'paused', error: null, pause: 'before "Toy two"' });
-    expect(world.journal.run(first.run.id)).toMatchObject({ status: 'paused', error: null });
+    expect(harness.journal.run(first.run.id)).toMatchObject({ status: 'paused', error: null });
     expect(phaseRows(first.run.id)).toEqual(['done', 'pending']);
-    expect((await world.resume(first.run.id, { phases })).status).toBe('done');
+    expect((await harness.resume(first.run.id, { phases })).status).toBe('done');
     expect(toys.log).toEqual(['one: s1 s2 s3 a1 a2', 'two: s1 s2 s3 a1 a2']);
   });
 
   it('is passed without passing the next one', async () => {
     const phases = [toyPhase(toys, { id: 'one' }), toyPhase(toys, { id: 'two' })];
-    const first = await world.run({ phases }, { runOptions: { pauseBefore: ['one', 'two'] } });
+    const first = await harness.run({ phases }, { runOptions: { pauseBefore: ['one', 'two'] } });
     expect(first).toMatchObject({ status: 'paused', pause: 'before "Toy one"' });
-    expect(await world.resume(first.run.id, { phases })).toMatchObject({ pause: 'before "Toy two"' });
-    expect((await world.resume(first.run.id, { phases })).status).toBe('done');
+    expect(await harness.resume(first.run.id, { phases })).toMatchObject({ pause: 'before "Toy two"' });
+    expect((await harness.resume(first.run.id, { phases })).status).toBe('done');
   });
 
   it('still applies if the run stopped for another reason before reaching it', async () => {
@@ -237,17 +239,17 @@ describe('a pause', () => {
       toyPhase(toys, { id: 'one', fails: new Set(fails) }),
       toyPhase(toys, { id: 'two' }),
     ];
-    const first = await world.run({ phases: phases(['s1']) }, { runOptions: { pauseBefore: ['two'] } });
+    const first = await harness.run({ phases: phases(['s1']) }, { runOptions: { pauseBefore: ['two'] } });
     expect(first.status).toBe('stopped');
-    expect(await world.resume(first.run.id, { phases: phases([]) })).toMatchObject({ status: 'paused' });
+    expect(await harness.resume(first.run.id, { phases: phases([]) })).toMatchObject({ status: 'paused' });
   });
 
   it('does not apply again to a phase that has started', async () => {
     const phases = (fails: readonly string[]) => [toyPhase(toys, { size: 1, fails: new Set(fails) })];
     const runOptions = { pauseBefore: ['toy'] };
-    const first = await world.run({ phases: phases(['s2']) }, { runOptions });
-    expect((await world.resume(first.run.id, { phases: phases(['s2']) })).status).toBe('stopped');
-    expect((await world.resume(first.run.id, { phases: phases([]) })).status).toBe('done');
+    const first = await harness.run({ phases: phases(['s2']) }, { runOptions });
+    expect((await harness.resume(first.run.id, { phases: phases(['s2']) })).status).toBe('stopped');
+    expect((await harness.resume(first.run.id, { phases: phases([]) })).status).toBe('done');
   });
 
   it('follows each batch that changed a host, while more hosts remain', async () => {
@@ -257,12 +259,12 @@ describe('a pause', () => {
       toyPhase(toys, { id: 'two', nodes: ({ nodes }) => nodes.slice(3) }),
       { ...toyPhase(toys, { id: 'home' }), changes: 'laptop' as const },
     ];
-    const first = await world.run({ phases }, { runOptions: { pauseBetween: true } });
+    const first = await harness.run({ phases }, { runOptions: { pauseBetween: true } });
     expect(first).toMatchObject({ status: 'paused', pause: 'after s1 in "Toy one"' });
     expect(phaseRows(first.run.id)).toEqual(['pending', 'pending', 'pending']);
-    expect(await world.resume(first.run.id, { phases })).toMatchObject({ pause: 'after s3 in "Toy one"' });
+    expect(await harness.resume(first.run.id, { phases })).toMatchObject({ pause: 'after s3 in "Toy one"' });
     expect(phaseRows(first.run.id)).toEqual(['done', 'pending', 'pending']);
-    const last = await world.resume(first.run.id, { phases });
+    const last = await harness.resume(first.run.id, { phases });
     expect(last.status).toBe('done');
     expect(toys.log).toEqual(['one: s1', 'one: s3', 'two: a1 a2', 'home: s1 s2 s3 a1 a2']);
   });
@@ -270,22 +272,22 @@ describe('a pause', () => {
 
 describe('a pause between batches', () => {
   it('does not follow a phase that always runs, because the run would never get past it', async () => {
-    const hold = {
-      ...toyPhase(toys, { id: 'hold', nodes: ({ nodes }) => nodes.slice(0, 1) }),
+    const lock = {
+      ...toyPhase(toys, { id: 'lock', nodes: ({ nodes }) => nodes.slice(0, 1) }),
       alwaysRuns: true,
     };
     const forgetful: ChangingPhase = {
-      ...hold,
+      ...lock,
       verify: async (...args) => {
-        const result = await hold.verify(...args);
-        if (result.state === 'met') toys.done.delete('hold/s1');
+        const result = await lock.verify(...args);
+        if (result.state === 'met') toys.done.delete('lock/s1');
         return result;
       },
     };
     const phases = [forgetful, toyPhase(toys, { id: 'two' })];
-    const result = await world.run({ phases }, { runOptions: { pauseBetween: true } });
+    const result = await harness.run({ phases }, { runOptions: { pauseBetween: true } });
     expect(result.status).toBe('done');
-    expect(toys.log).toEqual(['hold: s1', 'two: s1 s2 s3 a1 a2']);
+    expect(toys.log).toEqual(['lock: s1', 'two: s1 s2 s3 a1 a2']);
   });
 });
 
@@ -298,40 +300,45 @@ describe('a skipped phase', () => {
     };
     const phases = [optional, toyPhase(toys, { id: 'two' })];
     const skip = new Map([['one', 'done by hand']]);
-    const first = await world.run({ phases }, { runOptions: { skip } });
+    const first = await harness.run({ phases }, { runOptions: { skip } });
     expect(first.status).toBe('done');
     expect(toys.log).toEqual(['two: s1 s2 s3 a1 a2']);
-    const [step] = world.journal.steps(first.run.id);
+    const [step] = harness.journal.steps(first.run.id);
     expect(step).toMatchObject({ status: 'skipped', output: 'done by hand', attempt: 0 });
     expect(phaseRows(first.run.id)).toEqual(['skipped', 'done']);
-    expect(world.stores.clusters.byId(world.desired.cluster.id)?.installStage).toBe('none');
+    expect(harness.stores.clusters.byId(harness.desired.cluster.id)?.installStage).toBe('none');
   });
 
   it('stays skipped when the run is resumed', async () => {
     const phases = (fails: readonly string[]) => [
-      { ...looking(), skipWarning: 'Sure?' },
+      { ...readOnlyPhase(), skipWarning: 'Sure?' },
       toyPhase(toys, { fails: new Set(fails) }),
     ];
-    const skip = new Map([['look', 'blind']]);
-    const first = await world.run({ phases: phases(['s1']) }, { runOptions: { skip } });
-    await world.resume(first.run.id, { phases: phases([]) });
-    expect(toys.log).not.toContain('look');
+    const skip = new Map([['observe', 'blind']]);
+    const first = await harness.run({ phases: phases(['s1']) }, { runOptions: { skip } });
+    await harness.resume(first.run.id, { phases: phases([]) });
+    expect(toys.log).not.toContain('observe');
     expect(phaseRows(first.run.id)).toEqual(['skipped', 'done']);
   });
 });
 
 describe('a stop request', () => {
-  function asking() {
+  function stopRequests() {
     const soon = new AbortController();
     const ctx = rootContext({ stopSoon: soon.signal });
-    const wish = new PauseRequest();
-    return { ctx, wish, ask: () => soon.abort(cancelledError()), pause: () => soon.abort(wish) };
+    const pauseRequest = new PauseRequest();
+    return {
+      ctx,
+      pauseRequest,
+      ask: () => soon.abort(cancelledError()),
+      pause: () => soon.abort(pauseRequest),
+    };
   }
 
-  it.each(['stays', 'is recalled', 'is cut off'] as const)(
+  it.each(['stays', 'is withdrawn', 'is cancelled'] as const)(
     'pauses the run only while the pause is still requested: it %s',
     async (then) => {
-      const { ctx, wish, pause } = asking();
+      const { ctx, pauseRequest, pause } = stopRequests();
       const stop = new AbortController();
       const toy = toyPhase(toys, { size: 1 });
       const phase = {
@@ -339,22 +346,22 @@ describe('a stop request', () => {
         run: async (...args: Parameters<typeof toy.run>) => {
           pause();
           const ran = await toy.run(...args);
-          if (then === 'is recalled') wish.withdraw();
-          if (then === 'is cut off') stop.abort(cancelledError());
+          if (then === 'is withdrawn') pauseRequest.withdraw();
+          if (then === 'is cancelled') stop.abort(cancelledError());
           return ran;
         },
       };
-      const result = await world.run({ phases: [phase] }, { ctx: { ...ctx, signal: stop.signal } });
+      const result = await harness.run({ phases: [phase] }, { ctx: { ...ctx, signal: stop.signal } });
       expect(result.status).toBe(then === 'stays' ? 'paused' : 'cancelled');
       if (then !== 'stays') return;
       expect(result.error).toBeNull();
       expect(rows(result.run.id).slice(0, 2)).toEqual(['toy/s1 done 1', 'toy/s2 pending 0']);
-      expect((await world.resume(result.run.id, { phases: [toy] })).status).toBe('done');
+      expect((await harness.resume(result.run.id, { phases: [toy] })).status).toBe('done');
     },
   );
 
   it('takes effect after the steps in progress have finished', async () => {
-    const { ctx, ask } = asking();
+    const { ctx, ask } = stopRequests();
     const toy = toyPhase(toys, { size: 2 });
     const phases = [
       {
@@ -365,7 +372,7 @@ describe('a stop request', () => {
         },
       },
     ];
-    const result = await world.run({ phases }, { ctx });
+    const result = await harness.run({ phases }, { ctx });
     expect(result.status).toBe('cancelled');
     expect(toys.log).toEqual(['toy: s1 s2']);
     expect(rows(result.run.id)).toEqual([
@@ -376,38 +383,38 @@ describe('a stop request', () => {
       'toy/a2 pending 0',
     ]);
     expect(phaseRows(result.run.id)).toEqual(['pending']);
-    expect((await world.resume(result.run.id, { phases: [toy] })).status).toBe('done');
+    expect((await harness.resume(result.run.id, { phases: [toy] })).status).toBe('done');
   });
 
   it('takes effect between phases', async () => {
-    const { ctx, ask } = asking();
+    const { ctx, ask } = stopRequests();
     const crash = (point: CrashPoint) => point === 'phase-finished' && ask();
     const phases = [toyPhase(toys, { id: 'one' }), toyPhase(toys, { id: 'two' })];
-    const result = await world.run({ phases }, { ctx, crash: (point) => void crash(point) });
+    const result = await harness.run({ phases }, { ctx, crash: (point) => void crash(point) });
     expect(result.status).toBe('cancelled');
     expect(phaseRows(result.run.id)).toEqual(['done', 'pending']);
   });
 
   it('does not wait for a gate or a check', async () => {
-    const gated = asking();
+    const gated = stopRequests();
     const gate = async () => {
       gated.ask();
       return { state: 'pending', waitingFor: 'the gate', reason: 'shut' } as const;
     };
-    const first = await world.run({ phases: [toyPhase(toys, { gate })] }, { ctx: gated.ctx });
+    const first = await harness.run({ phases: [toyPhase(toys, { gate })] }, { ctx: gated.ctx });
     expect(first.status).toBe('cancelled');
     expect(toys.log).toEqual([]);
-    const looked = asking();
+    const stopped = stopRequests();
     const verify: ReadOnlyPhase['verify'] = async () => {
-      looked.ask();
+      stopped.ask();
       return { state: 'pending', waitingFor: 'a sight', reason: 'fog' };
     };
-    const second = await world.run({ phases: [{ ...looking(), verify }] }, { ctx: looked.ctx });
+    const second = await harness.run({ phases: [{ ...readOnlyPhase(), verify }] }, { ctx: stopped.ctx });
     expect(second.status).toBe('cancelled');
   });
 
   it('takes effect before a batch is applied, while it is being checked', async () => {
-    const { ctx, ask } = asking();
+    const { ctx, ask } = stopRequests();
     const toy = toyPhase(toys, { size: 1 });
     const phases = [
       {
@@ -418,7 +425,7 @@ describe('a stop request', () => {
         },
       },
     ];
-    const result = await world.run({ phases }, { ctx });
+    const result = await harness.run({ phases }, { ctx });
     expect(result.status).toBe('cancelled');
     expect(toys.log).toEqual([]);
     expect(new Set(rows(result.run.id).map((row) => row.split(' ')[1]))).toEqual(new Set(['pending']));

@@ -176,7 +176,7 @@ it('a node counts as deleted only when its Node object is gone', () => {
 });
 
 /** An in-memory cluster and hosts that log the order of all changes. */
-function world(start: LiveCluster, secrets: readonly string[] = [], strays: readonly EtcdMember[] = []) {
+function harness(start: LiveCluster, secrets: readonly string[] = [], strays: readonly EtcdMember[] = []) {
   const done: string[] = [];
   let state = start;
   const members = new Map(
@@ -257,7 +257,7 @@ function stepsOf(...nodes: readonly Node[]): readonly UndoStep[] {
 
 describe('rolling back nodes', () => {
   it('removes servers from etcd one at a time, stops each immediately, and only then deletes their data', async () => {
-    const { tools, done } = world(live({ s1: 'up', s2: 'up', s3: 'up' }));
+    const { tools, done } = harness(live({ s1: 'up', s2: 'up', s3: 'up' }));
     await joiningServersRollback.undo(ctx, stepsOf(s3, s2), tools);
     expect(done).toEqual([
       'delete s3',
@@ -269,7 +269,7 @@ describe('rolling back nodes', () => {
   });
 
   it('removes the unhealthy server first, because it blocks the others', async () => {
-    const { tools, done } = world(live({ s1: 'up', s2: 'silent', s3: 'up' }));
+    const { tools, done } = harness(live({ s1: 'up', s2: 'silent', s3: 'up' }));
     expect(await joiningServersRollback.gate?.(ctx, stepsOf(s3, s2), tools)).toMatchObject({
       state: 'met',
     });
@@ -279,19 +279,19 @@ describe('rolling back nodes', () => {
 
   it('removes the member of a server that joined etcd and never became a node', async () => {
     const learner = { ...member('s3', true), name: '', peerUrls: [`https://${s3.internalIp}:2380`] };
-    const { tools, done } = world(live({ s1: 'up', s2: 'up' }), [], [learner]);
+    const { tools, done } = harness(live({ s1: 'up', s2: 'up' }), [], [learner]);
     await joiningServersRollback.undo(ctx, stepsOf(s3), tools);
     expect(done).toEqual(['remove member s3', stopped('s3'), 'uninstall_distribution s3']);
   });
 
   it('stops a server that has already left etcd, without changing etcd', async () => {
-    const { tools, done } = world(live({ s1: 'up', s2: 'up' }));
+    const { tools, done } = harness(live({ s1: 'up', s2: 'up' }));
     await joiningServersRollback.undo(ctx, stepsOf(s3), tools);
     expect(done).toEqual([stopped('s3'), 'uninstall_distribution s3']);
   });
 
   it('retries if etcd is briefly unreachable after the Node is deleted, and still stops the server', async () => {
-    const { tools, done } = world(live({ s1: 'up', s2: 'up', s3: 'up' }));
+    const { tools, done } = harness(live({ s1: 'up', s2: 'up', s3: 'up' }));
     const { etcdMembers } = tools.clusterAccess;
     let refused = 0;
     Object.assign(tools.clusterAccess, {
@@ -307,7 +307,7 @@ describe('rolling back nodes', () => {
   });
 
   it('keeps the servers that have not left yet after a stop request', async () => {
-    const { tools, done } = world(live({ s1: 'up', s2: 'up', s3: 'up' }));
+    const { tools, done } = harness(live({ s1: 'up', s2: 'up', s3: 'up' }));
     const soon = new AbortController();
     const { exec } = await tools.hosts.writer(ctx, tools.desired.targets.get(s3.id) as never);
     Object.assign(tools.hosts, {
@@ -331,7 +331,7 @@ describe('rolling back nodes', () => {
   });
 
   it('never wipes a server whose etcd member could not be removed', async () => {
-    const { tools, done } = world(unreachable);
+    const { tools, done } = harness(unreachable);
     const stop = new AbortController();
     const clock = { ...ctx.clock, sleep: () => Promise.reject(new MusterError('deadline', 'Late.')) };
     const limited = { ...ctx, clock, signal: stop.signal };
@@ -349,22 +349,22 @@ describe('rolling back nodes', () => {
   });
 
   it('uninstalls an agent first, even if the cluster is unreachable', async () => {
-    const there = world(live({ s1: 'up', a1: 'agent' }));
+    const there = harness(live({ s1: 'up', a1: 'agent' }));
     await agentsRollback.undo(ctx, stepsOf(a1), there.tools);
     expect(there.done).toEqual(['uninstall_distribution a1', 'delete a1']);
-    const alone = world(unreachable);
+    const alone = harness(unreachable);
     expect([...(await agentsRollback.undo(ctx, stepsOf(a1), alone.tools)).values()]).toEqual([{ ok: true }]);
     expect(alone.done).toEqual(['uninstall_distribution a1']);
   });
 
   it('uninstalls the initial server without changing etcd, and deletes the token', async () => {
-    const { tools, done, kept } = world(unreachable, ['cluster-token']);
+    const { tools, done, kept } = harness(unreachable, ['cluster-token']);
     await initialServerRollback.undo(ctx, stepsOf(s1), tools);
     expect(done).toEqual(['uninstall_distribution s1']);
     expect([...kept]).toEqual([]);
   });
   it('removes the initial server like any other while other servers run the cluster, and keeps the token', async () => {
-    const { tools, done, kept } = world(live({ s1: 'up', s2: 'up', s3: 'up' }), ['cluster-token']);
+    const { tools, done, kept } = harness(live({ s1: 'up', s2: 'up', s3: 'up' }), ['cluster-token']);
     await initialServerRollback.undo(ctx, stepsOf(s1), tools);
     expect(done).toEqual(['delete s1', stopped('s1'), 'uninstall_distribution s1']);
     expect([...kept]).toEqual(['cluster-token']);
@@ -373,7 +373,7 @@ describe('rolling back nodes', () => {
     ['answers', live({ s1: 'up' })],
     ['does not answer', unreachable],
   ])('keeps the last server of a cluster that is older than the run and %s', async (_, state) => {
-    const { tools } = world(state, ['cluster-token']);
+    const { tools } = harness(state, ['cluster-token']);
     const rejoined = stepsOf(s1).map((step) => ({
       ...step,
       before: { installed: false, clusterExisted: true },
@@ -382,7 +382,7 @@ describe('rolling back nodes', () => {
     expect(await initialServerRollback.gate?.(ctx, rejoined, tools)).toMatchObject({ state: 'pending' });
   });
   it('never uninstalls the initial server while other servers run the cluster and its API is unreachable', async () => {
-    const { tools } = world(unreachable, ['cluster-token']);
+    const { tools } = harness(unreachable, ['cluster-token']);
     const nodeById = (id: string) => ({
       ...tools.nodeById(nodeIdSchema.parse(id)),
       status: 'active' as const,

@@ -6,7 +6,7 @@ import { plain } from '../../properties/scenario.ts';
 
 const up: Command = { do: 'up', limit: 'all', to: 0, interruption: { kind: 'none', at: { moment: 1 } } };
 const resume: Command = { ...up, do: 'resume' };
-const back: Command = { ...up, do: 'back' };
+const rollback: Command = { ...up, do: 'rollback' };
 const change: PhaseSpec = { ...plain, id: 'change0', kind: 'change' };
 const start: PhaseSpec = { ...plain, id: 'start0', kind: 'start', group: 'one-by-one' };
 const join: PhaseSpec = { ...plain, id: 'join1', kind: 'join', group: 'one-by-one' };
@@ -30,7 +30,7 @@ const known: readonly (readonly [string, Scenario])[] = [
       ...simple,
       phases: [start, join],
       faults: [{ call: 'undo', phase: 0, step: 0, nth: 1, kind: 'fails' }],
-      commands: [up, up, back, { ...back, limit: 'to' }],
+      commands: [up, up, rollback, { ...rollback, limit: 'to' }],
     },
   ],
   [
@@ -38,7 +38,7 @@ const known: readonly (readonly [string, Scenario])[] = [
     {
       ...simple,
       before: [{ phase: 0, step: 0 }],
-      faults: [{ call: 'look', phase: 0, step: 0, nth: 1, kind: 'fails' }],
+      faults: [{ call: 'check', phase: 0, step: 0, nth: 1, kind: 'fails' }],
     },
   ],
   [
@@ -47,16 +47,16 @@ const known: readonly (readonly [string, Scenario])[] = [
       ...simple,
       servers: 2,
       phases: [start, join],
-      faults: [{ call: 'look', phase: 1, step: 0, nth: 1, kind: 'fails' }],
+      faults: [{ call: 'check', phase: 1, step: 0, nth: 1, kind: 'fails' }],
       commands: [up, resume],
-      ending: 'back',
+      ending: 'rollback',
     },
   ],
 ];
 
 describe('a scenario that once broke a rule', () => {
-  it.each(known)('%s', async (_about, story) => {
-    await checkScenario(story);
+  it.each(known)('%s', async (_about, scenario) => {
+    await checkScenario(scenario);
   });
 });
 
@@ -66,6 +66,8 @@ describe('any scenario', () => {
   });
 
   it('keeps every rule when run, resumed and rolled back', async () => {
-    await checkProperty(scenarios(['up', 'resume', 'back', 'back'], ['forward', 'back']), { cases: 40 });
+    await checkProperty(scenarios(['up', 'resume', 'rollback', 'rollback'], ['forward', 'rollback']), {
+      cases: 40,
+    });
   });
 });

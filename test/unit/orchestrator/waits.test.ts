@@ -96,9 +96,9 @@ describe('a server is an etcd voter', () => {
 
 describe('a list of conditions', () => {
   it('stops at the first unmet one', async () => {
-    const looked: string[] = [];
+    const checked: string[] = [];
     const check = (name: string, result: CheckResult) => () => {
-      looked.push(name);
+      checked.push(name);
       return result;
     };
     const result = await firstUnmet([
@@ -107,7 +107,7 @@ describe('a list of conditions', () => {
       check('c', { state: 'met', evidence: 'c' }),
     ]);
     expect(result).toMatchObject({ waitingFor: 'b' });
-    expect(looked).toEqual(['a', 'b']);
+    expect(checked).toEqual(['a', 'b']);
   });
 });
 
@@ -251,14 +251,14 @@ describe('RKE2 or K3s is uninstalled from a host', () => {
       target: { name: 's2' } as HostTarget,
       read: async (_ctx, { argv }: ReadCommand) => {
         const [program] = argv;
-        const said = (stdout: string) => ({ exitCode: 0, stdout, stderr: '' });
+        const output = (stdout: string) => ({ exitCode: 0, stdout, stderr: '' });
         if (program === 'systemctl') {
           const units = argv.slice(argv.indexOf('--') + 1);
           const state = (unit: string) => ((there.units ?? []).includes(unit) ? 'loaded' : 'not-found');
-          return said(units.map((unit) => `Id=${unit}\nLoadState=${state(unit)}\n`).join('\n'));
+          return output(units.map((unit) => `Id=${unit}\nLoadState=${state(unit)}\n`).join('\n'));
         }
         if (program !== 'find') throw new Error(argv.join(' '));
-        return said(argv.filter((path) => (there.paths ?? []).includes(path)).join('\n'));
+        return output(argv.filter((path) => (there.paths ?? []).includes(path)).join('\n'));
       },
     };
     return distributionAbsent(rootContext(), { runner, node: server, cluster });

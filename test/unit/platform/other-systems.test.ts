@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { restrictToOwner } from '../../../src/main/platform/own-directory.ts';
 import { defaultDataDirectory } from '../../../src/main/platform/resource-paths.ts';
 
-const pretendPlatform = (platform: NodeJS.Platform) =>
+const fakePlatform = (platform: NodeJS.Platform) =>
   vi.spyOn(process, 'platform', 'get').mockReturnValue(platform);
 
 afterEach(() => {
@@ -14,7 +14,7 @@ afterEach(() => {
 });
 
 test('the data directory on macOS is in Application Support', () => {
-  pretendPlatform('darwin');
+  fakePlatform('darwin');
   expect(defaultDataDirectory({})).toBe(join(homedir(), 'Library', 'Application Support', 'Muster'));
 });
 
@@ -30,7 +30,7 @@ describe.skipIf(process.platform === 'win32')('a directory outside the profile o
     mkdirSync(join(root, 'System32'));
     tool('whoami.exe', 'echo "site/field S-1-5-21-1-2-3-1001"');
     vi.stubEnv('SystemRoot', root);
-    pretendPlatform('win32');
+    fakePlatform('win32');
   });
   afterEach(() => rmSync(root, { recursive: true }));
 

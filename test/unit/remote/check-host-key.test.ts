@@ -5,7 +5,13 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { withDeadline } from '../../../src/main/platform/call-context.ts';
 import { type OfferedKey, readOfferedKey } from '../../../src/main/remote/ssh/host-keys.ts';
 import { endpointOf } from '../../../src/shared/model/host-key.ts';
-import { byPassword, credentialOf, errorOf, hostTarget, remoteWorld } from '../../support/remote-world.ts';
+import {
+  byPassword,
+  credentialOf,
+  errorOf,
+  hostTarget,
+  remoteHarness,
+} from '../../support/remote-harness.ts';
 import { generateEd25519 } from '../../support/ssh-keys.ts';
 
 const pairs = [generateEd25519(), ssh2.utils.generateKeyPairSync('ecdsa', { bits: 256 })];
@@ -35,13 +41,13 @@ async function check(...pinned: readonly (OfferedKey | undefined)[]) {
     { name: 'server-1', address: '127.0.0.1', port },
     credentialOf({ user: 'eng', auth: byPassword }),
   );
-  const world = remoteWorld();
+  const harness = remoteHarness();
   for (const key of pinned)
     if (key !== undefined)
-      world.hostKeys.pin({ endpoint: endpointOf(target), ...key, firstSeenAt: '', confirmedAt: '' });
-  const { verdict, offered } = await world.hosts.checkKey(world.ctx, target);
-  expect(world.asked).toEqual([]);
-  expect(world.hostKeys.keys).toHaveLength(pinned.length);
+      harness.hostKeys.pin({ endpoint: endpointOf(target), ...key, firstSeenAt: '', confirmedAt: '' });
+  const { verdict, offered } = await harness.hosts.checkKey(harness.ctx, target);
+  expect(harness.asked).toEqual([]);
+  expect(harness.hostKeys.keys).toHaveLength(pinned.length);
   return { verdict, offered };
 }
 
@@ -59,7 +65,7 @@ async function listen(onSocket: (socket: Socket) => void): Promise<number> {
 
 /** @param timeoutMs pass a short one for a server that will not respond. */
 function failing(
-  { hosts, ctx }: ReturnType<typeof remoteWorld>,
+  { hosts, ctx }: ReturnType<typeof remoteHarness>,
   port: number,
   { address = '127.0.0.1', timeoutMs = 60_000 } = {},
 ) {
@@ -85,9 +91,9 @@ describe('checking a host key', () => {
       { name: 'server-1', address: '127.0.0.1', port: 1 },
       credentialOf({ user: 'eng', auth: byPassword }),
     );
-    const world = remoteWorld();
-    await world.hosts.close();
-    await expect(world.hosts.checkKey(world.ctx, target)).rejects.toThrow('after the pool was closed');
+    const harness = remoteHarness();
+    await harness.hosts.close();
+    await expect(harness.hosts.checkKey(harness.ctx, target)).rejects.toThrow('after the pool was closed');
   });
 
   it('returns an unknown key without trying to log in', async () => {
@@ -111,21 +117,21 @@ describe('checking a host key', () => {
 
   it('fails if the service on the port is not sshd', async () => {
     const port = await listen((socket) => void socket.resume().end('220 mail\r\n'));
-    expect(await failing(remoteWorld(), port)).toMatchObject({ code: 'host-unreachable' });
+    expect(await failing(remoteHarness(), port)).toMatchObject({ code: 'host-unreachable' });
   });
 
   it('handles a host that disconnects while all slots are in use', async () => {
     const silent = await listen((socket) => socket.on('error', () => socket.destroy()));
-    const rude = await listen((socket) => setTimeout(() => socket.resetAndDestroy(), 50));
-    const world = remoteWorld();
+    const resetting = await listen((socket) => setTimeout(() => socket.resetAndDestroy(), 50));
+    const harness = remoteHarness();
     // One host per slot: every address in 127.0.0.0/8 counts as a separate host.
     const blockers = Array.from({ length: 8 }, (_, index) =>
-      failing(world, silent, { address: `127.0.0.${index + 1}`, timeoutMs: 500 }),
+      failing(harness, silent, { address: `127.0.0.${index + 1}`, timeoutMs: 500 }),
     );
     await new Promise((resolve) => setTimeout(resolve, 20));
-    expect(await failing(world, rude)).toMatchObject({
+    expect(await failing(harness, resetting)).toMatchObject({
       code: 'host-unreachable',
-      message: `server-1 (127.0.0.1:${rude}) closed the connection before the SSH handshake.`,
+      message: `server-1 (127.0.0.1:${resetting}) closed the connection before the SSH handshake.`,
     });
     for (const error of await Promise.all(blockers)) expect(error.message).toContain('timed out');
   });

@@ -10,7 +10,7 @@ import {
   quoteLine,
 } from '../../../src/main/remote/exec/command-line.ts';
 import { BoundedOutput } from '../../../src/main/remote/exec/run-job.ts';
-import { byKey, credentialOf, hostTarget } from '../../support/remote-world.ts';
+import { byKey, credentialOf, hostTarget } from '../../support/remote-harness.ts';
 import { thrownBy } from '../../support/thrown.ts';
 
 const target: HostTarget = hostTarget(

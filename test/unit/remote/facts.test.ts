@@ -28,7 +28,7 @@ const info = {
   host: 'a',
 } as const;
 
-const recorded = (name: string) => readFileSync(join(import.meta.dirname, 'recorded', name), 'utf8');
+const fixture = (name: string) => readFileSync(join(import.meta.dirname, 'fixtures', name), 'utf8');
 const facts = (text: string) => parseFacts(text, info);
 /** Probe output with only the given sections. */
 const probe = (sections: Readonly<Record<string, string>>) =>
@@ -37,7 +37,7 @@ const probe = (sections: Readonly<Record<string, string>>) =>
     .join('');
 
 describe('facts of a bare Debian host', () => {
-  const actual = facts(recorded('debian-bare.txt'));
+  const actual = facts(fixture('debian-bare.txt'));
 
   it('reports the OS, hardware and tools', () => {
     expect(actual).toMatchObject({
@@ -71,7 +71,7 @@ describe('facts of a bare Debian host', () => {
 });
 
 describe('facts of a Rocky host with RKE2', () => {
-  const actual = facts(recorded('rocky-rke2.txt'));
+  const actual = facts(fixture('rocky-rke2.txt'));
 
   it('ignores output from a login profile', () => {
     expect(actual.hostname).toBe('node-a.example.net');
@@ -228,7 +228,7 @@ describe('unusual probe output', () => {
   });
 
   it('rejects truncated output', () => {
-    const whole = recorded('debian-bare.txt');
+    const whole = fixture('debian-bare.txt');
     const cut = whole.slice(0, whole.length / 2);
     expect(thrownBy(() => facts(cut))).toMatchObject({ code: 'remote-command', retryable: true });
   });

@@ -10,9 +10,9 @@ import {
   credentialOf,
   errorOf,
   hostTarget,
-  type RemoteWorld,
-  remoteWorld,
-} from '../../support/remote-world.ts';
+  type RemoteHarness,
+  remoteHarness,
+} from '../../support/remote-harness.ts';
 
 /** A private host key with its public key and fingerprint. */
 function hostKey(exported: string | Buffer) {
@@ -47,11 +47,11 @@ beforeAll(async () => {
 afterAll(() => server.close());
 
 describe('a host with several keys and only a pinned fingerprint', () => {
-  let world: RemoteWorld;
+  let harness: RemoteHarness;
   beforeEach(() => {
     logins = 0;
-    world = remoteWorld({ secrets: { 'credential-password/cred': 'secret' } });
-    return () => world.hosts.close();
+    harness = remoteHarness({ secrets: { 'credential-password/cred': 'secret' } });
+    return () => harness.hosts.close();
   });
   const login = (...pins: readonly { readonly fingerprint: string; readonly key?: string }[]) => {
     const { port } = server.address() as { port: number }; // It listens on TCP.
@@ -60,7 +60,7 @@ describe('a host with several keys and only a pinned fingerprint', () => {
       credentialOf({ user: 'eng', auth: byPassword }),
     );
     for (const { fingerprint, key = '' } of pins) {
-      world.hostKeys.pin({
+      harness.hostKeys.pin({
         endpoint: endpointOf(target),
         algorithm: '',
         key,
@@ -69,7 +69,7 @@ describe('a host with several keys and only a pinned fingerprint', () => {
         confirmedAt: '',
       });
     }
-    return world.hosts.reader(world.ctx, target);
+    return harness.hosts.reader(harness.ctx, target);
   };
 
   it.each([
@@ -77,8 +77,8 @@ describe('a host with several keys and only a pinned fingerprint', () => {
     ['presented second', rsa],
   ])('logs in if the fingerprint matches the key %s', async (_which, { fingerprint, key, algorithm }) => {
     await login({ fingerprint });
-    expect(world.hostKeys.keys).toMatchObject([{ fingerprint, key, algorithm }]);
-    expect(world.asked).toEqual([]);
+    expect(harness.hostKeys.keys).toMatchObject([{ fingerprint, key, algorithm }]);
+    expect(harness.asked).toEqual([]);
     expect(logins).toBe(1);
   });
 
@@ -90,7 +90,7 @@ describe('a host with several keys and only a pinned fingerprint', () => {
       retryable: false,
     });
     expect(logins).toBe(0);
-    expect(world.hostKeys.keys).toMatchObject([{ fingerprint: unrelated, key: '' }]);
+    expect(harness.hostKeys.keys).toMatchObject([{ fingerprint: unrelated, key: '' }]);
   });
 
   it('never reveals the full offered fingerprint in the error', async () => {

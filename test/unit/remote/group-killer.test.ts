@@ -18,7 +18,7 @@ function host() {
   };
   const kill = (group: string, root = false) =>
     killer.kill(rootContext({ log }), { group, name: `\`sleep ${group}\``, root, run });
-  return { asked: requests, said: warnings, kill };
+  return { requests, warnings, kill };
 }
 
 /** Lets pending promises settle. */
@@ -26,7 +26,7 @@ const turn = () => new Promise((resolve) => setImmediate(resolve));
 
 describe('GroupKiller', () => {
   it('kills simultaneously cancelled commands with one command', async () => {
-    const { asked: requests, kill } = host();
+    const { requests, kill } = host();
     const all = ['20', '21', '22'].map((group) => kill(group));
     await turn();
     expect(requests.map(({ groups }) => groups)).toEqual([['20', '21', '22']]);
@@ -35,7 +35,7 @@ describe('GroupKiller', () => {
   });
 
   it('batches requests that arrive during a kill into the next one', async () => {
-    const { asked: requests, kill } = host();
+    const { requests, kill } = host();
     const first = kill('20');
     await turn();
     const more = ['21', '22'].map((group) => kill(group));
@@ -50,7 +50,7 @@ describe('GroupKiller', () => {
   });
 
   it('kills root and non-root commands separately', async () => {
-    const { asked: requests, kill } = host();
+    const { requests, kill } = host();
     const all = [kill('20'), kill('21', true)];
     await turn();
     expect(requests.map(({ groups }) => groups)).toEqual([['20'], ['21']]);
@@ -59,7 +59,7 @@ describe('GroupKiller', () => {
   });
 
   it('warns about each command if a kill fails, and continues with the next batch', async () => {
-    const { asked: requests, said: warnings, kill } = host();
+    const { requests, warnings, kill } = host();
     const all = ['20', '21'].map((group) => kill(group));
     await turn();
     const next = kill('22');
@@ -75,7 +75,7 @@ describe('GroupKiller', () => {
   });
 
   it.each(['1', '0', '-1', '', '12 13', 'x'])('does not kill the invalid process group %j', async (group) => {
-    const { asked: requests, said: warnings, kill } = host();
+    const { requests, warnings, kill } = host();
     await kill(group);
     expect(requests).toEqual([]);
     expect(warnings).toEqual([expect.stringContaining('its process group is unknown')]);

@@ -12,7 +12,7 @@ import { createClusterLocks } from '../../../src/main/remote/lock/cluster-locks.
 import type { LeaseIdentity } from '../../../src/main/remote/lock/majority-lock.ts';
 import { MusterError } from '../../../src/shared/model/error.ts';
 import { leaseSchema } from '../../../src/shared/model/lease.ts';
-import { byAgent, credentialOf, errorOf, hostTarget } from '../../support/remote-world.ts';
+import { byAgent, credentialOf, errorOf, hostTarget } from '../../support/remote-harness.ts';
 
 const serverCalled = (name: string) =>
   hostTarget({ name, address: '192.0.2.1', port: 22 }, credentialOf({ user: 'root', auth: byAgent }));

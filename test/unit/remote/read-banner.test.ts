@@ -20,7 +20,7 @@ async function startServer(greet: (socket: Socket) => void) {
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   const at = server.address();
   if (at === null || typeof at === 'string') throw new Error('no port');
-  return { endpoint: { address: '127.0.0.1', port: at.port }, told: received };
+  return { endpoint: { address: '127.0.0.1', port: at.port }, received };
 }
 
 /** Longer than the test timeout, so that no test passes because of a time limit. */
@@ -31,7 +31,7 @@ const read = (endpoint: { address: string; port: number }, signal?: AbortSignal)
 
 describe('readBanner', () => {
   it('reads the banner without sending anything', async () => {
-    const { endpoint, told: received } = await startServer((socket) =>
+    const { endpoint, received } = await startServer((socket) =>
       socket.end('SSH-2.0-OpenSSH_9.2p1 Debian-2\r\n'),
     );
     expect(await read(endpoint)).toBe('SSH-2.0-OpenSSH_9.2p1 Debian-2');

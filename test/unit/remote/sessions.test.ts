@@ -6,16 +6,16 @@ import { createKillers } from '../../../src/main/remote/exec/group-killer.ts';
 import { runJob } from '../../../src/main/remote/exec/run-job.ts';
 import { dial } from '../../../src/main/remote/ssh/connect.ts';
 import { SshConnection } from '../../../src/main/remote/ssh/connection.ts';
-import { byPassword, credentialOf, errorOf, hostTarget } from '../../support/remote-world.ts';
+import { byPassword, credentialOf, errorOf, hostTarget } from '../../support/remote-harness.ts';
 import { generateEd25519 } from '../../support/ssh-keys.ts';
 
 type OnSession = (accept: AcceptConnection<Session>, refuse: RejectConnection) => void;
 
 /** Accepts or refuses each session according to `gives`, and accepts all later ones. */
-const giving =
-  (gives: boolean[]): OnSession =>
+const granting =
+  (grants: boolean[]): OnSession =>
   (accept, refuse) => {
-    if (gives.shift() === false) return refuse();
+    if (grants.shift() === false) return refuse();
     accept().on('exec', (take) => {
       const channel = take();
       channel.exit(0);
@@ -60,20 +60,20 @@ async function use(connection: SshConnection): Promise<void> {
 
 describe('sessions of a connection', () => {
   it('are retried if sshd still counts a session that has ended', async () => {
-    const connection = await connectionTo(giving([true, false, false, true]));
+    const connection = await connectionTo(granting([true, false, false, true]));
     await use(connection);
     await use(connection);
   });
 
   it('are not retried if sshd has never granted one', async () => {
-    const gives = [false, true];
-    const connection = await connectionTo(giving(gives));
+    const grants = [false, true];
+    const connection = await connectionTo(granting(grants));
     expect(await errorOf(use(connection))).toMatchObject({
       code: 'host-unreachable',
       message: expect.stringContaining('refuses to open a session'),
       fix: [expect.stringContaining('MaxSessions')],
     });
-    expect(gives).toEqual([true]);
+    expect(grants).toEqual([true]);
   });
 });
 

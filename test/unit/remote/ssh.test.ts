@@ -16,8 +16,8 @@ import {
   credentialOf,
   errorOf,
   hostTarget,
-  remoteWorld,
-} from '../../support/remote-world.ts';
+  remoteHarness,
+} from '../../support/remote-harness.ts';
 import { thrownBy } from '../../support/thrown.ts';
 
 let dir: string;
@@ -154,10 +154,10 @@ describe('Semaphore', () => {
 });
 
 describe('a connection that fails before the login', () => {
-  const world = remoteWorld({ secrets: { 'credential-password/cred': 'secret' } });
+  const harness = remoteHarness({ secrets: { 'credential-password/cred': 'secret' } });
   const servers: Server[] = [];
   afterAll(async () => {
-    await world.hosts.close();
+    await harness.hosts.close();
     for (const server of servers) server.close();
   });
   const listen = async (onSocket: (socket: import('node:net').Socket) => void) => {
@@ -171,8 +171,8 @@ describe('a connection that fails before the login', () => {
   /** @param timeoutMs pass a short one for a server that will not respond. */
   const login = (port: number, { address = '127.0.0.1', timeoutMs = 60_000 } = {}) =>
     errorOf(
-      withDeadline(world.ctx, { ms: timeoutMs, what: 'Connect' }, (ctx) =>
-        world.hosts.reader(
+      withDeadline(harness.ctx, { ms: timeoutMs, what: 'Connect' }, (ctx) =>
+        harness.hosts.reader(
           ctx,
           hostTarget({ name: 'server-1', address, port }, credentialOf({ user: 'eng', auth: byPassword })),
         ),
@@ -210,15 +210,15 @@ describe('a connection that fails before the login', () => {
 
   it('handles a host that disconnects while all handshake slots are in use', async () => {
     const silent = await listen((socket) => socket.on('error', () => socket.destroy()));
-    const rude = await listen((socket) => setTimeout(() => socket.resetAndDestroy(), 50));
+    const resetting = await listen((socket) => setTimeout(() => socket.resetAndDestroy(), 50));
     // One host per slot: every address in 127.0.0.0/8 counts as a separate host.
     const blockers = Array.from({ length: 8 }, (_, index) =>
       login(silent, { address: `127.0.0.${index + 1}`, timeoutMs: 500 }),
     );
     await new Promise((resolve) => setTimeout(resolve, 20));
-    expect(await login(rude)).toMatchObject({
+    expect(await login(resetting)).toMatchObject({
       code: 'host-unreachable',
-      message: `server-1 (127.0.0.1:${rude}) closed the connection before the SSH handshake.`,
+      message: `server-1 (127.0.0.1:${resetting}) closed the connection before the SSH handshake.`,
     });
     for (const error of await Promise.all(blockers)) expect(error.message).toContain('timed out');
   });
@@ -231,19 +231,19 @@ describe('a connection that fails before the login', () => {
       socket.once('data', () => started.add(socket.localAddress ?? ''));
     });
     const stop = new AbortController();
-    const ctx = { ...world.ctx, signal: stop.signal };
+    const ctx = { ...harness.ctx, signal: stop.signal };
     const targetAt = (last: number) =>
       hostTarget(
         { name: `host-${last}`, address: `127.0.1.${last}`, port },
         credentialOf({ user: 'eng', auth: byPassword }),
       );
-    const runs = Array.from({ length: 20 }, (_, index) => world.hosts.reader(ctx, targetAt(index + 1)));
+    const runs = Array.from({ length: 20 }, (_, index) => harness.hosts.reader(ctx, targetAt(index + 1)));
     const ended = Promise.allSettled(runs);
     const until = async (condition: () => boolean) => {
       while (!condition()) await new Promise((resolve) => setTimeout(resolve, 5));
     };
     await until(() => started.size === 8);
-    const shell = world.hosts.shell(ctx, targetAt(100), { columns: 80, rows: 24 });
+    const shell = harness.hosts.shell(ctx, targetAt(100), { columns: 80, rows: 24 });
     await until(() => started.has('127.0.1.100'));
     expect(started.size).toBe(9);
     stop.abort(new Error('seen enough'));
@@ -260,7 +260,7 @@ describe('a connection that fails before the login', () => {
       { name: 'server-1', address: '127.0.0.1', port },
       credentialOf({ user: 'eng', auth: byPassword }),
     );
-    await expect(world.hosts.reader({ ...world.ctx, signal: stop.signal }, host)).rejects.toBe(why);
+    await expect(harness.hosts.reader({ ...harness.ctx, signal: stop.signal }, host)).rejects.toBe(why);
   });
 
   it('reports a missing ssh-agent', async () => {
@@ -268,7 +268,7 @@ describe('a connection that fails before the login', () => {
       { name: 'server-1', address: '127.0.0.1', port: 1 },
       credentialOf({ user: 'eng', auth: byAgent }),
     );
-    expect(await errorOf(world.hosts.reader(world.ctx, host))).toMatchObject({
+    expect(await errorOf(harness.hosts.reader(harness.ctx, host))).toMatchObject({
       code: 'host-login',
       message: expect.stringContaining('SSH_AUTH_SOCK is not set'),
     });

@@ -5,7 +5,7 @@ import { planAsText, planRows, stepLines } from '../../../src/renderer/features/
 import { PlanScreen } from '../../../src/renderer/features/plan/plan-screen.tsx';
 import type { Finding } from '../../../src/shared/model/finding.ts';
 import type { OperationId } from '../../../src/shared/operations/index.ts';
-import { sampleLook, sampleNodes, samplePlan, sampleSite } from '../../support/app/sample-site.ts';
+import { sampleDryRun, sampleNodes, samplePlan, sampleSite } from '../../support/app/sample-site.ts';
 
 const noop = () => undefined;
 const [cluster] = sampleSite.clusters;
@@ -108,7 +108,7 @@ describe('plan screen', () => {
   });
 
   it('escapes dry run output, and shows a verdict only when the dry run has ended', () => {
-    const dryRun = { startedAtMs: 0, endedAtMs: null, lines: sampleLook(nodes), end: null, error: null };
+    const dryRun = { startedAtMs: 0, endedAtMs: null, lines: sampleDryRun(nodes), end: null, error: null };
     const html = render({ dryRun: dryRun, nowMs: 5000 });
     expect(html).toContain('checking, 5 s');
     expect(html).not.toContain(', read-only');
@@ -122,7 +122,7 @@ describe('plan screen', () => {
 
   it('says when a dry run was stopped, failed, or found a problem', () => {
     const end = { summary: { unchanged: 0, wouldChange: 0, unknown: 9 }, findings: [], error: null };
-    const dryRun = { startedAtMs: 0, endedAtMs: 9000, lines: sampleLook(nodes), end, error: null };
+    const dryRun = { startedAtMs: 0, endedAtMs: 9000, lines: sampleDryRun(nodes), end, error: null };
     const [step] = dryRun.lines.filter((line) => line.type === 'step');
     if (step === undefined) throw new Error('the sample dry run has no step');
     const stopped = render({ dryRun: { ...dryRun, end: null } });

@@ -4,7 +4,7 @@ import { extractText, getDocumentProxy, getMeta } from 'unpdf';
 import { describe, expect, it } from 'vitest';
 import { families } from '../../../src/main/reports/pdf/fonts.ts';
 import { createReportRenderer } from '../../../src/main/reports/report-renderer.ts';
-import { asItIs, doneRun, stoppedRun } from './sample-run.ts';
+import { doneRun, noRedaction, stoppedRun } from './sample-run.ts';
 
 const renderer = createReportRenderer();
 
@@ -28,8 +28,8 @@ const entities: Readonly<Record<string, string>> = {
 describe('the PDF report', () => {
   it('contains every text of the HTML report', async () => {
     const input = stoppedRun();
-    const text = squeeze(await read(await renderer.runPdf(input, asItIs)));
-    const [, body = ''] = renderer.run(input, asItIs).html.split('<main>');
+    const text = squeeze(await read(await renderer.runPdf(input, noRedaction)));
+    const [, body = ''] = renderer.run(input, noRedaction).html.split('<main>');
     const texts = body
       .replace(/<span aria-hidden="true">.<\/span>/g, '')
       .split(/<[^>]*>/)
@@ -40,7 +40,10 @@ describe('the PDF report', () => {
   });
 
   it('is reproducible and has a title', async () => {
-    const [one, other] = [await renderer.runPdf(doneRun(), asItIs), await renderer.runPdf(doneRun(), asItIs)];
+    const [one, other] = [
+      await renderer.runPdf(doneRun(), noRedaction),
+      await renderer.runPdf(doneRun(), noRedaction),
+    ];
     expect(Buffer.compare(one, other)).toBe(0);
     expect((await getMeta(await getDocumentProxy(new Uint8Array(one)))).info).toMatchObject({
       Title: 'Install of km7',
@@ -51,7 +54,7 @@ describe('the PDF report', () => {
   it('fetches, runs and links nothing', async () => {
     const input = stoppedRun();
     const text = 'https://evil.example/ javascript:alert(1) [x](http://evil)';
-    const bytes = await renderer.runPdf({ ...input, site: { ...input.site, notes: text } }, asItIs);
+    const bytes = await renderer.runPdf({ ...input, site: { ...input.site, notes: text } }, noRedaction);
     expect(await read(bytes)).toContain('javascript:alert(1)');
     expect(Buffer.from(bytes).toString('latin1')).not.toMatch(
       /\/(JavaScript|JS|OpenAction|AA|URI|Launch|EmbeddedFile|SubmitForm|Annots)\b/,
@@ -70,7 +73,7 @@ describe('the PDF report', () => {
   it('draws other alphabets, and shows invisible or unsupported characters as code points', async () => {
     const input = stoppedRun();
     const notes = 'Łódź Ωμέγα Жук a\u202eb\u0000c\u001b[31m 日本';
-    const text = await read(await renderer.runPdf({ ...input, site: { ...input.site, notes } }, asItIs));
+    const text = await read(await renderer.runPdf({ ...input, site: { ...input.site, notes } }, noRedaction));
     expect(squeeze(text)).toContain(
       squeeze('Łódź Ωμέγα Жук a[U+202E]b[U+0000]c[U+001B][31m [U+65E5][U+672C]'),
     );
@@ -88,7 +91,7 @@ describe('the PDF report', () => {
       detail,
     };
     const text = squeeze(
-      await read(await renderer.runPdf({ ...input, run: { ...input.run, error } }, asItIs)),
+      await read(await renderer.runPdf({ ...input, run: { ...input.run, error } }, noRedaction)),
     );
     // The page footer can fall between two lines. `toContain` would print both long texts on failure.
     const body = text.replace(/GeneratedbyMuster.*?run-1\.\d\/\d/g, '');
@@ -109,7 +112,7 @@ describe('the PDF report', () => {
       return { ...step, output: null, status: 'failed' as const, error };
     });
     const text = await read(
-      await renderer.runPdf({ ...input, steps, run: { ...input.run, error: null } }, asItIs),
+      await renderer.runPdf({ ...input, steps, run: { ...input.run, error: null } }, noRedaction),
     );
     expect(text).toContain('said 49 of them');
     expect(text).not.toContain('said 50 of them');
@@ -121,7 +124,7 @@ describe('the PDF report', () => {
     const detail = Array.from({ length: 200 }, (_, index) => `.file${index}`).join(' ');
     const error = { code: 'node-failed' as const, message: 'It stopped.', retryable: false, detail };
     const text = squeeze(
-      await read(await renderer.runPdf({ ...input, run: { ...input.run, error } }, asItIs)),
+      await read(await renderer.runPdf({ ...input, run: { ...input.run, error } }, noRedaction)),
     );
     expect(text.includes(squeeze(detail))).toBe(true);
   });
@@ -131,7 +134,7 @@ describe('the PDF report', () => {
     const name = 'x'.repeat(253);
     const nodes = input.nodes.map((node) => ({ ...node, hostname: name }));
     const document = await getDocumentProxy(
-      new Uint8Array(await renderer.runPdf({ ...input, nodes }, asItIs)),
+      new Uint8Array(await renderer.runPdf({ ...input, nodes }, noRedaction)),
     );
     for (let number = 1; number <= document.numPages; number += 1) {
       const { items } = await (await document.getPage(number)).getTextContent();
@@ -150,7 +153,7 @@ describe('the PDF report', () => {
       output: `host ${index}`,
       status: index === 999 ? ('failed' as const) : ('done' as const),
     }));
-    const text = await read(await renderer.runPdf({ ...input, steps }, asItIs));
+    const text = await read(await renderer.runPdf({ ...input, steps }, noRedaction));
     expect(text).toContain('host 198');
     expect(text).not.toContain('host 199');
     expect(text).toContain('host 999');

@@ -2,7 +2,7 @@ import { lexer, type Token } from 'marked';
 import { describe, expect, it } from 'vitest';
 import type { RunReportInput } from '../../../src/main/ports/reports.ts';
 import { createReportRenderer } from '../../../src/main/reports/report-renderer.ts';
-import { asItIs, blocking, doneRun, findings, preflight, stoppedRun } from './sample-run.ts';
+import { blocking, doneRun, findings, noRedaction, preflight, stoppedRun } from './sample-run.ts';
 
 const renderer = createReportRenderer();
 
@@ -20,16 +20,16 @@ describe('secrets', () => {
 
 describe('golden files', () => {
   it.each([
-    ['done-run', renderer.run(doneRun(), asItIs)],
-    ['stopped-run', renderer.run(stoppedRun(), asItIs)],
-    ['preflight', renderer.preflight(preflight([...findings, blocking]), asItIs)],
+    ['done-run', renderer.run(doneRun(), noRedaction)],
+    ['stopped-run', renderer.run(stoppedRun(), noRedaction)],
+    ['preflight', renderer.preflight(preflight([...findings, blocking]), noRedaction)],
   ])('%s', async (name, document) => {
     await expect(document.markdown).toMatchFileSnapshot(`golden/${name}.md`);
     await expect(document.html).toMatchFileSnapshot(`golden/${name}.html`);
   });
 
   it('are reproducible', () => {
-    expect(renderer.run(doneRun(), asItIs)).toEqual(renderer.run(doneRun(), asItIs));
+    expect(renderer.run(doneRun(), noRedaction)).toEqual(renderer.run(doneRun(), noRedaction));
   });
 });
 
@@ -90,10 +90,10 @@ const tags = (html: string) => [...html.matchAll(/<\/?[a-z][^\s>]*/gi)].map(([ta
 
 describe('hostile texts', () => {
   it.each(hostile)('add no tag and no attribute to the HTML: %j', (text) => {
-    const { html } = renderer.run(poisoned(text), asItIs);
-    expect(tags(html)).toEqual(tags(renderer.run(poisoned('x'), asItIs).html));
+    const { html } = renderer.run(poisoned(text), noRedaction);
+    expect(tags(html)).toEqual(tags(renderer.run(poisoned('x'), noRedaction).html));
     const attributes = (page: string) => [...page.matchAll(/<[a-z][^>]*>/gi)].map(([tag]) => tag);
-    expect(attributes(html)).toEqual(attributes(renderer.run(poisoned('x'), asItIs).html));
+    expect(attributes(html)).toEqual(attributes(renderer.run(poisoned('x'), noRedaction).html));
   });
 
   it.each(hostile)('do not change the shape of the Markdown: %j', (text) => {
@@ -106,25 +106,25 @@ describe('hostile texts', () => {
           const lead = /^(?:> )*(?:#+ |- |\d+\. |\| |---$|)/.exec(line)?.[0];
           return `${lead} ${bars}`;
         });
-    expect(shape(renderer.run(poisoned(text), asItIs).markdown)).toEqual(
-      shape(renderer.run(poisoned('x'), asItIs).markdown),
+    expect(shape(renderer.run(poisoned(text), noRedaction).markdown)).toEqual(
+      shape(renderer.run(poisoned('x'), noRedaction).markdown),
     );
   });
 
   it.each(hostile)('parse as the same Markdown blocks, without links, images or tags: %j', (text) => {
     const kinds = (tokens: readonly Token[]): string[] =>
       tokens.flatMap((token) => [token.type, ...('tokens' in token ? kinds(token.tokens ?? []) : [])]);
-    const result = lexer(renderer.run(poisoned(text), asItIs).markdown);
+    const result = lexer(renderer.run(poisoned(text), noRedaction).markdown);
     const blocks = (read: readonly Token[]) =>
       read.map(({ type }) => type).filter((type) => type !== 'space');
-    expect(blocks(result)).toEqual(blocks(lexer(renderer.run(poisoned('x'), asItIs).markdown)));
+    expect(blocks(result)).toEqual(blocks(lexer(renderer.run(poisoned('x'), noRedaction).markdown)));
     expect(kinds(result).filter((kind) => ['link', 'image', 'html'].includes(kind))).toEqual([]);
   });
 
   it('leave no raw tag, link or picture in the Markdown outside of code', () => {
     for (const text of hostile) {
       const prose = renderer
-        .run(poisoned(text), asItIs)
+        .run(poisoned(text), noRedaction)
         .markdown.replace(/^(`{3,})text\n[\s\S]*?\n\1$/gm, '')
         .replace(/(?<![\\`])(`+)(?!`)[^\n]*?(?<!`)\1(?!`)/g, '');
       expect(prose).not.toMatch(/(?<!\\)<[a-z/]/i);
@@ -134,14 +134,14 @@ describe('hostile texts', () => {
   });
 
   it('have invisible characters shown as code points', () => {
-    const { html, markdown } = renderer.run(poisoned('a\u202eb\u200bc\u0000d'), asItIs);
+    const { html, markdown } = renderer.run(poisoned('a\u202eb\u200bc\u0000d'), noRedaction);
     expect(html).toContain('a[U+202E]b[U+200B]c[U+0000]d');
     expect(html + markdown).not.toMatch(/[^\P{Cc}\n]|[\u200b\u202e]/u);
   });
 });
 
 describe('the HTML', () => {
-  const { html } = renderer.run(doneRun(), asItIs);
+  const { html } = renderer.run(doneRun(), noRedaction);
 
   it('loads no external resources', () => {
     expect(html).toContain("default-src 'none'");
@@ -156,7 +156,7 @@ describe('the HTML', () => {
 
 describe('the next steps', () => {
   const next = (input: RunReportInput) =>
-    renderer.run(input, asItIs).markdown.split('## Next steps')[1]?.split('##')[0] ?? '';
+    renderer.run(input, noRedaction).markdown.split('## Next steps')[1]?.split('##')[0] ?? '';
 
   it('are to review warnings and use the cluster after a successful run', () => {
     expect(next(doneRun())).toContain('1. Review 1 warning under "Findings".');
@@ -194,7 +194,7 @@ describe('the next steps', () => {
 
 describe('the preflight', () => {
   const verdict = (found: Parameters<typeof preflight>[0]) =>
-    renderer.preflight(preflight(found), asItIs).markdown.split('\n')[4];
+    renderer.preflight(preflight(found), noRedaction).markdown.split('\n')[4];
 
   it('starts with whether the hosts are ready to install', () => {
     const [ok, warn] = findings;
@@ -205,7 +205,7 @@ describe('the preflight', () => {
   });
 
   it('lists blockers before warnings, and passed checks in one table', () => {
-    const { markdown } = renderer.preflight(preflight([...findings, blocking]), asItIs);
+    const { markdown } = renderer.preflight(preflight([...findings, blocking]), noRedaction);
     expect(markdown).toContain('1 blocker, 1 warning, 1 check passed.');
     expect(markdown.indexOf('F101 blocker')).toBeLessThan(markdown.indexOf('F203 warning'));
     expect(markdown).toContain('### 1 check passed');

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { RunReportInput } from '../../../src/main/ports/reports.ts';
 import { createReportRenderer } from '../../../src/main/reports/report-renderer.ts';
 import type { Run } from '../../../src/shared/model/run.ts';
-import { asItIs, doneRun } from './sample-run.ts';
+import { doneRun, noRedaction } from './sample-run.ts';
 
 function rolledBackRun(status: Run['status']): RunReportInput {
   const input = doneRun();
@@ -21,7 +21,7 @@ function rolledBackRun(status: Run['status']): RunReportInput {
 
 describe('the report of a rolled-back run', () => {
   it('lists the steps in rollback order, with evidence', () => {
-    const { markdown } = createReportRenderer().run(rolledBackRun('rolled-back'), asItIs);
+    const { markdown } = createReportRenderer().run(rolledBackRun('rolled-back'), noRedaction);
     expect(markdown).toContain('Rolled back');
     const section = markdown.slice(markdown.indexOf('## Rolled back'));
     const times = [...section.slice(0, section.indexOf('\n## ', 5)).matchAll(/12:01:(\d\d)/g)].map(
@@ -35,18 +35,18 @@ describe('the report of a rolled-back run', () => {
   it('shows no duration for a rolled-back phase', () => {
     const input = rolledBackRun('rolled-back');
     const phases = input.phases.map((phase) => ({ ...phase, status: 'rolled-back' as const }));
-    const { markdown } = createReportRenderer().run({ ...input, phases }, asItIs);
+    const { markdown } = createReportRenderer().run({ ...input, phases }, noRedaction);
     expect(markdown).toMatch(/\| 1 \| Connect \| rolled back \| *\|/);
   });
 
   it('does not call a partial rollback a failure, and says how to continue', () => {
-    const { markdown } = createReportRenderer().run(rolledBackRun('stopped'), asItIs);
+    const { markdown } = createReportRenderer().run(rolledBackRun('stopped'), noRedaction);
     expect(markdown).toContain('Partly rolled back');
     expect(markdown).toContain('muster resume');
     expect(markdown).not.toContain('**Failed');
   });
 
   it('has no rollback section if nothing was rolled back', () => {
-    expect(createReportRenderer().run(doneRun(), asItIs).markdown).not.toContain('## Rolled back');
+    expect(createReportRenderer().run(doneRun(), noRedaction).markdown).not.toContain('## Rolled back');
   });
 });

@@ -126,7 +126,7 @@ function step(phaseId: string, name: string, change: Partial<RunStep> = {}): Run
     undoFinishedAt: null,
     waitingFor: null,
     lastReason: null,
-    output: 'proved',
+    output: 'checks passed',
     error: null,
     ...change,
   });
@@ -216,4 +216,4 @@ export function preflight(found: readonly Finding[]): PreflightReportInput {
 }
 
 /** A redactor for reports without secrets. */
-export const asItIs = (text: string) => text;
+export const noRedaction = (text: string) => text;

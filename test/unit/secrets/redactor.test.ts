@@ -144,10 +144,10 @@ describe('redacting a stream', () => {
     for (let first = 0; first <= whole.length; first += 1) {
       for (let second = first; second <= whole.length; second += 3) {
         const pieces = redactor.pieces();
-        const told = [whole.slice(0, first), whole.slice(first, second), whole.slice(second)]
+        const streamed = [whole.slice(0, first), whole.slice(first, second), whole.slice(second)]
           .map((piece) => pieces.push(piece))
           .join('');
-        expect(told + pieces.flush(), `cut at ${first} and ${second}`).toBe(redactor.redact(whole));
+        expect(streamed + pieces.flush(), `cut at ${first} and ${second}`).toBe(redactor.redact(whole));
         expect(pieces.isBuffering).toBe(false);
       }
     }

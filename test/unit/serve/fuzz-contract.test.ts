@@ -11,11 +11,11 @@ import {
   MISUNDERSTOOD_CODE,
   serverMessageSchema,
 } from '../../../src/shared/contract/wire.ts';
-import { linkKeyOf, openPage } from '../../support/app/greet-serve.ts';
+import { linkKeyOf, openPage } from '../../support/app/authenticate.ts';
 import { scriptedApp } from '../../support/app/scripted-app.ts';
 
 /** The seed is fixed, so that failures are reproducible. Each contract entry gets `numRuns` inputs. */
-const manner = { seed: 20261121, numRuns: 60 };
+const fuzzOptions = { seed: 20261121, numRuns: 60 };
 
 let directory: string;
 let server: WebServer;
@@ -74,7 +74,7 @@ async function connect() {
   };
 }
 
-async function lives(): Promise<void> {
+async function expectResponsive(): Promise<void> {
   const window = await connect();
   expect(await window.ask('app.about', 'call', {})).toMatchObject({ type: 'result' });
   window.socket.terminate();
@@ -124,14 +124,14 @@ describe('a client that violates the contract', () => {
         });
         refused += 1;
       }),
-      manner,
+      fuzzOptions,
     );
     expect(refused).toBeGreaterThan(5);
     // It is also refused if a call is sent as a stream, or a stream as a call.
     const other = how === 'open' ? 'call' : 'open';
     expect(await window.ask(name, other, {})).toMatchObject({ type: 'error', error: { code: 'bad-input' } });
     window.socket.terminate();
-    await lives();
+    await expectResponsive();
   });
 
   it('is refused if it names an unknown entry', async () => {
@@ -162,7 +162,7 @@ describe('a client that violates the contract', () => {
         window.socket.send(JSON.stringify(value));
         expect(await window.closed).toBe(MISUNDERSTOOD_CODE);
       }),
-      { ...manner, numRuns: 30 },
+      { ...fuzzOptions, numRuns: 30 },
     );
     expect(await beside.ask('app.about', 'call', {})).toMatchObject({ type: 'result' });
     beside.socket.terminate();
@@ -178,6 +178,6 @@ describe('a client that violates the contract', () => {
       JSON.stringify({ type: 'call', id: 1, name: 'app.about', input: 'x'.repeat(5_000_000) }),
     );
     expect(await long.closed).toBeGreaterThan(1000);
-    await lives();
+    await expectResponsive();
   });
 });

@@ -11,7 +11,7 @@ import { WebSocket } from 'ws';
 import { createWebServer, type WebServer } from '../../../src/main/serve/web-server.ts';
 import { REFUSED_CODE } from '../../../src/shared/contract/handshake.ts';
 import { MISUNDERSTOOD_CODE } from '../../../src/shared/contract/wire.ts';
-import { greetServe, linkKeyOf, openPage } from '../../support/app/greet-serve.ts';
+import { authenticate, linkKeyOf, openPage } from '../../support/app/authenticate.ts';
 import { scriptedApp } from '../../support/app/scripted-app.ts';
 
 let directory: string;
@@ -138,20 +138,20 @@ describe('the web server', () => {
 
   it('accepts the link key once, and the session key after that', async () => {
     const { socket, sessionKey } = await openPage(server.host, 'link', linkKey());
-    expect(await greetServe(server.host, 'link', linkKey())).toBe(REFUSED_CODE);
-    expect(await greetServe(server.host, 'session', linkKey())).toBe(REFUSED_CODE);
-    expect(await greetServe(server.host, 'session', sessionKey)).toMatchObject({ sessionKey });
+    expect(await authenticate(server.host, 'link', linkKey())).toBe(REFUSED_CODE);
+    expect(await authenticate(server.host, 'session', linkKey())).toBe(REFUSED_CODE);
+    expect(await authenticate(server.host, 'session', sessionKey)).toMatchObject({ sessionKey });
     socket.terminate();
   });
 
   it('admits only one of two pages that open the link at the same time', async () => {
-    const both = await Promise.all([1, 2].map(() => greetServe(server.host, 'link', linkKey())));
+    const both = await Promise.all([1, 2].map(() => authenticate(server.host, 'link', linkKey())));
     expect(both.filter((page) => page === REFUSED_CODE)).toHaveLength(1);
   });
 
   it('refuses a link that was not opened within ten minutes', async () => {
     vi.spyOn(Date, 'now').mockReturnValue(Date.now() + 10 * 60_000 + 1000);
-    expect(await greetServe(server.host, 'link', linkKey())).toBe(REFUSED_CODE);
+    expect(await authenticate(server.host, 'link', linkKey())).toBe(REFUSED_CODE);
     vi.restoreAllMocks();
   });
 
@@ -172,12 +172,12 @@ describe('the web server', () => {
 
   // Another user can read the link in the arguments of a browser that is starting, and open it first.
   it.skipIf(process.getuid?.() !== 0)('refuses another user of this machine', async () => {
-    const nobody = 65_534;
+    const nobodyUid = 65_534;
     const status = (uid: number) => {
       const script = `require('node:http').get(${JSON.stringify(origin())}, { family: 4 }, (r) => console.log(r.statusCode)).on('error', (e) => console.log(e.code));`;
       return promisify(execFile)(process.execPath, ['-e', script], { uid, cwd: '/' });
     };
-    expect((await status(nobody)).stdout).toBe('403\n');
+    expect((await status(nobodyUid)).stdout).toBe('403\n');
     expect((await status(0)).stdout).toBe('200\n');
   });
 

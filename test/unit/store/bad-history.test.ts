@@ -6,7 +6,7 @@ import { currentHolder } from '../../../src/main/store/lock.ts';
 import { openDatabase } from '../../../src/main/store/open-database.ts';
 import { loadRun } from '../../../src/main/use-cases/runs/run-history.ts';
 import { type TestDatabase, testDatabase, testDirectory } from '../../support/database.ts';
-import { musterHere, type Told } from '../../support/muster-here.ts';
+import { type CliOutput, runCliInProcess } from '../../support/in-process-cli.ts';
 import { sampleDescription, sampleRun, sampleRunId, sampleStepId } from '../../support/site-samples.ts';
 
 let database: TestDatabase;
@@ -16,7 +16,7 @@ beforeEach(() => {
 });
 afterEach(() => database.dispose());
 
-const muster = (...words: string[]): Promise<Told> => musterHere(database.directory, words);
+const muster = (...words: string[]): Promise<CliOutput> => runCliInProcess(database.directory, words);
 const second = sampleRunId('run-2');
 
 /** Two finished runs; the second has a failed step. */
@@ -177,7 +177,7 @@ describe('a database copied while in use', () => {
       const events = createJournal(opened, database.clock).events(second, 0, 1000);
       opened.close();
       expect(events.map(({ sequence }) => sequence)).toEqual(events.map((_, index) => index + 1));
-      expect(await musterHere(copy.path, ['db', 'verify'])).toMatchObject({ code: 0 });
+      expect(await runCliInProcess(copy.path, ['db', 'verify'])).toMatchObject({ code: 0 });
     } finally {
       copy.dispose();
     }
@@ -199,7 +199,7 @@ describe('a database copied while in use', () => {
         join(copy.path, 'muster.db'),
         Buffer.concat([late.subarray(0, 4096), early.subarray(4096)]),
       );
-      const verify = await musterHere(copy.path, ['db', 'verify']);
+      const verify = await runCliInProcess(copy.path, ['db', 'verify']);
       expect(verify.code).toBe(6);
       expect(verify.out + verify.err).toContain('muster db backup');
     } finally {

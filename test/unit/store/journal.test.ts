@@ -9,12 +9,12 @@ import { sampleDescription, sampleRun, sampleRunId, sampleStepId } from '../../s
 import { thrownBy } from '../../support/thrown.ts';
 
 let it: TestDatabase;
-let heard: RunEvent[];
+let received: RunEvent[];
 beforeEach(() => {
   it = testDatabase({ redact: (text) => text.replaceAll('hunter2', '[redacted]') });
   it.stores.descriptions.apply(sampleDescription());
-  heard = [];
-  it.journal.onDidAppend((events) => void heard.push(...events));
+  received = [];
+  it.journal.onDidAppend((events) => void received.push(...events));
 });
 afterEach(() => it.dispose());
 
@@ -79,7 +79,9 @@ describe('a run', () => {
     });
     expect(journal.run(runId)).toMatchObject({ status: 'done', finishedAt: '2026-03-01T08:00:02.000Z' });
     expect(journal.phases(runId)[0]).toMatchObject({ status: 'done', startedAt: '2026-03-01T08:00:00.000Z' });
-    expect(heard.map(({ body }) => ('status' in body ? `${body.type} ${body.status}` : body.type))).toEqual([
+    expect(
+      received.map(({ body }) => ('status' in body ? `${body.type} ${body.status}` : body.type)),
+    ).toEqual([
       'run running',
       'phase running',
       'step running',
@@ -89,7 +91,7 @@ describe('a run', () => {
       'phase done',
       'run done',
     ]);
-    expect(journal.events(runId, 0, 100)).toEqual(heard);
+    expect(journal.events(runId, 0, 100)).toEqual(received);
     expect(verifyDatabase(it.db)).toEqual([]);
   });
 
@@ -109,7 +111,7 @@ describe('a run', () => {
       lastReason: '[redacted]?',
       error: kept,
     });
-    expect(JSON.stringify(heard)).not.toContain('hunter2');
+    expect(JSON.stringify(received)).not.toContain('hunter2');
     it.journal.setStep(runId, step, { status: 'running' });
     expect(stepRow()).toMatchObject({
       status: 'running',
@@ -287,9 +289,9 @@ describe('events', () => {
   });
 
   test('are not emitted if the transaction is rolled back', () => {
-    heard = [];
+    received = [];
     thrownBy(() => it.journal.setPhase(runId, 'polish', 'running'));
-    expect(heard).toEqual([]);
+    expect(received).toEqual([]);
   });
 
   test('a listener that throws is reported and does not affect others', () => {
@@ -326,7 +328,7 @@ describe('events', () => {
     ]);
     const raw = it.db.sqlite.prepare('SELECT body FROM run_events').pluck().all().join('\n');
     expect(raw).toContain('got [redacted]');
-    expect(raw + JSON.stringify(heard)).not.toContain('hunter2');
+    expect(raw + JSON.stringify(received)).not.toContain('hunter2');
   });
 
   test('are saved in one transaction, even a thousand at once', () => {

@@ -93,8 +93,8 @@ describe('migrating', () => {
   test('rolls back a migration that would break foreign keys', () => {
     run(first);
     sqlite.exec(`INSERT INTO boats VALUES ('b'); INSERT INTO crew VALUES ('b')`);
-    const cruel: Migration = { number: 2, name: 'cruel', statements: ['DELETE FROM boats'] };
-    expect(() => run(first, cruel)).toThrow(/foreign keys in crew/);
+    const destructive: Migration = { number: 2, name: 'cruel', statements: ['DELETE FROM boats'] };
+    expect(() => run(first, destructive)).toThrow(/foreign keys in crew/);
     expect(sqlite.prepare('SELECT count(*) FROM boats').pluck().get()).toBe(1);
   });
 

@@ -179,7 +179,7 @@ describe('two processes', () => {
   const firstLine = async (process: ReturnType<typeof child>) =>
     String((await once(process.stdout, 'data'))[0]).trim();
 
-  test('tells the second process who has the database and since when', async () => {
+  test('tells the second process who owns the database and since when', async () => {
     opened();
     const second = child(`
       try { openDatabase({ directory }); console.log('opened'); }

@@ -93,22 +93,22 @@ describe('the journal of a run', () => {
       fault: /^event 3: .*no step is in progress$/,
     },
     {
-      why: 'a way that is none',
+      why: 'an invalid transition',
       found: kept(['running', 'unchanged']),
       fault: /goes from running to unchanged$/,
     },
     {
-      why: 'an outcome that nobody began',
+      why: 'an outcome without a start',
       found: kept(['done', 'waiting', 'done']),
       fault: /goes from done to waiting$/,
     },
     {
-      why: 'attempts that were not begun',
+      why: 'attempts that were not started',
       found: kept(['running', 'done'], { attempt: 2 }),
       fault: /2 attempts, begun 1 times$/,
     },
     {
-      why: 'a row unlike its event',
+      why: 'a row that differs from its event',
       found: kept(['running', 'done'], { status: 'failed' }),
       fault: /is failed, its last event says done$/,
     },

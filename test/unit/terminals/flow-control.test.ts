@@ -9,7 +9,7 @@ function flowOf() {
     pause: () => calls.push('pause'),
     resume: () => calls.push('resume'),
   });
-  return { flow, said: calls };
+  return { flow, calls };
 }
 
 describe('FlowControl', () => {
@@ -21,7 +21,7 @@ describe('FlowControl', () => {
   });
 
   it('pauses the host when a reader falls behind, and resumes when it catches up', () => {
-    const { flow, said: calls } = flowOf();
+    const { flow, calls } = flowOf();
     const cursor = flow.addReader(0);
     flow.onOutput(99);
     expect(calls).toEqual([]);
@@ -33,7 +33,7 @@ describe('FlowControl', () => {
   });
 
   it('waits for the slowest reader until it closes', () => {
-    const { flow, said: calls } = flowOf();
+    const { flow, calls } = flowOf();
     const quick = flow.addReader(0);
     const slow = flow.addReader(0);
     flow.onOutput(150);
@@ -44,7 +44,7 @@ describe('FlowControl', () => {
   });
 
   it('rate-limits a host without readers', () => {
-    const { flow, said: calls } = flowOf();
+    const { flow, calls } = flowOf();
     flow.onOutput(49);
     expect(calls).toEqual([]);
     flow.onOutput(60);
@@ -60,14 +60,14 @@ describe('FlowControl', () => {
   });
 
   it('resumes as soon as an up-to-date reader is added', () => {
-    const { flow, said: calls } = flowOf();
+    const { flow, calls } = flowOf();
     flow.onOutput(60);
     flow.addReader(50);
     expect(calls).toEqual(['pause', 'resume']);
   });
 
   it('resets the rate limit when a lagging reader closes', () => {
-    const { flow, said: calls } = flowOf();
+    const { flow, calls } = flowOf();
     const cursor = flow.addReader(0);
     flow.onOutput(500);
     cursor.close();
@@ -79,7 +79,7 @@ describe('FlowControl', () => {
   });
 
   it('pauses a new connection while a reader is behind', () => {
-    const { flow, said: calls } = flowOf();
+    const { flow, calls } = flowOf();
     flow.addReader(0);
     flow.onOutput(200);
     flow.onReconnect();
@@ -87,7 +87,7 @@ describe('FlowControl', () => {
   });
 
   it('does not resume after it is stopped', () => {
-    const { flow, said: calls } = flowOf();
+    const { flow, calls } = flowOf();
     flow.onOutput(60);
     flow.stop();
     vi.advanceTimersByTime(5000);

@@ -10,7 +10,7 @@ import { createTerminals, type Terminals } from '../../../src/main/terminals/ter
 import type { TerminalItem } from '../../../src/shared/contract/terminals.ts';
 import { MusterError } from '../../../src/shared/model/error.ts';
 import { nodeIdSchema, type TerminalId } from '../../../src/shared/model/ids.ts';
-import { byKey, credentialOf, hostTarget } from '../../support/remote-world.ts';
+import { byKey, credentialOf, hostTarget } from '../../support/remote-harness.ts';
 import { type FakeShell, fakeShell } from './fake-shell.ts';
 
 const size = { columns: 80, rows: 24 };
@@ -23,7 +23,7 @@ afterEach(async () => {
   rmSync(directory, { recursive: true, force: true });
 });
 
-interface World {
+interface Harness {
   readonly terminals: Terminals;
   readonly shells: FakeShell[];
   /** The sleeps started so far, each with a function that ends it. */
@@ -32,12 +32,12 @@ interface World {
   refusal: MusterError | null;
 }
 
-function world(received: Partial<FileUpload> = {}): World {
+function createHarness(received: Partial<FileUpload> = {}): Harness {
   const shells: FakeShell[] = [];
-  const waits: World['waits'] = [];
+  const waits: Harness['waits'] = [];
   const redactor = createRedactor();
   redactor.register('hunter2');
-  const made: World = { terminals: undefined as never, shells, waits, refusal: null };
+  const made: Harness = { terminals: undefined as never, shells, waits, refusal: null };
   const target = hostTarget(
     { name: 'km7', address: '10.0.0.1', port: 22 },
     credentialOf({ user: 'ops', auth: byKey }),
@@ -103,7 +103,7 @@ async function until(condition: () => boolean): Promise<void> {
   while (!condition()) await new Promise((resolve) => setImmediate(resolve));
 }
 
-async function opened(made = world()) {
+async function opened(made = createHarness()) {
   const { id } = made.terminals.open(node, size);
   await until(() => made.terminals.list()[0]?.state.kind === 'open');
   const [shell] = made.shells;
@@ -201,7 +201,7 @@ describe('a terminal', () => {
   });
 
   it('waits for a manual reconnect after an error that is not retryable', async () => {
-    const made = world();
+    const made = createHarness();
     made.refusal = new MusterError('host-key-changed', 'another key', { fix: 'look' });
     const { id } = made.terminals.open(node, size);
     await until(() => made.waits.length === 1);
@@ -215,7 +215,7 @@ describe('a terminal', () => {
   });
 
   it('increases the delay between attempts', async () => {
-    const made = world();
+    const made = createHarness();
     made.refusal = new MusterError('host-unreachable', 'gone', { retryable: true });
     made.terminals.open(node, size);
     for (let n = 0; n < 8; n += 1) {
@@ -226,7 +226,7 @@ describe('a terminal', () => {
   });
 
   it('is refused if eight are open to the host', async () => {
-    const { terminals } = world();
+    const { terminals } = createHarness();
     for (let n = 0; n < 8; n += 1) terminals.open(node, size);
     expect(() => terminals.open(node, size)).toThrow(/8 terminals to km7/);
   });
@@ -275,7 +275,7 @@ describe('a recording', () => {
 });
 
 describe('a secret that is printed in several chunks', () => {
-  const recorded = (path: string) =>
+  const readRecording = (path: string) =>
     readFileSync(path, 'utf8')
       .trimEnd()
       .split('\n')
@@ -289,10 +289,10 @@ describe('a secret that is printed in several chunks', () => {
     const path = recording?.path ?? '';
     shell.print('a hunt');
     await until(() => waits.length === 1);
-    expect(recorded(path)).toBe('a ');
+    expect(readRecording(path)).toBe('a ');
     shell.print('er2 b');
-    await until(() => recorded(path).endsWith(' b'));
-    expect(recorded(path)).toBe(`a ${REDACTED} b`);
+    await until(() => readRecording(path).endsWith(' b'));
+    expect(readRecording(path)).toBe(`a ${REDACTED} b`);
   });
 
   it('is awaited only briefly, so text that merely starts like it is recorded', async () => {
@@ -302,11 +302,11 @@ describe('a secret that is printed in several chunks', () => {
     shell.print('on the hunt');
     await until(() => waits.length === 1);
     waits[0]?.end();
-    await until(() => recorded(path) === 'on the hunt');
+    await until(() => readRecording(path) === 'on the hunt');
     shell.print(' hunt');
     await until(() => waits.length === 2);
     await terminals.record(id, false);
-    expect(recorded(path)).toBe('on the hunt hunt');
+    expect(readRecording(path)).toBe('on the hunt hunt');
   });
 });
 
@@ -316,7 +316,7 @@ describe('an upload', () => {
   it('is finished after all chunks are written in order', async () => {
     const done: string[] = [];
     const { terminals, id } = await opened(
-      world({
+      createHarness({
         write: async (chunk) => void done.push(chunk.toString()),
         finish: async () => void done.push('end'),
       }),
@@ -338,7 +338,10 @@ describe('an upload', () => {
   ])('is discarded when %s', async (_what, act) => {
     const done: string[] = [];
     const { terminals, id } = await opened(
-      world({ finish: async () => void done.push('end'), discard: async () => void done.push('discard') }),
+      createHarness({
+        finish: async () => void done.push('end'),
+        discard: async () => void done.push('discard'),
+      }),
     );
     const { sendingId } = await terminals.send(rootContext(), id, file);
     await expect(act(terminals, sendingId as never)).rejects.toMatchObject({ code: 'bad-input' });
@@ -350,7 +353,7 @@ describe('an upload', () => {
 
   it('is discarded when it is cancelled or the app exits', async () => {
     const done: string[] = [];
-    const { terminals, id } = await opened(world({ discard: async () => void done.push('discard') }));
+    const { terminals, id } = await opened(createHarness({ discard: async () => void done.push('discard') }));
     const first = await terminals.send(rootContext(), id, file);
     await terminals.sendCancel(first.sendingId);
     await terminals.send(rootContext(), id, file);

@@ -4,7 +4,7 @@ import type { HostShells } from '../../../src/main/ports/hosts.ts';
 import { auditedShells } from '../../../src/main/use-cases/audit.ts';
 import { MusterError } from '../../../src/shared/model/error.ts';
 import { type TestDatabase, testDatabase } from '../../support/database.ts';
-import { byKey, credentialOf, hostTarget } from '../../support/remote-world.ts';
+import { byKey, credentialOf, hostTarget } from '../../support/remote-harness.ts';
 import { sampleDescription, sampleRun, sampleRunId } from '../../support/site-samples.ts';
 import { fakeShell } from '../terminals/fake-shell.ts';
 
@@ -25,12 +25,12 @@ describe('terminals in the audit trail', () => {
   const open = async (shell: HostShells['shell']) => {
     const [node] = sampleDescription().nodes;
     if (node === undefined) throw new Error('no node');
-    const way = hostTarget(
+    const target = hostTarget(
       { name: node.hostname, address: '10.0.0.1', port: 22 },
       credentialOf({ user: 'ops', auth: byKey }),
     );
     const hosts = auditedShells(database, { shell, startUpload: () => Promise.reject(new Error('unused')) });
-    await hosts.shell(rootContext(), { ...way, nodeId: node.id }, size).catch(() => undefined);
+    await hosts.shell(rootContext(), { ...target, nodeId: node.id }, size).catch(() => undefined);
   };
 
   it('are listed with the host, its cluster and the login', async () => {
@@ -55,11 +55,11 @@ describe('terminals in the audit trail', () => {
     const shell = fakeShell();
     const unused = () => Promise.reject(new Error('unused'));
     const hosts = auditedShells({ ...database, stores }, { shell: async () => shell, startUpload: unused });
-    const way = hostTarget(
+    const target = hostTarget(
       { name: 'km7', address: '10.0.0.1', port: 22 },
       credentialOf({ user: 'ops', auth: byKey }),
     );
-    expect(await hosts.shell(rootContext(), way, size)).toBe(shell);
+    expect(await hosts.shell(rootContext(), target, size)).toBe(shell);
   });
 });
 

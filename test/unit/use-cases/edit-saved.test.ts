@@ -25,7 +25,7 @@ afterEach(() => database.dispose());
 const deps = () => ({ ...database, siteFile: siteFileCodec });
 const { only } = {
   only: <T>([first]: readonly T[]): T => {
-    if (first === undefined) throw new Error('nothing is recorded');
+    if (first === undefined) throw new Error('nothing is saved');
     return first;
   },
 };

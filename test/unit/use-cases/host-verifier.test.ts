@@ -31,7 +31,7 @@ let loggedIn: string[];
 /** The error that a login fails with. */
 let fails: MusterError | null;
 /** The error that fetching a key fails with. */
-let looksFail: MusterError | null;
+let checksFail: MusterError | null;
 
 beforeEach(() => {
   database = testDatabase();
@@ -41,10 +41,10 @@ beforeEach(() => {
   ]);
   loggedIn = [];
   fails = null;
-  looksFail = null;
+  checksFail = null;
   const hosts: Pick<Hosts, 'checkKey' | 'facts'> = {
     checkKey: async (_ctx, target: HostTarget) => {
-      if (looksFail !== null) throw looksFail;
+      if (checksFail !== null) throw checksFail;
       const shown = shows.get(target.name);
       if (shown === undefined) throw new MusterError('host-unreachable', `${target.name} is silent.`);
       const pinned = database.stores.hostKeys.byEndpoint(endpointOf(target));
@@ -270,7 +270,7 @@ describe('the connection status of a host', () => {
     ['bad-input', 'unverified'],
     ['not-found', 'unverified'],
   ] as const)('is correct after fetching the key fails with %s', async (code, expected) => {
-    looksFail = new MusterError(code, 'shown is SHA256:whole');
+    checksFail = new MusterError(code, 'shown is SHA256:whole');
     const [seen] = await fetchKeys('node1');
     expect(seen?.error?.code).toBe(code);
     if (code === 'host-key-changed') expect(JSON.stringify(seen)).not.toContain('SHA256');
@@ -280,7 +280,7 @@ describe('the connection status of a host', () => {
   it('does not change when the check is cancelled', async () => {
     const closing = new AbortController();
     const ctx = { ...rootContext(), signal: closing.signal };
-    looksFail = new MusterError('host-unreachable', 'cut off');
+    checksFail = new MusterError('host-unreachable', 'cut off');
     fails = new MusterError('host-login', 'cut off');
     closing.abort(new Error('closed'));
     for (const asked of [verifier.keys(ctx, [idOf('node1')]), verifier.test(ctx, [idOf('node1')])]) {

@@ -7,10 +7,10 @@ import { steppingClock } from '../../support/database.ts';
 it('logs progress at intervals with its subject, and reports every update to the screen', () => {
   const clock = steppingClock();
   const records: LogRecord[] = [];
-  const drawn: unknown[] = [];
+  const shown: unknown[] = [];
   const log = createLogger({ sink: (record) => void records.push(record), redact: (text) => text });
-  const face = rootContext({ clock, progress: (told) => void drawn.push(told) });
-  const run = { ...face, log, progress: loggedProgress(log, face) };
+  const frontEnd = rootContext({ clock, progress: (progress) => void shown.push(progress) });
+  const run = { ...frontEnd, log, progress: loggedProgress(log, frontEnd) };
   const ctx = withFields(withFields(run, { phase: 'stage-bundle' }), { node: 's1' });
   const other = withFields(run, { phase: 'stage-bundle', node: 's2' });
   for (let done = 0; done <= 100; done += 1) {
@@ -18,7 +18,7 @@ it('logs progress at intervals with its subject, and reports every update to the
     if (done === 50) other.progress({ text: 'Sending k3s', done, total: 100 });
     clock.advance(150);
   }
-  expect(drawn).toHaveLength(102);
+  expect(shown).toHaveLength(102);
   expect(records.every(({ level, phase }) => level === 'progress' && phase === 'stage-bundle')).toBe(true);
   expect(records.map(({ node, text }) => `${node} ${text}`)).toEqual([
     's1 Sending k3s  0 %',

@@ -3,14 +3,14 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { rootContext } from '../../../src/main/platform/call-context.ts';
 import { importAccepted } from '../../support/accepted-site.ts';
-import { openAppOnHome } from '../../support/app/app-on-home.ts';
+import { openTestApp } from '../../support/app/test-app.ts';
 import { siteText } from '../../support/site-text.ts';
 
 const site = (...settings: readonly string[]) =>
   siteText({ hosts: { h1: ['address: 10.0.0.1'] }, settings, servers: ['h1'] });
 
 it('blocks an install without a bundle before any host is checked, but not an uninstall', async () => {
-  const at = await openAppOnHome();
+  const at = await openTestApp();
   try {
     const { deps, handlers } = at.app;
     importAccepted(deps, { text: site(), fileName: 'site.yaml', directory: at.home });

@@ -5,22 +5,22 @@ import { systemClock } from '../../../src/main/platform/clock.ts';
 import { createReportRenderer } from '../../../src/main/reports/report-renderer.ts';
 import { runReport, writeDocument } from '../../../src/main/use-cases/runs/reports.ts';
 import { type TestDatabase, testDatabase } from '../../support/database.ts';
-import { type EngineWorld, engineWorld } from '../../support/engine-world.ts';
+import { type EngineHarness, engineHarness } from '../../support/engine-harness.ts';
 import { toyPhase } from '../../support/toy-phase.ts';
 
 describe('the report of a run', () => {
-  let world: EngineWorld;
+  let harness: EngineHarness;
   beforeEach(() => {
-    world = engineWorld({ servers: 1, agents: 1 });
+    harness = engineHarness({ servers: 1, agents: 1 });
   });
-  afterEach(() => world.close());
+  afterEach(() => harness.close());
 
   it('names the hosts even after they have left the cluster', async () => {
     const toys = { done: new Set<string>(), log: [] };
     const gone = { during: 'draining', after: 'removed' } as const;
-    const { run } = await world.run({ phases: [toyPhase(toys, { nodeStatus: gone })] });
-    expect(world.stores.nodes.ofCluster(world.desired.cluster.id)).toEqual([]);
-    const { stores, journal } = world;
+    const { run } = await harness.run({ phases: [toyPhase(toys, { nodeStatus: gone })] });
+    expect(harness.stores.nodes.ofCluster(harness.desired.cluster.id)).toEqual([]);
+    const { stores, journal } = harness;
     const never = () => {
       throw new Error('the vault is for writing');
     };

@@ -37,7 +37,7 @@ beforeEach(() => {
 afterEach(() => database.dispose());
 
 const deps = () => ({ stores: database.stores, clock: database.clock, vault });
-const told = () =>
+const listed = () =>
   requiredSecrets(deps(), siteId).map(
     ({ kind, of, isStored, isGiven }) =>
       `${kind} of ${of}${isStored ? '' : ', once'}${isGiven ? ', given' : ''}`,
@@ -45,7 +45,7 @@ const told = () =>
 
 describe('the required secrets of a site', () => {
   it('are those without another source, and never include a value', () => {
-    expect(told()).toEqual([
+    expect(listed()).toEqual([
       'credential-key of ops',
       'credential-passphrase of ops, once',
       'credential-sudo of words',
@@ -59,7 +59,7 @@ describe('the required secrets of a site', () => {
     setSecret(deps(), { siteId, kind: key.kind, id: key.id, value: '-----BEGIN X\n-----END X\n\n' });
     setSecret(deps(), { siteId, kind: passphrase.kind, id: passphrase.id, value: 'hunter2 3\n' });
     setSecret(deps(), { siteId, kind: registry.kind, id: registry.id, value: ' blanks are part of it ' });
-    expect(told().filter((one) => one.endsWith('given'))).toHaveLength(3);
+    expect(listed().filter((one) => one.endsWith('given'))).toHaveLength(3);
     expect(vault.open({ kind: 'credential-key', id: key.id })).toBe('-----BEGIN X\n-----END X\n');
     expect(vault.open({ kind: 'registry-password', id: registry.id })).toBe(' blanks are part of it ');
     expect(vault.has({ kind: 'credential-passphrase', id: passphrase.id })).toBe(false);

@@ -19,7 +19,7 @@ import { MusterError } from '../../../src/shared/model/error.ts';
 import type { RunId } from '../../../src/shared/model/ids.ts';
 import { importAccepted } from '../../support/accepted-site.ts';
 import { type TestDatabase, testDatabase } from '../../support/database.ts';
-import { musterHere } from '../../support/muster-here.ts';
+import { runCliInProcess } from '../../support/in-process-cli.ts';
 
 let database: TestDatabase;
 beforeEach(() => {
@@ -224,11 +224,11 @@ describe('resuming', () => {
     const id = await stoppedRun(depsWith());
     database.db.close();
     const resume = ['resume', 'edge', '--accept', 'laptop'];
-    const unasked = await musterHere(database.directory, resume);
-    expect(unasked).toMatchObject({ code: 2, err: expect.stringContaining('--yes edge') });
-    expect(unasked.out).toContain(`Run ${id}: uninstall of cluster edge, started `);
-    expect(unasked.out).toContain('Resuming UNINSTALLS cluster edge and deletes its data.');
-    const wrong = await musterHere(database.directory, [...resume, '--yes', 'harbour']);
+    const unconfirmed = await runCliInProcess(database.directory, resume);
+    expect(unconfirmed).toMatchObject({ code: 2, err: expect.stringContaining('--yes edge') });
+    expect(unconfirmed.out).toContain(`Run ${id}: uninstall of cluster edge, started `);
+    expect(unconfirmed.out).toContain('Resuming UNINSTALLS cluster edge and deletes its data.');
+    const wrong = await runCliInProcess(database.directory, [...resume, '--yes', 'harbour']);
     expect(wrong).toMatchObject({ code: 130, out: expect.stringContaining('Nothing was changed.') });
   });
 
@@ -346,20 +346,22 @@ describe('changes since the plan was made', () => {
     const id = await stoppedRun(deps);
     const gone = database.journal.steps(id).find(({ stepId }) => stepId === 'uninstall-agents/a1');
     if (gone?.nodeId === undefined || gone.nodeId === null) throw new Error('no such step');
-    const looking = ['connect', 'gather-facts'];
+    const readOnlyPhases = ['connect', 'gather-facts'];
     database.journal.claim(id, 'running', owner);
     database.journal.setStep(id, gone.stepId, { status: 'running' });
     database.stores.nodes.setStatus(gone.nodeId, { status: 'removed' });
     database.journal.setStep(id, gone.stepId, { status: 'done', output: 'gone' });
-    for (const { stepId } of database.journal.steps(id).filter(({ phaseId }) => looking.includes(phaseId))) {
+    for (const { stepId } of database.journal
+      .steps(id)
+      .filter(({ phaseId }) => readOnlyPhases.includes(phaseId))) {
       database.journal.setStep(id, stepId, { status: 'done', output: 'in' });
     }
     database.journal.finishRun(id, 'stopped', null);
     const offer = await readResume(rootContext(), deps, resumeRequest(null));
     expect(offer.reading.desired.nodes.map(({ hostname }) => hostname)).toEqual(['s1', 'a2']);
     await (await resumeRun(rootContext(), deps, offer)).finished;
-    const looked = database.journal.steps(id).filter(({ phaseId }) => phaseId === 'connect');
-    expect(looked.map(({ stepId, attempt }) => `${stepId} ${attempt}`)).toEqual([
+    const connectSteps = database.journal.steps(id).filter(({ phaseId }) => phaseId === 'connect');
+    expect(connectSteps.map(({ stepId, attempt }) => `${stepId} ${attempt}`)).toEqual([
       'connect/s1 2',
       'connect/a1 1',
       'connect/a2 2',

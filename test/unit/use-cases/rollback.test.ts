@@ -31,7 +31,7 @@ beforeEach(() => {
 afterEach(() => database.dispose());
 
 const owner = { pid: process.pid, startedAt: '2026-03-01T08:00:00.000Z', host: 'test' };
-const away = () => Promise.reject(new MusterError('host-unreachable', 's1 does not answer.'));
+const unreachable = () => Promise.reject(new MusterError('host-unreachable', 's1 does not answer.'));
 
 /** Real dependencies, except for those outside this process. */
 function depsWith(given: Partial<AppDeps> = {}): AppDeps {
@@ -47,8 +47,8 @@ function depsWith(given: Partial<AppDeps> = {}): AppDeps {
     runsDirectory: `${database.directory}/runs`,
     owner,
     playbooks,
-    locks: createClusterLocks({ hosts: { writer: away } }),
-    clusterAccess: { connect: away },
+    locks: createClusterLocks({ hosts: { writer: unreachable } }),
+    clusterAccess: { connect: unreachable },
     logSink: () => undefined,
     crash: () => undefined,
     vault: { redact: (text: string) => text.replaceAll('K10known', '***') },
@@ -76,10 +76,10 @@ async function past(
 ): Promise<RunId> {
   const { journal, clock } = database;
   clock.advance(60_000);
-  const wanted = await desired();
+  const desiredState = await desired();
   const plan = makePlan({
     operation: operations[operation],
-    desired: wanted,
+    desired: desiredState,
     findings: [],
     deadlineMs: 1000,
     madeAt: isoNow(clock),
@@ -88,7 +88,7 @@ async function past(
   const startedAt = isoNow(clock);
   const row = {
     id,
-    clusterId: wanted.cluster.id,
+    clusterId: desiredState.cluster.id,
     operation,
     status: 'running',
     plan,
@@ -96,12 +96,16 @@ async function past(
   } as const;
   journal.begin({ ...row, startedAt, finishedAt: null, error: null });
   for (const { id: stepId } of plan.phases.flatMap(({ batches }) => batches.flat())) {
-    const came = steps[stepId];
-    if (came === undefined) continue;
+    const outcome = steps[stepId];
+    if (outcome === undefined) continue;
     clock.advance(1000);
-    if (came !== 'unchanged') journal.setStep(id, stepId, { status: 'running', before: bareHost });
+    if (outcome !== 'unchanged') journal.setStep(id, stepId, { status: 'running', before: bareHost });
     const error = { code: 'node-failed', message: 'no', retryable: false } as const;
-    journal.setStep(id, stepId, came === 'failed' ? { status: came, error } : { status: came, output: 'so' });
+    journal.setStep(
+      id,
+      stepId,
+      outcome === 'failed' ? { status: outcome, error } : { status: outcome, output: 'so' },
+    );
   }
   journal.finishRun(id, status, null);
   return id;
@@ -345,16 +349,21 @@ describe('evidence', () => {
       },
     };
     const reader = (_ctx: unknown, { name }: { readonly name: string }) =>
-      name === 's1' ? Promise.resolve(runner) : away();
+      name === 's1' ? Promise.resolve(runner) : unreachable();
     return { reader } as unknown as AppDeps['hosts'];
   }
 
   it('saves journals, redacted configurations and events, readable only by the user', async () => {
     const runId = await past(prepared);
     const deps = depsWith({ hosts: hosts() });
-    const wanted = await desired();
+    const desiredState = await desired();
     const directory = evidenceDirectory(deps, runId, '2026-03-01T08:00:00.000Z');
-    await collectEvidence(rootContext(), deps, { runId, desired: wanted, nodes: wanted.nodes, directory });
+    await collectEvidence(rootContext(), deps, {
+      runId,
+      desired: desiredState,
+      nodes: desiredState.nodes,
+      directory,
+    });
     expect(directory).toBe(join(database.directory, 'runs', runId, 'evidence', '2026-03-01T08-00-00.000Z'));
     expect(new Set(readdirSync(directory, { recursive: true, encoding: 'utf8' }))).toEqual(
       new Set([
@@ -380,9 +389,9 @@ describe('evidence', () => {
   it('is never overwritten, and fails if it cannot be written', async () => {
     const runId = await past(prepared);
     const deps = depsWith({ hosts: hosts() });
-    const wanted = await desired();
+    const desiredState = await desired();
     const directory = evidenceDirectory(deps, runId, 'now');
-    const request = { runId, desired: wanted, nodes: wanted.nodes, directory };
+    const request = { runId, desired: desiredState, nodes: desiredState.nodes, directory };
     await collectEvidence(rootContext(), deps, request);
     await expect(collectEvidence(rootContext(), deps, request)).rejects.toMatchObject({ code: 'bad-input' });
   });

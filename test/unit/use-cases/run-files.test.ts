@@ -201,7 +201,7 @@ describe('the files of a run', () => {
     const files = keep();
     database.journal.begin(sampleRun());
     await expect.poll(warnings).toEqual([expect.stringContaining('EISDIR')]);
-    database.journal.append(runId, [log('the run goes on')]);
+    database.journal.append(runId, [log('the run continues')]);
     await files.close();
     expect(warnings()).toHaveLength(1);
   });
@@ -240,10 +240,10 @@ describe('the files of a run', () => {
     const files = keep({
       journal: {
         ...database.journal,
-        append: (...told) => {
+        append: (...args) => {
           attempts += 1;
           if (isFull) throw new Error('full');
-          database.journal.append(...told);
+          database.journal.append(...args);
         },
       },
     });

@@ -53,12 +53,13 @@ function clusterId() {
   return cluster.id;
 }
 
-const noStick = () => Promise.reject(new MusterError('bundle-unreadable', '/media/usb/rke2 does not exist.'));
+const missingBundle = () =>
+  Promise.reject(new MusterError('bundle-unreadable', '/media/usb/rke2 does not exist.'));
 
 describe('a plan', () => {
   it('needs a bundle to install, but not to uninstall', async () => {
     const id = clusterId();
-    const bundles: Pick<AppDeps['bundles'], 'verify'> = { verify: noStick };
+    const bundles: Pick<AppDeps['bundles'], 'verify'> = { verify: missingBundle };
     // The other methods are for running a plan.
     const deps = depsWith({ bundles: bundles as AppDeps['bundles'] });
     await expect(planRun(rootContext(), deps, { clusterId: id, operation: 'install' })).rejects.toMatchObject(

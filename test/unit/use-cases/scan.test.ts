@@ -55,11 +55,11 @@ describe('a scan for hosts', () => {
       { port: 2222 },
       { answers: { '10.0.0.3': 'SSH-2.0-OpenSSH_9.2', '10.0.0.9': 'SSH-2.0-beyond' } },
     );
-    const told = await all(items);
+    const results = await all(items);
     expect(asked.toSorted()).toEqual([1, 2, 3, 4, 5, 6].map((n) => `10.0.0.${n}:2222`));
-    expect(told.map((item) => item.asked)).toEqual([1, 2, 3, 4, 5, 6]);
-    expect(told.every(({ of }) => of === 6)).toBe(true);
-    expect(told.flatMap(({ found }) => found ?? [])).toEqual([
+    expect(results.map((item) => item.asked)).toEqual([1, 2, 3, 4, 5, 6]);
+    expect(results.every(({ of }) => of === 6)).toBe(true);
+    expect(results.flatMap(({ found }) => found ?? [])).toEqual([
       { index: 2, address: '10.0.0.3', greeting: 'SSH-2.0-OpenSSH_9.2' },
     ]);
     expect(pauses).toHaveLength(6);
@@ -74,12 +74,12 @@ describe('a scan for hosts', () => {
   });
 
   it('keeps at most 64 connections open', async () => {
-    const { promise: hold, resolve: letGo } = Promise.withResolvers<void>();
+    const { promise: hold, resolve: release } = Promise.withResolvers<void>();
     const { items, asked } = scan({ range: '10.0.0.0/24' }, { onAsk: () => hold });
     const first = items.next();
     await new Promise((resolve) => setImmediate(resolve));
     expect(asked).toHaveLength(64);
-    letGo();
+    release();
     await first;
     expect(await all(items)).toHaveLength(253);
   });

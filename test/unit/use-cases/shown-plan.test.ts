@@ -27,7 +27,7 @@ describe('the outline of a plan', () => {
 
   it.each<[string, Partial<ShownPlan>]>([
     [
-      'a phase left out',
+      'a skipped phase',
       { phases: plan.phases.map((phase, index) => ({ ...phase, skip: index === 0 ? 'why' : null })) },
     ],
     ['a step more', { phases: plan.phases.map((phase) => ({ ...phase, batches: [...phase.batches, []] })) }],

@@ -106,8 +106,8 @@ describe('a new site file', () => {
       ['    agents:', '    tlsSans:\n      - mill.site\n    agents:'],
     );
     importSite(deps(), fileOf(harmless), []);
-    const acts = database.db.sqlite.prepare('SELECT what FROM audit').pluck().all();
-    expect(acts).toContain('accept from site file: host s1: 10.0.0.11:22, server of mill, login field');
+    const actions = database.db.sqlite.prepare('SELECT what FROM audit').pluck().all();
+    expect(actions).toContain('accept from site file: host s1: 10.0.0.11:22, server of mill, login field');
   });
 
   it('asks nothing after its hosts were removed, until one is deleted from the file and put back', () => {

@@ -10,15 +10,15 @@ import type { AppDeps } from '../../../src/main/use-cases/deps.ts';
 import { type SkipRequest, withoutHosts } from '../../../src/main/use-cases/runs/skipped-hosts.ts';
 import { MusterError } from '../../../src/shared/model/error.ts';
 import { clusterRow, nodeRow } from '../../support/descriptions.ts';
-import { type EngineWorld, engineWorld } from '../../support/engine-world.ts';
-import { errorOf } from '../../support/remote-world.ts';
+import { type EngineHarness, engineHarness } from '../../support/engine-harness.ts';
+import { errorOf } from '../../support/remote-harness.ts';
 
 const ctx = rootContext();
-let world: EngineWorld;
+let harness: EngineHarness;
 beforeEach(() => {
-  world = engineWorld({ servers: 3, agents: 1 });
+  harness = engineHarness({ servers: 3, agents: 1 });
 });
-afterEach(() => world.close());
+afterEach(() => harness.close());
 
 const dead = new MusterError('host-unreachable', 'No answer.', { retryable: true });
 const key = new MusterError('host-key-changed', 's3 shows another host key.', { host: 's3' });
@@ -48,9 +48,9 @@ function clusterNode(name: string, ready: boolean): ClusterNode {
 function desired(changes: Partial<Desired> = {}): Desired {
   const targets = new Map(
     // A fake host is identified only by its name.
-    world.desired.nodes.map(({ id, hostname }) => [id, { name: hostname } as HostTarget]),
+    harness.desired.nodes.map(({ id, hostname }) => [id, { name: hostname } as HostTarget]),
   );
-  return { ...world.desired, targets, ...changes };
+  return { ...harness.desired, targets, ...changes };
 }
 
 interface Site {
@@ -62,7 +62,7 @@ interface Site {
 
 async function without(names: readonly string[], site: Site, request: Partial<SkipRequest> = {}) {
   const deps = {
-    stores: world.stores,
+    stores: harness.stores,
     hosts: {
       reader: async (_ctx: unknown, { name }: HostTarget) => {
         const error = site.down[name];
@@ -76,9 +76,9 @@ async function without(names: readonly string[], site: Site, request: Partial<Sk
       },
     },
   } as unknown as AppDeps;
-  for (const { id } of world.desired.nodes) {
-    world.stores.nodes.setStatus(id, { status: 'installing' });
-    world.stores.nodes.setStatus(id, { status: 'active' });
+  for (const { id } of harness.desired.nodes) {
+    harness.stores.nodes.setStatus(id, { status: 'installing' });
+    harness.stores.nodes.setStatus(id, { status: 'active' });
   }
   return withoutHosts(ctx, deps, desired(), { names, before: new Set(), removesCluster: false, ...request });
 }
@@ -87,7 +87,7 @@ describe('a run continues without a host', () => {
   it('that is unreachable and not Ready in the cluster', async () => {
     const reported = [clusterNode('s1', true), clusterNode('s2', true), clusterNode('s3', false)];
     const reduced = await without(['s3'], { down: { s3: dead }, reported });
-    expect([...(reduced.skippedHosts ?? [])]).toEqual([world.desired.nodes[2]?.id]);
+    expect([...(reduced.skippedHosts ?? [])]).toEqual([harness.desired.nodes[2]?.id]);
   });
 
   it('whose address belongs to another machine now, if it is not Ready in the cluster', async () => {
@@ -168,8 +168,8 @@ describe('a run is refused without a host', () => {
       expect(error.message).toMatch(
         /^s3 is unreachable from this laptop, but cluster edge reports it as Ready/,
       );
-      world.close();
-      world = engineWorld({ servers: 3, agents: 1 });
+      harness.close();
+      harness = engineHarness({ servers: 3, agents: 1 });
     }
   });
 });
@@ -177,12 +177,12 @@ describe('a run is refused without a host', () => {
 /** Tools of a run that continues without some hosts. */
 function toolsWithout(names: readonly string[], live: LiveCluster, locks: LockRequest[] = []): WriteTools {
   const skippedHosts = new Set(
-    world.desired.nodes.filter(({ hostname }) => names.includes(hostname)).map(({ id }) => id),
+    harness.desired.nodes.filter(({ hostname }) => names.includes(hostname)).map(({ id }) => id),
   );
   return {
     desired: desired({ skippedHosts }),
     liveCluster: async () => live,
-    nodeById: world.nodeById,
+    nodeById: harness.nodeById,
     lock: { acquire: async (_ctx: unknown, request: LockRequest) => void locks.push(request) },
   } as unknown as WriteTools;
 }
@@ -241,12 +241,12 @@ describe('the lock of a run without a host', () => {
 
 describe('while a dead server is skipped', () => {
   const joining = (hostname: string): readonly Step[] =>
-    world.desired.nodes
+    harness.desired.nodes
       .filter((node) => node.hostname === hostname)
       .map((node) => ({ id: 'x', nodeId: node.id, title: '', node, appliedAt: null }) as unknown as Step);
 
   it('agents join, and servers do not: etcd accepts no member while it lists a dead one', async () => {
-    const [via] = world.desired.nodes;
+    const [via] = harness.desired.nodes;
     if (via === undefined) throw new Error('no nodes');
     const nodes = ['s1', 's3', 's4', 's5', 's6'].map((name) => clusterNode(name, name !== 's3'));
     const tools = toolsWithout(['s3'], { isReachable: true, via, nodes });

@@ -79,14 +79,16 @@ function nodeNamed(name: string) {
   return node;
 }
 
-type Wish = NodeRole | null | 'initial';
+type RoleChoice = NodeRole | null | 'initial';
 
 /** A draft that gives these hosts new roles, based on the saved site. */
-function changesTo(roles: Partial<Record<Hostname, Wish>>): RoleChange[] {
-  return Object.entries(roles).map(([name, wish]) => {
+function changesTo(roles: Partial<Record<Hostname, RoleChoice>>): RoleChange[] {
+  return Object.entries(roles).map(([name, choice]) => {
     const node = nodeNamed(name);
     const desired =
-      wish === 'initial' ? { role: 'server' as const, isInitial: true } : { role: wish, isInitial: false };
+      choice === 'initial'
+        ? { role: 'server' as const, isInitial: true }
+        : { role: choice, isInitial: false };
     return { nodeId: node.id, desired };
   });
 }
@@ -98,7 +100,7 @@ function draftOf({ id, siteId }: SavedCluster, changes: RoleChange[]) {
   return { clusterId: id, revision: database.stores.sites.revision(siteId), changes };
 }
 
-function save(cluster: SavedCluster, roles: Partial<Record<Hostname, Wish>>): void {
+function save(cluster: SavedCluster, roles: Partial<Record<Hostname, RoleChoice>>): void {
   saveTopology(depsOf(database), draftOf(cluster, changesTo(roles)));
 }
 
@@ -235,8 +237,8 @@ describe('a draft is not saved', () => {
 });
 
 describe('any draft', () => {
-  const wish = fc.constantFrom<Wish[]>('server', 'agent', null, 'initial');
-  const draft = fc.dictionary(fc.constantFrom(...hostnames), wish, { minKeys: 1, noNullPrototype: true });
+  const choice = fc.constantFrom<RoleChoice[]>('server', 'agent', null, 'initial');
+  const draft = fc.dictionary(fc.constantFrom(...hostnames), choice, { minKeys: 1, noNullPrototype: true });
 
   it('is saved like the equivalent site file, or refused without changes', () => {
     fc.assert(

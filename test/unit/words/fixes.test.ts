@@ -77,7 +77,7 @@ describe('the text of a fix', () => {
 });
 
 describe('the fix of an error', () => {
-  it('becomes a list when it is given as a string, and is left out when it is empty', () => {
+  it('becomes a list when it is given as a string, and is omitted when it is empty', () => {
     expect(new MusterError('sudo', 'No sudo.', { fix: 'Allow it.' }).fix).toEqual(['Allow it.']);
     expect(toWireError(new MusterError('sudo', 'No sudo.', { fix: [] }))).not.toHaveProperty('fix');
   });

@@ -37,11 +37,11 @@ interface Wait {
 export function createRunProgress(options: ProgressOptions): RunProgress {
   const { nodeName, write, redraws } = options;
   const waits = new Map<string, Wait>();
-  let drawn = false;
+  let isStatusShown = false;
 
   const clear = () => {
-    if (drawn) write('\r\u001b[2K');
-    drawn = false;
+    if (isStatusShown) write('\r\u001b[2K');
+    isStatusShown = false;
   };
   const line = (text: string) => {
     clear();
@@ -83,7 +83,7 @@ export function createRunProgress(options: ProgressOptions): RunProgress {
       const text = longestWait([...waits.values()], options.now());
       if (text === null) return;
       write(oneRow(text).slice(0, options.columns - 1));
-      drawn = true;
+      isStatusShown = true;
     },
     end: clear,
   };

@@ -76,10 +76,10 @@ export async function loadFonts(directory: string): Promise<Fonts> {
   const has = (family: Family, codePoint: number) => letters.get(family)?.has(codePoint) === true;
   const pieces = (text: string, style: FontStyle, bold: boolean): TextRun[] => {
     const runs: { text: string; font: Family; bold: boolean }[] = [];
-    const add = (drawn: string, font: Family) => {
+    const add = (glyphs: string, font: Family) => {
       const last = runs.at(-1);
-      if (last?.font === font) last.text += drawn;
-      else runs.push({ text: drawn, font, bold });
+      if (last?.font === font) last.text += glyphs;
+      else runs.push({ text: glyphs, font, bold });
     };
     const [own] = order[style];
     for (const character of text) {

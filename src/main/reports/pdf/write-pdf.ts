@@ -64,12 +64,12 @@ function withHeadings(blocks: readonly Block[], fonts: Fonts): Content[] {
   const content: Content[] = [];
   let headings: Content[] = [];
   for (const block of blocks.flatMap(limitNotes())) {
-    const drawn = pdfBlock(block, fonts);
+    const rendered = pdfBlock(block, fonts);
     if (block.kind === 'heading') {
-      headings.push(drawn);
+      headings.push(rendered);
       continue;
     }
-    content.push({ stack: [...headings, drawn], unbreakable: headings.length > 0 && isShort(block) });
+    content.push({ stack: [...headings, rendered], unbreakable: headings.length > 0 && isShort(block) });
     headings = [];
   }
   return [...content, ...headings];
@@ -210,7 +210,7 @@ function table(columns: readonly string[], all: readonly (readonly Cell[])[], li
   const rows = limitRows(all);
   const omitted = all.length - rows.length;
   const head = columns.map((name) => ({ text: line(name, 'sans', true), fillColor: BACKGROUND }));
-  const drawn: Content = {
+  const rendered: Content = {
     margin: [0, 2, 0, 4],
     table: {
       headerRows: 1,
@@ -227,9 +227,9 @@ function table(columns: readonly string[], all: readonly (readonly Cell[])[], li
       paddingBottom: () => 2,
     },
   };
-  if (omitted === 0) return drawn;
+  if (omitted === 0) return rendered;
   const more = reportText.pdf.moreRows(omitted);
-  return { stack: [drawn, { text: line(more, 'serif'), margin: [0, 2, 0, 4] }] };
+  return { stack: [rendered, { text: line(more, 'serif'), margin: [0, 2, 0, 4] }] };
 }
 
 const urgentTones: ReadonlySet<Tone> = new Set(['bad', 'waits', 'moving']);

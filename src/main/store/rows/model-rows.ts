@@ -1,13 +1,12 @@
 import type { z } from 'zod';
 import { type Bundle, bundleFileSchema, bundleSchema } from '../../../shared/model/bundle.ts';
-import { savedCleanupSchema } from '../../../shared/model/cleanup.ts';
 import { type Cluster, clusterSchema } from '../../../shared/model/cluster.ts';
 import { type Credential, credentialSchema } from '../../../shared/model/credential.ts';
 import { runEventSchema } from '../../../shared/model/event.ts';
 import { findingSchema } from '../../../shared/model/finding.ts';
 import { type HostKey, hostKeySchema } from '../../../shared/model/host-key.ts';
 import { type Node, nodeSchema } from '../../../shared/model/node.ts';
-import { runPhaseSchema, runSchema, savedStepSchema } from '../../../shared/model/run.ts';
+import { runPhaseSchema, runSchema, savedCleanupSchema, savedStepSchema } from '../../../shared/model/run.ts';
 import { siteSchema } from '../../../shared/model/site.ts';
 import {
   bundleFiles,

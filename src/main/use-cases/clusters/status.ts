@@ -1,6 +1,6 @@
-import type { Cleanup } from '../../../shared/model/cleanup.ts';
 import type { Cluster } from '../../../shared/model/cluster.ts';
 import type { Node } from '../../../shared/model/node.ts';
+import type { Cleanup } from '../../../shared/model/run.ts';
 import type { AppDeps } from '../deps.ts';
 import { cleanupsOfCluster } from '../runs/cleanups.ts';
 import { type RunSummary, runHistory } from '../runs/run-history.ts';

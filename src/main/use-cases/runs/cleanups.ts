@@ -1,6 +1,5 @@
-import type { Cleanup } from '../../../shared/model/cleanup.ts';
 import type { ClusterId, NodeId, RunId } from '../../../shared/model/ids.ts';
-import type { Run } from '../../../shared/model/run.ts';
+import type { Cleanup, Run } from '../../../shared/model/run.ts';
 import { traitsOf } from '../../../shared/rules/cluster/distributions.ts';
 import { hasChangedKey, isUnreachable } from '../../../shared/rules/hosts/unreachable.ts';
 import { withCommand } from '../../../shared/rules/runs/cleanup.ts';

@@ -1,5 +1,5 @@
+import { type Template, templateSchema } from '../../../shared/model/cluster.ts';
 import { MusterError } from '../../../shared/model/error.ts';
-import { type Template, templateSchema } from '../../../shared/model/template.ts';
 import { builtInTemplates } from '../../../shared/rules/placement/template.ts';
 import { addAuditEntry } from '../audit.ts';
 import type { AppDeps } from '../deps.ts';

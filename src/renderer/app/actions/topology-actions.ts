@@ -1,4 +1,4 @@
-import type { Template } from '../../../shared/model/template.ts';
+import type { Template } from '../../../shared/model/cluster.ts';
 import { builtInTemplates } from '../../../shared/rules/placement/template.ts';
 import { text } from '../../../shared/words/text.ts';
 import { gridCellOf } from '../../features/topology/canvas/grid.ts';

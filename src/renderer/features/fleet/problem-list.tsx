@@ -1,8 +1,8 @@
 import { useState } from 'react';
 import type { FleetNode } from '../../../shared/contract/fleet.ts';
-import type { Cleanup } from '../../../shared/model/cleanup.ts';
 import type { WireError } from '../../../shared/model/error.ts';
 import type { RunId } from '../../../shared/model/ids.ts';
+import type { Cleanup } from '../../../shared/model/run.ts';
 import { needsAttention } from '../../../shared/model/run.ts';
 import { cleanupMessage } from '../../../shared/rules/runs/cleanup.ts';
 import { visible } from '../../../shared/rules/text/plain-text.ts';

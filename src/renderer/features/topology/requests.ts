@@ -1,9 +1,9 @@
 import type { FleetNode } from '../../../shared/contract/fleet.ts';
 import type { ClusterEdit } from '../../../shared/contract/hosts.ts';
 import type { HostDetails } from '../../../shared/contract/topology.ts';
+import type { Template } from '../../../shared/model/cluster.ts';
 import type { WireError } from '../../../shared/model/error.ts';
 import type { ClusterId, NodeId } from '../../../shared/model/ids.ts';
-import type { Template } from '../../../shared/model/template.ts';
 
 /**
  * The editor's requests to the main process. None of them rejects; errors are shown elsewhere on the screen. Each new connection

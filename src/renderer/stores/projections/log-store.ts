@@ -1,9 +1,8 @@
 import { createStore, type StoreApi } from 'zustand/vanilla';
 import { MAX_LOG_LINES } from '../../../shared/contract/log.ts';
 import { toWireError, type WireError } from '../../../shared/model/error.ts';
-import type { RunEvent } from '../../../shared/model/event.ts';
+import type { LogFilter, RunEvent, SequenceRange } from '../../../shared/model/event.ts';
 import type { RunId } from '../../../shared/model/ids.ts';
-import type { LogFilter, SequenceRange } from '../../../shared/model/log-filter.ts';
 import { type Client, isConnectionLost, type OpenStream } from '../../api/client.ts';
 import type { Connection } from '../../api/connection.ts';
 import { type Later, retryLater } from './live.ts';

@@ -1,4 +1,4 @@
-import type { Template } from '../../model/template.ts';
+import type { Template } from '../../model/cluster.ts';
 import { isOccupied } from '../cluster/lifecycle.ts';
 import { hostStatements } from './drop-outcome.ts';
 import {

@@ -1,8 +1,7 @@
-import type { Cleanup, SavedCleanup } from '../../model/cleanup.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import { commandStep } from '../../model/fix.ts';
 import type { Node } from '../../model/node.ts';
-import type { Run } from '../../model/run.ts';
+import type { Cleanup, Run, SavedCleanup } from '../../model/run.ts';
 import { type CommandAction, commandLine, describeFix } from '../../words/fixes.ts';
 import { traitsOf } from '../cluster/distributions.ts';
 

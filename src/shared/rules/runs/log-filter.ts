@@ -1,12 +1,11 @@
-import type { LogLevel, RunEvent } from '../../model/event.ts';
+import type { LogDepth, LogFilter, LogLevel, RunEvent } from '../../model/event.ts';
 import type { StepId } from '../../model/ids.ts';
-import type { LogDepth, LogFilter } from '../../model/log-filter.ts';
 import { type EventLine, eventLine, isLevelShown } from './event-line.ts';
 
 /** The lowest level that each depth shows. */
 const levels: Readonly<Record<LogDepth, LogLevel>> = {
   everything: 'debug',
-  story: 'progress',
+  main: 'progress',
   warnings: 'warn',
   errors: 'error',
 };

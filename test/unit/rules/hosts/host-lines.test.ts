@@ -143,8 +143,10 @@ describe('arbitrary input', () => {
         const read = parseHostLines(text);
         const numbers = new Set(read.map((one) => one.line));
         const split = text.replace(/^\ufeff/, '').split(/\r\n|\r|\n/);
-        const saying = split.flatMap((typed, index) => (/^[\s,;"]*(#|$)/.test(typed) ? [] : [index + 1]));
-        const missing = saying.filter((number) => !numbers.has(number));
+        const contentLines = split.flatMap((typed, index) =>
+          /^[\s,;"]*(#|$)/.test(typed) ? [] : [index + 1],
+        );
+        const missing = contentLines.filter((number) => !numbers.has(number));
         // A header row with only known columns produces no result.
         expect(missing.length).toBeLessThanOrEqual(1);
         for (const number of missing) expect(split[number - 1]).toMatch(/address/i);

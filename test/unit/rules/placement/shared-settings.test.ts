@@ -43,13 +43,13 @@ describe('settings of several hosts', () => {
 
   it('adds, changes and removes settings on all hosts', () => {
     const { common } = compareSettings([one, two]);
-    const wanted = host({ labels: { rack: '9', zone: 'b' }, taints: [gpu], variables: { mtu: 9000 } });
-    expect(applySharedSettings(one, common, wanted)).toEqual({
+    const desired = host({ labels: { rack: '9', zone: 'b' }, taints: [gpu], variables: { mtu: 9000 } });
+    expect(applySharedSettings(one, common, desired)).toEqual({
       labels: { rack: '9', zone: 'b' },
       taints: [gpu],
       variables: { debug: true, mtu: 9000 },
     });
-    expect(applySharedSettings(two, common, wanted)).toEqual({
+    expect(applySharedSettings(two, common, desired)).toEqual({
       labels: { rack: '9', zone: 'b' },
       taints: [gpu],
       variables: { mtu: 9000 },

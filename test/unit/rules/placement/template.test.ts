@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { Template } from '../../../../src/shared/model/template.ts';
+import type { Template } from '../../../../src/shared/model/cluster.ts';
 import type { PlacedHost } from '../../../../src/shared/rules/placement/placement.ts';
 import { clusterRefusal, saveRefusal } from '../../../../src/shared/rules/placement/refusal.ts';
 import {

@@ -127,10 +127,10 @@ describe('checkPreflight', () => {
 
   it('gives no ok finding for rules without input', () => {
     const unreachable = { ...goodHost(1), facts: null };
-    const praised = checkPreflight(goodInput({ nodes: [unreachable], bundle: null })).filter(
+    const passed = checkPreflight(goodInput({ nodes: [unreachable], bundle: null })).filter(
       ({ severity }) => severity === 'ok',
     );
-    expect(praised.every(({ rule }) => rule.startsWith('F2'))).toBe(true);
+    expect(passed.every(({ rule }) => rule.startsWith('F2'))).toBe(true);
   });
 
   it('is deterministic', () => {

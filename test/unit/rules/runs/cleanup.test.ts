@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import type { SavedCleanup } from '../../../../src/shared/model/cleanup.ts';
 import { nodeIdSchema, runIdSchema } from '../../../../src/shared/model/ids.ts';
+import type { SavedCleanup } from '../../../../src/shared/model/run.ts';
 import { cleanupText, withCommand } from '../../../../src/shared/rules/runs/cleanup.ts';
 
 const saved: SavedCleanup = {

@@ -99,8 +99,8 @@ describe('levels', () => {
     ['success', ['warn', 'error', 'success']],
     ['warn', ['warn', 'error']],
     ['error', ['error']],
-  ] as const)('%s shows its own and more severe levels', (wanted, shown) => {
-    expect(logLevelSchema.options.filter((level) => isLevelShown(level, wanted))).toEqual(shown);
+  ] as const)('%s shows its own and more severe levels', (minimum, shown) => {
+    expect(logLevelSchema.options.filter((level) => isLevelShown(level, minimum))).toEqual(shown);
   });
 
   it('are given to every kind of event', () => {

@@ -1,18 +1,17 @@
 import { describe, expect, it } from 'vitest';
-import type { RunEvent, RunEventBody } from '../../../../src/shared/model/event.ts';
+import type { LogFilter, RunEvent, RunEventBody } from '../../../../src/shared/model/event.ts';
 import { nodeIdSchema, runIdSchema } from '../../../../src/shared/model/ids.ts';
-import type { LogFilter } from '../../../../src/shared/model/log-filter.ts';
 import { createLogFilter } from '../../../../src/shared/rules/runs/log-filter.ts';
 import { stepBody } from '../../renderer/samples.ts';
 
 const s2 = nodeIdSchema.parse('node-km7-s2');
-const all: LogFilter = { depth: 'story', nodeId: null, phaseId: null, text: '' };
+const all: LogFilter = { depth: 'main', nodeId: null, phaseId: null, text: '' };
 
 function shownSequences(filter: Partial<LogFilter>, bodies: readonly RunEventBody[]): readonly number[] {
-  const wanted = createLogFilter({ ...all, ...filter });
+  const matches = createLogFilter({ ...all, ...filter });
   const runId = runIdSchema.parse('run-1');
   const events = bodies.map((body, index): RunEvent => ({ runId, sequence: index + 1, at: '', body }));
-  return events.filter(wanted).map(({ sequence }) => sequence);
+  return events.filter(matches).map(({ sequence }) => sequence);
 }
 
 const wait = (host: string, lastReason: string, waitingFor = 'voter') =>
@@ -59,10 +58,10 @@ describe('log filter', () => {
 
   it.each([
     ['everything', [1, 2, 3, 4, 5, 6, 7]],
-    ['story', [2, 3, 4, 6, 7]],
+    ['main', [2, 3, 4, 6, 7]],
     ['warnings', [3, 4, 6, 7]],
     ['errors', [4, 7]],
-  ] as const)('shows %s', (depth, wanted) => {
+  ] as const)('shows %s', (depth, expected) => {
     const bodies = [
       logBody('debug', 'd'),
       logBody('info', 'i'),
@@ -72,7 +71,7 @@ describe('log filter', () => {
       finding('warn'),
       finding('block'),
     ];
-    expect(shownSequences({ depth }, bodies)).toEqual(wanted);
+    expect(shownSequences({ depth }, bodies)).toEqual(expected);
   });
 
   it('includes phase-only and node-only lines when filtering by both', () => {

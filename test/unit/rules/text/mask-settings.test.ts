@@ -27,7 +27,7 @@ const files: Readonly<Record<string, string>> = {
   'a token file, a quoted key, another case': '"Agent-Token": S3CRET\nTOKEN: S3CRET\nAPIKEY: S3CRET',
   'more than one line': 'token: |\n  S3CRET\n\n  S3CRET\nnode-name: shown',
   'a folded text that begins on the next line': 'token:\n  S3CRET\n  S3CRET\nnode-name: shown',
-  'a quoted text that goes on at the left margin': 'token: "S3CRET\n\nS3CRET"\nnode-name: shown',
+  'a quoted text that continues at the left margin': 'token: "S3CRET\n\nS3CRET"\nnode-name: shown',
   'flow style': '{server: shown, token: S3CRET, a: [{password: "S3CRET,x"}]}',
   'a flow map over more lines': 'a: {token:\n  S3CRET,\nname: shown}',
   'a key that is marked as one': '? token\n: S3CRET\n? node-name\n: shown',

@@ -27,8 +27,10 @@ const node = (columns: Record<string, string | number | null>) => {
     ...columns,
   };
   const names = Object.keys(row);
-  const holes = names.map((name) => `@${name}`);
-  it.db.sqlite.prepare(`INSERT INTO nodes (${names.join(', ')}) VALUES (${holes.join(', ')})`).run(row);
+  const placeholders = names.map((name) => `@${name}`);
+  it.db.sqlite
+    .prepare(`INSERT INTO nodes (${names.join(', ')}) VALUES (${placeholders.join(', ')})`)
+    .run(row);
 };
 const plan = (sql: string, ...values: readonly (string | number)[]) =>
   it.db.sqlite

@@ -1,7 +1,7 @@
 import { type KeyboardEvent, useEffect, useRef, useState } from 'react';
 import { MAX_LOG_LINES } from '../../../../shared/contract/log.ts';
 import type { RunSnapshot } from '../../../../shared/contract/runs.ts';
-import { type LogFilter, logDepthSchema } from '../../../../shared/model/log-filter.ts';
+import { type LogFilter, logDepthSchema } from '../../../../shared/model/event.ts';
 import { text } from '../../../../shared/words/text.ts';
 import type { FollowedLog, LogState } from '../../../stores/projections/log-store.ts';
 import { type LogNames, plainLine } from './log-line.ts';

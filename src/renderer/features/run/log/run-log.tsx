@@ -4,8 +4,8 @@ import { useEffect, useMemo, useState } from 'react';
 import type { NodeJournal } from '../../../../shared/contract/log.ts';
 import type { RunSnapshot } from '../../../../shared/contract/runs.ts';
 import { toWireError, type WireError } from '../../../../shared/model/error.ts';
+import type { LogFilter } from '../../../../shared/model/event.ts';
 import type { NodeId } from '../../../../shared/model/ids.ts';
-import type { LogFilter } from '../../../../shared/model/log-filter.ts';
 import type { PlannedPhase } from '../../../../shared/model/plan.ts';
 import type { RunStep } from '../../../../shared/model/run.ts';
 import { visible } from '../../../../shared/rules/text/plain-text.ts';
@@ -37,7 +37,7 @@ export interface RunLogProps {
   readonly onTall: (tall: boolean) => void;
 }
 
-const whole: LogFilter = { depth: 'story', nodeId: null, phaseId: null, text: '' };
+const whole: LogFilter = { depth: 'main', nodeId: null, phaseId: null, text: '' };
 
 /** The log of the whole run or of the selected step. A step also has tabs for its details and the node's journal. */
 export function RunLog(props: RunLogProps) {

@@ -1,6 +1,5 @@
 import { useEffect, useState } from 'react';
-import type { RunEvent } from '../../../../shared/model/event.ts';
-import type { LogFilter } from '../../../../shared/model/log-filter.ts';
+import type { LogFilter, RunEvent } from '../../../../shared/model/event.ts';
 import type { FollowedLog, LogState, OpenLog } from '../../../stores/projections/log-store.ts';
 
 /** Follows the filtered log while mounted. Null until it is open, and if `filter` is null. */

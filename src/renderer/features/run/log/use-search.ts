@@ -1,5 +1,5 @@
 import { useEffect, useState } from 'react';
-import type { LogFilter } from '../../../../shared/model/log-filter.ts';
+import type { LogFilter } from '../../../../shared/model/event.ts';
 import type { FollowedLog, LogState, OpenLog } from '../../../stores/projections/log-store.ts';
 import { useFollowedLog, useLogState } from './use-log.ts';
 

@@ -1,5 +1,5 @@
+import type { Template } from '../../../../shared/model/cluster.ts';
 import type { NodeId } from '../../../../shared/model/ids.ts';
-import type { Template } from '../../../../shared/model/template.ts';
 import { type DropOutcome, dropOutcome } from '../../../../shared/rules/placement/drop-outcome.ts';
 import {
   changedPlacements,

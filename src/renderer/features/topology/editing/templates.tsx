@@ -1,5 +1,5 @@
 import { type FormEvent, useEffect, useState } from 'react';
-import type { Template } from '../../../../shared/model/template.ts';
+import type { Template } from '../../../../shared/model/cluster.ts';
 import { toleranceOf } from '../../../../shared/rules/cluster/quorum.ts';
 import { builtInTemplates, templateOf } from '../../../../shared/rules/placement/template.ts';
 import { text } from '../../../../shared/words/text.ts';

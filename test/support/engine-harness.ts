@@ -27,7 +27,7 @@ import { siteWith } from './descriptions.ts';
 /** For runs that remove no node without its host. */
 export const noCleanups = { save: () => undefined, remove: () => undefined };
 
-export interface WorldOptions {
+export interface HarnessOptions {
   readonly ctx?: CallContext;
   readonly crash?: CrashHook;
   readonly releaseLock?: () => Promise<void>;
@@ -38,7 +38,7 @@ export interface WorldOptions {
   readonly cleanups?: Cleanups;
 }
 
-interface ExecuteOptions extends WorldOptions {
+interface ExecuteOptions extends HarnessOptions {
   readonly resumesAfterPause?: string | null;
   readonly journal?: Journal;
 }
@@ -47,7 +47,7 @@ interface ExecuteOptions extends WorldOptions {
 export type ExecutedRun = RunResult & { readonly run: Run };
 
 /** The real engine, journal and database, for phases that a test defines. */
-export function engineWorld(shape: { readonly servers: number; readonly agents: number }) {
+export function engineHarness(shape: { readonly servers: number; readonly agents: number }) {
   const directory = mkdtempSync(join(tmpdir(), 'muster-engine-'));
   const database = openDatabase({ directory });
   const stores = createStores(database);
@@ -63,7 +63,7 @@ export function engineWorld(shape: { readonly servers: number; readonly agents: 
     phases,
   });
 
-  function begin(operation: Pick<Operation, 'phases'>, options: WorldOptions): Run {
+  function begin(operation: Pick<Operation, 'phases'>, options: HarnessOptions): Run {
     const plan = makePlan({
       operation: whole(operation),
       desired,
@@ -111,13 +111,13 @@ export function engineWorld(shape: { readonly servers: number; readonly agents: 
 
   const run = async (
     operation: Pick<Operation, 'phases'>,
-    options: WorldOptions = {},
+    options: HarnessOptions = {},
   ): Promise<ExecutedRun> => execute(begin(operation, options), operation, options);
 
   async function resume(
     id: RunId,
     operation: Pick<Operation, 'phases'>,
-    options: WorldOptions = {},
+    options: HarnessOptions = {},
   ): Promise<ExecutedRun> {
     const row = journal.run(id);
     if (row === null) throw new Error(`no run ${id}`);
@@ -130,13 +130,13 @@ export function engineWorld(shape: { readonly servers: number; readonly agents: 
    * Starts or resumes a run, and kills its process the first time `dies` returns true. The run is then reaped as interrupted.
    * @returns its id.
    */
-  async function runUntilDeath(
+  async function runUntilKilled(
     operation: Pick<Operation, 'phases'>,
     dies: (...args: Parameters<CrashHook>) => boolean,
-    options: WorldOptions & { readonly resume?: RunId } = {},
+    options: HarnessOptions & { readonly resume?: RunId } = {},
   ): Promise<RunId> {
     let dead = false;
-    const mortal = new Proxy(journal, {
+    const killable = new Proxy(journal, {
       get: (target, name) => {
         if (dead) throw new Error('dead processes do not write');
         return Reflect.get(target, name);
@@ -149,7 +149,7 @@ export function engineWorld(shape: { readonly servers: number; readonly agents: 
     const row = options.resume === undefined ? begin(operation, options) : journal.run(options.resume);
     if (row === null) throw new Error('no such run');
     if (options.resume !== undefined) journal.claim(row.id, 'running', owner);
-    await execute(row, operation, { ...options, crash, journal: mortal }).catch(() => undefined);
+    await execute(row, operation, { ...options, crash, journal: killable }).catch(() => undefined);
     if (!dead) throw new Error('the process did not die');
     journal.reap(() => false);
     return row.id;
@@ -180,10 +180,21 @@ export function engineWorld(shape: { readonly servers: number; readonly agents: 
     database.close();
     rmSync(directory, { recursive: true, force: true });
   };
-  return { directory, desired, journal, stores, run, resume, runUntilDeath, toolsFor, nodeById, close };
+  return {
+    directory,
+    desired,
+    journal,
+    stores,
+    run,
+    resume,
+    runUntilKilled,
+    toolsFor,
+    nodeById,
+    close,
+  };
 }
 
-export type EngineWorld = ReturnType<typeof engineWorld>;
+export type EngineHarness = ReturnType<typeof engineHarness>;
 
 function failTool(name: string): never {
   throw new Error(`a test phase used ${name}`);

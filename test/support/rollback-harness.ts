@@ -9,7 +9,7 @@ import type { Journal } from '../../src/main/ports/journal.ts';
 import type { NodeId, RunId } from '../../src/shared/model/ids.ts';
 import type { RollbackLimit, RollbackPlan } from '../../src/shared/model/rollback.ts';
 import { install as installInfo } from '../../src/shared/operations/install.ts';
-import { type EngineWorld, noCleanups } from './engine-world.ts';
+import { type EngineHarness, noCleanups } from './engine-harness.ts';
 
 export interface RollbackOptions {
   readonly ctx?: CallContext;
@@ -27,12 +27,12 @@ export function operationOf(phases: readonly Phase[]): Operation {
 }
 
 export function rollbackPlanOf(
-  world: Pick<EngineWorld, 'journal' | 'desired'>,
+  harness: Pick<EngineHarness, 'journal' | 'desired'>,
   runId: RunId,
   operation: Operation,
   limit: RollbackLimit = { kind: 'all' },
 ): RollbackPlan {
-  const { journal, desired } = world;
+  const { journal, desired } = harness;
   const run = journal.run(runId);
   if (run === null) throw new Error(`no run ${runId}`);
   const past = { run, steps: journal.steps(runId) };
@@ -42,15 +42,15 @@ export function rollbackPlanOf(
 
 /** Rolls a run back with the real engine and journal. */
 export async function rollback(
-  world: EngineWorld,
+  harness: EngineHarness,
   runId: RunId,
   operation: Operation,
   options: RollbackOptions = {},
 ): Promise<RollbackResult> {
-  const { stores } = world;
-  const journal = options.journal ?? world.journal;
-  const plan = rollbackPlanOf(world, runId, operation, options.limit);
-  const run = world.journal.run(runId);
+  const { stores } = harness;
+  const journal = options.journal ?? harness.journal;
+  const plan = rollbackPlanOf(harness, runId, operation, options.limit);
+  const run = harness.journal.run(runId);
   if (run === null) throw new Error(`no run ${runId}`);
   journal.claim(runId, 'rolling-back', run.owner);
   return executeRollback(
@@ -59,7 +59,7 @@ export async function rollback(
     {
       journal,
       clusters: stores.clusters,
-      tools: world.toolsFor(run, options.skippedHosts),
+      tools: harness.toolsFor(run, options.skippedHosts),
       nodeStatuses: createNodeStatuses({
         nodes: stores.nodes,
         cleanups: options.cleanups ?? noCleanups,
@@ -76,14 +76,14 @@ export async function rollback(
 }
 
 /** Kills a rollback's process the first time `dies` returns true. The run is then reaped as needing attention. */
-export async function rollBackUntilDeath(
-  world: EngineWorld,
+export async function rollBackUntilKilled(
+  harness: EngineHarness,
   runId: RunId,
   operation: Operation,
   options: RollbackOptions & { readonly dies: (...args: Parameters<CrashHook>) => boolean },
 ): Promise<void> {
   let dead = false;
-  const journal = new Proxy(world.journal, {
+  const journal = new Proxy(harness.journal, {
     get: (target, name) => {
       if (dead) throw new Error('dead processes do not write');
       return Reflect.get(target, name);
@@ -93,7 +93,7 @@ export async function rollBackUntilDeath(
     if (!dead && options.dies(...args)) dead = true;
     if (dead) throw new Error('dead');
   };
-  await rollback(world, runId, operation, { ...options, journal, crash }).catch(() => undefined);
+  await rollback(harness, runId, operation, { ...options, journal, crash }).catch(() => undefined);
   if (!dead) throw new Error('the process did not die');
-  world.journal.reap(() => false);
+  harness.journal.reap(() => false);
 }

@@ -7,7 +7,7 @@ import { createWebServer, type WebServer } from '../../../src/main/serve/web-ser
 const rendererDirectory = join(import.meta.dirname, '../../../out/renderer');
 
 /** A real app on a temporary data directory. */
-export interface AppOnHome {
+export interface TestApp {
   readonly app: App;
   readonly home: string;
   /** Serves the built UI. Each call returns an address that works in one browser. */
@@ -17,7 +17,7 @@ export interface AppOnHome {
 }
 
 /** Creates an empty app in `directory`. It trusts no host key automatically. */
-export async function openAppOnHome(directory: string = tmpdir()): Promise<AppOnHome> {
+export async function openTestApp(directory: string = tmpdir()): Promise<TestApp> {
   const home = await mkdtemp(join(directory, 'muster-app-'));
   const app = await createApp({
     home,
@@ -26,17 +26,17 @@ export async function openAppOnHome(directory: string = tmpdir()): Promise<AppOn
     decider: { confirm: () => Promise.resolve(false) },
     logSink: () => undefined,
   });
-  const faces: WebServer[] = [];
+  const servers: WebServer[] = [];
   return {
     app,
     home,
     serve: async () => {
-      const face = await createWebServer({ handlers: app.handlers, rendererDirectory, port: 0 });
-      faces.push(face);
-      return face;
+      const server = await createWebServer({ handlers: app.handlers, rendererDirectory, port: 0 });
+      servers.push(server);
+      return server;
     },
     close: async () => {
-      for (const face of faces) await face.close();
+      for (const server of servers) await server.close();
       await app.close();
       await rm(home, { recursive: true, force: true });
     },

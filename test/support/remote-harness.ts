@@ -53,7 +53,7 @@ export function memoryVault(secrets: ReadonlyMap<string, string>): SecretVault {
   };
 }
 
-export interface RemoteWorld {
+export interface RemoteHarness {
   readonly hosts: Hosts;
   readonly hostKeys: ReturnType<typeof memoryHostKeys>;
   /** Fingerprints that were asked about. */
@@ -62,14 +62,14 @@ export interface RemoteWorld {
   readonly log: string[];
 }
 
-export interface RemoteWorldOptions {
+export interface RemoteHarnessOptions {
   readonly secrets?: Readonly<Record<string, string>>;
   readonly confirm?: boolean;
   readonly agentSocket?: string;
 }
 
 /** The SSH adapter with everything around it in memory. */
-export function remoteWorld(options: RemoteWorldOptions = {}): RemoteWorld {
+export function remoteHarness(options: RemoteHarnessOptions = {}): RemoteHarness {
   const hostKeys = memoryHostKeys();
   const asked: string[] = [];
   const log: string[] = [];
@@ -113,7 +113,10 @@ export function credentialOf({ id = 'cred', user, auth, sudo = false }: Credenti
 export const byKey: AuthMethod = { method: 'key', key: { from: 'stored' } };
 export const bySealedKey: AuthMethod = { ...byKey, passphrase: { from: 'stored' } };
 export const byPassword: AuthMethod = { method: 'password', password: { from: 'stored' } };
-export const byQuestions: AuthMethod = { method: 'keyboard-interactive', password: { from: 'stored' } };
+export const byKeyboardInteractive: AuthMethod = {
+  method: 'keyboard-interactive',
+  password: { from: 'stored' },
+};
 export const byAgent: AuthMethod = { method: 'agent' };
 
 export function hostTarget(
@@ -131,7 +134,7 @@ export async function errorOf(work: Promise<unknown>): Promise<MusterError> {
     (value) => ({ value }),
     (error: unknown) => ({ error }),
   );
-  if (!('error' in outcome)) throw new Error(`went well: ${JSON.stringify(outcome.value)}`);
+  if (!('error' in outcome)) throw new Error(`expected an error, but got: ${JSON.stringify(outcome.value)}`);
   if (outcome.error instanceof MusterError) return outcome.error;
   throw outcome.error;
 }

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { type Figure, figureTable, isMet, median, ratios } from '../../../scripts/bench/figures.ts';
+import { isMet, type Metric, median, metricTable, ratios } from '../../../scripts/bench/metrics.ts';
 
 describe('median', () => {
   test.each([
@@ -27,11 +27,11 @@ describe('ratios', () => {
 });
 
 describe('a target', () => {
-  const figure = (values: readonly number[], aim?: Figure['aim']): Figure => ({
+  const metric = (values: readonly number[], target?: Metric['target']): Metric => ({
     name: 'x',
     unit: 's',
     values,
-    ...(aim !== undefined && { aim }),
+    ...(target !== undefined && { target }),
   });
 
   test.each([
@@ -39,31 +39,31 @@ describe('a target', () => {
     [[4.9, 5.1, 60], { atMost: 5 }, false],
     [[5], { atLeast: 5 }, true],
     [[4.99], { atLeast: 5 }, false],
-  ])('of %j against %j: %s', (values, aim, met) => {
-    expect(isMet(figure(values, aim))).toBe(met);
+  ])('of %j against %j: %s', (values, target, met) => {
+    expect(isMet(metric(values, target))).toBe(met);
   });
 
   test('that was not measured is not met', () => {
-    expect(isMet(figure([], { atMost: 5 }))).toBe(false);
-    expect(isMet(figure([], { atLeast: 5 }))).toBe(false);
+    expect(isMet(metric([], { atMost: 5 }))).toBe(false);
+    expect(isMet(metric([], { atLeast: 5 }))).toBe(false);
   });
 
   test('that is absent is neither met nor missed', () => {
-    expect(isMet(figure([1]))).toBeNull();
+    expect(isMet(metric([1]))).toBeNull();
   });
 });
 
 test('the table is Markdown, and shows targets and misses', () => {
-  const table = figureTable([
-    { name: 'Second up', unit: 's', values: [4.04, 3.96, 6], aim: { atMost: 5 } },
-    { name: 'Faster', unit: '×', values: [4.5], aim: { atLeast: 5 } },
+  const table = metricTable([
+    { name: 'Second up', unit: 's', values: [4.04, 3.96, 6], target: { atMost: 5 } },
+    { name: 'Faster', unit: '×', values: [4.5], target: { atLeast: 5 } },
     { name: 'Alone', unit: 'MB', values: [120.4] },
   ]);
   expect(table.split('\n')).toEqual([
-    '| Figure    | Median | Least to most | Runs | Aim   | Met |',
-    '| --------- | ------ | ------------- | ---- | ----- | --- |',
-    '| Second up | 4.0 s  | 4.0 to 6.0 s  | 3    | ≤ 5 s | yes |',
-    '| Faster    | 4.50 × |               | 1    | ≥ 5 × | NO  |',
-    '| Alone     | 120 MB |               | 1    |       |     |',
+    '| Metric    | Median | Range        | Runs | Target | Met |',
+    '| --------- | ------ | ------------ | ---- | ------ | --- |',
+    '| Second up | 4.0 s  | 4.0 to 6.0 s | 3    | ≤ 5 s  | yes |',
+    '| Faster    | 4.50 × |              | 1    | ≥ 5 ×  | NO  |',
+    '| Alone     | 120 MB |              | 1    |        |     |',
   ]);
 });

@@ -2,8 +2,8 @@ import { existsSync, readFileSync } from 'node:fs';
 import { cpus, loadavg, release, totalmem } from 'node:os';
 import { run } from '../../test/lab/run-command.ts';
 
-/** Describes the CPU, memory, system, versions and load, without which a figure means nothing. */
-export async function machineLine(): Promise<string> {
+/** Describes the CPU, memory, system, versions and load, without which a metric means nothing. */
+export async function describeMachine(): Promise<string> {
   const processors = cpus();
   const model = processors[0]?.model.trim() ?? 'unknown processor';
   const [ansible = 'no Ansible'] = (await run('ansible', ['--version'])).split('\n');

@@ -21,25 +21,25 @@ export interface Effect {
 type Results = ReadonlyMap<StepId, ApplyResult>;
 
 /** Fake hosts and a fake cluster. */
-export interface World {
+export interface FakeHosts {
   /** By step id. */
   readonly effects: ReadonlyMap<string, Effect>;
   /** The number of checks until an undone effect is no longer visible, by step id. */
-  readonly ghosts: ReadonlyMap<string, number>;
+  readonly lingering: ReadonlyMap<string, number>;
   /** Called when a process starts on a run. The previous process's locks are gone. */
   enter(process: Process, runId: RunId): void;
   /** The state before a step is changed. */
   before(step: Step): StepBefore;
-  look(ctx: CallContext, spec: PhaseSpec, step: Step): Promise<CheckResult>;
-  lookBack(ctx: CallContext, spec: PhaseSpec, step: Step): Promise<CheckResult>;
+  check(ctx: CallContext, spec: PhaseSpec, step: Step): Promise<CheckResult>;
+  checkUndone(ctx: CallContext, spec: PhaseSpec, step: Step): Promise<CheckResult>;
   gate(ctx: CallContext, spec: PhaseSpec, batch: readonly Step[]): Promise<CheckResult>;
-  act(ctx: CallContext, spec: PhaseSpec, batch: readonly Step[]): Promise<Results>;
+  apply(ctx: CallContext, spec: PhaseSpec, batch: readonly Step[]): Promise<Results>;
   undo(ctx: CallContext, spec: PhaseSpec, batch: readonly Step[]): Promise<Results>;
   /** Clears all faults, and makes invisible effects visible. */
   heal(): void;
 }
 
-export interface WorldParts {
+export interface FakeHostsDeps {
   readonly scenario: Scenario;
   readonly layout: Layout;
   readonly faults: Faults;
@@ -47,34 +47,38 @@ export interface WorldParts {
   readonly trace: Trace;
 }
 
-export function createWorld({ scenario, layout, faults, monitor, trace }: WorldParts): World {
+export function createFakeHosts({ scenario, layout, faults, monitor, trace }: FakeHostsDeps): FakeHosts {
   const effects = new Map<string, Effect>();
-  const ghosts = new Map<string, number>();
-  const shut = new Map<string, number>();
+  const lingering = new Map<string, number>();
+  const gateChecks = new Map<string, number>();
   let process: Process;
   let runId = 'before';
   for (const numbers of scenario.before) {
     const stepId = layout.stepAt(numbers);
-    if (layout.place(stepId).spec.kind === 'change') effects.set(stepId, { by: 'before', checksLeft: 0 });
+    if (layout.locate(stepId).spec.kind === 'change') effects.set(stepId, { by: 'before', checksLeft: 0 });
   }
 
-  async function see(call: 'look' | 'look-back', step: Step, isSo: () => boolean): Promise<CheckResult> {
+  async function runCheck(
+    call: 'check' | 'check-undone',
+    step: Step,
+    isMet: () => boolean,
+  ): Promise<CheckResult> {
     await process.pass(`${call} ${step.id}`);
-    const fault = faults.meet(call, step.id);
-    const so = isSo();
-    monitor.looked(call, step.id, fault === null ? so : isLie(fault) ? 'wrong' : 'failed');
-    return checkResultOf(fault, step, so);
+    const fault = faults.next(call, step.id);
+    const met = isMet();
+    monitor.onCheck(call, step.id, fault === null ? met : isWrongAnswer(fault) ? 'wrong' : 'failed');
+    return checkResultOf(fault, step, met);
   }
 
   /** A failure affects only this step. @returns undefined if the fault drops its result. */
-  async function doOne(
+  async function changeOne(
     ctx: CallContext,
     step: Step,
-    change: { readonly call: 'act' | 'undo'; readonly make: (fault: FaultKind | null) => void },
+    change: { readonly call: 'apply' | 'undo'; readonly make: (fault: FaultKind | null) => void },
   ): Promise<ApplyResult | undefined> {
     await process.pass(`${change.call} ${step.id}`);
     ctx.signal.throwIfAborted();
-    const fault = faults.meet(change.call, step.id);
+    const fault = faults.next(change.call, step.id);
     if (fault === 'host-gone') throw errorOf(fault, step.id);
     if (fault !== 'fails') {
       trace.log(`  ${change.call} ${step.id}`);
@@ -82,11 +86,11 @@ export function createWorld({ scenario, layout, faults, monitor, trace }: WorldP
     }
     await process.pass(`after ${change.call} ${step.id}`);
     if (fault === 'defect') throw errorOf(fault, step.id);
-    if (fault === 'is-forgotten') return undefined;
+    if (fault === 'drops-result') return undefined;
     return resultOf(fault, step);
   }
 
-  async function doAll(
+  async function changeAll(
     batch: readonly Step[],
     one: (step: Step) => Promise<ApplyResult | undefined>,
   ): Promise<Results> {
@@ -100,48 +104,48 @@ export function createWorld({ scenario, layout, faults, monitor, trace }: WorldP
 
   return {
     effects,
-    ghosts,
+    lingering,
     before: ({ id }) => ({ there: effects.has(id) }),
     enter: (next, id) => {
       process = next;
       runId = id;
       for (const { spec, stepIds } of layout.phases) {
-        if (spec.kind === 'hold') for (const stepId of stepIds) effects.delete(stepId);
+        if (spec.kind === 'lock') for (const stepId of stepIds) effects.delete(stepId);
       }
     },
-    look: async (_ctx, spec, step) =>
-      see('look', step, () => {
-        if (spec.kind === 'look') return true;
+    check: async (_ctx, spec, step) =>
+      runCheck('check', step, () => {
+        if (spec.kind === 'observe') return true;
         const effect = effects.get(step.id);
         if (effect === undefined) return false;
         effect.checksLeft = Math.max(0, effect.checksLeft - 1);
         return effect.checksLeft === 0;
       }),
-    lookBack: async (_ctx, _spec, step) =>
-      see('look-back', step, () => {
-        const checksLeft = Math.max(0, (ghosts.get(step.id) ?? 0) - 1);
-        ghosts.set(step.id, checksLeft);
+    checkUndone: async (_ctx, _spec, step) =>
+      runCheck('check-undone', step, () => {
+        const checksLeft = Math.max(0, (lingering.get(step.id) ?? 0) - 1);
+        lingering.set(step.id, checksLeft);
         return !effects.has(step.id) && checksLeft === 0;
       }),
     gate: async (_ctx, { id, gate }, batch) => {
       const [first] = batch;
-      if (first === undefined) throw new Error('an empty group');
+      if (first === undefined) throw new Error('an empty batch');
       await process.pass(`gate ${first.id}`);
-      const seen = shut.get(first.id) ?? 0;
-      shut.set(first.id, seen + 1);
-      const fault = batch.map((step) => faults.meet('gate', step.id)).find((kind) => kind !== null);
+      const seen = gateChecks.get(first.id) ?? 0;
+      gateChecks.set(first.id, seen + 1);
+      const fault = batch.map((step) => faults.next('gate', step.id)).find((kind) => kind !== null);
       return checkResultOf(fault ?? null, first, seen >= gate, `the gate of ${id}`);
     },
-    act: async (ctx, spec, batch) => {
-      monitor.acts(spec, batch, effects);
-      return doAll(batch, (step) =>
-        doOne(ctx, step, {
-          call: 'act',
+    apply: async (ctx, spec, batch) => {
+      monitor.onApply(spec, batch, effects);
+      return changeAll(batch, (step) =>
+        changeOne(ctx, step, {
+          call: 'apply',
           make: (fault) => {
             const there = effects.get(step.id);
-            monitor.makes(step.id, there);
-            ghosts.delete(step.id);
-            const checksLeft = fault === 'is-never-seen' ? Number.POSITIVE_INFINITY : spec.slow;
+            monitor.onCreate(step.id, there);
+            lingering.delete(step.id);
+            const checksLeft = fault === 'never-visible' ? Number.POSITIVE_INFINITY : spec.slow;
             effects.set(step.id, {
               by: there?.by ?? runId,
               checksLeft: there === undefined ? checksLeft : Math.min(there.checksLeft, checksLeft),
@@ -151,35 +155,35 @@ export function createWorld({ scenario, layout, faults, monitor, trace }: WorldP
       );
     },
     undo: async (ctx, spec, batch) => {
-      monitor.undoes(spec, batch, effects);
-      return doAll(batch, (step) =>
-        doOne(ctx, step, {
+      monitor.onUndo(spec, batch, effects);
+      return changeAll(batch, (step) =>
+        changeOne(ctx, step, {
           call: 'undo',
           make: (fault) => {
-            monitor.unmakes(step.id, effects.get(step.id));
+            monitor.onRemove(step.id, effects.get(step.id));
             effects.delete(step.id);
-            ghosts.set(step.id, fault === 'is-never-seen' ? Number.POSITIVE_INFINITY : spec.slow);
+            lingering.set(step.id, fault === 'never-visible' ? Number.POSITIVE_INFINITY : spec.slow);
           },
         }),
       );
     },
     heal: () => {
       faults.heal();
-      for (const [stepId, checksLeft] of ghosts) ghosts.set(stepId, Math.min(checksLeft, 2));
+      for (const [stepId, checksLeft] of lingering) lingering.set(stepId, Math.min(checksLeft, 2));
       for (const effect of effects.values()) effect.checksLeft = Math.min(effect.checksLeft, 2);
     },
   };
 }
 
 /** With these faults a check gives a wrong answer; with the others it throws. */
-function isLie(fault: FaultKind): boolean {
-  return fault === 'works-but-reports-failure' || fault === 'is-never-seen';
+function isWrongAnswer(fault: FaultKind): boolean {
+  return fault === 'works-but-reports-failure' || fault === 'never-visible';
 }
 
 function checkResultOf(
   fault: FaultKind | null,
   step: Step,
-  isSo: boolean,
+  isMet: boolean,
   what: string = step.id,
 ): CheckResult {
   if (fault === 'works-but-reports-failure') {
@@ -188,9 +192,9 @@ function checkResultOf(
       error: new MusterError('node-failed', `${what} is broken.`, { fix: 'Fix it.' }),
     };
   }
-  if (fault !== null && !isLie(fault)) throw errorOf(fault, step.id);
-  if (isSo && fault === null) return { state: 'met', evidence: `${what} is so` };
-  return { state: 'pending', waitingFor: what, reason: 'not so yet' };
+  if (fault !== null && !isWrongAnswer(fault)) throw errorOf(fault, step.id);
+  if (isMet && fault === null) return { state: 'met', evidence: `${what} is met` };
+  return { state: 'pending', waitingFor: what, reason: 'not met yet' };
 }
 
 function resultOf(fault: FaultKind | null, step: Step): ApplyResult {

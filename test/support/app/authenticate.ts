@@ -4,7 +4,7 @@ import { WebSocket } from 'ws';
 import { type KeyKind, proofText } from '../../../src/shared/contract/handshake.ts';
 
 /** An authenticated connection, and the key for the next one. */
-export interface GreetedPage {
+export interface Connection {
   readonly socket: WebSocket;
   readonly sessionKey: string;
 }
@@ -15,7 +15,7 @@ export function linkKeyOf(url: string): string {
 }
 
 /** Connects as the page does. @param host address and port. @returns the close code where the key is refused. */
-export async function greetServe(host: string, kind: KeyKind, key: string): Promise<GreetedPage | number> {
+export async function authenticate(host: string, kind: KeyKind, key: string): Promise<Connection | number> {
   const origin = `http://${host}`;
   const socket = new WebSocket(`ws://${host}/wire`, { headers: { Origin: origin } });
   await once(socket, 'open');
@@ -32,9 +32,9 @@ export async function greetServe(host: string, kind: KeyKind, key: string): Prom
   return typeof welcome === 'number' ? welcome : { socket, sessionKey: welcome.session ?? key };
 }
 
-/** As {@link greetServe}, for a key that must be accepted. */
-export async function openPage(host: string, kind: KeyKind, key: string): Promise<GreetedPage> {
-  const page = await greetServe(host, kind, key);
+/** As {@link authenticate}, for a key that must be accepted. */
+export async function openPage(host: string, kind: KeyKind, key: string): Promise<Connection> {
+  const page = await authenticate(host, kind, key);
   if (typeof page === 'number') throw new Error(`refused with ${page}`);
   return page;
 }

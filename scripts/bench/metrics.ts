@@ -1,13 +1,13 @@
-/** A figure's target. */
-export type Aim = { readonly atMost: number } | { readonly atLeast: number };
+/** A metric's target. */
+export type Target = { readonly atMost: number } | { readonly atLeast: number };
 
 /** One measured quantity: a value for each repetition, in the order they were taken. */
-export interface Figure {
+export interface Metric {
   readonly name: string;
-  /** `×` stands for a ratio. */
+  /** `×` is a ratio. */
   readonly unit: 's' | 'ms' | 'µs' | 'MB' | 'kB' | 'B' | '/s' | '%' | '×' | 'fps';
   readonly values: readonly number[];
-  readonly aim?: Aim;
+  readonly target?: Target;
 }
 
 /** NaN if there are no values. */
@@ -32,16 +32,16 @@ export function ratios(dividends: readonly number[], divisors: readonly number[]
   });
 }
 
-/** Whether the median meets the target; null if there is no target. A figure without values fails. */
-export function isMet({ values, aim }: Figure): boolean | null {
-  if (aim === undefined) return null;
+/** Whether the median meets the target; null if there is no target. A metric without values fails. */
+export function isMet({ values, target }: Metric): boolean | null {
+  if (target === undefined) return null;
   const value = median(values);
-  return 'atMost' in aim ? value <= aim.atMost : value >= aim.atLeast;
+  return 'atMost' in target ? value <= target.atMost : value >= target.atLeast;
 }
 
-/** The figures as a Markdown table whose columns line up on a terminal too. */
-export function figureTable(figures: readonly Figure[]): string {
-  const rows = [['Figure', 'Median', 'Least to most', 'Runs', 'Aim', 'Met'], ...figures.map(cellsOf)];
+/** The metrics as a Markdown table whose columns line up on a terminal too. */
+export function metricTable(metrics: readonly Metric[]): string {
+  const rows = [['Metric', 'Median', 'Range', 'Runs', 'Target', 'Met'], ...metrics.map(cellsOf)];
   const widths =
     rows[0]?.map((_, column) => Math.max(...rows.map((row) => (row[column] ?? '').length))) ?? [];
   const line = (cells: readonly string[]) =>
@@ -50,21 +50,25 @@ export function figureTable(figures: readonly Figure[]): string {
   return [line(head), line(widths.map((width) => '-'.repeat(width))), ...body.map(line)].join('\n');
 }
 
-function cellsOf(figure: Figure): readonly string[] {
-  const { name, unit, values, aim } = figure;
+function cellsOf(metric: Metric): readonly string[] {
+  const { name, unit, values, target } = metric;
   const show = (value: number) => `${round(value, unit)} ${unit}`;
-  const met = isMet(figure);
+  const met = isMet(metric);
   return [
     name,
     show(median(values)),
     values.length < 2 ? '' : `${round(Math.min(...values), unit)} to ${show(Math.max(...values))}`,
     String(values.length),
-    aim === undefined ? '' : 'atMost' in aim ? `≤ ${aim.atMost} ${unit}` : `≥ ${aim.atLeast} ${unit}`,
+    target === undefined
+      ? ''
+      : 'atMost' in target
+        ? `≤ ${target.atMost} ${unit}`
+        : `≥ ${target.atLeast} ${unit}`,
     met === null ? '' : met ? 'yes' : 'NO',
   ];
 }
 
-function round(value: number, unit: Figure['unit']): string {
+function round(value: number, unit: Metric['unit']): string {
   const digits = { s: 1, ms: 0, µs: 0, MB: 0, kB: 0, B: 0, '/s': 0, '%': 2, '×': 2, fps: 0 } as const;
   return value.toFixed(digits[unit]);
 }

@@ -7,7 +7,7 @@ import { withDeadline } from '../../src/main/platform/call-context.ts';
 import { createCgroup, killCgroup, processesIn } from './cgroups.ts';
 import { moduleBinds } from './kernel.ts';
 import { networkScript } from './network.ts';
-import type { HostPlaces } from './paths.ts';
+import type { HostPaths } from './paths.ts';
 import type { HostInLab, HostState } from './state.ts';
 
 const bootLimitMs = 60_000;
@@ -25,8 +25,8 @@ export async function bootHost(ctx: CallContext, at: HostInLab): Promise<void> {
   supervisor.unref();
   const dead = new AbortController();
   supervisor.once('exit', () => {
-    const said = readFileSync(own.console, 'utf8').trim().split('\n').slice(-8).join('\n');
-    dead.abort(new Error(`${host.name} went off while it booted; its console says: ${said || 'nothing'}`));
+    const output = readFileSync(own.console, 'utf8').trim().split('\n').slice(-8).join('\n');
+    dead.abort(new Error(`${host.name} powered off during boot. Console output: ${output || 'nothing'}`));
   });
   await waitForSshd({ ...ctx, signal: AbortSignal.any([ctx.signal, dead.signal]) }, host.name, own);
 }
@@ -35,7 +35,7 @@ export async function bootHost(ctx: CallContext, at: HostInLab): Promise<void> {
 export async function waitForSshd(
   ctx: CallContext,
   name: string,
-  own: HostPlaces,
+  own: HostPaths,
   not?: number,
 ): Promise<void> {
   const limit = { ms: bootLimitMs, what: `Booting ${name} (its console is in ${own.console})` };
@@ -50,7 +50,7 @@ export async function waitForSshd(
 }
 
 /** The first process of a running host, as this machine numbers it; undefined when the host is off. */
-export async function leaderOf(own: HostPlaces): Promise<number | undefined> {
+export async function leaderOf(own: HostPaths): Promise<number | undefined> {
   for (const pid of await processesIn(own.cgroup)) {
     const status = await readFile(`/proc/${pid}/status`, 'utf8').catch(() => '');
     if (/^NSpid:\t\d+\t1$/m.test(status) && /^Name:\t(systemd|init)$/m.test(status)) return pid;
@@ -59,7 +59,7 @@ export async function leaderOf(own: HostPlaces): Promise<number | undefined> {
 }
 
 /** Kills a host like a power failure: nothing is flushed. */
-export async function powerOff(own: HostPlaces): Promise<void> {
+export async function powerOff(own: HostPaths): Promise<void> {
   await killCgroup(own.cgroup);
 }
 
@@ -73,7 +73,7 @@ async function listens(pid: number, port: number): Promise<boolean> {
   });
 }
 
-function superviseScript(host: HostState, own: HostPlaces, groups: readonly string[]): string {
+function superviseScript(host: HostState, own: HostPaths, groups: readonly string[]): string {
   const nspawn = [
     'systemd-nspawn --quiet --boot --register=no --keep-unit --settings=no --console=pipe',
     '--link-journal=no --resolv-conf=off --timezone=off --capability=all',

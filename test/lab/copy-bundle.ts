@@ -1,15 +1,15 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { CallContext } from '../../../src/main/platform/call-context.ts';
-import type { Lab } from '../lab.ts';
-import { run } from '../run-command.ts';
+import type { CallContext } from '../../src/main/platform/call-context.ts';
+import type { Lab } from './lab.ts';
+import { run } from './run-command.ts';
 
 const pipe =
   'set -o pipefail; folder=$1; shift; tar --create --directory "$folder" . | ssh -F /dev/null -o BatchMode=yes "$@"';
 
 /** Copies a bundle to a host without Muster, replacing `to`. */
-export async function deliver(
+export async function copyBundle(
   ctx: CallContext,
   lab: Lab,
   at: { readonly host: string; readonly from: string; readonly to: string },

@@ -1,6 +1,6 @@
 import { stringify } from 'yaml';
 import { rootContext } from '../../src/main/platform/call-context.ts';
-import { deliver } from '../lab/distribution/deliver.ts';
+import { copyBundle } from '../lab/copy-bundle.ts';
 import { packDistribution } from '../lab/distribution/pack.ts';
 import type { Lab } from '../lab/lab.ts';
 
@@ -28,7 +28,7 @@ export interface NodeObject {
 const artifacts = '/var/lib/artifacts';
 
 /** Operates a distribution on lab hosts by hand: files, systemctl, journalctl, kubectl. */
-export class Trial {
+export class ManualCluster {
   readonly lab: Lab;
   readonly distribution: Distribution;
 
@@ -41,7 +41,7 @@ export class Trial {
   async install(host: string, role: 'server' | 'agent', version: string): Promise<void> {
     const ctx = rootContext();
     const from = await packDistribution(ctx, { distribution: this.distribution, version });
-    await deliver(ctx, this.lab, { host, from, to: artifacts });
+    await copyBundle(ctx, this.lab, { host, from, to: artifacts });
     if (this.distribution === 'rke2') {
       await this.lab.sh(host, `INSTALL_RKE2_ARTIFACT_PATH=${artifacts} sh ${artifacts}/install.sh`);
     } else {
@@ -134,8 +134,8 @@ export function condition(node: NodeObject, type: string): string {
 }
 
 /** Retries `attempt` until it passes. After `patienceMs` it throws the last error. */
-export async function until<T>(attempt: () => Promise<T>, patienceMs = 300_000): Promise<T> {
-  const end = Date.now() + patienceMs;
+export async function until<T>(attempt: () => Promise<T>, timeoutMs = 300_000): Promise<T> {
+  const end = Date.now() + timeoutMs;
   for (;;) {
     try {
       return await attempt();

@@ -4,7 +4,7 @@ import { nodeIdSchema, terminalIdSchema } from '../../../src/shared/model/ids.ts
 import { noTerminals } from './no-terminals.ts';
 
 /** Terminals with fixed output, for screenshots. Each host can be opened once. */
-export function stillTerminals(since: string): TerminalServices {
+export function frozenTerminals(since: string): TerminalServices {
   const open: ReturnType<TerminalServices['open']>[] = [];
   return {
     ...noTerminals,

@@ -18,7 +18,7 @@ export function canResume(status: RunStatus): boolean {
 }
 
 /** Throws on any use after the process has died. */
-export function mortal(journal: Journal, process: Process): Journal {
+export function killableJournal(journal: Journal, process: Process): Journal {
   return new Proxy(journal, {
     get: (target, name) => {
       if (process.isDead()) throw new Error('dead processes do not write');

@@ -2,19 +2,19 @@ import { createApp } from '../../src/main/app.ts';
 import { runProgram } from '../../src/main/cli/program.ts';
 
 /** What a command wrote and how it ended. */
-export interface Told {
+export interface CliOutput {
   readonly code: number;
   readonly out: string;
   readonly err: string;
 }
 
 /** Runs a CLI command in this process, on a real database. @param answers typed at its prompts; without them it runs unattended. */
-export async function musterHere(
+export async function runCliInProcess(
   home: string,
   words: readonly string[],
   onOut: (text: string) => void = () => undefined,
   answers: string[] | null = null,
-): Promise<Told> {
+): Promise<CliOutput> {
   const out: string[] = [];
   const err: string[] = [];
   const answer = async (question: string) => {

@@ -4,7 +4,7 @@ import type { CallContext } from '../../src/main/platform/call-context.ts';
 import type { Lab, LabHost } from '../../test/lab/lab.ts';
 import { tryRun } from '../../test/lab/run-command.ts';
 import { knownHosts } from './bench-lab.ts';
-import type { Workshop } from './muster.ts';
+import type { Workspace } from './muster.ts';
 import { type Timing, timed } from './timed-program.ts';
 
 /** Muster and its comparisons use the same login. */
@@ -14,13 +14,13 @@ const USER = 'keyed';
  * `ansible -m setup` on all hosts in parallel, with pipelining and new connections. Unlike Muster it does not use sudo, which
  * favors Ansible.
  */
-export function ansibleSetup(ctx: CallContext, workshop: Workshop, lab: Lab): Promise<Timing> {
+export function ansibleSetup(ctx: CallContext, workspace: Workspace, lab: Lab): Promise<Timing> {
   const inventory = {
     all: {
       hosts: Object.fromEntries(lab.hosts.map(({ name, address }) => [name, { ansible_host: address }])),
     },
   };
-  return runOnControlNode(ctx, workshop, lab, {
+  return runOnControlNode(ctx, workspace, lab, {
     argv: ['ansible', 'all', '-m', 'setup', '-o'],
     inventory: JSON.stringify(inventory),
   });
@@ -29,7 +29,7 @@ export function ansibleSetup(ctx: CallContext, workshop: Workshop, lab: Lab): Pr
 /** An Ansible command on this machine, with one fork per host, pipelining and shared SSH connections. */
 export async function runOnControlNode(
   ctx: CallContext,
-  { directory }: Workshop,
+  { directory }: Workspace,
   lab: Lab,
   command: { readonly argv: readonly string[]; readonly inventory: string },
 ): Promise<Timing> {
@@ -80,7 +80,7 @@ async function closeMasters(sockets: string): Promise<void> {
 /** The same cluster brought up by `plain-install.sh`. */
 export async function plainInstall(
   ctx: CallContext,
-  { directory, bundle }: Workshop,
+  { directory, bundle }: Workspace,
   lab: Lab,
 ): Promise<Timing> {
   const own = await mkdtemp(join(directory, 'p-'));

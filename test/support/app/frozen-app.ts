@@ -2,104 +2,104 @@ import type { RunEventBody } from '../../../src/shared/model/event.ts';
 import { runIdSchema } from '../../../src/shared/model/ids.ts';
 import type { PlannedPhase, PlannedStep } from '../../../src/shared/model/plan.ts';
 import type { StepStatus } from '../../../src/shared/model/run.ts';
-import { joins, lateDisk, stages, tokenError } from './play-install.ts';
+import { frozenHostKeys } from './frozen-host-keys.ts';
+import { frozenTerminals } from './frozen-terminals.ts';
+import { joins, slowDisk, stages, tokenError } from './play-install.ts';
 import { type ScriptedApp, scriptedApp } from './scripted-app.ts';
-import { stillContact } from './still-host-keys.ts';
-import { stillTerminals } from './still-terminals.ts';
 
 /** The point at which the scenario stops. */
-export type StoryEnd = 'running' | 'failed' | 'finished';
+export type InstallEnd = 'running' | 'failed' | 'finished';
 
 /** An app without timers. Only the scenario moves its clock. */
-export interface StillApp {
+export interface FrozenApp {
   readonly app: ScriptedApp;
   /** Milliseconds since the epoch. */
   nowMs(): number;
   /** Emits the events of an install deterministically. */
-  tell(end: StoryEnd): void;
+  playInstall(end: InstallEnd): void;
 }
 
-export interface StillOptions {
+export interface FrozenOptions {
   readonly empty?: boolean;
   readonly moreAgents?: number;
-  readonly hasStations?: boolean;
+  readonly hasEndpoints?: boolean;
 }
 
-const BEGINS = Date.parse('2026-11-20T14:03:00Z');
+const START_MS = Date.parse('2026-11-20T14:03:00Z');
 /** What one step takes: enough for times that differ, milliseconds. */
 const STEP_MS = 4000;
 const RUNNING_AT = 'join-servers/km7-s3';
 const FAILS_AT = 'join-agents/km7-a3';
 
-export function stillApp(options: StillOptions = {}): StillApp {
-  let now = BEGINS;
-  const terminals = stillTerminals(new Date(BEGINS).toISOString());
-  const hostKeys = stillContact(() => now);
+export function frozenApp(options: FrozenOptions = {}): FrozenApp {
+  let now = START_MS;
+  const terminals = frozenTerminals(new Date(START_MS).toISOString());
+  const hostKeys = frozenHostKeys(() => now);
   const app = scriptedApp({ pace: 0, script: 'still', stillAt: () => now, terminals, hostKeys, ...options });
   const pass = (ms: number) => {
     now += ms;
   };
-  return { app, nowMs: () => now, tell: (end) => tell(app, end, pass) };
+  return { app, nowMs: () => now, playInstall: (end) => playInstall(app, end, pass) };
 }
 
-interface Told {
+interface StepContext {
   readonly phase: PlannedPhase;
   readonly step: PlannedStep;
   readonly index: number;
-  readonly end: StoryEnd;
+  readonly end: InstallEnd;
 }
 
-function tell(app: ScriptedApp, end: StoryEnd, pass: (ms: number) => void): void {
+function playInstall(app: ScriptedApp, end: InstallEnd, pass: (ms: number) => void): void {
   const runId = runIdSchema.parse(app.start());
   const run = app.journal.run(runId);
-  if (run === null) throw new Error('the story has no run');
-  const say = (...bodies: RunEventBody[]) => app.journal.append(runId, bodies);
-  say({ type: 'run', status: 'running', error: null });
+  if (run === null) throw new Error('the scripted install has no run');
+  const emit = (...bodies: RunEventBody[]) => app.journal.append(runId, bodies);
+  emit({ type: 'run', status: 'running', error: null });
   for (const phase of run.plan.phases) {
-    say({ type: 'phase', phaseId: phase.id, status: 'running' });
-    if (phase.id === 'preflight') say(lateDisk);
+    emit({ type: 'phase', phaseId: phase.id, status: 'running' });
+    if (phase.id === 'preflight') emit(slowDisk);
     for (const [index, step] of phase.batches.flat().entries()) {
-      const last = tellStep(app, { phase, step, index, end }, { say, pass });
+      const last = playStep(app, { phase, step, index, end }, { emit, pass });
       if (last === 'waiting') return;
       if (last !== 'failed') continue;
-      say({ type: 'phase', phaseId: phase.id, status: 'failed' });
-      say({ type: 'run', status: 'stopped', error: tokenError });
+      emit({ type: 'phase', phaseId: phase.id, status: 'failed' });
+      emit({ type: 'run', status: 'stopped', error: tokenError });
       return;
     }
-    say({ type: 'phase', phaseId: phase.id, status: 'done' });
+    emit({ type: 'phase', phaseId: phase.id, status: 'done' });
     const stage = stages[phase.id];
     if (stage === undefined) continue;
     app.nodes.setStage(run.clusterId, stage);
-    say({ type: 'cluster', clusterId: run.clusterId, installStage: stage });
+    emit({ type: 'cluster', clusterId: run.clusterId, installStage: stage });
   }
-  say({ type: 'run', status: 'done', error: null });
+  emit({ type: 'run', status: 'done', error: null });
 }
 
-interface Teller {
-  readonly say: (...bodies: RunEventBody[]) => void;
+interface Emitter {
+  readonly emit: (...bodies: RunEventBody[]) => void;
   readonly pass: (ms: number) => void;
 }
 
 /** @returns the step's final status. */
-function tellStep(app: ScriptedApp, told: Told, { say, pass }: Teller): StepStatus {
-  const { phase, step, index, end } = told;
+function playStep(app: ScriptedApp, context: StepContext, { emit, pass }: Emitter): StepStatus {
+  const { phase, step, index, end } = context;
   const { nodeId } = step;
   const at = { stepId: step.id, phaseId: phase.id, nodeId, attempt: 1 };
-  const become = (status: StepStatus, more: object = {}) =>
-    say({ type: 'step', ...at, status, waitingFor: null, lastReason: null, error: null, ...more });
+  const setStatus = (status: StepStatus, more: object = {}) =>
+    emit({ type: 'step', ...at, status, waitingFor: null, lastReason: null, error: null, ...more });
   const move = (status: 'installing' | 'active' | 'failed') => {
     if (!joins.has(phase.id) || nodeId === null) return;
     app.nodes.move(nodeId, status);
-    say({ type: 'node', nodeId, status });
+    emit({ type: 'node', nodeId, status });
   };
   const log = (level: 'info' | 'error', text: string) =>
-    say({ type: 'log', level, phaseId: phase.id, nodeId, text });
-  become('running');
+    emit({ type: 'log', level, phaseId: phase.id, nodeId, text });
+  setStatus('running');
   move('installing');
   log('info', `TASK [${phase.id}] changed: ${step.title}`);
   pass(STEP_MS + 1000 * (index % 3));
   if (joins.has(phase.id)) {
-    become('waiting', {
+    setStatus('waiting', {
       waitingFor: 'etcd learner, not yet voter',
       lastReason: 'raft index 48 112 of 48 390, learner is 278 entries behind',
     });
@@ -108,11 +108,11 @@ function tellStep(app: ScriptedApp, told: Told, { say, pass }: Teller): StepStat
   }
   if (end === 'failed' && step.id === FAILS_AT) {
     log('error', tokenError.detail?.split('\n')[0] ?? '');
-    become('failed', { error: tokenError });
+    setStatus('failed', { error: tokenError });
     move('failed');
     return 'failed';
   }
-  become(phase.id === 'stage-bundle' && index === 0 ? 'unchanged' : 'done');
+  setStatus(phase.id === 'stage-bundle' && index === 0 ? 'unchanged' : 'done');
   move('active');
   return 'done';
 }

@@ -2,7 +2,7 @@ import { openDatabase } from '../../src/main/store/open-database.ts';
 import type { NodeId, RunId } from '../../src/shared/model/ids.ts';
 import { type RunStatus, runStatusSchema } from '../../src/shared/model/run.ts';
 
-export interface WitnessedStep {
+export interface StepRow {
   readonly stepId: string;
   readonly phaseId: string;
   readonly nodeId: string | null;
@@ -12,15 +12,15 @@ export interface WitnessedStep {
   readonly found: 0 | 1 | null;
 }
 
-export interface WitnessedPhase {
+export interface PhaseRow {
   readonly phaseId: string;
   readonly status: string;
 }
 
 /** Reads through a separate connection, so it sees only committed data. */
-export interface Witness {
-  steps(runId: RunId): readonly WitnessedStep[];
-  phases(runId: RunId): readonly WitnessedPhase[];
+export interface DatabaseReader {
+  steps(runId: RunId): readonly StepRow[];
+  phases(runId: RunId): readonly PhaseRow[];
   nodeStatus(nodeId: NodeId): string | undefined;
   runStatus(runId: RunId): RunStatus;
   /** The sequence number of the newest event. */
@@ -29,13 +29,13 @@ export interface Witness {
   close(): void;
 }
 
-export function openWitness(directory: string): Witness {
+export function openDatabaseReader(directory: string): DatabaseReader {
   const { sqlite, close } = openDatabase({ directory, readOnly: true });
-  const steps = sqlite.prepare<[string], WitnessedStep>(
+  const steps = sqlite.prepare<[string], StepRow>(
     `SELECT step_id AS stepId, phase_id AS phaseId, node_id AS nodeId, status, attempt, state_before ->> 'there' AS found FROM run_steps WHERE run_id = ? ORDER BY position`,
   );
   const run = sqlite.prepare<[string], string>('SELECT status FROM runs WHERE id = ?').pluck();
-  const phases = sqlite.prepare<[string], WitnessedPhase>(
+  const phases = sqlite.prepare<[string], PhaseRow>(
     'SELECT phase_id AS phaseId, status FROM run_phases WHERE run_id = ? ORDER BY position',
   );
   const node = sqlite.prepare<[string], string>('SELECT status FROM nodes WHERE id = ?').pluck();

@@ -5,7 +5,7 @@ import type { Lab } from '../lab/lab.ts';
 import type { MusterCli } from './muster-cli.ts';
 
 /** The statuses a step went through, in order. */
-export function courseOf(events: readonly RunEvent[], stepId: string): readonly string[] {
+export function statusesOf(events: readonly RunEvent[], stepId: string): readonly string[] {
   return events.flatMap(({ body }) => (body.type === 'step' && body.stepId === stepId ? [body.status] : []));
 }
 
@@ -17,21 +17,21 @@ export function outcomesOf(events: readonly RunEvent[]): Readonly<Record<string,
 }
 
 /** Whether Ansible has reported the first task of a phase. */
-export function worksIn(phaseId: string): (event: RunEvent) => boolean {
+export function isTaskIn(phaseId: string): (event: RunEvent) => boolean {
   return ({ body }) => body.type === 'log' && body.phaseId === phaseId && body.nodeId !== null;
 }
 
 /** Everything on a host that an install changes and an uninstall must restore. */
 export async function hostState(lab: Lab, host: string): Promise<string> {
   const files = 'find /etc /usr/local /opt /root /home /var/lib -xdev';
-  const passing = ['/var/lib/systemd', '/var/lib/private', '/etc/machine-id'].map(
+  const transient = ['/var/lib/systemd', '/var/lib/private', '/etc/machine-id'].map(
     (path) => `-not -path '${path}*'`,
   );
   const kernel =
     'net.ipv4.ip_forward vm.overcommit_memory vm.panic_on_oom kernel.panic fs.inotify.max_user_instances';
   const lines = [
-    // Folders are left out: Ansible and install scripts leave empty ones.
-    `${files} -not -type d ${passing.join(' ')} | sort`,
+    // Folders are ignored: Ansible and install scripts leave empty ones.
+    `${files} -not -type d ${transient.join(' ')} | sort`,
     'cat /etc/hosts /etc/modules /etc/fstab 2>/dev/null || true',
     `sysctl ${kernel}`,
     'systemctl list-unit-files --no-legend --no-pager | sort',

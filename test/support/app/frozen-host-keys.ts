@@ -10,8 +10,8 @@ const states: Readonly<Record<string, FetchedKey['state']>> = {
 };
 
 /** Hosts with fixed keys for screenshots: one new, one with a changed key, one unreachable. */
-export function stillContact(nowMs: () => number): Handlers['hosts.keys'] {
-  const lookAt = (nodeId: NodeId): FetchedKey => {
+export function frozenHostKeys(nowMs: () => number): Handlers['hosts.keys'] {
+  const keyOf = (nodeId: NodeId): FetchedKey => {
     const state = states[nodeId] ?? 'known';
     const fresh = state === 'unknown' || state === 'changed';
     return {
@@ -33,6 +33,6 @@ export function stillContact(nowMs: () => number): Handlers['hosts.keys'] {
     };
   };
   return async function* ({ input }) {
-    for (const nodeId of input.nodeIds) yield lookAt(nodeId);
+    for (const nodeId of input.nodeIds) yield keyOf(nodeId);
   };
 }

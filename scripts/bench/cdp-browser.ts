@@ -8,7 +8,7 @@ import { WebSocket } from 'ws';
 import { z } from 'zod';
 import { debianChromium } from './browser.ts';
 
-const answerSchema = z.object({
+const responseSchema = z.object({
   id: z.number().optional(),
   result: z.record(z.string(), z.unknown()).optional(),
   error: z.object({ message: z.string() }).optional(),
@@ -20,16 +20,16 @@ const evaluatedSchema = z.object({
   exceptionDetails: z.object({ text: z.string() }).optional(),
 });
 
-type Ask = (method: string, params: object, sessionId?: string) => Promise<unknown>;
+type SendCommand = (method: string, params: object, sessionId?: string) => Promise<unknown>;
 
 /** Chromium without Playwright, which inspects every socket message and would slow a terminal flood down by half. */
-export interface UndrivenBrowser {
-  open(url: string): Promise<UndrivenPage>;
+export interface CdpBrowser {
+  open(url: string): Promise<CdpPage>;
   close(): Promise<void>;
 }
 
 /** A page of 1366 × 768, in software rendering. */
-export interface UndrivenPage {
+export interface CdpPage {
   /** Evaluates and awaits an expression. @throws Error with the page's exception. */
   evaluate(expression: string): Promise<unknown>;
   /** Types into what has the focus; `\n` is Enter. */
@@ -39,7 +39,7 @@ export interface UndrivenPage {
 }
 
 /** Starts Chromium with a temporary profile. */
-export async function undrivenBrowser(): Promise<UndrivenBrowser> {
+export async function launchCdpBrowser(): Promise<CdpBrowser> {
   const profile = await mkdtemp(join(tmpdir(), 'muster-chromium-'));
   const path = existsSync(debianChromium) ? debianChromium : chromium.executablePath();
   const child = spawn(
@@ -59,16 +59,16 @@ export async function undrivenBrowser(): Promise<UndrivenBrowser> {
   const ended = new Promise<void>((resolve) => child.once('exit', () => resolve()));
   const socket = new WebSocket(await endpointIn(child.stderr), { maxPayload: 0 });
   await new Promise((resolve, reject) => socket.once('open', resolve).once('error', reject));
-  const ask = asking(socket);
+  const send = commandSender(socket);
   return {
     open: async (url) => {
-      const { targetId } = targetSchema.parse(await ask('Target.createTarget', { url, newWindow: true }));
+      const { targetId } = targetSchema.parse(await send('Target.createTarget', { url, newWindow: true }));
       const { sessionId } = sessionSchema.parse(
-        await ask('Target.attachToTarget', { targetId, flatten: true }),
+        await send('Target.attachToTarget', { targetId, flatten: true }),
       );
       const size = { width: 1366, height: 768, deviceScaleFactor: 1, mobile: false };
-      await ask('Emulation.setDeviceMetricsOverride', size, sessionId);
-      return pageOf((method, params) => ask(method, params, sessionId));
+      await send('Emulation.setDeviceMetricsOverride', size, sessionId);
+      return pageOf((method, params) => send(method, params, sessionId));
     },
     close: async () => {
       socket.close();
@@ -79,19 +79,23 @@ export async function undrivenBrowser(): Promise<UndrivenBrowser> {
   };
 }
 
-function pageOf(ask: Ask): UndrivenPage {
+function pageOf(send: SendCommand): CdpPage {
   const key = async (one: string) => {
     const named =
       one === '\n'
         ? { key: 'Enter', code: 'Enter', windowsVirtualKeyCode: 13, text: '\r' }
         : { key: one, text: one };
-    await ask('Input.dispatchKeyEvent', { type: 'keyDown', ...named });
-    await ask('Input.dispatchKeyEvent', { type: 'keyUp', ...named });
+    await send('Input.dispatchKeyEvent', { type: 'keyDown', ...named });
+    await send('Input.dispatchKeyEvent', { type: 'keyUp', ...named });
   };
   return {
     evaluate: async (expression) => {
-      const answer = await ask('Runtime.evaluate', { expression, awaitPromise: true, returnByValue: true });
-      const { result, exceptionDetails } = evaluatedSchema.parse(answer);
+      const response = await send('Runtime.evaluate', {
+        expression,
+        awaitPromise: true,
+        returnByValue: true,
+      });
+      const { result, exceptionDetails } = evaluatedSchema.parse(response);
       if (exceptionDetails !== undefined)
         throw new Error(`${exceptionDetails.text} in ${expression.slice(0, 200)}`);
       return result.value;
@@ -100,7 +104,7 @@ function pageOf(ask: Ask): UndrivenPage {
       for (const one of text) await key(one);
     },
     moveMouse: async (x, y) => {
-      await ask('Input.dispatchMouseEvent', { type: 'mouseMoved', x, y });
+      await send('Input.dispatchMouseEvent', { type: 'mouseMoved', x, y });
     },
   };
 }
@@ -108,26 +112,26 @@ function pageOf(ask: Ask): UndrivenPage {
 /** Reads the DevTools address. */
 function endpointIn(stderr: NodeJS.ReadableStream): Promise<string> {
   return new Promise((resolve, reject) => {
-    let said = '';
+    let output = '';
     stderr.on('data', (chunk: Buffer) => {
-      said += chunk.toString();
-      const endpoint = /DevTools listening on (\S+)/.exec(said)?.[1];
+      output += chunk.toString();
+      const endpoint = /DevTools listening on (\S+)/.exec(output)?.[1];
       if (endpoint !== undefined) resolve(endpoint);
     });
-    stderr.once('end', () => reject(new Error(`Chromium did not start: ${said.slice(-500)}`)));
+    stderr.once('end', () => reject(new Error(`Chromium did not start: ${output.slice(-500)}`)));
   });
 }
 
-function asking(socket: WebSocket): Ask {
+function commandSender(socket: WebSocket): SendCommand {
   const waiting = new Map<number, { resolve: (result: unknown) => void; reject: (error: Error) => void }>();
   let nextId = 1;
   socket.on('message', (data: Buffer) => {
-    const { id, result, error } = answerSchema.parse(JSON.parse(data.toString()));
-    const asked = id === undefined ? undefined : waiting.get(id);
-    if (id === undefined || asked === undefined) return;
+    const { id, result, error } = responseSchema.parse(JSON.parse(data.toString()));
+    const request = id === undefined ? undefined : waiting.get(id);
+    if (id === undefined || request === undefined) return;
     waiting.delete(id);
-    if (error === undefined) asked.resolve(result);
-    else asked.reject(new Error(error.message));
+    if (error === undefined) request.resolve(result);
+    else request.reject(new Error(error.message));
   });
   socket.on('close', () => {
     for (const { reject } of waiting.values()) reject(new Error('the browser is gone'));

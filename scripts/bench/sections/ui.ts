@@ -11,8 +11,8 @@ import { createWebServer } from '../../../src/main/serve/web-server.ts';
 import { nodeIdSchema, stepIdSchema } from '../../../src/shared/model/ids.ts';
 import { scriptedApp } from '../../../test/support/app/scripted-app.ts';
 import { softwareBrowser } from '../browser.ts';
-import { quantile } from '../figures.ts';
-import { type Section, waitForCalm } from '../section.ts';
+import { quantile } from '../metrics.ts';
+import { type Section, waitForIdle } from '../section.ts';
 
 const root = join(import.meta.dirname, '../../..');
 const servingLine = z.object({ type: z.literal('serving'), url: z.string() });
@@ -21,11 +21,11 @@ const EVENTS = 200;
 const PAUSE_MS = 20;
 
 /** Measures the browser app's startup time, bundle size and event latency. */
-export const face: Section = {
-  name: 'face',
-  title: 'browser face in Chromium: start to first usable screen, size of the program, events to the screen',
-  measure: async (ctx, { directory }, manner) => {
-    await waitForCalm(ctx, manner);
+export const ui: Section = {
+  name: 'ui',
+  title: 'UI in Chromium: time to the first usable screen, size of its assets, event latency',
+  measure: async (ctx, { directory }, options) => {
+    await waitForIdle(ctx, options);
     const browser = await softwareBrowser();
     ctx.progress({ text: `browser: Chromium ${browser.version()}, headless, software rendering` });
     try {
@@ -33,11 +33,11 @@ export const face: Section = {
       // The first start makes the database and fills the caches; warm starts are measured.
       await startToScreen(ctx, browser, home);
       const starts: number[] = [];
-      const late: number[] = [];
-      for (let round = 0; round < manner.cheap; round += 1) {
-        ctx.progress({ text: `face, round ${round + 1}` });
+      const latencies: number[] = [];
+      for (let round = 0; round < options.shortRepeats; round += 1) {
+        ctx.progress({ text: `UI, round ${round + 1}` });
         starts.push(await startToScreen(ctx, browser, home));
-        late.push(quantile(await eventDelays(browser), 0.95));
+        latencies.push(quantile(await eventDelays(browser), 0.95));
       }
       await rm(home, { recursive: true, force: true });
       return [
@@ -45,14 +45,19 @@ export const face: Section = {
           name: 'Process start to first usable screen, warm',
           unit: 'ms',
           values: starts,
-          aim: { atMost: 800 },
+          target: { atMost: 800 },
         },
-        { name: 'Event from the app to the screen, p95', unit: 'ms', values: late, aim: { atMost: 50 } },
         {
-          name: 'Program of the screens, scripts and styles, gzip',
+          name: 'Event from the app to the screen, p95',
+          unit: 'ms',
+          values: latencies,
+          target: { atMost: 50 },
+        },
+        {
+          name: 'UI scripts and styles, gzipped',
           unit: 'kB',
-          values: [await programSize()],
-          aim: { atMost: 600 },
+          values: [await assetSize()],
+          target: { atMost: 600 },
         },
       ];
     } finally {
@@ -106,7 +111,7 @@ async function eventDelays(browser: Browser): Promise<readonly number[]> {
     await page.goto(served.url);
     await page.getByRole('link', { name: 'Run' }).click();
     await page.locator('.matrix').waitFor();
-    const say = (reason: string) => {
+    const emit = (reason: string) => {
       app.journal.append(runId, [
         {
           type: 'step',
@@ -121,20 +126,20 @@ async function eventDelays(browser: Browser): Promise<readonly number[]> {
         },
       ]);
     };
-    say('event -1');
+    emit('event -1');
     await page.locator('.band', { hasText: 'event -1' }).waitFor();
     await watchBand(page);
-    const saidAt: number[] = [];
+    const emittedAt: number[] = [];
     for (let index = 0; index < EVENTS; index += 1) {
-      saidAt.push(performance.timeOrigin + performance.now());
-      say(`event ${index}`);
+      emittedAt.push(performance.timeOrigin + performance.now());
+      emit(`event ${index}`);
       await sleep(PAUSE_MS);
     }
     await page.locator('.band', { hasText: `event ${EVENTS - 1}` }).waitFor();
     const shownAt = new Map(await page.evaluate(() => window.shownAt ?? []));
-    return saidAt.flatMap((said, index) => {
+    return emittedAt.flatMap((emitted, index) => {
       const shown = shownAt.get(index);
-      return shown === undefined ? [] : [shown - said];
+      return shown === undefined ? [] : [shown - emitted];
     });
   } finally {
     await page.close();
@@ -145,22 +150,22 @@ async function eventDelays(browser: Browser): Promise<readonly number[]> {
 
 declare global {
   interface Window {
-    /** Number of each event and when it stood on the page, by the laptop's clock. */
+    /** Number of each event and when it was rendered, by the laptop's clock. */
     shownAt?: [number, number][];
   }
 }
 
-/** Notes when each event is drawn. */
+/** Records when each event is rendered. */
 function watchBand(page: Page): Promise<void> {
   return page.evaluate(() => {
     const shown: [number, number][] = [];
     window.shownAt = shown;
-    const look = () => {
+    const sample = () => {
       const number = Number(/event (\d+)/.exec(document.querySelector('.band')?.textContent ?? '')?.[1]);
       if (shown.at(-1)?.[0] === number || Number.isNaN(number)) return;
       requestAnimationFrame(() => shown.push([number, performance.timeOrigin + performance.now()]));
     };
-    new MutationObserver(look).observe(document.body, {
+    new MutationObserver(sample).observe(document.body, {
       subtree: true,
       childList: true,
       characterData: true,
@@ -168,8 +173,8 @@ function watchBand(page: Page): Promise<void> {
   });
 }
 
-/** Kilobytes that a browser would load, compressed; fonts are compressed by themselves and not counted. */
-async function programSize(): Promise<number> {
+/** Kilobytes that a browser would load, compressed; fonts are already compressed and not counted. */
+async function assetSize(): Promise<number> {
   const assets = join(root, 'out/renderer/assets');
   const names = (await readdir(assets)).filter((name) => /\.(js|css)$/.test(name));
   const sizes = await Promise.all(
