@@ -29,7 +29,7 @@ const slow = [
   'bench/timed-program',
   'bundles/verify',
   'cli/vault',
-  'orchestrator/stories',
+  'orchestrator/scenarios',
   'remote/lock',
   'remote/ssh',
   'reports/pdf',

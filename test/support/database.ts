@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Clock } from '../../src/main/platform/clock.ts';
@@ -7,7 +7,7 @@ import type { Stores } from '../../src/main/ports/stores.ts';
 import { createStores } from '../../src/main/store/create-stores.ts';
 import type { MusterDatabase, StoreNotice } from '../../src/main/store/database.ts';
 import { createJournal } from '../../src/main/store/journal/create-journal.ts';
-import { openDatabase } from '../../src/main/store/open-database.ts';
+import { DATABASE_FILE, openDatabase } from '../../src/main/store/open-database.ts';
 
 /** A real database in a temporary directory, with its stores and journal. */
 export interface TestDatabase {
@@ -46,9 +46,24 @@ export function testDirectory(): { readonly path: string; dispose(): void } {
   return { path, dispose: () => rmSync(path, { recursive: true, force: true }) };
 }
 
+let migrated: Buffer | undefined;
+
+/** A directory with an empty, migrated database. Migrating for every test took a quarter of the unit tests' time. */
+export function migratedDirectory(): ReturnType<typeof testDirectory> {
+  const directory = testDirectory();
+  const path = join(directory.path, DATABASE_FILE);
+  if (migrated === undefined) {
+    openDatabase({ directory: directory.path }).close();
+    migrated = readFileSync(path);
+  } else {
+    writeFileSync(path, migrated, { mode: 0o600 });
+  }
+  return directory;
+}
+
 /** A new database, migrated, in a temporary directory. */
 export function testDatabase(options: { readonly redact?: (text: string) => string } = {}): TestDatabase {
-  const directory = testDirectory();
+  const directory = migratedDirectory();
   const notices: StoreNotice[] = [];
   const clock = steppingClock();
   const db = openDatabase({ directory: directory.path, notify: (notice) => void notices.push(notice) });

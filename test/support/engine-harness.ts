@@ -1,6 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { rmSync } from 'node:fs';
 import { type CrashHook, noCrash } from '../../src/main/orchestrator/engine/crash-points.ts';
 import { executeRun, type RunResult } from '../../src/main/orchestrator/engine/execute.ts';
 import {
@@ -22,6 +20,7 @@ import { type NodeId, type RunId, runIdSchema } from '../../src/shared/model/ids
 import type { Node } from '../../src/shared/model/node.ts';
 import type { Run } from '../../src/shared/model/run.ts';
 import { install as installInfo } from '../../src/shared/operations/install.ts';
+import { migratedDirectory } from './database.ts';
 import { siteWith } from './descriptions.ts';
 
 /** For runs that remove no node without its host. */
@@ -48,7 +47,7 @@ export type ExecutedRun = RunResult & { readonly run: Run };
 
 /** The real engine, journal and database, for phases that a test defines. */
 export function engineHarness(shape: { readonly servers: number; readonly agents: number }) {
-  const directory = mkdtempSync(join(tmpdir(), 'muster-engine-'));
+  const directory = migratedDirectory().path;
   const database = openDatabase({ directory });
   const stores = createStores(database);
   const journal = createJournal(database, systemClock);
