@@ -4,7 +4,7 @@ import { chromium, type Page } from '@playwright/test';
 import { rootContext } from '../src/main/platform/call-context.ts';
 import { MusterPage } from '../test/e2e/run-page.ts';
 import { serveMuster } from '../test/e2e/serve-muster.ts';
-import { TerminalsSheet } from '../test/e2e/terminals-app.ts';
+import { TerminalsPage } from '../test/e2e/terminals-app.ts';
 import { defaultVersions, packDistribution } from '../test/lab/distribution/pack.ts';
 import { acquireLab, type Lab } from '../test/lab/lab.ts';
 import { prepareMachine } from '../test/lab/machine.ts';
@@ -24,7 +24,7 @@ const ctx = rootContext({ progress: ({ text }) => console.log(text) });
 async function takePictures(page: Page): Promise<void> {
   const screen = new MusterPage(page);
   await page.getByRole('link', { name: 'Topology' }).click();
-  await carryToServers(page, 'agent-2');
+  await dragToServers(page, 'agent-2');
   await take(page, 'topology');
   await page.keyboard.press('Escape');
   await page.mouse.up();
@@ -36,16 +36,16 @@ async function takePictures(page: Page): Promise<void> {
   await joining.waitFor({ timeout: INSTALL_MS });
   await take(page, 'run');
   await page.getByRole('link', { name: 'Terminals' }).click();
-  const sheet = new TerminalsSheet(page);
+  const terminals = new TerminalsPage(page);
   const hosts = ['server-1', 'server-2', 'agent-2'];
   for (const host of hosts) {
-    await sheet.open(host);
-    await sheet.type(host, "PS1='\\u@\\h:\\w\\$ '; clear");
+    await terminals.open(host);
+    await terminals.type(host, "PS1='\\u@\\h:\\w\\$ '; clear");
   }
   await page.keyboard.press('Control+Shift+B');
   await page.keyboard.type('ls /etc/rancher /var/lib/rancher; systemctl is-active rke2-server; hostname');
   await page.keyboard.press('Enter');
-  for (const host of hosts) await sheet.shown(host).getByText(host, { exact: true }).last().waitFor();
+  for (const host of hosts) await terminals.shown(host).getByText(host, { exact: true }).last().waitFor();
   await take(page, 'terminals');
 }
 
@@ -57,10 +57,10 @@ async function take(page: Page, name: string): Promise<void> {
 }
 
 /** Drags a host over the servers, so that the zone shows its preview. */
-async function carryToServers(page: Page, hostname: string): Promise<void> {
+async function dragToServers(page: Page, hostname: string): Promise<void> {
   const from = await page.locator(`[data-hostname="${hostname}"]`).boundingBox();
   const to = await page.getByRole('region', { name: 'Servers', exact: true }).boundingBox();
-  if (from === null || to === null) throw new Error('nothing to drag, or nowhere');
+  if (from === null || to === null) throw new Error('the host or the zone is not visible');
   await page.mouse.move(from.x + from.width / 2, from.y + from.height / 2);
   await page.mouse.down();
   await page.mouse.move(from.x + from.width / 2, from.y, { steps: 3 });
@@ -68,11 +68,11 @@ async function carryToServers(page: Page, hostname: string): Promise<void> {
 }
 
 async function withScreen(lab: Lab, work: (page: Page) => Promise<void>): Promise<void> {
-  const wanted = { distribution: 'rke2', version: defaultVersions.rke2 } as const;
-  const bundle = await packDistribution(ctx, wanted);
+  const release = { distribution: 'rke2', version: defaultVersions.rke2 } as const;
+  const bundle = await packDistribution(ctx, release);
   const muster = await MusterCli.create(labSecrets(lab));
   try {
-    const site = await muster.file('site.yaml', labSiteFile(lab, { ...wanted, bundle }));
+    const site = await muster.file('site.yaml', labSiteFile(lab, { ...release, bundle }));
     const read = await muster.run(['plan', site]);
     if (read.code !== 0) throw new Error(`muster plan ended with ${read.code}: ${read.stderr}`);
     const served = await serveMuster(muster, labSecrets(lab));
@@ -94,9 +94,9 @@ async function withScreen(lab: Lab, work: (page: Page) => Promise<void>): Promis
 }
 
 await prepareMachine(ctx);
-const held = await acquireLab({ name: 'harbour', servers: 3, agents: 2, context: ctx });
+const acquired = await acquireLab({ name: 'harbour', servers: 3, agents: 2, context: ctx });
 try {
-  await withScreen(held.lab, takePictures);
+  await withScreen(acquired.lab, takePictures);
 } finally {
-  await held.release();
+  await acquired.release();
 }

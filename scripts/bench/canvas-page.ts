@@ -34,7 +34,7 @@ export async function withSheet<T>(
   try {
     await page.goto(face.url);
     await page.getByRole('link', { name: 'Topology' }).click();
-    await page.locator('[data-sheet] .squares, [data-sheet] .zone-agent [data-host]').first().waitFor();
+    await page.locator('[data-canvas] .squares, [data-canvas] .zone-agent [data-host]').first().waitFor();
     await page.evaluate(() => document.fonts.ready.then(() => undefined));
     return await work(page);
   } finally {

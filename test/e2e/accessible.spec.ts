@@ -6,7 +6,7 @@ test.describe('every screen passes axe in three themes', () => {
   test.use({ options: { script: 'fails', pace: 5, empty: false } });
 
   test('fleet, topology, a run that failed, and their dialogs', async ({ page, served }) => {
-    await page.goto(served.face.url);
+    await page.goto(served.server.url);
     await expect(page.getByRole('heading', { name: 'Fleet' })).toBeVisible();
     await expectAccessible(page, 'the fleet');
     await page.getByRole('button', { name: 'Install…' }).click();
@@ -15,7 +15,7 @@ test.describe('every screen passes axe in three themes', () => {
     await page.getByRole('button', { name: /Verify cluster/ }).click();
     await expectAccessible(page, 'the plan of an install');
     await page.getByRole('button', { name: 'Uninstall' }).click();
-    await expect(page.locator('.no-return')).toBeVisible();
+    await expect(page.locator('.first-irreversible')).toBeVisible();
     await expectAccessible(page, 'the plan of an uninstall');
     await page.getByRole('link', { name: 'Topology' }).click();
     await page.locator('[data-hostname="km7-s2"]').click();
@@ -30,7 +30,7 @@ test.describe('every screen passes axe in three themes', () => {
     await expectAccessible(page, 'what a step does');
     await page.keyboard.press('b');
     await expect(page.getByRole('dialog').getByRole('textbox')).toBeFocused();
-    await expectAccessible(page, 'the way back');
+    await expectAccessible(page, 'the rollback dialog');
   });
 });
 
@@ -38,14 +38,14 @@ test.describe('an empty app', () => {
   test.use({ options: { script: 'good', pace: 5, empty: true } });
 
   test('passes axe, as does the page without a session', async ({ page, served, browser }) => {
-    await page.goto(served.face.url);
+    await page.goto(served.server.url);
     await expect(page.getByRole('heading', { name: 'No hosts yet' })).toBeVisible();
-    await expectAccessible(page, 'an empty sheet');
-    const stranger = await browser.newPage();
-    await stranger.goto(served.face.url);
-    await expect(stranger.getByText('This link works only once')).toBeVisible();
-    await expectAccessible(stranger, 'a refusal');
-    await stranger.close();
+    await expectAccessible(page, 'an empty canvas');
+    const otherPage = await browser.newPage();
+    await otherPage.goto(served.server.url);
+    await expect(otherPage.getByText('This link works only once')).toBeVisible();
+    await expectAccessible(otherPage, 'a refusal');
+    await otherPage.close();
   });
 });
 
@@ -53,7 +53,7 @@ test.describe('keys', () => {
   test.use({ options: { script: 'waits', pace: 10, empty: false } });
 
   test('F6 cycles through the regions of every screen', async ({ page, served }) => {
-    await page.goto(served.face.url);
+    await page.goto(served.server.url);
     for (const screen of ['Fleet', 'Topology', 'Run']) {
       // A cluster cannot be edited during a run.
       if (screen === 'Run') served.app.start();
@@ -63,13 +63,13 @@ test.describe('keys', () => {
       if (screen === 'Run') await expect(page.locator('.band-ochre')).toBeVisible();
       const regions = await regionsOf(page);
       expect(regions.length, screen).toBeGreaterThanOrEqual(3);
-      await page.locator('.bar a').first().focus();
-      const walked: string[] = [];
+      await page.locator('.title-bar a').first().focus();
+      const visited: string[] = [];
       for (let step = 0; step < regions.length; step += 1) {
         await page.keyboard.press('F6');
-        walked.push(await regionNow(page));
+        visited.push(await regionNow(page));
       }
-      expect(walked, screen).toEqual([...regions.slice(1), 'bar']);
+      expect(visited, screen).toEqual([...regions.slice(1), 'bar']);
       await page.keyboard.press('Shift+F6');
       expect(await regionNow(page), screen).toBe('legend');
     }

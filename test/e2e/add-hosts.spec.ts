@@ -1,5 +1,5 @@
 import { expect, test } from './empty-app.ts';
-import { TopologySheet } from './topology-app.ts';
+import { TopologyPage } from './topology-app.ts';
 
 const themes = ['Slate', 'Sun', 'Paper'] as const;
 
@@ -55,12 +55,12 @@ test('builds a topology from an empty app, without a site file', async ({ page, 
   await cluster.getByRole('button', { name: 'Create' }).click();
 
   await expect(page.getByRole('heading', { name: 'Topology of mill' })).toBeFocused();
-  const sheet = new TopologySheet(page);
-  await sheet.drag('node1', 'Servers');
-  await sheet.drag('node2', 'Agents');
+  const topology = new TopologyPage(page);
+  await topology.drag('node1', 'Servers');
+  await topology.drag('node2', 'Agents');
   await page.getByRole('button', { name: 'Make node1 the initial server' }).click();
   await page.getByRole('button', { name: /^Save Ctrl/ }).click();
-  await expect(sheet.in('Servers', 'node1')).toHaveAttribute('data-kind', 'recorded');
+  await expect(topology.in('Servers', 'node1')).toHaveAttribute('data-kind', 'saved');
   await expect(page.getByRole('button', { name: /^Review plan/ })).toBeFocused();
   await page.screenshot({ path: info.outputPath('topology.png') });
   expect(fresh.siteFile()).toContain(
@@ -74,10 +74,10 @@ test('shows why hosts could not be saved, even after the user has left the fleet
 }) => {
   let refuse: () => void = () => undefined;
   await page.routeWebSocket(/\/wire$/, (ours) => {
-    const face = ours.connectToServer();
+    const server = ours.connectToServer();
     ours.onMessage((message) => {
       const { id, name } = JSON.parse(String(message)) as { id: number; name?: string };
-      if (name !== 'hosts.add') return face.send(message);
+      if (name !== 'hosts.add') return server.send(message);
       const error = { code: 'database-busy', message: 'The database is held by another.', retryable: true };
       refuse = () => ours.send(JSON.stringify({ type: 'error', id, error }));
     });
@@ -96,9 +96,9 @@ test('shows why hosts could not be saved, even after the user has left the fleet
   await page.keyboard.press('Enter');
   await expect(page.getByRole('heading', { name: 'History' })).toBeVisible();
   refuse();
-  const told = page.getByRole('dialog', { name: 'The hosts were not saved' });
-  await expect(told).toContainText('The database is held by another.');
-  await told.getByRole('button', { name: 'Edit hosts' }).click();
+  const errorDialog = page.getByRole('dialog', { name: 'The hosts were not saved' });
+  await expect(errorDialog).toContainText('The database is held by another.');
+  await errorDialog.getByRole('button', { name: 'Edit hosts' }).click();
   await expect(dialog.getByRole('textbox', { name: /One host per line/ })).toHaveValue('10.0.0.11 node1\n');
 });
 

@@ -6,7 +6,7 @@ test.describe('appearance', () => {
   test.use({ options: { script: 'fails', pace: 5, empty: false } });
 
   test('the About page lists the licences and stays open after a reload', async ({ page, served }, info) => {
-    await page.goto(served.face.url);
+    await page.goto(served.server.url);
     await page.keyboard.press('Control+k');
     await page.keyboard.type('about');
     await page.keyboard.press('Enter');
@@ -24,7 +24,7 @@ test.describe('appearance', () => {
   }, info) => {
     await page.clock.install();
     served.app.start();
-    await page.goto(served.face.url);
+    await page.goto(served.server.url);
     await page.getByRole('link', { name: 'Run' }).click();
     await expect(page.locator('[data-run-status]')).toHaveText(/failed \d/);
     await expect(page.locator('.log-line').last()).toContainText('run failed');
@@ -45,9 +45,9 @@ test.describe('appearance', () => {
     // The clock is stopped, so the one-second press cannot complete.
     await page.clock.pauseAt(await page.evaluate(() => Date.now() + 10_000));
     await page.mouse.down();
-    await expect(button).toHaveAttribute('data-held', 'yes');
+    await expect(button).toHaveAttribute('data-pressing', 'yes');
     await page.mouse.move(10, 400);
-    await expect(button).not.toHaveAttribute('data-held');
+    await expect(button).not.toHaveAttribute('data-pressing');
     await page.clock.runFor(2000);
     await page.mouse.up();
     await page.clock.resume();
@@ -65,13 +65,13 @@ test.describe('appearance', () => {
   });
 
   test('the status bar highlights only problems', async ({ page, served }) => {
-    await page.goto(served.face.url);
-    const cell = (name: string) => page.locator('.strip dl > div').filter({ hasText: name });
+    await page.goto(served.server.url);
+    const cell = (name: string) => page.locator('.status-bar dl > div').filter({ hasText: name });
     await expect(cell('Hosts seen')).toContainText(/\d+ of \d+/);
-    await expect(cell('Failed')).toHaveClass('well');
+    await expect(cell('Failed')).toHaveClass('ok');
     served.app.start();
     await expect(cell('Failed')).toContainText('1');
-    await expect(cell('Failed')).not.toHaveClass('well');
+    await expect(cell('Failed')).not.toHaveClass('ok');
   });
 });
 

@@ -26,11 +26,11 @@ export const test = base.extend<{ fresh: EmptyApp; wire: string[] }>({
   fresh: async ({ page }, use) => {
     const at = await openAppOnHome();
     const { app } = at;
-    const face = await at.serve();
-    const faults = watchFaults(page, face.host);
+    const server = await at.serve();
+    const faults = watchFaults(page, server.host);
     await use({
       app,
-      url: face.url,
+      url: server.url,
       siteFile: () => {
         const [site] = app.deps.stores.sites.list();
         return site === undefined ? '' : exportSite(app.deps, site.id);
@@ -52,12 +52,12 @@ export async function dropFiles(
   files: readonly { readonly name: string; readonly content: string | readonly number[] }[],
 ): Promise<void> {
   const transfer = await page.evaluateHandle((list) => {
-    const carried = new DataTransfer();
+    const transfer = new DataTransfer();
     for (const { name, content } of list) {
       const part = typeof content === 'string' ? content : new Uint8Array(content);
-      carried.items.add(new File([part], name));
+      transfer.items.add(new File([part], name));
     }
-    return carried;
+    return transfer;
   }, files);
   await page.dispatchEvent('body', 'dragover', { dataTransfer: transfer });
   await page.dispatchEvent('body', 'drop', { dataTransfer: transfer });

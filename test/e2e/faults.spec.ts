@@ -6,7 +6,7 @@ test.use({ options: { script: 'good', pace: 5, empty: false, holdBefore: 'join-f
 test('reconnects after a lost connection and misses no event', async ({ page, served }) => {
   const wire = await wireOf(page);
   served.app.start();
-  await page.goto(served.face.url);
+  await page.goto(served.server.url);
   await page.getByRole('link', { name: 'Run' }).click();
   await expect(page.locator('[data-step="join-servers/km7-s3"]')).toHaveClass(/done/);
   wire.cut();
@@ -19,7 +19,7 @@ test('reconnects after a lost connection and misses no event', async ({ page, se
 test('detects a lost event and reloads the run', async ({ page, served }) => {
   const wire = await wireOf(page);
   served.app.start();
-  await page.goto(served.face.url);
+  await page.goto(served.server.url);
   await page.getByRole('link', { name: 'Run' }).click();
   await expect(page.locator('[data-step="join-servers/km7-s3"]')).toHaveClass(/done/);
   let swallowed = 0;
@@ -42,7 +42,7 @@ test('shows the same run in two windows, and closing one does not affect the oth
   context,
 }) => {
   served.app.start();
-  await page.goto(served.face.url);
+  await page.goto(served.server.url);
   await page.getByRole('link', { name: 'Run' }).click();
   const second = await context.newPage();
   await second.goto(page.url());
@@ -55,9 +55,9 @@ test('shows the same run in two windows, and closing one does not affect the oth
 
 test('shows that Muster has stopped, and keeps the last state', async ({ page, served }) => {
   const runId = served.app.start();
-  await page.goto(served.face.url);
+  await page.goto(served.server.url);
   await page.getByRole('link', { name: 'Run' }).click();
-  await served.face.close();
+  await served.server.close();
   await expect(page.locator('.legend')).toContainText('no connection to Muster');
   await expect(page).toHaveURL(new RegExp(`#/run/${runId}$`));
   await expect(page.locator('.matrix')).toBeVisible();

@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { build, preview } from 'vite';
 import { expectAccessible } from './accessible.ts';
+import { expect, expectPicture, test } from './screenshots.ts';
 import { watchFaults } from './served-app.ts';
-import { expect, expectPicture, test } from './still-screens.ts';
 
 test('the gallery shows every component in three themes, and all are accessible', async ({ page }, info) => {
   const config = {

@@ -6,9 +6,9 @@ test.describe('the history of runs', () => {
   test.use({ options: { script: 'fails', pace: 5, empty: false } });
 
   test('lists runs as they end, and compares two', async ({ page, served }, info) => {
-    const { app, face } = served;
+    const { app, server } = served;
     app.kill(app.start());
-    await page.goto(face.url);
+    await page.goto(server.url);
     await page.getByRole('link', { name: 'Run' }).click();
     await expect(new MusterPage(page).state('interrupted')).toBeVisible();
     await page.getByRole('button', { name: 'All runs…' }).click();

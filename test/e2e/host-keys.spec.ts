@@ -41,11 +41,11 @@ test.describe('verifying the keys of real hosts', () => {
 
     await page.getByRole('button', { name: 'Verify keys…' }).click();
     const contact = page.getByRole('dialog', { name: 'Verify host keys' });
-    const row = (name: string) => contact.locator(`[data-met="${name}"]`);
+    const row = (name: string) => contact.locator(`[data-key-host="${name}"]`);
     await expect(row('silent')).toContainText('unreachable');
     for (const { name } of [one, two]) await expect(row(name)).toContainText('unknown key');
     const letters = contact.getByLabel(/Type the first \d+ characters/);
-    const pinIt = contact.getByRole('button', { name: 'Pin this key' });
+    const verifyButton = contact.getByRole('button', { name: 'Pin this key' });
     await shot('unknown');
     for (const theme of ['slate', 'sun', 'paper']) {
       await page.evaluate((name) => {
@@ -63,18 +63,18 @@ test.describe('verifying the keys of real hosts', () => {
       await row(name).getByRole('button').click();
       if (name === 'server-1') {
         await letters.fill('abcd efgh jkmn pqrs tuvw');
-        await pinIt.click();
+        await verifyButton.click();
         await expect(contact).toContainText('The fingerprint does not match the host key');
         await shot('wrong-letters');
         expect(fresh.written().join()).not.toContain('confirm host key');
       }
       await letters.fill(read);
-      await pinIt.click();
+      await verifyButton.click();
       await expect(row(name)).toContainText('key pinned');
     }
     await shot('pinned');
     await row('silent').getByRole('button').click();
-    await expect(contact.locator('.contact-host')).toContainText(
+    await expect(contact.locator('.host-key-panel')).toContainText(
       /cannot be reached|did not respond|timed out/,
     );
     await shot('silent');
@@ -83,7 +83,7 @@ test.describe('verifying the keys of real hosts', () => {
     await tests.click();
     for (const { name } of [one, two]) await expect(row(name)).toContainText('login failed');
     await row('server-1').getByRole('button').click();
-    await expect(contact.locator('.contact-host')).toContainText('Cannot log in to server-1');
+    await expect(contact.locator('.host-key-panel')).toContainText('Cannot log in to server-1');
     await shot('wrong-password');
     await page.keyboard.press('Escape');
     await page.getByRole('button', { name: 'Secrets…' }).click();
@@ -116,10 +116,10 @@ test.describe('verifying the keys of real hosts', () => {
     await expect(row('silent')).toContainText('unreachable');
     await expect(row('server-2')).toContainText('key changed');
     await page.keyboard.press('Escape');
-    const needs = page.getByRole('complementary', { name: 'Needs attention' });
-    await expect(needs).toContainText('The host key of server-2 changed');
+    const problems = page.getByRole('complementary', { name: 'Needs attention' });
+    await expect(problems).toContainText('The host key of server-2 changed');
     await shot('fleet-changed');
-    await needs.getByRole('button', { name: 'Compare keys' }).click();
+    await problems.getByRole('button', { name: 'Compare keys' }).click();
     await contact.getByRole('button', { name: 'Replace pinned key…' }).click();
     await contact.getByLabel('Type the host name').fill('server-2');
     await contact.getByLabel('Reason').fill('its disk was replaced');
@@ -133,7 +133,7 @@ test.describe('verifying the keys of real hosts', () => {
     await expect(row('server-2')).toContainText('logged in');
     await shot('replaced');
     await page.keyboard.press('Escape');
-    await expect(needs).toContainText('Nothing needs attention.');
+    await expect(problems).toContainText('Nothing needs attention.');
     await page.getByRole('button', { name: 'Open a terminal on server-2' }).click();
     await page.locator('[data-terminal="server-2"][data-terminal-state="open"]').waitFor();
     expect(wire.join('\n')).not.toContain(lab.passwords.worded);
@@ -189,7 +189,7 @@ test.describe('verifying the keys of real hosts', () => {
       }, theme);
       await page.screenshot({ path: info.outputPath(`scan-${theme}.png`) });
     }
-    await expectAccessible(page, 'a look through a range');
+    await expectAccessible(page, 'a network scan');
     await scan.locator(`[data-found="${one.address}"]`).getByRole('checkbox').uncheck();
     // They answered at the port that was asked, whatever is typed by now.
     await scan.getByLabel('SSH port').fill('2222');

@@ -11,7 +11,7 @@ test.use({ options: { script: 'waits', pace: 10, empty: false } });
 
 test('every screen fits every size in every theme', async ({ page, served }, info) => {
   served.app.start();
-  await page.goto(served.face.url);
+  await page.goto(served.server.url);
   for (const screen of ['Fleet', 'Topology', 'Run']) {
     await page.getByRole('link', { name: screen }).click();
     if (screen === 'Run') await expect(page.locator('.band-ochre')).toBeVisible();
@@ -28,7 +28,7 @@ test('every screen fits every size in every theme', async ({ page, served }, inf
 });
 
 test('shows the typed hosts and the parsed result side by side', async ({ page, served }) => {
-  await page.goto(served.face.url);
+  await page.goto(served.server.url);
   await page.getByRole('button', { name: 'Add hosts…' }).click();
   const dialog = page.getByRole('dialog', { name: 'Add hosts' });
   await dialog.locator('textarea').fill(`10.0.0.1 n1\n10.0.0.2 ${'a'.repeat(253)}\n10.0.0.3 ab\u202Ecd`);
@@ -38,7 +38,7 @@ test('shows the typed hosts and the parsed result side by side', async ({ page, 
     const found = await dialog.evaluate((element) => {
       const edge = element.querySelector('.host-list')?.getBoundingClientRect().left ?? 0;
       const typed = [...element.querySelectorAll('.typed-hosts *')];
-      const cut = [...element.querySelectorAll('.host-list .bad .say')];
+      const cut = [...element.querySelectorAll('.host-list .invalid .prose')];
       return [
         ...typed.filter((part) => part.getBoundingClientRect().right > edge),
         ...cut.filter((part) => part.scrollWidth > part.clientWidth + 1),
@@ -60,7 +60,7 @@ for (const { script, status } of ends) {
 
     test('fits every size, as does its rollback dialog', async ({ page, served }) => {
       served.app.start();
-      await page.goto(served.face.url);
+      await page.goto(served.server.url);
       await page.getByRole('link', { name: 'Run' }).click();
       await expect(page.locator(`[data-run-status="${status}"]`)).toBeVisible();
       await page.locator('[data-step] button').last().click();
@@ -80,7 +80,7 @@ for (const { script, status } of ends) {
 }
 
 test('the fonts are the bundled ones', async ({ page, served }) => {
-  await page.goto(served.face.url);
+  await page.goto(served.server.url);
   await expect(page.getByRole('heading', { name: 'Fleet' })).toBeVisible();
   await page.evaluate(() => document.fonts.ready.then(() => undefined));
   const loaded = await page.evaluate(() =>
@@ -93,7 +93,7 @@ test('the fonts are the bundled ones', async ({ page, served }) => {
 
 test('nothing is animated with reduced motion', async ({ page, served }) => {
   await page.emulateMedia({ reducedMotion: 'reduce' });
-  await page.goto(served.face.url);
+  await page.goto(served.server.url);
   await expect(page.getByRole('heading', { name: 'Fleet' })).toBeVisible();
   const moving = await page.evaluate(() => document.getAnimations().length);
   expect(moving).toBe(0);
@@ -105,7 +105,7 @@ function cutOff(page: import('@playwright/test').Page): Promise<string[]> {
     const wide =
       document.documentElement.scrollWidth > innerWidth ? ['the page is wider than the window'] : [];
     const whole =
-      '.run-head h1, .log-title, .log-head, .look-head, .strip dl > div, .run-text, .fresh, .stamp, .btn, .milestone-name, .card, .dialog-foot';
+      '.run-head h1, .log-title, .log-head, .dry-run-head, .status-bar dl > div, .run-text, .freshness, .stamp, .btn, .phase-name, .card, .dialog-foot';
     const found = [...document.querySelectorAll(`button, a, h1, .band, .legend, input, ${whole}`)];
     const out = found.filter((element) => {
       const { left, right } = element.getBoundingClientRect();

@@ -10,7 +10,7 @@ const root = join(import.meta.dirname, '../..');
 const electron = electronBinary(root);
 
 /** The running app, as a user sees it. */
-export interface OpenFace {
+export interface OpenApp {
   readonly name: 'desktop' | 'browser';
   readonly page: Page;
   /** Page errors and forbidden requests so far. */
@@ -19,11 +19,11 @@ export interface OpenFace {
 }
 
 /** Opens Muster on a CLI's data directory: in Electron if it is installed, otherwise in `browserPage`. */
-export function openFace(
+export function openApp(
   cli: MusterCli,
   secrets: Readonly<Record<string, string>>,
   browserPage: Page,
-): Promise<OpenFace> {
+): Promise<OpenApp> {
   return electron === null
     ? openBrowserFace(cli, secrets, browserPage)
     : openDesktopFace(cli, secrets, electron);
@@ -33,7 +33,7 @@ async function openBrowserFace(
   cli: MusterCli,
   secrets: Readonly<Record<string, string>>,
   page: Page,
-): Promise<OpenFace> {
+): Promise<OpenApp> {
   const served = await serveMuster(cli, secrets);
   const faults = watchFaults(page, served.host);
   await showEveryPhase(page);
@@ -45,7 +45,7 @@ async function openDesktopFace(
   cli: MusterCli,
   secrets: Readonly<Record<string, string>>,
   executablePath: string,
-): Promise<OpenFace> {
+): Promise<OpenApp> {
   // A home of its own: Electron keeps its profile, and the lock of the only instance, below it.
   const env = { ...definedEnvironment(), ...secrets, HOME: cli.directory, MUSTER_HOME: cli.home };
   const desktop = await _electron.launch({

@@ -20,8 +20,8 @@ async function listenAsOtherUser(host = '127.0.0.1:0') {
       socket.send(JSON.stringify({ nonce: value, proof: value }));
     });
   });
-  const { hostname, port: wanted } = new URL(`http://${host}`);
-  server.listen(Number(wanted), hostname);
+  const { hostname, port: requestedPort } = new URL(`http://${host}`);
+  server.listen(Number(requestedPort), hostname);
   await once(server, 'listening');
   return {
     port: (server.address() as AddressInfo).port,
@@ -39,14 +39,14 @@ async function listenAsOtherUser(host = '127.0.0.1:0') {
 const readKey = () => localStorage.getItem('muster.session');
 
 test('a server on another port gets nothing that opens Muster', async ({ page, served }) => {
-  await page.goto(served.face.url);
+  await page.goto(served.server.url);
   await expect(page.getByRole('heading', { name: 'Fleet' })).toBeVisible();
   const other = await listenAsOtherUser();
   const lured = await page.context().newPage();
   await lured.goto(`http://127.0.0.1:${other.port}/`);
   expect(await lured.evaluate(readKey)).toBeNull();
 
-  const own = served.face.host;
+  const own = served.server.host;
   const { cookie = '' } = other.headers[0] ?? {};
   const socket = new WebSocket(`ws://${own}/wire`, { headers: { Cookie: cookie, Origin: `http://${own}` } });
   const answers: string[] = [];
@@ -63,12 +63,12 @@ test('a page does not speak to another server that takes the port after Muster h
   page,
   served,
 }) => {
-  await page.goto(served.face.url);
+  await page.goto(served.server.url);
   await expect(page.getByRole('heading', { name: 'Fleet' })).toBeVisible();
   const sessionKey = await page.evaluate(readKey);
   expect(sessionKey).toHaveLength(43);
-  await served.face.close();
-  const other = await listenAsOtherUser(served.face.host);
+  await served.server.close();
+  const other = await listenAsOtherUser(served.server.host);
   await expect(page.getByText('This link works only once')).toBeVisible();
   expect(other.messages.map((message) => Object.keys(JSON.parse(message)))).toEqual([['key', 'nonce']]);
   expect(other.messages.join()).not.toContain(sessionKey);
@@ -76,12 +76,12 @@ test('a page does not speak to another server that takes the port after Muster h
 });
 
 test('a reload and a second tab need no new address', async ({ page, served }) => {
-  await page.goto(served.face.url);
+  await page.goto(served.server.url);
   await expect(page.getByRole('heading', { name: 'Fleet' })).toBeVisible();
   await page.reload();
   await expect(page.getByRole('heading', { name: 'Fleet' })).toBeVisible();
   const second = await page.context().newPage();
-  await second.goto(`http://${served.face.host}/`);
+  await second.goto(`http://${served.server.host}/`);
   await expect(second.getByRole('heading', { name: 'Fleet' })).toBeVisible();
   await second.close();
 });

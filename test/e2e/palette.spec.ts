@@ -16,7 +16,7 @@ test.describe('the command palette', () => {
   test.use({ options: { script: 'fails', pace: 5, empty: false } });
 
   test('reaches screens, hosts and actions by keyboard', async ({ page, served }, info) => {
-    await page.goto(served.face.url);
+    await page.goto(served.server.url);
     await expect(page.getByRole('heading', { name: 'Fleet' })).toBeVisible();
     const palette = page.getByRole('dialog', { name: 'Search or run a command' });
     const field = palette.getByRole('combobox');
@@ -51,7 +51,7 @@ test.describe('the command palette', () => {
     await page.keyboard.type('#');
     await expect(chosen).toContainText(/#[A-F][1-4] .*km7-/);
     await page.keyboard.press('Enter');
-    await expect(page.locator('[data-sheet] [data-card]:focus')).toHaveCount(1);
+    await expect(page.locator('[data-canvas] [data-card]:focus')).toHaveCount(1);
 
     await page.keyboard.press('Control+k');
     await page.keyboard.type('theme');
@@ -80,23 +80,23 @@ test.describe('the command palette', () => {
   });
 
   test('opens with its button and runs the clicked command', async ({ page, served }) => {
-    await page.goto(served.face.url);
+    await page.goto(served.server.url);
     await page.getByRole('button', { name: 'Search or run a command' }).click();
     await page.getByRole('option', { name: /Plan install of km7/ }).click();
     await expect(page.getByRole('heading', { name: 'Install km7' })).toBeVisible();
   });
 
   test('the legend opens with one key', async ({ page, served }, info) => {
-    await page.goto(served.face.url);
+    await page.goto(served.server.url);
     await expect(page.getByRole('heading', { name: 'Fleet' })).toBeVisible();
     await page.keyboard.press('?');
-    const sheet = page.getByRole('dialog', { name: 'Legend' });
-    await expect(sheet.getByRole('listitem').filter({ hasText: 'no change' })).toBeVisible();
-    await expect(sheet.getByRole('button', { name: /Close/ })).toBeFocused();
+    const legend = page.getByRole('dialog', { name: 'Legend' });
+    await expect(legend.getByRole('listitem').filter({ hasText: 'no change' })).toBeVisible();
+    await expect(legend.getByRole('button', { name: /Close/ })).toBeFocused();
     await expectAccessible(page, 'the legend');
     await page.screenshot({ path: info.outputPath('legend.png') });
     await page.keyboard.press('Escape');
-    await expect(sheet).toHaveCount(0);
+    await expect(legend).toHaveCount(0);
   });
 });
 
@@ -105,7 +105,7 @@ test.describe('palette commands', () => {
 
   test('add hosts from any screen, focus Start, and pause a run', async ({ page, served }) => {
     const act = actOn(page);
-    await page.goto(served.face.url);
+    await page.goto(served.server.url);
     await page.getByRole('link', { name: 'Topology' }).click();
     await act('add hosts');
     await expect(page.getByRole('dialog', { name: 'Add hosts' })).toBeVisible();
@@ -127,11 +127,11 @@ test.describe('palette commands', () => {
     await act('install of km7');
     await expect(page.locator('.plan > li')).toHaveCount(13);
     await act('switch plan');
-    await expect(page.locator('.no-return')).toBeVisible();
+    await expect(page.locator('.first-irreversible')).toBeVisible();
     await act('start button');
     await expect(page.getByRole('textbox')).toBeFocused();
     await act('switch plan');
-    await expect(page.locator('.no-return')).toHaveCount(0);
+    await expect(page.locator('.first-irreversible')).toHaveCount(0);
     await act('start button');
     await expect(page.getByRole('button', { name: 'Start', exact: true })).toBeFocused();
     await page.keyboard.press('Enter');
@@ -149,7 +149,7 @@ test.describe('palette commands for terminals', () => {
 
   test('open, broadcast, search and record', async ({ page, served }) => {
     const act = actOn(page);
-    await page.goto(served.face.url);
+    await page.goto(served.server.url);
     await expect(page.getByRole('heading', { name: 'Fleet' })).toBeVisible();
     await act('@km7-s1 open a terminal');
     await expect(page.locator('[data-terminal="km7-s1"]')).toBeVisible();

@@ -5,7 +5,7 @@ import {
   isUpdating,
   requireReferenceBrowser,
   test,
-} from './still-screens.ts';
+} from './screenshots.ts';
 
 test.skip(
   process.platform !== 'linux',
@@ -56,10 +56,10 @@ test('host key verification', async ({ page, show }) => {
   await show();
   await page.getByRole('button', { name: 'Verify keys…' }).first().click();
   const contact = page.getByRole('dialog', { name: 'Verify host keys' });
-  await contact.locator('[data-met="km7-s2"]').getByRole('button').click();
+  await contact.locator('[data-key-host="km7-s2"]').getByRole('button').click();
   await expect(contact.getByLabel(/Type the first \d+ characters/)).toBeVisible();
   await expectPictures(page, 'host-keys');
-  await contact.locator('[data-met="km7-s3"]').getByRole('button').click();
+  await contact.locator('[data-key-host="km7-s3"]').getByRole('button').click();
   await expect(contact).toContainText('key changed');
   await expectPictures(page, 'key-changed');
 });
@@ -72,7 +72,7 @@ test('a topology with a load balancer and a registry', async ({ page, show }) =>
   await expect(registry).toContainText('registry.km7.site:5000');
   await expect(registry).toHaveAttribute('title', /10\.47\.7\.9$/);
   expect(await page.content()).not.toContain('secret');
-  await expectPictures(page, 'topology-stations');
+  await expectPictures(page, 'topology-endpoints');
 });
 
 test('a topology of 2 000', async ({ page, show }) => {
@@ -90,7 +90,7 @@ for (const story of ['running', 'failed', 'finished'] as const) {
     await expectPictures(page, `run-${story}`);
     if (story !== 'failed') return;
     await page.getByRole('button', { name: /^Roll back/ }).click();
-    await expect(page.getByRole('dialog').locator('.back li').first()).toBeVisible();
+    await expect(page.getByRole('dialog').locator('.rollback-list li').first()).toBeVisible();
     await expectPictures(page, 'rollback');
   });
 }

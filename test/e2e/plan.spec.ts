@@ -6,7 +6,7 @@ test.describe('a plan', () => {
   test.use({ options: { script: 'good', pace: 5, empty: false, holdBefore: 'start' } });
 
   test('does not start when Enter is pressed on a checkbox', async ({ page, served }) => {
-    await page.goto(served.face.url);
+    await page.goto(served.server.url);
     await page.getByRole('link', { name: 'Plan', exact: true }).click();
     await page.getByLabel('Change only selected hosts').check();
     const start = page.getByRole('button', { name: 'Start', exact: true });
@@ -19,13 +19,13 @@ test.describe('a plan', () => {
     page,
     served,
   }) => {
-    await page.goto(served.face.url);
+    await page.goto(served.server.url);
     await page.getByRole('link', { name: 'Plan', exact: true }).click();
     await expect(page.getByRole('row', { name: /km7-s2 joins 2 2/ })).toBeVisible();
     await expect(page.getByText('18 min 0 s to 26 min 0 s, based on 3 earlier runs.')).toBeVisible();
     await page.getByRole('button', { name: 'Dry run' }).click();
     await expect(page.getByText('1 would change · 1 no change · 1 unknown')).toBeVisible();
-    await expect(page.locator('.diff .comes').last()).toHaveText('+cni: <b>cilium</b>\n');
+    await expect(page.locator('.diff .added').last()).toHaveText('+cni: <b>cilium</b>\n');
     await page.getByRole('button', { name: /Verify cluster/ }).click();
     await page.getByLabel('Skip this phase').check();
     const start = page.getByRole('button', { name: 'Start', exact: true });
@@ -53,7 +53,7 @@ test.describe('a plan', () => {
     await expect(page.locator('.plan-notes')).toContainText('There is no bundle in /media.');
     await expect(page.locator('.plan-notes')).not.toContainText('has a run under way');
 
-    await page.goto(`${served.face.url.replace(/#.*/, '')}#/plan/cluster-gone`);
+    await page.goto(`${served.server.url.replace(/#.*/, '')}#/plan/cluster-gone`);
     await expect(page.getByText('This cluster was not found on this laptop.')).toBeVisible();
     await page.getByRole('button', { name: 'Back to the fleet' }).click();
     await expect(page.getByRole('heading', { name: 'Fleet' })).toBeVisible();
@@ -64,10 +64,10 @@ test.describe('an uninstall', () => {
   test.use({ options: { script: 'good', pace: 5, empty: false } });
 
   test('is started only when the name was typed', async ({ page, served }) => {
-    await page.goto(served.face.url);
+    await page.goto(served.server.url);
     await page.getByRole('button', { name: 'Install…' }).click();
     await page.getByRole('button', { name: 'Uninstall' }).click();
-    await expect(page.locator('.no-return')).toContainText('No rollback from here on');
+    await expect(page.locator('.first-irreversible')).toContainText('No rollback from here on');
     const start = page.getByRole('button', { name: 'Start', exact: true });
     await page.getByRole('textbox').fill('km');
     await expect(start).toBeDisabled();
@@ -83,7 +83,7 @@ test.describe('a finding of a dry run', () => {
   test.use({ options: { script: 'fails', pace: 5, empty: false } });
 
   test('has one button if Muster can fix it', async ({ page, served }, info) => {
-    await page.goto(served.face.url);
+    await page.goto(served.server.url);
     await page.getByRole('link', { name: 'Plan', exact: true }).click();
     await page.getByRole('button', { name: 'Dry run' }).click();
     const note = (host: string) => page.locator('.plan-notes .note').filter({ hasText: host });
@@ -95,8 +95,8 @@ test.describe('a finding of a dry run', () => {
     }
     await note('km7-a3').getByRole('button', { name: 'Verify host keys…' }).click();
     const contact = page.getByRole('dialog', { name: 'Verify host keys' });
-    await expect(contact.locator('[data-met]')).toHaveCount(1);
-    await expect(contact.locator('[data-met="km7-a3"]')).toBeVisible();
+    await expect(contact.locator('[data-key-host]')).toHaveCount(1);
+    await expect(contact.locator('[data-key-host="km7-a3"]')).toBeVisible();
     await page.keyboard.press('Escape');
     await note('km7-a1').getByRole('button', { name: 'Edit host settings' }).click();
     await expect(page.locator('[data-hostname="km7-a1"] [data-card]')).toBeFocused();
@@ -108,7 +108,7 @@ test.describe('a plan for selected hosts', () => {
   test.use({ options: { script: 'good', pace: 5, empty: false, holdBefore: 'preflight' } });
 
   test('keeps its selection after a run was started', async ({ page, served }) => {
-    await page.goto(served.face.url);
+    await page.goto(served.server.url);
     await page.getByRole('link', { name: 'Plan', exact: true }).click();
     await page.getByLabel('Change only selected hosts').check();
     await page.getByRole('checkbox', { name: 'km7-s1' }).check();

@@ -10,9 +10,9 @@ const LINES = 30_000;
 const nodeId = nodeIdSchema.parse('node-km7-a1');
 
 /** A waiting run with a long log. One line is an error, and one contains control characters. */
-async function longRun(page: Page, { app, face }: ServedApp) {
+async function longRun(page: Page, { app, server }: ServedApp) {
   const runId = app.start();
-  await page.goto(face.url);
+  await page.goto(server.url);
   await page.getByRole('button', { name: 'Open run' }).click();
   await expect(page.locator('.band')).toContainText('Waiting for km7-s2');
   const bodies = Array.from({ length: LINES }, (_, index): RunEventBody => {
@@ -38,15 +38,15 @@ test('a log of any length is followed, read from its beginning and searched', as
   await page.keyboard.type('NEEDLE');
   await expect(page.getByText('0 of 1')).toBeVisible();
   await page.keyboard.press('Enter');
-  await expect(page.locator('.log-at')).toContainText('needle <img src=x onerror=alert(1)>[U+001B][2J');
-  await expect(page.locator('.log-at mark')).toHaveText('needle');
-  await expect(page.locator('.log-at')).toBeInViewport();
+  await expect(page.locator('.log-current')).toContainText('needle <img src=x onerror=alert(1)>[U+001B][2J');
+  await expect(page.locator('.log-current mark')).toHaveText('needle');
+  await expect(page.locator('.log-current')).toBeInViewport();
   // Enter during the debounce goes to a match of the new search, not the previous one.
   await page.getByRole('searchbox').fill('nowhere');
   await expect(page.getByText('no results')).toBeVisible();
   await page.getByRole('searchbox').fill('line 29000 of');
   await page.keyboard.press('Enter');
-  await expect(page.locator('.log-at')).toContainText('line 29000 of many');
+  await expect(page.locator('.log-current')).toContainText('line 29000 of many');
   await box.focus();
   await page.keyboard.press('/');
   await expect(page.getByRole('searchbox')).toBeFocused();

@@ -63,7 +63,7 @@ export class MusterPage {
   async rollBack(clusterName: string, deadlineMs: number): Promise<void> {
     await this.page.getByRole('button', { name: 'Roll back…' }).click();
     const dialog = this.page.getByRole('dialog');
-    await expect(dialog.locator('.back li').first()).toBeVisible();
+    await expect(dialog.locator('.rollback-list li').first()).toBeVisible();
     await dialog.getByRole('textbox').fill(clusterName);
     await this.page.keyboard.press('Enter');
     // The dialog closes when the rollback starts. On real hosts that is after the evidence is saved.

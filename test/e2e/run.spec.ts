@@ -11,7 +11,7 @@ test.describe('an install', () => {
 
   test('is reviewed, started and followed to its end, across a reload', async ({ page, served }) => {
     const muster = new MusterPage(page);
-    await page.goto(served.face.url);
+    await page.goto(served.server.url);
     await expect(page).toHaveURL(/\/(#\/fleet)?$/);
     await expect(muster.node('km7-s1')).toHaveAttribute('data-status', 'pending');
     await muster.startInstall();
@@ -25,7 +25,7 @@ test.describe('an install', () => {
 
   test('saves a report', async ({ page, served }) => {
     served.app.start();
-    await page.goto(served.face.url);
+    await page.goto(served.server.url);
     await page.getByRole('button', { name: 'Open run' }).click();
     const screen = new MusterPage(page);
     const html = await screen.saveReport('HTML');
@@ -35,7 +35,7 @@ test.describe('an install', () => {
   });
 
   test('does not start when its plan is opened', async ({ page, served }) => {
-    await page.goto(served.face.url);
+    await page.goto(served.server.url);
     await page.getByRole('button', { name: 'Install…' }).click();
     await expect(page).toHaveURL(/#\/plan\/cluster-km7$/);
     await expect(page.locator('.plan > li')).toHaveCount(13);
@@ -50,7 +50,7 @@ test.describe('a run that waits', () => {
 
   test.beforeEach(async ({ page, served }) => {
     served.app.start();
-    await page.goto(served.face.url);
+    await page.goto(served.server.url);
     await page.getByRole('button', { name: 'Open run' }).click();
     await expect(page.locator('.band')).toContainText('Waiting for km7-s2: etcd learner, not yet voter');
   });
@@ -59,8 +59,8 @@ test.describe('a run that waits', () => {
     const band = page.locator('.band');
     await expect(band).toContainText(/last status: raft index .* entries behind/);
     await expect(band).toContainText(/phase timeout \d+:\d\d/);
-    await expect(page.locator('.band-span')).toHaveText(/^([3-9]|\d\d) s$/);
-    await expect(page.locator('.margin')).toContainText('km7-s2 is waiting');
+    await expect(page.locator('.band-duration')).toHaveText(/^([3-9]|\d\d) s$/);
+    await expect(page.locator('.notes-panel')).toContainText('km7-s2 is waiting');
   });
 
   test('is cancelled only after confirmation, and can be resumed', async ({ page }) => {
@@ -85,15 +85,15 @@ test.describe('a run that waits', () => {
     const muster = new MusterPage(page);
     const runId = served.app.journal.runsOf(null)[0]?.id;
     if (runId === undefined) throw new Error('no run');
-    const tell = (status: 'cancelled' | 'running') =>
+    const emitStatus = (status: 'cancelled' | 'running') =>
       served.app.journal.append(runId, [{ type: 'run', status, error: null }]);
     const dialog = page.getByRole('dialog');
     for (const key of ['x', 'p']) {
       await page.keyboard.press(key);
       await expect(dialog).toBeVisible();
-      tell('cancelled');
+      emitStatus('cancelled');
       await expect(dialog).toHaveCount(0);
-      tell('running');
+      emitStatus('running');
       await expect(muster.state('running')).toBeVisible();
       await expect(dialog).toHaveCount(0);
     }
@@ -137,7 +137,7 @@ test.describe('a run that waits', () => {
   });
 
   test('stays on screen when Muster stops, and shows since when', async ({ page, served }) => {
-    await served.face.close();
+    await served.server.close();
     await expect(page.locator('.legend')).toContainText(
       /as of \d\d:\d\d · no connection to Muster for \d+ s/,
     );
@@ -150,12 +150,12 @@ test.describe('a run that failed', () => {
 
   test('shows where and why it failed, and can be resumed', async ({ page, served }) => {
     served.app.start();
-    await page.goto(served.face.url);
-    await expect(page.locator('.needs')).toContainText('The run on km7 failed');
-    await expect(page.locator('.needs')).toContainText('To fix this');
-    await page.locator('.needs').getByRole('button', { name: 'Open run' }).click();
+    await page.goto(served.server.url);
+    await expect(page.locator('.problems')).toContainText('The run on km7 failed');
+    await expect(page.locator('.problems')).toContainText('To fix this');
+    await page.locator('.problems').getByRole('button', { name: 'Open run' }).click();
     await expect(page.locator('[data-run-status]')).toHaveText(/failed \d\d:\d\d$/);
-    const note = page.locator('.margin .note', { hasText: 'km7-a3 failed in "Join other agents"' });
+    const note = page.locator('.notes-panel .note', { hasText: 'km7-a3 failed in "Join other agents"' });
     await expect(note).toContainText('token CA hash does not match');
     await page.keyboard.press('n');
     await expect(page.locator('[data-step="join-agents/km7-a3"] button')).toBeFocused();
@@ -186,8 +186,8 @@ test.describe('an uninstall that stopped', () => {
         return { runId };
       },
     } satisfies Partial<Handlers>);
-    await page.goto(served.face.url);
-    await page.locator('.needs').getByRole('button', { name: 'Open run' }).click();
+    await page.goto(served.server.url);
+    await page.locator('.problems').getByRole('button', { name: 'Open run' }).click();
     await page.getByRole('button', { name: 'Resume…' }).click();
     const dialog = page.getByRole('dialog');
     await expect(dialog).toContainText('This uninstalls cluster km7 and deletes its data');
@@ -208,29 +208,29 @@ test.describe('a run whose site file was edited since', () => {
 
   test('resumes only after the change is accepted', async ({ page, served }) => {
     const runId = served.app.start();
-    await page.goto(served.face.url);
-    await page.locator('.needs').getByRole('button', { name: 'Open run' }).click();
+    await page.goto(served.server.url);
+    await page.locator('.problems').getByRole('button', { name: 'Open run' }).click();
     await page.getByRole('button', { name: 'Resume…' }).click();
     const dialog = page.getByRole('dialog');
     await expect(dialog).toContainText('cluster.cni: canal -> cilium');
-    const goOn = dialog.getByRole('button', { name: 'Resume' });
-    await expect(goOn).toBeDisabled();
+    const resumeButton = dialog.getByRole('button', { name: 'Resume' });
+    await expect(resumeButton).toBeDisabled();
     await dialog.getByRole('checkbox').focus();
     await page.keyboard.press('Space');
-    await expect(goOn).toBeEnabled();
+    await expect(resumeButton).toBeEnabled();
     await page.keyboard.press('Space');
-    await expect(goOn).toBeDisabled();
+    await expect(resumeButton).toBeDisabled();
     await page.keyboard.press('Space');
     const { handlers } = served.app;
     const shown = await handlers['runs.resumePlan']({ ctx: rootContext(), input: { runId } });
     const other = shown.changes.map((change) => ({ ...change, details: ['cluster.cni: canal -> calico'] }));
     Object.assign(handlers, { 'runs.resumePlan': () => ({ ...shown, changes: other }) });
-    await goOn.click();
+    await resumeButton.click();
     // The checkbox accepted the change that was shown. The new change must be accepted separately.
     await expect(dialog).toContainText('cluster.cni: canal -> calico');
     await expect(dialog).toContainText('it cannot be resumed');
     await expect(dialog.getByRole('checkbox')).not.toBeChecked();
-    await expect(goOn).toBeDisabled();
+    await expect(resumeButton).toBeDisabled();
   });
 });
 
@@ -239,8 +239,8 @@ test.describe('a run that is rolled back', () => {
 
   test.beforeEach(async ({ page, served }) => {
     served.app.start();
-    await page.goto(served.face.url);
-    await page.locator('.needs').getByRole('button', { name: 'Open run' }).click();
+    await page.goto(served.server.url);
+    await page.locator('.problems').getByRole('button', { name: 'Open run' }).click();
     await expect(page.locator('[data-run-status]')).toHaveText(/failed \d/);
   });
 
@@ -251,7 +251,7 @@ test.describe('a run that is rolled back', () => {
     await page.keyboard.press('b');
     const dialog = page.getByRole('dialog');
     await expect(dialog.getByRole('radio', { name: /Only failed hosts: km7-a3/ })).toBeChecked();
-    await expect(dialog.locator('.back li')).not.toHaveCount(0);
+    await expect(dialog.locator('.rollback-list li')).not.toHaveCount(0);
     const name = dialog.getByRole('textbox');
     await expect(name).toBeFocused();
     const start = dialog.getByRole('button', { name: /^Roll back \d+ steps?$/ });
@@ -260,11 +260,11 @@ test.describe('a run that is rolled back', () => {
     await expect(start).toBeEnabled();
     await dialog.getByRole('radio', { name: /The whole run/ }).focus();
     await page.keyboard.press('Space');
-    await expect(dialog.locator('.back')).toContainText('Install initial server');
+    await expect(dialog.locator('.rollback-list')).toContainText('Install initial server');
     // A name that was typed for one host's steps does not confirm another list.
     await expect(name).toHaveValue('');
     await expect(start).toBeDisabled();
-    await expect(dialog.locator('.back')).toContainText('km7-s3, then km7-s2');
+    await expect(dialog.locator('.rollback-list')).toContainText('km7-s3, then km7-s2');
     await name.focus();
     await page.keyboard.type('km8');
     await page.keyboard.press('Enter');
@@ -299,8 +299,8 @@ test.describe('a refused rollback', () => {
       served,
     }) => {
       served.app.start();
-      await page.goto(served.face.url);
-      await page.locator('.needs').getByRole('button', { name: 'Open run' }).click();
+      await page.goto(served.server.url);
+      await page.locator('.problems').getByRole('button', { name: 'Open run' }).click();
       await page.getByRole('button', { name: 'Roll back…' }).click();
       const dialog = page.getByRole('dialog');
       await dialog.getByRole('textbox').fill('km7');
@@ -311,21 +311,21 @@ test.describe('a refused rollback', () => {
         await expect(dialog).toHaveCount(0);
       }
       served.app.goOn();
-      const told = leaves ? page.locator('.margin') : dialog;
-      await expect(told).toContainText('Cluster km7 is locked by mika@other.');
+      const errorArea = leaves ? page.locator('.notes-panel') : dialog;
+      await expect(errorArea).toContainText('Cluster km7 is locked by mika@other.');
     });
   }
 });
 
 test.describe('the address', () => {
   test('works once, and tells a second browser how to get a new one', async ({ page, served, browser }) => {
-    await page.goto(served.face.url);
+    await page.goto(served.server.url);
     await expect(page.getByRole('heading', { name: 'Fleet' })).toBeVisible();
     expect(page.url()).not.toContain('token');
-    const stranger = await browser.newPage();
-    await stranger.goto(served.face.url);
-    await expect(stranger.getByText('This link works only once')).toBeVisible();
-    await stranger.close();
+    const otherPage = await browser.newPage();
+    await otherPage.goto(served.server.url);
+    await expect(otherPage.getByText('This link works only once')).toBeVisible();
+    await otherPage.close();
     await page.reload();
     await expect(page.getByRole('heading', { name: 'Fleet' })).toBeVisible();
   });
@@ -333,17 +333,17 @@ test.describe('the address', () => {
 
 test.describe('another address', () => {
   test('opens in a tab whose first address was already used', async ({ page, served, browser }) => {
-    await page.goto(served.face.url);
-    const stranger = await browser.newPage();
-    await stranger.goto(served.face.url);
-    await expect(stranger.getByText('This link works only once')).toBeVisible();
-    await served.face.close();
+    await page.goto(served.server.url);
+    const otherPage = await browser.newPage();
+    await otherPage.goto(served.server.url);
+    await expect(otherPage.getByText('This link works only once')).toBeVisible();
+    await served.server.close();
     const rendererDirectory = join(import.meta.dirname, '../../out/renderer');
     const again = await createWebServer({ handlers: served.app.handlers, rendererDirectory, port: 0 });
-    await stranger.goto(again.url);
-    await expect(stranger.getByRole('heading', { name: 'Fleet' })).toBeVisible();
-    expect(stranger.url()).not.toContain('token');
-    await stranger.close();
+    await otherPage.goto(again.url);
+    await expect(otherPage.getByRole('heading', { name: 'Fleet' })).toBeVisible();
+    expect(otherPage.url()).not.toContain('token');
+    await otherPage.close();
     await again.close();
   });
 });
@@ -352,7 +352,7 @@ test.describe('an empty app', () => {
   test.use({ options: { script: 'good', pace: 5, empty: true } });
 
   test('explains how to get started', async ({ page, served }) => {
-    await page.goto(served.face.url);
+    await page.goto(served.server.url);
     await expect(page.getByRole('heading', { name: 'No hosts yet' })).toBeVisible();
     await expect(page.getByRole('button', { name: 'Choose a file…' })).toBeVisible();
   });

@@ -14,7 +14,7 @@ export interface ServedOptions {
   readonly pace: number;
   readonly empty: boolean;
   /** Whether completed phases are collapsed, as they are by default. */
-  readonly folds?: boolean;
+  readonly collapsesPhases?: boolean;
   /** Id of a phase that begins only when the test says so. */
   readonly holdBefore?: string;
   /** Additional agents in the cluster. */
@@ -29,7 +29,7 @@ export interface ServedOptions {
 /** An app that is served to a browser. */
 export interface ServedApp {
   readonly app: ScriptedApp;
-  readonly face: WebServer;
+  readonly server: WebServer;
 }
 
 /** The built UI on a new scripted app for each test. A page error or an external request fails the test. */
@@ -38,11 +38,11 @@ export const test = base.extend<{ options: ServedOptions; served: ServedApp }>({
   served: async ({ options, page }, use) => {
     const app = scriptedApp(options);
     const rendererDirectory = join(import.meta.dirname, '../../out/renderer');
-    const face = await createWebServer({ handlers: app.handlers, rendererDirectory, port: 0 });
-    const faults = watchFaults(page, face.host);
-    if (options.folds !== true) await showEveryPhase(page);
-    await use({ app, face });
-    await face.close();
+    const server = await createWebServer({ handlers: app.handlers, rendererDirectory, port: 0 });
+    const faults = watchFaults(page, server.host);
+    if (options.collapsesPhases !== true) await showEveryPhase(page);
+    await use({ app, server });
+    await server.close();
     expect(faults).toEqual([]);
   },
 });

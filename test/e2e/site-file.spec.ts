@@ -105,25 +105,25 @@ test('a site file that the system opens is previewed with its path', async ({ pa
 
 /** Delays the page's first message for a call until the test releases it, changed or not. */
 async function holding(page: Page, call: string) {
-  let held: ((change: (message: string) => string) => void) | null = null;
+  let pending: ((change: (message: string) => string) => void) | null = null;
   let answers = 0;
   await page.routeWebSocket(/\/wire$/, (ours) => {
-    const face = ours.connectToServer();
+    const server = ours.connectToServer();
     ours.onMessage((message) => {
-      if (held !== null || !String(message).includes(call)) return face.send(message);
-      held = (change) => face.send(change(String(message)));
+      if (pending !== null || !String(message).includes(call)) return server.send(message);
+      pending = (change) => server.send(change(String(message)));
     });
-    face.onMessage((message) => {
+    server.onMessage((message) => {
       answers += 1;
       ours.send(message);
     });
   });
   return {
-    isHeld: () => held !== null,
+    isPending: () => pending !== null,
     /** Releases the message, and resolves when a reply arrives. */
     letGo: async (change: (message: string) => string = (message) => message) => {
       const before = answers;
-      held?.(change);
+      pending?.(change);
       await expect.poll(() => answers).toBeGreaterThan(before);
     },
   };
@@ -138,7 +138,7 @@ test.describe('closing the dialog during an import', () => {
     const dialog = page.getByRole('dialog', { name: 'Import a site file' });
     await dialog.getByLabel('Directory of the site file').fill('/media/stick');
     await dialog.getByRole('button', { name: 'Save' }).click();
-    await expect.poll(wire.isHeld).toBe(true);
+    await expect.poll(wire.isPending).toBe(true);
     await page.keyboard.press('Escape');
     await expect(dialog).toHaveCount(0);
     return wire;
@@ -155,10 +155,10 @@ test.describe('closing the dialog during an import', () => {
   test('still shows a refusal', async ({ page, fresh }) => {
     const wire = await begin(page, fresh.url);
     await wire.letGo((message) => message.replace(/"revision":\d+/, '"revision":99'));
-    const told = page.getByRole('dialog', { name: 'mill.yaml was not saved' });
-    await expect(told).toContainText('To fix this');
+    const errorDialog = page.getByRole('dialog', { name: 'mill.yaml was not saved' });
+    await expect(errorDialog).toContainText('To fix this');
     await page.keyboard.press('Escape');
-    await expect(told).toHaveCount(0);
+    await expect(errorDialog).toHaveCount(0);
     expect(fresh.siteFile()).toBe('');
   });
 });
@@ -168,7 +168,7 @@ test('the preview of a dismissed file is not shown for the next file', async ({ 
   await page.goto(fresh.url);
   await expect(page.getByRole('heading', { name: 'No hosts yet' })).toBeVisible();
   await dropFiles(page, [{ name: 'mill.yaml', content: withSecrets }]);
-  await expect.poll(wire.isHeld).toBe(true);
+  await expect.poll(wire.isPending).toBe(true);
   const dialog = page.getByRole('dialog', { name: 'Import a site file' });
   const [chooser] = await Promise.all([
     page.waitForEvent('filechooser'),

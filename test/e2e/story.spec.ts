@@ -4,48 +4,48 @@ import { rootContext } from '../../src/main/platform/call-context.ts';
 import { defaultVersions, packDistribution } from '../lab/distribution/pack.ts';
 import { acquireLab, type HeldLab, type Lab } from '../lab/lab.ts';
 import { MusterCli } from '../support/muster-cli.ts';
-import { openFace } from './open-app.ts';
+import { openApp } from './open-app.ts';
 import { MusterPage } from './run-page.ts';
-import { TopologySheet } from './topology-app.ts';
+import { TopologyPage } from './topology-app.ts';
 
 /** Two cores, real control plane, shared with whatever else runs there. */
 const INSTALL_MS = 9 * 60_000;
 
 test.describe('a complete install on real hosts', () => {
-  let held: HeldLab | undefined;
+  let acquired: HeldLab | undefined;
   let lab: Lab;
   let muster: MusterCli;
 
   test.beforeAll(async () => {
     test.setTimeout(10 * 60_000);
-    held = await acquireLab({ name: 'e2e', servers: 1, agents: 1 });
-    lab = held.lab;
+    acquired = await acquireLab({ name: 'e2e', servers: 1, agents: 1 });
+    lab = acquired.lab;
     muster = await MusterCli.create({});
   });
 
   test.afterAll(async () => {
     test.setTimeout(5 * 60_000);
     await muster?.dispose();
-    await held?.release();
+    await acquired?.release();
   });
 
   test('goes from an empty app to a cluster, survives a dead host, and rolls back', async ({
     page: browserPage,
   }, info) => {
     test.setTimeout(2 * INSTALL_MS);
-    const wanted = { distribution: 'rke2', version: defaultVersions.rke2 } as const;
-    const bundle = await packDistribution(rootContext(), wanted);
+    const release = { distribution: 'rke2', version: defaultVersions.rke2 } as const;
+    const bundle = await packDistribution(rootContext(), release);
     const [server, agent] = [hostIn('server'), hostIn('agent')];
-    const face = await openFace(muster, {}, browserPage);
-    const { page } = face;
+    const app = await openApp(muster, {}, browserPage);
+    const { page } = app;
     const shot = (name: string) => page.screenshot({ path: info.outputPath(`${name}.png`) });
     try {
       await addHosts(page);
       await meetHosts(page);
-      await shot('met');
-      await makeCluster(page, { ...wanted, bundle });
+      await shot('verified');
+      await makeCluster(page, { ...release, bundle });
       await drawRoles(page, { server, agent });
-      await shot('drawn');
+      await shot('topology');
 
       await page.getByRole('link', { name: 'Plan', exact: true }).click();
       await page.getByLabel('Change only selected hosts').check();
@@ -94,9 +94,9 @@ test.describe('a complete install on real hosts', () => {
       await shot('rolled-back');
       for (const { name } of lab.hosts)
         await expect(screen.step(`prepare-hosts/${name}`)).toHaveClass(/rolled-back/);
-      expect(face.faults).toEqual([]);
+      expect(app.faults).toEqual([]);
     } finally {
-      await face.close();
+      await app.close();
     }
   });
 
@@ -119,7 +119,7 @@ test.describe('a complete install on real hosts', () => {
     await page.getByRole('button', { name: 'Verify keys…' }).click();
     const dialog = page.getByRole('dialog', { name: 'Verify host keys' });
     for (const { name } of lab.hosts) {
-      const row = dialog.locator(`[data-met="${name}"]`);
+      const row = dialog.locator(`[data-key-host="${name}"]`);
       await expect(row).toContainText('unknown key');
       await row.getByRole('button').click();
       const print = await lab.sh(name, 'ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub');
@@ -129,7 +129,7 @@ test.describe('a complete install on real hosts', () => {
     }
     await dialog.getByRole('button', { name: 'Test login' }).click();
     for (const { name } of lab.hosts)
-      await expect(dialog.locator(`[data-met="${name}"]`)).toContainText('logged in');
+      await expect(dialog.locator(`[data-key-host="${name}"]`)).toContainText('logged in');
     await page.keyboard.press('Escape');
   }
 
@@ -149,12 +149,12 @@ test.describe('a complete install on real hosts', () => {
   /** Drags the hosts into their roles and saves. */
   async function drawRoles(page: Page, { server, agent }: Record<'server' | 'agent', string>): Promise<void> {
     await page.getByRole('heading', { name: 'Topology of edge' }).waitFor();
-    const sheet = new TopologySheet(page);
-    await sheet.drag(server, 'Servers');
-    await sheet.drag(agent, 'Agents');
+    const topology = new TopologyPage(page);
+    await topology.drag(server, 'Servers');
+    await topology.drag(agent, 'Agents');
     await page.getByRole('button', { name: `Make ${server} the initial server` }).click();
     await page.getByRole('button', { name: /^Save Ctrl/ }).click();
-    await expect(sheet.in('Servers', server)).toHaveAttribute('data-kind', 'recorded');
+    await expect(topology.in('Servers', server)).toHaveAttribute('data-kind', 'saved');
   }
 
   function hostIn(role: 'server' | 'agent'): string {

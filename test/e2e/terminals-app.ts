@@ -31,7 +31,7 @@ export function fileText(path: string): Promise<string> {
 }
 
 /** A page object for the terminals screen. */
-export class TerminalsSheet {
+export class TerminalsPage {
   readonly page: Page;
 
   constructor(page: Page) {

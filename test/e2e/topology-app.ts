@@ -59,7 +59,7 @@ const GIB = 2 ** 30;
 /** A real app with its own database, an imported site, and facts for its hosts. */
 export interface TopologyApp {
   readonly app: App;
-  readonly face: WebServer;
+  readonly server: WebServer;
   /** The saved site as a site file. */
   siteFile(): string;
   /** Marks a host as installed. */
@@ -82,11 +82,11 @@ export const test = base.extend<{ mill: TopologyApp }>({
       const memoryBytes = hostname === 'm-h2' ? GIB : 32 * GIB;
       app.deps.stores.nodes.setFacts(id, sampleFacts({ hostname, cpus: 8, memoryBytes }));
     }
-    const face = await at.serve();
-    const faults = watchFaults(page, face.host);
+    const server = await at.serve();
+    const faults = watchFaults(page, server.host);
     await use({
       app,
-      face,
+      server,
       siteFile: () => {
         const [site] = app.deps.stores.sites.list();
         return site === undefined ? '' : exportSite(app.deps, site.id);
@@ -103,7 +103,7 @@ export const test = base.extend<{ mill: TopologyApp }>({
 });
 
 /** A page object for the topology screen. */
-export class TopologySheet {
+export class TopologyPage {
   readonly page: Page;
 
   constructor(page: Page) {
@@ -130,18 +130,18 @@ export class TopologySheet {
     return this.zone(zone).locator(`[data-hostname="${hostname}"]`);
   }
 
-  /** What a zone says. */
+  /** The message box of a zone. */
   rule(zone: 'Unassigned' | 'Servers' | 'Agents') {
     return this.zone(zone).locator('.rule-box');
   }
 
   /** Presses a host and moves the mouse over a zone, without letting go. */
-  async carry(hostname: string, zone: 'Unassigned' | 'Servers' | 'Agents'): Promise<void> {
+  async startDrag(hostname: string, zone: 'Unassigned' | 'Servers' | 'Agents'): Promise<void> {
     const { mouse } = this.page;
     await this.card(hostname).scrollIntoViewIfNeeded();
     const from = await this.card(hostname).boundingBox();
     const to = await this.zone(zone).boundingBox();
-    if (from === null || to === null) throw new Error('nothing to drag, or nowhere');
+    if (from === null || to === null) throw new Error('the host or the zone is not visible');
     await mouse.move(from.x + from.width / 2, from.y + from.height / 2);
     await mouse.down();
     await mouse.move(from.x + from.width / 2 + 12, from.y + from.height / 2 + 6, { steps: 2 });
@@ -149,11 +149,11 @@ export class TopologySheet {
   }
 
   /** Presses the initial server's flag and moves the mouse over a host, without releasing it. */
-  async carryPennant(hostname: string): Promise<void> {
+  async startFlagDrag(hostname: string): Promise<void> {
     const { mouse } = this.page;
-    const from = await this.page.locator('[data-pennant]').boundingBox();
+    const from = await this.page.locator('[data-flag]').boundingBox();
     const to = await this.card(hostname).boundingBox();
-    if (from === null || to === null) throw new Error('no pennant, or nowhere to take it');
+    if (from === null || to === null) throw new Error('the flag or the host is not visible');
     await mouse.move(from.x + from.width / 2, from.y + from.height / 2);
     await mouse.down();
     await mouse.move(from.x + from.width / 2 + 12, from.y + 16, { steps: 2 });
@@ -165,7 +165,7 @@ export class TopologySheet {
     const { mouse } = this.page;
     const from = await this.card(first).boundingBox();
     const to = await this.card(last).boundingBox();
-    if (from === null || to === null) throw new Error('nothing to draw a band around');
+    if (from === null || to === null) throw new Error('a host is not visible');
     await mouse.move(from.x - 4, from.y - 4);
     await mouse.down();
     await mouse.move(to.x + to.width - 8, to.y + to.height / 2, { steps: 4 });
@@ -177,7 +177,7 @@ export class TopologySheet {
   }
 
   async drag(hostname: string, zone: 'Unassigned' | 'Servers' | 'Agents'): Promise<void> {
-    await this.carry(hostname, zone);
+    await this.startDrag(hostname, zone);
     await this.drop();
   }
 }

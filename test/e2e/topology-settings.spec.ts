@@ -1,13 +1,13 @@
 import { expect } from '@playwright/test';
 import { expectAccessible } from './accessible.ts';
-import { siteText, TopologySheet, test } from './topology-app.ts';
+import { siteText, TopologyPage, test } from './topology-app.ts';
 import { wireOf } from './wire.ts';
 
 test.describe('the settings of a host', () => {
   test('are edited for several hosts at once, and keep mixed values', async ({ page, mill }) => {
-    const sheet = new TopologySheet(page);
-    await sheet.open(mill.face.url);
-    const card = (name: string) => sheet.card(name).getByRole('button').first();
+    const topology = new TopologyPage(page);
+    await topology.open(mill.server.url);
+    const card = (name: string) => topology.card(name).getByRole('button').first();
     const labels = page.getByLabel('Labels, one per line');
     await card('m-a1').click();
     await page.getByRole('button', { name: 'Edit settings…' }).click();
@@ -21,26 +21,29 @@ test.describe('the settings of a host', () => {
     await labels.fill('zone=b');
     await page.getByLabel('Variables, one per line').fill('debug: true');
     await page.getByRole('button', { name: 'Apply to 2 hosts' }).click();
-    for (const name of ['m-a1', 'm-a2']) await expect(sheet.card(name)).toHaveAttribute('data-kind', 'draft');
+    for (const name of ['m-a1', 'm-a2'])
+      await expect(topology.card(name)).toHaveAttribute('data-kind', 'draft');
     await page.keyboard.press('Control+z');
-    await expect(sheet.card('m-a2')).toHaveAttribute('data-kind', 'recorded');
+    await expect(topology.card('m-a2')).toHaveAttribute('data-kind', 'saved');
     await page.keyboard.press('Control+Shift+z');
     await page.getByRole('button', { name: /^Save Ctrl/ }).click();
-    await expect(sheet.card('m-a2')).toHaveAttribute('data-kind', 'recorded');
+    await expect(topology.card('m-a2')).toHaveAttribute('data-kind', 'saved');
     await expect
       .poll(() => mill.siteFile())
       .toMatch(/m-a1:[^-]*rack: "?1"?\s+zone: b[\s\S]*m-a2:\s+address: 10.0.0.22\s+labels:\s+zone: b/);
     expect(mill.siteFile().match(/debug: true/g)).toHaveLength(2);
     await card('m-a2').press('j');
-    await expect(sheet.rule('Agents')).toContainText('m-a2 joins through m-s1:9345, like all other nodes.');
+    await expect(topology.rule('Agents')).toContainText(
+      'm-a2 joins through m-s1:9345, like all other nodes.',
+    );
     await page.getByRole('button', { name: 'Dismiss' }).click();
-    await expect(sheet.rule('Agents')).not.toContainText('9345');
+    await expect(topology.rule('Agents')).not.toContainText('9345');
   });
 
   test('are edited, saved and exported to the site file', async ({ page, mill }) => {
-    const sheet = new TopologySheet(page);
-    await sheet.open(mill.face.url);
-    await sheet.card('m-a1').getByRole('button').first().click();
+    const topology = new TopologyPage(page);
+    await topology.open(mill.server.url);
+    await topology.card('m-a1').getByRole('button').first().click();
     await page.getByRole('button', { name: 'Edit settings…' }).click();
     const form = page.getByRole('form', { name: 'Settings for m-a1' });
     await expect(form.locator('input').first()).toBeFocused();
@@ -55,9 +58,9 @@ test.describe('the settings of a host', () => {
     await form.getByRole('button', { name: 'Apply to draft' }).click();
     await expect(page.locator('.properties')).toContainText('192.0.2.21');
     await expect(page.getByRole('button', { name: 'Edit settings…' })).toBeFocused();
-    await expect(sheet.card('m-a1')).toHaveAttribute('data-kind', 'draft');
+    await expect(topology.card('m-a1')).toHaveAttribute('data-kind', 'draft');
     await page.getByRole('button', { name: /^Save Ctrl/ }).click();
-    await expect(sheet.card('m-a1')).toHaveAttribute('data-kind', 'recorded');
+    await expect(topology.card('m-a1')).toHaveAttribute('data-kind', 'saved');
     const set = `  m-a1:
     address: 10.0.0.21
     externalAddress: 192.0.2.21
@@ -78,33 +81,33 @@ test('an open settings form does not overwrite what another window saves', async
   context,
   mill,
 }) => {
-  const sheet = new TopologySheet(page);
-  await sheet.open(mill.face.url);
-  const second = new TopologySheet(await context.newPage());
+  const topology = new TopologyPage(page);
+  await topology.open(mill.server.url);
+  const second = new TopologyPage(await context.newPage());
   await second.page.goto(page.url());
-  const open = async (at: TopologySheet) => {
+  const open = async (at: TopologyPage) => {
     await at.card('m-a1').getByRole('button').first().click();
     await at.page.getByRole('button', { name: 'Edit settings…' }).click();
     return at.page.getByRole('form', { name: 'Settings for m-a1' });
   };
-  const form = await open(sheet);
+  const form = await open(topology);
   await form.getByLabel('Taints, one per line').fill('dedicated=db:NoSchedule');
   const other = await open(second);
   await other.getByLabel('Labels, one per line').fill('rack=2');
   await other.getByRole('button', { name: 'Apply to draft' }).click();
   await second.page.getByRole('button', { name: /^Save Ctrl/ }).click();
   await expect.poll(() => mill.siteFile()).toContain('rack: "2"');
-  await expect(second.card('m-a1')).toHaveAttribute('data-kind', 'recorded');
+  await expect(second.card('m-a1')).toHaveAttribute('data-kind', 'saved');
   await form.getByRole('button', { name: 'Apply to draft' }).click();
   await page.getByRole('button', { name: /^Save Ctrl/ }).click();
-  await expect(sheet.card('m-a1')).toHaveAttribute('data-kind', 'recorded');
+  await expect(topology.card('m-a1')).toHaveAttribute('data-kind', 'saved');
   expect(mill.siteFile()).toMatch(/labels:\s+rack: "2"\s+taints:\s+- dedicated=db:NoSchedule/);
 });
 
 test.describe('saved clusters and hosts', () => {
   test('can be edited and removed on the topology screen', async ({ page, mill }, info) => {
-    const sheet = new TopologySheet(page);
-    await sheet.open(mill.face.url);
+    const topology = new TopologyPage(page);
+    await topology.open(mill.server.url);
     await page.getByRole('button', { name: 'Settings…', exact: true }).click();
     const dialog = page.getByRole('dialog', { name: 'Settings for mill' });
     await expect(dialog.getByLabel('Version')).toBeFocused();
@@ -116,11 +119,11 @@ test.describe('saved clusters and hosts', () => {
     await expect(dialog).toHaveCount(0);
     expect(mill.siteFile()).toContain('    bundle: /media/stick/rke2\n');
 
-    await sheet.card('m-h3').click();
+    await topology.card('m-h3').click();
     await page.getByRole('button', { name: 'Remove from site…' }).click();
     await page.screenshot({ path: info.outputPath('remove.png') });
     await page.getByRole('dialog', { name: 'Remove m-h3?' }).getByRole('button', { name: 'Remove' }).click();
-    await expect(sheet.card('m-h3')).toHaveCount(0);
+    await expect(topology.card('m-h3')).toHaveCount(0);
     expect(mill.siteFile()).not.toContain('m-h3');
 
     await page.getByRole('button', { name: 'Settings…', exact: true }).click();
@@ -136,8 +139,8 @@ test.describe('saved clusters and hosts', () => {
 
   test("are removed without navigating away from the user's new screen", async ({ page, mill }) => {
     const wire = await wireOf(page);
-    const sheet = new TopologySheet(page);
-    await sheet.open(mill.face.url);
+    const topology = new TopologyPage(page);
+    await topology.open(mill.server.url);
     const { promise, resolve } = Promise.withResolvers<void>();
     wire.before = (message) => (message.includes('clusters.remove') ? promise : Promise.resolve());
     await page.getByRole('button', { name: 'Settings…', exact: true }).click();

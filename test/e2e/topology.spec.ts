@@ -1,70 +1,72 @@
 import { readFile } from 'node:fs/promises';
 import { expect } from '@playwright/test';
 import { importAccepted } from '../support/accepted-site.ts';
-import { siteText, TopologySheet, test } from './topology-app.ts';
+import { siteText, TopologyPage, test } from './topology-app.ts';
 import { wireOf } from './wire.ts';
 
 test.describe('the topology of a cluster that is not installed', () => {
-  let sheet: TopologySheet;
+  let topology: TopologyPage;
   test.beforeEach(async ({ page, mill }) => {
-    sheet = new TopologySheet(page);
-    await sheet.open(mill.face.url);
+    topology = new TopologyPage(page);
+    await topology.open(mill.server.url);
   });
 
   test('shows every host in its zone, the initial server marked', async () => {
-    for (const name of ['m-s1', 'm-s2', 'm-s3']) await expect(sheet.in('Servers', name)).toBeVisible();
-    for (const name of ['m-a1', 'm-a2']) await expect(sheet.in('Agents', name)).toBeVisible();
-    for (const name of ['m-h1', 'm-h2', 'm-h3']) await expect(sheet.in('Unassigned', name)).toBeVisible();
-    await expect(sheet.card('m-s1')).toContainText('initial');
-    await expect(sheet.card('m-s2')).toContainText('joins 1st');
-    await expect(sheet.card('m-a1')).toContainText('canary');
-    await expect(sheet.rule('Servers')).toHaveText('3 servers tolerate 1 failure.');
-    await expect(sheet.page.getByText('No unsaved changes.')).toBeVisible();
+    for (const name of ['m-s1', 'm-s2', 'm-s3']) await expect(topology.in('Servers', name)).toBeVisible();
+    for (const name of ['m-a1', 'm-a2']) await expect(topology.in('Agents', name)).toBeVisible();
+    for (const name of ['m-h1', 'm-h2', 'm-h3']) await expect(topology.in('Unassigned', name)).toBeVisible();
+    await expect(topology.card('m-s1')).toContainText('initial');
+    await expect(topology.card('m-s2')).toContainText('joins 1st');
+    await expect(topology.card('m-a1')).toContainText('canary');
+    await expect(topology.rule('Servers')).toHaveText('3 servers tolerate 1 failure.');
+    await expect(topology.page.getByText('No unsaved changes.')).toBeVisible();
   });
 
   test('previews a move before the drop, and cancels it with Esc', async ({ page }) => {
-    await sheet.carry('m-h1', 'Servers');
-    await expect(sheet.rule('Servers')).toContainText(
+    await topology.startDrag('m-h1', 'Servers');
+    await expect(topology.rule('Servers')).toContainText(
       '4 servers tolerate 1 failure, the same as 3 servers. 5 servers tolerate 2 failures.',
     );
-    await expect(sheet.rule('Agents')).toContainText('mill will have 3 agents.');
-    await expect(page.locator('.votes-drop')).toHaveText('drop431');
+    await expect(topology.rule('Agents')).toContainText('mill will have 3 agents.');
+    await expect(page.locator('.voters-drop')).toHaveText('drop431');
     await page.keyboard.press('Escape');
-    await sheet.drop();
-    await expect(sheet.in('Unassigned', 'm-h1')).toBeVisible();
-    await expect(page.locator('.in-hand')).toHaveCount(0);
-    await expect(sheet.rule('Servers')).toHaveText('3 servers tolerate 1 failure.');
+    await topology.drop();
+    await expect(topology.in('Unassigned', 'm-h1')).toBeVisible();
+    await expect(page.locator('.drag-preview')).toHaveCount(0);
+    await expect(topology.rule('Servers')).toHaveText('3 servers tolerate 1 failure.');
   });
 
   test('shows what a host lacks, and refuses an invalid move with a reason', async ({ page }) => {
-    await sheet.carry('m-h2', 'Agents');
-    await expect(sheet.rule('Agents')).toContainText(
+    await topology.startDrag('m-h2', 'Agents');
+    await expect(topology.rule('Agents')).toContainText(
       'm-h2 has 1 GiB of memory, but RKE2 requires 4 GiB per agent.',
     );
-    await sheet.drop();
-    await expect(sheet.in('Agents', 'm-h2')).toBeVisible();
-    await sheet.carry('m-h3', 'Servers');
-    await expect(sheet.rule('Servers')).toContainText('m-h3 and m-s1 have the same address 10.0.0.11.');
-    await sheet.drop();
-    await expect(sheet.in('Unassigned', 'm-h3')).toBeVisible();
-    await expect(sheet.rule('Servers').locator('.stamp')).toHaveText('Not allowed');
+    await topology.drop();
+    await expect(topology.in('Agents', 'm-h2')).toBeVisible();
+    await topology.startDrag('m-h3', 'Servers');
+    await expect(topology.rule('Servers')).toContainText('m-h3 and m-s1 have the same address 10.0.0.11.');
+    await topology.drop();
+    await expect(topology.in('Unassigned', 'm-h3')).toBeVisible();
+    await expect(topology.rule('Servers').locator('.stamp')).toHaveText('Not allowed');
     await page.getByRole('button', { name: 'Dismiss' }).click();
-    await expect(sheet.page.locator('.stamp')).toHaveCount(0);
+    await expect(topology.page.locator('.stamp')).toHaveCount(0);
   });
 
   test('is edited with the mouse, saved and exported to the site file', async ({ page, mill }) => {
-    await sheet.drag('m-h1', 'Agents');
-    await expect(sheet.in('Agents', 'm-h1')).toHaveAttribute('data-kind', 'draft');
-    await sheet.drag('m-s3', 'Unassigned');
-    await expect(sheet.in('Unassigned', 'm-s3')).toHaveAttribute('data-kind', 'draft');
-    await expect(sheet.zone('Servers').locator('[data-ghost="m-s3"]')).toContainText('desired: unassigned');
-    await sheet.card('m-s2').hover();
+    await topology.drag('m-h1', 'Agents');
+    await expect(topology.in('Agents', 'm-h1')).toHaveAttribute('data-kind', 'draft');
+    await topology.drag('m-s3', 'Unassigned');
+    await expect(topology.in('Unassigned', 'm-s3')).toHaveAttribute('data-kind', 'draft');
+    await expect(topology.zone('Servers').locator('[data-ghost="m-s3"]')).toContainText(
+      'desired: unassigned',
+    );
+    await topology.card('m-s2').hover();
     await page.getByRole('button', { name: 'Make m-s2 the initial server' }).click();
     await expect(page.getByText('4 unsaved changes')).toBeVisible();
     expect(mill.siteFile()).toBe(siteText);
     await page.getByRole('button', { name: /^Save Ctrl/ }).click();
     await expect(page.getByText('No unsaved changes.')).toBeVisible();
-    await expect(sheet.in('Agents', 'm-h1')).toHaveAttribute('data-kind', 'recorded');
+    await expect(topology.in('Agents', 'm-h1')).toHaveAttribute('data-kind', 'saved');
     const edited = siteText
       .replace('    address: 10.0.0.13\n', '    address: 10.0.0.13\n    credential: field\n')
       .replace(
@@ -82,50 +84,50 @@ test.describe('the topology of a cluster that is not installed', () => {
     expect(await readFile(await download.path(), 'utf8')).toBe(edited);
     await expect(page.getByText('The site file on disk is out of date.')).toHaveCount(0);
     await page.reload();
-    await expect(sheet.in('Agents', 'm-h1')).toHaveAttribute('data-kind', 'recorded');
+    await expect(topology.in('Agents', 'm-h1')).toHaveAttribute('data-kind', 'saved');
   });
 
   test('moves several hosts at once, with one undo step per drop', async ({ page }) => {
-    await sheet.card('m-a1').click();
-    await sheet.card('m-a2').click({ modifiers: ['Shift'] });
-    await sheet.carry('m-a1', 'Servers');
-    await expect(sheet.rule('Servers')).toHaveText('5 servers tolerate 2 failures.');
-    await sheet.drop();
-    await expect(sheet.zone('Servers').locator('[data-kind="draft"]')).toHaveCount(2);
+    await topology.card('m-a1').click();
+    await topology.card('m-a2').click({ modifiers: ['Shift'] });
+    await topology.startDrag('m-a1', 'Servers');
+    await expect(topology.rule('Servers')).toHaveText('5 servers tolerate 2 failures.');
+    await topology.drop();
+    await expect(topology.zone('Servers').locator('[data-kind="draft"]')).toHaveCount(2);
     await page.keyboard.press('Control+z');
-    await expect(sheet.zone('Servers').locator('[data-kind="draft"]')).toHaveCount(0);
+    await expect(topology.zone('Servers').locator('[data-kind="draft"]')).toHaveCount(0);
     await page.keyboard.press('Control+Shift+z');
-    await expect(sheet.in('Servers', 'm-a2')).toHaveAttribute('data-kind', 'draft');
+    await expect(topology.in('Servers', 'm-a2')).toHaveAttribute('data-kind', 'draft');
     await page.reload();
-    await expect(sheet.in('Servers', 'm-a2')).toHaveAttribute('data-kind', 'draft');
+    await expect(topology.in('Servers', 'm-a2')).toHaveAttribute('data-kind', 'draft');
     await page.getByRole('button', { name: 'Discard' }).click();
-    await expect(sheet.zone('Agents').locator('[data-kind="recorded"]')).toHaveCount(2);
+    await expect(topology.zone('Agents').locator('[data-kind="recorded"]')).toHaveCount(2);
   });
 
   test('is edited with the keyboard', async ({ page, mill }) => {
-    await sheet.in('Unassigned', 'm-h1').getByRole('button').focus();
+    await topology.in('Unassigned', 'm-h1').getByRole('button').focus();
     await page.keyboard.press('Space');
-    await expect(sheet.card('m-h1')).toContainText('moving');
+    await expect(topology.card('m-h1')).toContainText('moving');
     await page.keyboard.press('ArrowDown');
-    await expect(sheet.rule('Servers')).toHaveClass(/over/);
-    await expect(sheet.rule('Servers')).toContainText(
+    await expect(topology.rule('Servers')).toHaveClass(/over/);
+    await expect(topology.rule('Servers')).toContainText(
       '4 servers tolerate 1 failure, the same as 3 servers. 5 servers tolerate 2 failures.',
     );
     await page.keyboard.press('ArrowDown');
-    await expect(sheet.rule('Agents')).toHaveClass(/over/);
+    await expect(topology.rule('Agents')).toHaveClass(/over/);
     await page.keyboard.press('Enter');
-    await expect(sheet.in('Agents', 'm-h1').getByRole('button')).toBeFocused();
+    await expect(topology.in('Agents', 'm-h1').getByRole('button')).toBeFocused();
     await page.keyboard.press('ArrowLeft');
     await page.keyboard.press('Shift+ArrowLeft');
     await page.keyboard.press('Space');
     await page.keyboard.press('ArrowUp');
     await page.keyboard.press('Enter');
-    await expect(sheet.zone('Servers').locator('[data-kind="draft"]')).toHaveCount(2);
+    await expect(topology.zone('Servers').locator('[data-kind="draft"]')).toHaveCount(2);
     // The dropped card takes the focus one frame later.
-    await expect(sheet.in('Servers', 'm-a1').getByRole('button').first()).toBeFocused();
-    await sheet.in('Servers', 'm-s3').getByRole('button').first().focus();
+    await expect(topology.in('Servers', 'm-a1').getByRole('button').first()).toBeFocused();
+    await topology.in('Servers', 'm-s3').getByRole('button').first().focus();
     await page.keyboard.press('i');
-    await expect(sheet.card('m-s3')).toContainText('initial');
+    await expect(topology.card('m-s3')).toContainText('initial');
     await page.keyboard.press('Control+s');
     await expect(page.getByText('No unsaved changes.')).toBeVisible();
     expect(mill.siteFile()).toContain(
@@ -134,104 +136,106 @@ test.describe('the topology of a cluster that is not installed', () => {
   });
 
   test('is edited with the menu, which previews each move', async () => {
-    await sheet.card('m-h1').click();
-    const menu = sheet.page.getByRole('group', { name: 'Move to' });
+    await topology.card('m-h1').click();
+    const menu = topology.page.getByRole('group', { name: 'Move to' });
     await menu.getByRole('button', { name: 'Servers' }).hover();
-    await expect(sheet.rule('Servers')).toContainText(
+    await expect(topology.rule('Servers')).toContainText(
       '4 servers tolerate 1 failure, the same as 3 servers. 5 servers tolerate 2 failures.',
     );
     await menu.getByRole('button', { name: 'Servers' }).focus();
-    await sheet.page.keyboard.press('Enter');
-    await expect(sheet.in('Servers', 'm-h1')).toHaveAttribute('data-kind', 'draft');
+    await topology.page.keyboard.press('Enter');
+    await expect(topology.in('Servers', 'm-h1')).toHaveAttribute('data-kind', 'draft');
     await expect(menu.getByRole('button', { name: 'Agents' })).toBeFocused();
   });
 
   test('makes a server the initial one when the flag is dropped on it, with a preview', async ({ page }) => {
-    await sheet.carryPennant('m-s2');
-    await expect(sheet.rule('Servers')).toContainText('m-s2 will bootstrap the cluster.');
+    await topology.startFlagDrag('m-s2');
+    await expect(topology.rule('Servers')).toContainText('m-s2 will bootstrap the cluster.');
     await page.keyboard.press('Escape');
-    await sheet.drop();
-    await expect(sheet.card('m-s1')).toContainText('initial');
-    await sheet.carryPennant('m-s2');
-    await sheet.drop();
-    await expect(sheet.card('m-s2')).toContainText('initial');
+    await topology.drop();
+    await expect(topology.card('m-s1')).toContainText('initial');
+    await topology.startFlagDrag('m-s2');
+    await topology.drop();
+    await expect(topology.card('m-s2')).toContainText('initial');
     await page.keyboard.press('Control+z');
-    await expect(sheet.card('m-s1')).toContainText('initial');
+    await expect(topology.card('m-s1')).toContainText('initial');
   });
 
   test('selects hosts with a rectangle and drags them together', async ({ page }) => {
-    await sheet.band('m-a1', 'm-a2');
-    await expect(sheet.zone('Agents').locator('.chosen')).toHaveCount(2);
-    await sheet.carry('m-a2', 'Servers');
-    await expect(sheet.rule('Servers')).toHaveText('5 servers tolerate 2 failures.');
-    await sheet.drop();
+    await topology.band('m-a1', 'm-a2');
+    await expect(topology.zone('Agents').locator('.selected')).toHaveCount(2);
+    await topology.startDrag('m-a2', 'Servers');
+    await expect(topology.rule('Servers')).toHaveText('5 servers tolerate 2 failures.');
+    await topology.drop();
     await page.keyboard.press('Control+z');
     await expect(page.getByText('No unsaved changes.')).toBeVisible();
   });
 
   test('keeps the earlier selection when a Shift rectangle shrinks again', async ({ page }) => {
-    await sheet.card('m-s1').getByRole('button').first().click();
-    const first = await sheet.card('m-a1').boundingBox();
-    const last = await sheet.card('m-a2').boundingBox();
-    if (first === null || last === null) throw new Error('nothing to draw a band around');
+    await topology.card('m-s1').getByRole('button').first().click();
+    const first = await topology.card('m-a1').boundingBox();
+    const last = await topology.card('m-a2').boundingBox();
+    if (first === null || last === null) throw new Error('a host is not visible');
     await page.keyboard.down('Shift');
     await page.mouse.move(first.x - 4, first.y - 4);
     await page.mouse.down();
     await page.mouse.move(last.x + last.width - 8, last.y + last.height / 2, { steps: 4 });
-    await expect(page.locator('.chosen')).toHaveCount(3);
+    await expect(page.locator('.selected')).toHaveCount(3);
     await page.mouse.move(first.x + first.width / 2, first.y + first.height / 2, { steps: 4 });
-    await expect(page.locator('.chosen')).toHaveCount(2);
+    await expect(page.locator('.selected')).toHaveCount(2);
     await page.mouse.up();
     await page.keyboard.up('Shift');
-    await expect(sheet.card('m-s1')).toHaveClass(/chosen/);
-    await expect(sheet.card('m-a1')).toHaveClass(/chosen/);
+    await expect(topology.card('m-s1')).toHaveClass(/selected/);
+    await expect(topology.card('m-a1')).toHaveClass(/selected/);
   });
 
   test('selects a range with Shift, and all spare hosts with Ctrl A', async ({ page }) => {
-    const chosen = sheet.zone('Unassigned').locator('.chosen');
-    await sheet.card('m-h1').getByRole('button').click();
-    await sheet
+    const selected = topology.zone('Unassigned').locator('.selected');
+    await topology.card('m-h1').getByRole('button').click();
+    await topology
       .card('m-h3')
       .getByRole('button')
       .click({ modifiers: ['Shift'] });
-    await expect(chosen).toHaveCount(3);
-    await sheet
+    await expect(selected).toHaveCount(3);
+    await topology
       .card('m-h2')
       .getByRole('button')
       .click({ modifiers: ['Control'] });
-    await expect(chosen).toHaveCount(2);
-    await sheet.card('m-h2').getByRole('button').click();
-    await expect(chosen).toHaveCount(1);
+    await expect(selected).toHaveCount(2);
+    await topology.card('m-h2').getByRole('button').click();
+    await expect(selected).toHaveCount(1);
     await page.keyboard.press('Control+a');
-    await expect(chosen).toHaveCount(3);
+    await expect(selected).toHaveCount(3);
   });
 
   test('has a context menu with the same moves as dragging', async ({ page }) => {
-    await sheet.card('m-h1').getByRole('button').first().click({ button: 'right' });
+    await topology.card('m-h1').getByRole('button').first().click({ button: 'right' });
     const menu = page.getByRole('menu', { name: 'Move m-h1' });
     await expect(menu.getByRole('menuitem', { name: 'Servers' })).toBeFocused();
-    await expect(sheet.rule('Servers')).toContainText('4 servers tolerate 1 failure, the same as 3 servers.');
+    await expect(topology.rule('Servers')).toContainText(
+      '4 servers tolerate 1 failure, the same as 3 servers.',
+    );
     await page.keyboard.press('Escape');
-    await expect(sheet.card('m-h1').getByRole('button').first()).toBeFocused();
+    await expect(topology.card('m-h1').getByRole('button').first()).toBeFocused();
     await page.keyboard.press('Shift+F10');
     await page.keyboard.press('ArrowDown');
     await page.keyboard.press('Enter');
-    await expect(sheet.in('Agents', 'm-h1')).toHaveAttribute('data-kind', 'draft');
+    await expect(topology.in('Agents', 'm-h1')).toHaveAttribute('data-kind', 'draft');
     await expect(menu).toHaveCount(0);
-    await expect(sheet.card('m-h1').getByRole('button').first()).toBeFocused();
+    await expect(topology.card('m-h1').getByRole('button').first()).toBeFocused();
   });
 
   test("shows each node's join address and grid position", async ({ page }) => {
-    await expect(page.locator('.joins .join.join-recorded')).toHaveCount(4);
+    await expect(page.locator('.joins .join.join-saved')).toHaveCount(4);
     await expect(page.locator('.joins')).toContainText('s2, s3 join through m-s1:9345');
-    await sheet.drag('m-h1', 'Agents');
+    await topology.drag('m-h1', 'Agents');
     await expect(page.locator('.joins .join.join-draft')).toHaveCount(1);
-    await sheet.card('m-s1').getByRole('button').first().click();
+    await topology.card('m-s1').getByRole('button').first().click();
     await expect(page.locator('.properties')).toContainText('grid A1');
   });
 
   test('is not saved without an initial server, and says so', async ({ page }) => {
-    await sheet.drag('m-s1', 'Agents');
+    await topology.drag('m-s1', 'Agents');
     await expect(
       page.getByText('mill has no initial server. Make one server the initial server.'),
     ).toBeVisible();
@@ -241,7 +245,7 @@ test.describe('the topology of a cluster that is not installed', () => {
   });
 
   test('opens the plan for the draft', async ({ page }) => {
-    await sheet.drag('m-h1', 'Agents');
+    await topology.drag('m-h1', 'Agents');
     await page.keyboard.press('Control+Enter');
     await expect(page.getByRole('heading', { name: 'Install mill' })).toBeVisible();
     await expect(page.locator('.plan li').first()).toContainText('6 nodes');
@@ -260,24 +264,24 @@ test.describe('the topology of a cluster that is not installed', () => {
   });
 
   test('updates a second window when the first one saves', async ({ page, context }) => {
-    const second = new TopologySheet(await context.newPage());
+    const second = new TopologyPage(await context.newPage());
     await second.page.goto(page.url());
     await expect(second.in('Unassigned', 'm-h1')).toBeVisible();
-    await sheet.drag('m-h1', 'Agents');
+    await topology.drag('m-h1', 'Agents');
     await page.getByRole('button', { name: /^Save Ctrl/ }).click();
-    await expect(second.in('Agents', 'm-h1')).toHaveAttribute('data-kind', 'recorded');
+    await expect(second.in('Agents', 'm-h1')).toHaveAttribute('data-kind', 'saved');
   });
 });
 
 test("reloads a host's details after reconnecting, and clears the error", async ({ page, mill }) => {
   const wire = await wireOf(page);
-  const sheet = new TopologySheet(page);
-  await sheet.open(mill.face.url);
+  const topology = new TopologyPage(page);
+  await topology.open(mill.server.url);
   const { promise, resolve } = Promise.withResolvers<void>();
-  wire.held = promise;
+  wire.gate = promise;
   wire.cut();
   await expect(page.locator('.legend')).toContainText('no connection to Muster');
-  await sheet.card('m-a1').getByRole('button').first().click();
+  await topology.card('m-a1').getByRole('button').first().click();
   const edit = page.getByRole('button', { name: 'Edit settings…' });
   await expect(edit).toBeDisabled();
   await expect(page.locator('.draft-box .note')).toHaveCount(0);
@@ -292,11 +296,11 @@ test.describe('a draft', () => {
     context,
     mill,
   }) => {
-    const sheet = new TopologySheet(page);
-    await sheet.open(mill.face.url);
+    const topology = new TopologyPage(page);
+    await topology.open(mill.server.url);
     const templates = page.getByRole('region', { name: 'Start from a template' });
     await templates.getByRole('button', { name: '1 server can lose 0' }).click();
-    await expect(sheet.zone('Servers').locator('[data-card]')).toHaveCount(1);
+    await expect(topology.zone('Servers').locator('[data-card]')).toHaveCount(1);
     await templates.getByRole('button', { name: 'Save as template…' }).click();
     await templates.getByLabel('Template name').fill('mast');
     await page.keyboard.press('Enter');
@@ -306,8 +310,8 @@ test.describe('a draft', () => {
     await templates.getByRole('button', { name: 'Restore' }).click();
     await expect(templates.getByRole('button', { name: /^mast/ })).toBeVisible();
     await page.getByRole('button', { name: 'Discard' }).click();
-    await sheet.drag('m-h1', 'Agents');
-    const second = new TopologySheet(await context.newPage());
+    await topology.drag('m-h1', 'Agents');
+    const second = new TopologyPage(await context.newPage());
     await second.page.goto(page.url());
     await expect(second.page.getByRole('button', { name: /^mast/ })).toBeVisible();
     await second.drag('m-h1', 'Servers');
@@ -316,7 +320,7 @@ test.describe('a draft', () => {
     await expect(page.getByRole('button', { name: /^Save Ctrl/ })).toBeDisabled();
     await page.getByRole('button', { name: 'Reapply draft' }).click();
     await page.getByRole('button', { name: /^Save Ctrl/ }).click();
-    await expect(sheet.in('Agents', 'm-h1')).toHaveAttribute('data-kind', 'recorded');
+    await expect(topology.in('Agents', 'm-h1')).toHaveAttribute('data-kind', 'saved');
   });
 });
 
@@ -356,7 +360,7 @@ ${agents.map((name) => `      - ${name}\n`).join('')}`;
   test('groups agents, zooms in and out, and drags a whole group', async ({ page, mill }) => {
     const file = { text: hallText, fileName: 'hall.yaml', directory: '/media/stick' };
     const [cluster] = importAccepted(mill.app.deps, file).description.clusters;
-    await page.goto(mill.face.url);
+    await page.goto(mill.server.url);
     await page.getByRole('heading', { name: 'Fleet' }).waitFor();
     await page.evaluate((id) => {
       location.hash = `#/topology/${id}`;
@@ -393,7 +397,7 @@ ${agents.map((name) => `      - ${name}\n`).join('')}`;
     await page.keyboard.press('Control+z');
     const from = await squares.nth(2).boundingBox();
     const to = await page.locator('.zone-unassigned').boundingBox();
-    if (from === null || to === null) throw new Error('nothing to drag, or nowhere');
+    if (from === null || to === null) throw new Error('the host or the zone is not visible');
     await page.mouse.move(from.x + 60, from.y + 40);
     await page.mouse.down();
     await page.mouse.move(from.x + 80, from.y + 50, { steps: 2 });
@@ -407,36 +411,38 @@ test.describe('the topology of a cluster with members', () => {
   test('refuses to move them and says why, but accepts new hosts', async ({ page, mill }) => {
     mill.install('m-s1');
     mill.install('m-a1');
-    const sheet = new TopologySheet(page);
-    await sheet.open(mill.face.url);
-    await sheet.carry('m-a1', 'Servers');
-    await expect(sheet.rule('Servers')).toContainText('m-a1 is an agent of mill (status: active).');
-    await sheet.drop();
-    await expect(sheet.rule('Servers').locator('.stamp')).toHaveText('Not allowed');
-    await expect(sheet.in('Agents', 'm-a1')).toBeVisible();
-    await sheet.card('m-s2').hover();
+    const topology = new TopologyPage(page);
+    await topology.open(mill.server.url);
+    await topology.startDrag('m-a1', 'Servers');
+    await expect(topology.rule('Servers')).toContainText('m-a1 is an agent of mill (status: active).');
+    await topology.drop();
+    await expect(topology.rule('Servers').locator('.stamp')).toHaveText('Not allowed');
+    await expect(topology.in('Agents', 'm-a1')).toBeVisible();
+    await topology.card('m-s2').hover();
     await page.getByRole('button', { name: 'Make m-s2 the initial server' }).click();
-    await expect(sheet.rule('Servers')).toContainText('m-s1 is the initial server of mill (status: active).');
-    await sheet.drag('m-h1', 'Agents');
+    await expect(topology.rule('Servers')).toContainText(
+      'm-s1 is the initial server of mill (status: active).',
+    );
+    await topology.drag('m-h1', 'Agents');
     await page.getByRole('button', { name: /^Save Ctrl/ }).click();
-    await expect(sheet.in('Agents', 'm-h1')).toHaveAttribute('data-kind', 'recorded');
+    await expect(topology.in('Agents', 'm-h1')).toHaveAttribute('data-kind', 'saved');
   });
 });
 
 test('the topology matches its screenshot in every theme', async ({ page, mill }, info) => {
-  const sheet = new TopologySheet(page);
+  const topology = new TopologyPage(page);
   mill.install('m-s1');
-  await sheet.open(mill.face.url);
-  await sheet.drag('m-s3', 'Agents');
-  await sheet.drag('m-h2', 'Agents');
-  await sheet.drag('m-s1', 'Agents');
-  await sheet.card('m-h2').click();
+  await topology.open(mill.server.url);
+  await topology.drag('m-s3', 'Agents');
+  await topology.drag('m-h2', 'Agents');
+  await topology.drag('m-s1', 'Agents');
+  await topology.card('m-h2').click();
   for (const theme of ['Slate', 'Sun', 'Paper']) {
     await page.getByRole('button', { name: theme }).click();
-    await page.screenshot({ path: info.outputPath(`drawn-${theme.toLowerCase()}.png`) });
-    await sheet.carry('m-h1', 'Servers');
-    await page.screenshot({ path: info.outputPath(`carried-${theme.toLowerCase()}.png`) });
+    await page.screenshot({ path: info.outputPath(`draft-${theme.toLowerCase()}.png`) });
+    await topology.startDrag('m-h1', 'Servers');
+    await page.screenshot({ path: info.outputPath(`dragged-${theme.toLowerCase()}.png`) });
     await page.keyboard.press('Escape');
-    await sheet.drop();
+    await topology.drop();
   }
 });

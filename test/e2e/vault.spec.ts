@@ -20,7 +20,7 @@ test.describe('stored secrets locked with a passphrase', () => {
     page,
     served,
   }, info) => {
-    await page.goto(served.face.url);
+    await page.goto(served.server.url);
     const dialog = page.getByRole('dialog', { name: 'Stored secrets' });
     const field = dialog.getByLabel('Passphrase', { exact: true });
     await expect(field).toBeFocused();
@@ -51,7 +51,7 @@ test.describe('stored secrets that a key file protects, on a desktop with a keyc
     page,
     served,
   }, info) => {
-    await page.goto(served.face.url);
+    await page.goto(served.server.url);
     const dialog = page.getByRole('dialog', { name: 'Stored secrets' });
     await expect(dialog.getByText('To use the system keychain instead of the key file')).toBeVisible();
     await page.screenshot({ path: info.outputPath('key-file.png') });

@@ -5,7 +5,7 @@ export interface TestWire {
   /** How often it was opened. */
   opened: number;
   /** Connections wait until this resolves. */
-  held: Promise<void>;
+  gate: Promise<void>;
   /** Whether a message to the page gets lost. */
   swallow: (message: string) => boolean;
   /** A message of the page goes on once this resolves. */
@@ -17,21 +17,21 @@ export interface TestWire {
 export async function wireOf(page: Page): Promise<TestWire> {
   const wire: TestWire = {
     opened: 0,
-    held: Promise.resolve(),
+    gate: Promise.resolve(),
     swallow: () => false,
     before: () => Promise.resolve(),
     cut: () => undefined,
   };
   await page.routeWebSocket(/\/wire$/, async (ours: WebSocketRoute) => {
-    await wire.held;
-    const face = ours.connectToServer();
+    await wire.gate;
+    const server = ours.connectToServer();
     wire.opened += 1;
     wire.cut = () => {
       void ours.close({ code: 1001 });
-      void face.close();
+      void server.close();
     };
-    ours.onMessage((message) => void wire.before(String(message)).then(() => face.send(message)));
-    face.onMessage((message) => {
+    ours.onMessage((message) => void wire.before(String(message)).then(() => server.send(message)));
+    server.onMessage((message) => {
       if (!wire.swallow(String(message))) ours.send(message);
     });
   });

@@ -15,7 +15,7 @@ function Gallery() {
       <main className="components" aria-label={words.title} data-region="list">
         <header>
           <h1>{words.title}</h1>
-          <span className="quiet">{words.say}</span>
+          <span className="muted">{words.prose}</span>
           <span className="push" />
           <button type="button" className="btn" onClick={() => setAsking(true)}>
             {words.dialog}
@@ -26,7 +26,7 @@ function Gallery() {
             <section key={theme} data-theme={theme} aria-label={text.themes[theme]}>
               {samples.map(({ name, draw }) => (
                 <div key={name} className="component">
-                  <h2 className="cap">{name}</h2>
+                  <h2 className="caption">{name}</h2>
                   <div className="component-states">{draw()}</div>
                 </div>
               ))}
@@ -44,13 +44,13 @@ function Gallery() {
               <button type="button" className="btn" data-first onClick={() => setAsking(false)}>
                 {text.close}
               </button>
-              <button type="button" className="btn bad" onClick={() => setAsking(false)}>
+              <button type="button" className="btn danger" onClick={() => setAsking(false)}>
                 {text.rollback.title('km7')}
               </button>
             </>
           }
         >
-          <p className="say dialog-say">{words.dialogSay}</p>
+          <p className="prose dialog-text">{words.dialogText}</p>
         </Dialog>
       ) : null}
     </>

@@ -14,25 +14,25 @@ import { text } from '../../src/shared/words/text.ts';
 /** Sample text. It is not part of the product, so it is not in the catalogue. */
 export const words = {
   title: 'Components',
-  say: 'Every component in every state and theme.',
+  prose: 'Every component in every state and theme.',
   dialog: 'Show a dialog',
-  dialogSay: 'The safe button has the focus; Esc closes; nothing behind it can be reached.',
+  dialogText: 'The safe button has the focus; Esc closes; nothing behind it can be reached.',
   names: {
     marks: 'Marks',
-    inks: 'Inks on their grounds',
-    voices: 'Three voices',
+    colors: 'Inks on their backgrounds',
+    fonts: 'Three fonts',
     buttons: 'Buttons',
     stamps: 'Stamps, tags, keys, pennant',
     notes: 'Notes',
     fresh: 'How fresh',
   },
-  speaks: 'The app speaks',
+  heading: 'The app heading',
   labels: 'The instrument labels',
   button: 'Do it',
   disabled: 'Resume: not in reach',
   focused: 'Has the focus',
   noteTitle: 'km7-a2 cannot join',
-  noteSay: 'The token CA hash does not match: the initial server was reinstalled.',
+  noteText: 'The token CA hash does not match: the initial server was reinstalled.',
   steps: ['Give km7-a2 the token of the new CA.', 'Try the step again.'],
   fix: 'Go on with: muster resume',
 } as const;
@@ -44,7 +44,7 @@ export interface Sample {
 }
 
 const tones: readonly Tone[] = ['ink', 'green', 'blue', 'ochre', 'red', 'plum'];
-const grounds = ['paper', 'sheet', 'sunk', 'selw'] as const;
+const backgrounds = ['paper', 'sheet', 'sunk', 'selw'] as const;
 const noop = () => undefined;
 /** A moment long ago, so that it has its day. */
 const at = '2026-11-18T16:20:00.000Z';
@@ -68,28 +68,28 @@ export const samples: readonly Sample[] = [
       )),
   },
   {
-    name: words.names.inks,
+    name: words.names.colors,
     draw: () =>
-      grounds.map((ground) => (
-        <span key={ground} className={`component-ground on-${ground}`}>
+      backgrounds.map((background) => (
+        <span key={background} className={`component-background on-${background}`}>
           {tones.map((tone) => (
             <b key={tone} className={`tone-${tone}`}>
               {tone}
             </b>
           ))}
-          <span className="quiet">ink2</span> <span className="quieter">ink3</span>
+          <span className="muted">ink2</span> <span className="faint">ink3</span>
         </span>
       )),
   },
   {
-    name: words.names.voices,
+    name: words.names.fonts,
     draw: () => (
       <>
-        <span className="component-title">{words.speaks}</span>
-        <span className="say">{words.say}</span>
+        <span className="component-title">{words.heading}</span>
+        <span className="prose">{words.prose}</span>
         <span>{words.labels}</span>
-        <span className="small quiet">{words.labels}</span>
-        <span className="cap">{words.labels}</span>
+        <span className="small muted">{words.labels}</span>
+        <span className="caption">{words.labels}</span>
         <span className="host">km7-s1</span>
         <span className="mono">10.47.7.11 != 0.0.0.0</span>
       </>
@@ -105,7 +105,7 @@ export const samples: readonly Sample[] = [
         <button type="button" className="btn primary">
           {words.button} <kbd>Enter</kbd>
         </button>
-        <button type="button" className="btn bad">
+        <button type="button" className="btn danger">
           {words.button} <kbd>B</kbd>
         </button>
         <button type="button" className="btn slim">
@@ -141,12 +141,12 @@ export const samples: readonly Sample[] = [
       <>
         {notes.map(([tone, mark]) => (
           <Note key={tone} tone={tone} mark={mark} title={words.noteTitle} tag="F-0412">
-            <p className="say">{words.noteSay}</p>
+            <p className="prose">{words.noteText}</p>
             <FixSteps steps={words.steps} />
             <Fix of={{ fix: [{ action: 'resume' }] }} />
           </Note>
         ))}
-        <Note tone="ochre" mark="warns" title={words.noteTitle} folded onFold={noop} />
+        <Note tone="ochre" mark="warns" title={words.noteTitle} collapsed onToggle={noop} />
       </>
     ),
   },

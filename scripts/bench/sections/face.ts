@@ -71,7 +71,7 @@ async function startToScreen(ctx: CallContext, browser: Browser, home: string): 
   try {
     await page.goto(await addressOf(served));
     await page.getByRole('heading', { name: 'No hosts yet' }).waitFor();
-    await page.locator('.fresh', { hasText: 'live' }).waitFor();
+    await page.locator('.freshness', { hasText: 'live' }).waitFor();
     return performance.now() - startedAt;
   } finally {
     await page.close();

@@ -1,6 +1,6 @@
 import type { Browser, Page } from '@playwright/test';
 import type { CallContext } from '../../../src/main/platform/call-context.ts';
-import { openTerminalsApp, type TerminalsApp, TerminalsSheet } from '../../../test/e2e/terminals-app.ts';
+import { openTerminalsApp, type TerminalsApp, TerminalsPage } from '../../../test/e2e/terminals-app.ts';
 import { importAccepted } from '../../../test/support/accepted-site.ts';
 import { rendererMegabytes, softwareBrowser } from '../browser.ts';
 import { hallText } from '../canvas-page.ts';
@@ -45,7 +45,7 @@ declare global {
 async function fairness(ctx: CallContext, at: TerminalsApp, browser: Browser): Promise<readonly Figure[]> {
   const face = await at.serve();
   const page = await browser.newPage({ viewport: { width: 1366, height: 768 } });
-  const sheet = new TerminalsSheet(page);
+  const sheet = new TerminalsPage(page);
   await sheet.enter(face.url);
   await sheet.open('server-2');
   const alone = await keyLatencies(sheet, 'server-2');
@@ -67,7 +67,7 @@ async function fairness(ctx: CallContext, at: TerminalsApp, browser: Browser): P
 }
 
 /** Times from a key to the next change of what the terminal shows, as the page sees both. */
-async function keyLatencies(sheet: TerminalsSheet, hostname: string): Promise<readonly number[]> {
+async function keyLatencies(sheet: TerminalsPage, hostname: string): Promise<readonly number[]> {
   await sheet.pane(hostname).locator('.xterm-screen').click();
   // One listener for all keys, because a new listener for each could miss a change.
   await sheet.shown(hostname).evaluate((rows) => {
@@ -98,7 +98,7 @@ async function keyLatencies(sheet: TerminalsSheet, hostname: string): Promise<re
 async function memory(ctx: CallContext, at: TerminalsApp, browser: Browser): Promise<readonly Figure[]> {
   const face = await at.serve();
   const page = await browser.newPage({ viewport: { width: 1366, height: 768 } });
-  const sheet = new TerminalsSheet(page);
+  const sheet = new TerminalsPage(page);
   importAccepted(at.app.deps, { text: hallText(NODES), fileName: 'hall.yaml', directory: at.home });
   await page.goto(face.url);
   // The large topology is drawn first, so that its memory counts too.

@@ -106,9 +106,9 @@ export function App({ connection, fleet, view, draftOf, files }: AppProps) {
 
 function LinkExpired() {
   return (
-    <main className="sheet-alone">
+    <main className="message-page">
       <Note tone="ochre" mark="warns" title={<h1>{text.linkExpired.title}</h1>}>
-        <p className="say">{text.linkExpired.message}</p>
+        <p className="prose">{text.linkExpired.message}</p>
         <FixSteps steps={text.linkExpired.fix} />
       </Note>
     </main>
@@ -118,9 +118,9 @@ function LinkExpired() {
 /** The window and the main process use different contracts. Without this message, the page would wait forever. */
 function Incompatible() {
   return (
-    <main className="sheet-alone">
+    <main className="message-page">
       <Note tone="red" mark="blocks" title={<h1>{text.incompatible.title}</h1>}>
-        <p className="say">{text.incompatible.message}</p>
+        <p className="prose">{text.incompatible.message}</p>
         <button type="button" className="btn primary" onClick={() => location.reload()}>
           {text.crashed.reload}
         </button>

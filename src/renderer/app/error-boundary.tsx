@@ -17,9 +17,9 @@ export class ErrorBoundary extends Component<
     const { message } = this.state;
     if (message === null) return this.props.children;
     return (
-      <main className="sheet-alone">
+      <main className="message-page">
         <Note tone="red" mark="failed" title={<h1>{text.crashed.title}</h1>}>
-          <p className="say">{text.crashed.message}</p>
+          <p className="prose">{text.crashed.message}</p>
           <pre className="mono">{message}</pre>
           <button type="button" className="btn primary" onClick={() => location.reload()}>
             {text.crashed.reload}

@@ -56,8 +56,8 @@ export function FileDrop({ onFiles }: FileDropProps) {
   }, []);
   if (!over) return null;
   return (
-    <div className="drop-sheet">
-      <p className="say">{text.siteFile.drop}</p>
+    <div className="drop-overlay">
+      <p className="prose">{text.siteFile.drop}</p>
     </div>
   );
 }

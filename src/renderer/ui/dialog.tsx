@@ -58,7 +58,7 @@ export function DialogFooter({
   return (
     <>
       {children}
-      <span className="say">{message}</span>
+      <span className="prose">{message}</span>
       <span className="push" />
       <button type="button" className="btn" onClick={onCancel}>
         {cancelLabel}
@@ -73,7 +73,7 @@ export function DialogFooter({
 export interface Answer {
   readonly label: string;
   /** Use `bad` for destructive actions. */
-  readonly tone: 'plain' | 'primary' | 'bad';
+  readonly tone: 'plain' | 'primary' | 'danger';
   readonly onAnswer: () => void;
   /** Set while the action is in progress. */
   readonly disabled?: boolean;
@@ -88,7 +88,7 @@ export interface ConfirmDialogProps {
   readonly children: ReactNode;
 }
 
-const classes = { plain: 'btn', primary: 'btn primary', bad: 'btn bad' } as const;
+const classes = { plain: 'btn', primary: 'btn primary', danger: 'btn danger' } as const;
 
 /** The safe button comes first. */
 export function ConfirmDialog({ title, cancelLabel, answers, onClose, children }: ConfirmDialogProps) {

@@ -21,16 +21,18 @@ export interface FreshnessProps {
 /** Shows "live" while connected. Otherwise shows the age of the data and how long the connection has been down. */
 export function Freshness({ live, takenAt, nowMs }: FreshnessProps) {
   const [shownAt] = useState(nowMs);
-  if (live.connected) return <span className="fresh quiet">{text.freshness.live}</span>;
+  if (live.connected) return <span className="freshness muted">{text.freshness.live}</span>;
   const waitedMs = nowMs - (live.updatedAtMs ?? shownAt);
   if (takenAt === null) {
     const isLong = waitedMs >= SHOW_WAIT_AFTER_MS;
     return (
-      <span className="fresh quiet">{isLong ? text.freshness.connecting(formatDuration(waitedMs)) : ''}</span>
+      <span className="freshness muted">
+        {isLong ? text.freshness.connecting(formatDuration(waitedMs)) : ''}
+      </span>
     );
   }
   return (
-    <span className="fresh row tone-ochre" role="status">
+    <span className="freshness row tone-ochre" role="status">
       <Mark name="waiting" size={16} label="" />
       {text.freshness.asOf(formatTime(takenAt, nowMs))} · {text.freshness.lost(formatDuration(waitedMs))}
     </span>

@@ -62,12 +62,12 @@ const circle = <circle cx="10" cy="10" r="8" />;
 const diamond = <path d="M10 .8 19.2 10 10 19.2.8 10z" />;
 const square = <path d="M2 2h16v16H2z" />;
 const triangle = <path d="M10 1.5 19.2 18H.8z" />;
-const onwards = <path d="M2 3h9l7.5 7-7.5 7H2z" />;
-const upwards = <path d="M3 18.500V8.500L10 1.500l7 7v10z" />;
-const downwards = <path d="M3 1.500v10l7 7 7-7v-10z" />;
+const rightArrow = <path d="M2 3h9l7.5 7-7.5 7H2z" />;
+const upArrow = <path d="M3 18.500V8.500L10 1.500l7 7v10z" />;
+const downArrow = <path d="M3 1.500v10l7 7 7-7v-10z" />;
 /** Rollback: the arrow for running, reversed. */
-const backwards = <path d="M18 3H9L1.500 10 9 17h9z" />;
-const torn = <path d="M2 3h6l-2.5 3.5 3 3.5-3 3.500L8 17H2zM11 3l7.5 7L11 17l-2-3.5 3-3.5-3-3.500z" />;
+const leftArrow = <path d="M18 3H9L1.500 10 9 17h9z" />;
+const brokenArrow = <path d="M2 3h6l-2.5 3.5 3 3.5-3 3.500L8 17H2zM11 3l7.5 7L11 17l-2-3.5 3-3.5-3-3.500z" />;
 
 const drawings: Readonly<Record<MarkName, Drawing>> = {
   pending: { shape: circle, color: 'var(--ink3)', style: 'dashed', letter: 'P', at: [10, 14] },
@@ -77,11 +77,11 @@ const drawings: Readonly<Record<MarkName, Drawing>> = {
   active: { shape: circle, color: 'var(--green)', style: 'filled', letter: 'A', at: [10, 14] },
   done: { shape: circle, color: 'var(--green)', style: 'filled', letter: '✓', at: [10, 14] },
   unchanged: { shape: circle, color: 'var(--green)', style: 'hollow', letter: '=', at: [10, 14] },
-  running: { shape: onwards, color: 'var(--blue)', style: 'filled', letter: 'R', at: [8.6, 14] },
+  running: { shape: rightArrow, color: 'var(--blue)', style: 'filled', letter: 'R', at: [8.6, 14] },
   // The opposite of the arrow for draining.
-  installing: { shape: upwards, color: 'var(--blue)', style: 'filled', letter: 'I', at: [10, 16] },
-  draining: { shape: downwards, color: 'var(--blue)', style: 'filled', letter: 'D', at: [10, 12.5] },
-  interrupted: { shape: torn, color: 'var(--ochre)', style: 'hollow', letter: '', at: [10, 14] },
+  installing: { shape: upArrow, color: 'var(--blue)', style: 'filled', letter: 'I', at: [10, 16] },
+  draining: { shape: downArrow, color: 'var(--blue)', style: 'filled', letter: 'D', at: [10, 12.5] },
+  interrupted: { shape: brokenArrow, color: 'var(--ochre)', style: 'hollow', letter: '', at: [10, 14] },
   waiting: {
     shape: diamond,
     color: 'var(--ochre)',
@@ -93,8 +93,8 @@ const drawings: Readonly<Record<MarkName, Drawing>> = {
   failed: { shape: square, color: 'var(--red)', style: 'filled', letter: 'F', at: [10, 14] },
   removed: { shape: square, color: 'var(--ink3)', style: 'hollow', letter: 'X', at: [10, 14] },
   skipped: { shape: circle, color: 'var(--ink3)', style: 'hollow', letter: '/', at: [10, 14] },
-  'rolling-back': { shape: backwards, color: 'var(--blue)', style: 'filled', letter: 'U', at: [11.4, 14] },
-  'rolled-back': { shape: backwards, color: 'var(--ink3)', style: 'hollow', letter: 'U', at: [11.4, 14] },
+  'rolling-back': { shape: leftArrow, color: 'var(--blue)', style: 'filled', letter: 'U', at: [11.4, 14] },
+  'rolled-back': { shape: leftArrow, color: 'var(--ink3)', style: 'hollow', letter: 'U', at: [11.4, 14] },
   warns: { shape: triangle, color: 'var(--ochre)', style: 'filled', letter: '!', at: [10, 16] },
   blocks: { shape: triangle, color: 'var(--red)', style: 'filled', letter: '!', at: [10, 16] },
   // Plum means an unsaved change.
@@ -184,7 +184,7 @@ export interface LegendProps {
 export function Legend({ counts, only, onToggle, children }: LegendProps) {
   return (
     <footer className="legend" data-region="legend">
-      <span className="cap">{text.legend}</span>
+      <span className="caption">{text.legend}</span>
       <div className="legend-marks">
         {[...counts].map(([name, count]) => (
           <button

@@ -11,10 +11,10 @@ export interface NotFoundProps {
 /** Shown when the URL refers to something that does not exist. */
 export function NotFound({ title, message, onLeave }: NotFoundProps) {
   return (
-    <main className="missing" aria-label={title}>
+    <main className="not-found" aria-label={title}>
       {message === null ? null : (
         <>
-          <p className="say">{message}</p>
+          <p className="prose">{message}</p>
           <button type="button" className="btn" onClick={onLeave}>
             {text.topology.toFleet}
           </button>

@@ -60,7 +60,7 @@ export const topologyText = {
   votes: 'votes',
   quorum: 'quorum',
   mayFail: 'can lose',
-  rows: { now: 'now', recorded: 'saved', draft: 'draft', drop: 'drop' },
+  rows: { now: 'now', saved: 'saved', draft: 'draft', drop: 'drop' },
   ring: 'etcd voters',
   cluster: {
     open: 'Settings…',

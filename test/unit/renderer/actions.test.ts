@@ -71,7 +71,7 @@ const declaredActions = [
   'run.report.markdown',
   'run.report.pdf',
   'run.follow',
-  'run.fold',
+  'run.collapse',
   'run.next',
   'cell',
   'terminal.right',

@@ -188,10 +188,14 @@ describe('the problem list', () => {
 
   it('lists the worst problem first', async () => {
     const { fleet } = await endedRun('fails');
-    const ill = changed(changed(fleet, 'km7-s1', other), 'cam-a1', { status: 'failed' });
-    expect(lines(ill).map(([kind]) => kind)).toEqual(['stopped', 'node-failed', 'key-changed']);
-    const runs = ill.runs.map((row) => ({ ...row, run: { ...row.run, status: 'paused' as const } }));
-    expect(lines({ ...ill, runs }).map(([kind]) => kind)).toEqual(['node-failed', 'key-changed', 'paused']);
+    const unhealthy = changed(changed(fleet, 'km7-s1', other), 'cam-a1', { status: 'failed' });
+    expect(lines(unhealthy).map(([kind]) => kind)).toEqual(['stopped', 'node-failed', 'key-changed']);
+    const runs = unhealthy.runs.map((row) => ({ ...row, run: { ...row.run, status: 'paused' as const } }));
+    expect(lines({ ...unhealthy, runs }).map(([kind]) => kind)).toEqual([
+      'node-failed',
+      'key-changed',
+      'paused',
+    ]);
   });
 
   it('lists a partly installed cluster that has no run in progress', () => {

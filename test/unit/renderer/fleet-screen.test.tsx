@@ -173,12 +173,12 @@ describe('fleet screen', () => {
     const clusters = many((n) => ({ ...cluster, id: clusterIdSchema.parse(`c-${n}`), name: `c-${n}` }));
     const nodes = many((n) => ({ ...spare, id: nodeIdSchema.parse(`n-${n}`), hostname: `n-${n}` }));
     const html = draw(loadedLive({ ...fleet, clusters, nodes, runs: [] }, fleet.takenAt, Date.now()));
-    const drawn = (what: RegExp) => html.match(what)?.length ?? 0;
+    const countMatches = (what: RegExp) => html.match(what)?.length ?? 0;
     expect(html).toContain('data-cluster="c-0"');
-    expect(drawn(/data-cluster=/g)).toBeLessThan(60);
+    expect(countMatches(/data-cluster=/g)).toBeLessThan(60);
     expect(html).toContain('aria-rowcount="2003"');
-    expect(drawn(/class="spare-host"/g)).toBeLessThan(120);
-    expect(drawn(/class="spare-host"/g)).toBeGreaterThan(0);
+    expect(countMatches(/class="spare-host"/g)).toBeLessThan(120);
+    expect(countMatches(/class="spare-host"/g)).toBeGreaterThan(0);
   });
 
   it('shows how to get started when nothing is saved', () => {

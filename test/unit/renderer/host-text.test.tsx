@@ -105,22 +105,22 @@ function square(): string {
   const fleet = fleetSnapshot(scriptedApp({ pace: 1 }).sources, null);
   const broken = { status: 'failed', installationError: HOSTILE } as const;
   const nodes = fleet.nodes.map((node) => (node.role === 'agent' ? { ...node, ...broken } : node));
-  const sheet = buildCanvas({ ...fleet, nodes }, clusterIdSchema.parse('cluster-km7'), noChanges);
-  const [group] = groupsOf(sheet?.zones.agent ?? [], byBatch);
+  const canvas = buildCanvas({ ...fleet, nodes }, clusterIdSchema.parse('cluster-km7'), noChanges);
+  const [group] = groupsOf(canvas?.zones.agent ?? [], byBatch);
   const store = createTopologyStore({ read: () => null, write: noop });
   return group === undefined ? '' : render(<SquarePanel group={group} store={store} />);
 }
 
 function facts(): string {
   const fleet = fleetSnapshot(scriptedApp({ pace: 1 }).sources, null);
-  const sheet = buildCanvas(fleet, clusterIdSchema.parse('cluster-km7'), noChanges);
+  const canvas = buildCanvas(fleet, clusterIdSchema.parse('cluster-km7'), noChanges);
   const seen = sampleFacts();
   const details = {
     variables: {},
     facts: { ...seen, os: { ...seen.os, name: HOSTILE }, kernel: HOSTILE },
     findings: [finding],
   };
-  const [host] = sheet?.hosts ?? [];
+  const [host] = canvas?.hosts ?? [];
   if (host === undefined) return '';
   const known = {
     observedAt: snapshot.takenAt,
@@ -129,10 +129,10 @@ function facts(): string {
     architecture: 'amd64',
     clockSkewMs: 0,
   };
-  const met = { ...host, node: { ...host.node, facts: known } };
+  const checked = { ...host, node: { ...host.node, facts: known } };
   return render(
     <>
-      <Facts host={met} details={details} nowMs={0} />
+      <Facts host={checked} details={details} nowMs={0} />
       <Findings details={details} />
     </>,
   );

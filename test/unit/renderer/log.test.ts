@@ -97,7 +97,7 @@ describe('log viewport', () => {
 describe('a log line', () => {
   const run = freshRun();
   const names = namesOf(run);
-  const said = (text: string) =>
+  const logged = (text: string) =>
     eventsOf(run.run.id, [{ type: 'log', level: 'info', phaseId: null, nodeId: null, text }])[0];
 
   it('names the phase and the host of a step', () => {
@@ -112,7 +112,7 @@ describe('a log line', () => {
   });
 
   it('joins multi-line output and escapes control characters', () => {
-    const event = said('one\ntwo\u202Eevil\u001b[2J\n');
+    const event = logged('one\ntwo\u202Eevil\u001b[2J\n');
     expect(event && logLine(event, names).text).toBe('one ⏎ two[U+202E]evil[U+001B][2J');
   });
 

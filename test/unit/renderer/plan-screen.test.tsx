@@ -65,7 +65,7 @@ describe('plan screen', () => {
       expect(html).toContain(purpose.replaceAll("'", '&#x27;'));
     expect(html).toContain('2 nodes, one at a time');
     expect(html.match(startButton)?.[0]).not.toContain('disabled');
-    expect(html).not.toContain('no-return');
+    expect(html).not.toContain('first-irreversible');
   });
 
   it('offers Close instead of Cancel while the run starts', () => {
@@ -97,7 +97,7 @@ describe('plan screen', () => {
     const html = render({ operation: 'uninstall', plan: planFor('uninstall') });
     expect(html).toContain('To confirm, type its name:');
     expect(html.match(startButton)?.[0]).toContain('disabled');
-    expect(html.match(/class="[^"]*no-return"/g)).toHaveLength(1);
+    expect(html.match(/class="[^"]*first-irreversible"/g)).toHaveLength(1);
     expect(render({})).not.toContain('type its name');
   });
 

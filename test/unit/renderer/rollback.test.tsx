@@ -24,8 +24,8 @@ function item(phaseId: string, host: string | null, changes: Partial<RollbackIte
 
 describe('rollback rows', () => {
   it('keep the order of phases and batches, and list kept steps separately', () => {
-    const isPinned = { action: 'nothing', description: 'It was so before.' } as const;
-    const batches = [[item('join', 's3')], [item('join', 's2'), item('join', 's1', isPinned)]];
+    const unchanged = { action: 'nothing', description: 'It was so before.' } as const;
+    const batches = [[item('join', 's3')], [item('join', 's2'), item('join', 's1', unchanged)]];
     const phases = [
       { id: 'kubeconfig', title: 'Kubeconfig', batches: [[item('kubeconfig', null)]] },
       { id: 'join', title: 'Join servers', batches },
@@ -33,7 +33,7 @@ describe('rollback rows', () => {
     expect(rollbackRows({ phases }, nameOf)).toMatchObject([
       { phase: 'Kubeconfig', outcome: 'undo', batches: [] },
       { phase: 'Join servers', outcome: 'undo', batches: [['s3'], ['s2']] },
-      { phase: 'Join servers', outcome: 'nothing', description: isPinned.description, batches: [['s1']] },
+      { phase: 'Join servers', outcome: 'nothing', description: unchanged.description, batches: [['s1']] },
     ]);
   });
 });

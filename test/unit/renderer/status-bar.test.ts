@@ -39,8 +39,8 @@ describe('the status bar', () => {
   });
 
   it('shows no marks when all is well', () => {
-    const well = withStatus({ 'km7-s1': 'active', 'km7-s2': 'active', 'km7-s3': 'active' });
-    expect(cells(well)).toEqual({
+    const healthy = withStatus({ 'km7-s1': 'active', 'km7-s2': 'active', 'km7-s3': 'active' });
+    expect(cells(healthy)).toEqual({
       'Hosts seen': ['8 of 8', null],
       Voters: ['3, can lose 1 (saved)', null],
       Failed: ['0', null],
@@ -53,8 +53,8 @@ describe('the status bar', () => {
   });
 
   it('marks cells that have a problem', () => {
-    const ill = withStatus({ 'km7-s1': 'active', 'km7-s2': 'active', 'km7-s3': 'failed' });
-    expect(cells(ill, { vault: { state: 'locked', keyStorage: ['passphrase'] } })).toMatchObject({
+    const degraded = withStatus({ 'km7-s1': 'active', 'km7-s2': 'active', 'km7-s3': 'failed' });
+    expect(cells(degraded, { vault: { state: 'locked', keyStorage: ['passphrase'] } })).toMatchObject({
       Voters: ['2, can lose 0 (saved)', 'warns'],
       Failed: ['1', 'failed'],
       Secrets: ['locked', 'blocks'],

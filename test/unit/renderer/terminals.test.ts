@@ -180,8 +180,8 @@ describe('a broadcast', () => {
 });
 
 describe('keys', () => {
-  const key = (name: string, held: Partial<Record<'ctrlKey' | 'shiftKey' | 'altKey', boolean>> = {}) =>
-    actionOf({ key: name, ctrlKey: false, shiftKey: false, altKey: false, metaKey: false, ...held });
+  const key = (name: string, modifiers: Partial<Record<'ctrlKey' | 'shiftKey' | 'altKey', boolean>> = {}) =>
+    actionOf({ key: name, ctrlKey: false, shiftKey: false, altKey: false, metaKey: false, ...modifiers });
 
   it('go to the shell unless they are shortcuts', () => {
     for (const name of ['d', 'e', 'r', 'c', 'b', 'x', 'f']) expect(key(name, { ctrlKey: true })).toBeNull();

@@ -12,7 +12,7 @@ const card = (column: number, top: number): Box => ({
   top,
   bottom: top + 90,
 });
-const joiner = (column: number, top: number, kind: JoinKind = 'recorded'): JoiningNode => ({
+const joiner = (column: number, top: number, kind: JoinKind = 'saved'): JoiningNode => ({
   box: card(column, top),
   kind,
 });
@@ -80,10 +80,10 @@ describe('join lines', () => {
   });
 
   it("draw saved lines over draft lines, with one arrowhead in the top line's style", () => {
-    const servers = [joiner(1, 20, 'recorded'), joiner(2, 20, 'draft')];
+    const servers = [joiner(1, 20, 'saved'), joiner(2, 20, 'draft')];
     const { lines, heads } = joinLines({ through, servers, agents: [], gapY: 200, left: 14 });
-    expect(lines.map(({ kind }) => kind)).toEqual(['draft', 'recorded']);
-    expect(heads.map(({ kind }) => kind)).toEqual(['recorded']);
+    expect(lines.map(({ kind }) => kind)).toEqual(['draft', 'saved']);
+    expect(heads.map(({ kind }) => kind)).toEqual(['saved']);
   });
 
   it('have no labels when no node joins', () => {

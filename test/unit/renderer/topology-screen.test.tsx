@@ -68,10 +68,10 @@ describe('the topology screen', () => {
   it('shows the current voters when they differ from the saved servers', () => {
     const fleet = fleetSnapshot(scriptedApp({ pace: 1000 }).sources, null);
     const rows = (html: string) =>
-      [...html.matchAll(/<tr class="votes-(\w+)">.*?<td>(\d+)/g)].map(([, row, n]) => `${row} ${n}`);
-    expect(rows(render(known(fleet)))).toEqual(['now 0', 'recorded 3']);
+      [...html.matchAll(/<tr class="voters-(\w+)">.*?<td>(\d+)/g)].map(([, row, n]) => `${row} ${n}`);
+    expect(rows(render(known(fleet)))).toEqual(['now 0', 'saved 3']);
     const nodes = fleet.nodes.map((node) => ({ ...node, status: 'active' as const }));
-    expect(rows(render(known({ ...fleet, nodes })))).toEqual(['recorded 3']);
+    expect(rows(render(known({ ...fleet, nodes })))).toEqual(['saved 3']);
   });
 
   it('escapes control characters in host facts', () => {

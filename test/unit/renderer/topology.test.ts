@@ -63,7 +63,7 @@ const captionOf = (cards: readonly Card[], hostname: string) =>
 describe('the canvas', () => {
   it('has each host in the zone of its role, in join order, with a caption', () => {
     const { zones } = canvasOf(createTopologyStore(noStorage));
-    expect(names(zones.server)).toEqual(['recorded km7-s1', 'recorded km7-s2', 'recorded km7-s3']);
+    expect(names(zones.server)).toEqual(['saved km7-s1', 'saved km7-s2', 'saved km7-s3']);
     expect(zones.server.map(({ caption }) => caption)).toEqual([
       'bootstraps the cluster',
       'joins 1st',
@@ -77,7 +77,7 @@ describe('the canvas', () => {
     const store = createTopologyStore(noStorage);
     expect(move(store, 'agent', 'km7-s3')).toBe(true);
     const canvas = canvasOf(store);
-    expect(names(canvas.zones.server)).toEqual(['recorded km7-s1', 'recorded km7-s2', 'ghost km7-s3']);
+    expect(names(canvas.zones.server)).toEqual(['saved km7-s1', 'saved km7-s2', 'ghost km7-s3']);
     expect(names(canvas.zones.agent)).toContain('draft km7-s3');
     expect(changesOf(canvas)).toEqual({ adds: 0, moves: 1, leaves: 0, sets: 0 });
     expect(markCounts(canvas).get('adds')).toBe(1);

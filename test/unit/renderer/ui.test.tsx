@@ -41,10 +41,10 @@ describe('hostSize', () => {
 });
 
 describe('a collapsible note', () => {
-  const head = (folded: boolean) =>
+  const head = (collapsed: boolean) =>
     /<(\w+)[^>]*class="note-head"[^>]*>/.exec(
       renderToStaticMarkup(
-        <Note tone="ochre" mark="warns" title="x" folded={folded} onFold={() => undefined}>
+        <Note tone="ochre" mark="warns" title="x" collapsed={collapsed} onToggle={() => undefined}>
           said
         </Note>,
       ),
@@ -58,7 +58,7 @@ describe('a collapsible note', () => {
 });
 
 describe('tokens', () => {
-  const grounds = ['paper', 'sheet', 'sunk', 'selw'];
+  const backgrounds = ['paper', 'sheet', 'sunk', 'selw'];
   it.each([
     ['paper', 4.5],
     ['slate', 4.5],
@@ -67,7 +67,7 @@ describe('tokens', () => {
     const colors = theme(name);
     expect(Object.keys(colors)).toHaveLength(21);
     for (const ink of ['ink', 'ink2', 'ink3', 'green', 'blue', 'ochre', 'red', 'plum']) {
-      for (const ground of grounds)
+      for (const ground of backgrounds)
         expect(contrast(colors[ink], colors[ground]), `${ink} on ${ground}`).toBeGreaterThanOrEqual(limit);
     }
     for (const ink of ['green', 'blue', 'ochre', 'red', 'plum']) {
@@ -76,11 +76,11 @@ describe('tokens', () => {
   });
 
   it('are the only place where colors are defined', () => {
-    const sheets = readdirSync(renderer, { recursive: true, encoding: 'utf8' }).filter(
+    const stylesheets = readdirSync(renderer, { recursive: true, encoding: 'utf8' }).filter(
       (path) => path.endsWith('.css') && !path.endsWith('tokens.css'),
     );
-    expect(sheets.length).toBeGreaterThan(4);
-    for (const path of sheets)
+    expect(stylesheets.length).toBeGreaterThan(4);
+    for (const path of stylesheets)
       expect(readFileSync(join(renderer, path), 'utf8'), path).not.toMatch(
         /#[0-9a-f]{3,8}\b|rgb|hsl|https?:|url\(/i,
       );

@@ -59,7 +59,7 @@ it('creating a cluster that may exist asks for its name', () => {
   expect(render(true)).toContain('Continue with km7 as a new cluster');
   expect(render(true)).toMatch(/disabled=""[^>]*>Confirm and resume/);
   expect(render(false)).toContain('Continue without km7-a1');
-  expect(render(false)).not.toContain('typed-name');
+  expect(render(false)).not.toContain('confirm-name');
 });
 
 it('a rollback continues without all dead hosts, whichever was chosen', () => {

@@ -72,7 +72,7 @@ export function runActions({ run, view, pausing, ...handlers }: RunActionsReques
     ),
     nextAction(run, view, handlers.onCell),
     followAction(view),
-    foldAction(view),
+    collapseAction(view),
   ];
   return [...runWide.filter((action) => action !== false), ...cellActions(run, view)];
 }
@@ -112,10 +112,10 @@ function followAction(view: ViewStore): Action {
   };
 }
 
-function foldAction(view: ViewStore): Action {
+function collapseAction(view: ViewStore): Action {
   const { allPhases } = view.getState();
   return {
-    id: 'run.fold',
+    id: 'run.collapse',
     group: 'do',
     title: text.run.collapse.palette(allPhases),
     keys: 'U',

@@ -139,10 +139,10 @@ function isZone(key: string): boolean {
 
 /** One action per grid square of the canvas that contains hosts, so `#C2` finds them. Grouped agents are listed by group name. */
 export function squareActions(): readonly Action[] {
-  const canvas = document.querySelector('[data-sheet]')?.getBoundingClientRect();
+  const canvas = document.querySelector('[data-canvas]')?.getBoundingClientRect();
   if (canvas === undefined) return [];
   const bySquare = new Map<string, { readonly names: string[]; readonly first: DOMStringMap }>();
-  const selector = '[data-sheet] [data-host], [data-sheet] [data-square]';
+  const selector = '[data-canvas] [data-host], [data-canvas] [data-square]';
   for (const element of document.querySelectorAll<HTMLElement>(selector)) {
     const square = gridCellOf(canvas, element.getBoundingClientRect());
     const { dataset } = element;

@@ -17,18 +17,18 @@ export function AboutPage({ about, connection }: AboutPageProps) {
     <main className="about" aria-label={labels.title}>
       <section data-region="about">
         <h1>{labels.title}</h1>
-        <p className="say">{labels.description}</p>
+        <p className="prose">{labels.description}</p>
         <dl>
-          <dt className="small quiet">{text.empty.version}</dt>
+          <dt className="small muted">{text.empty.version}</dt>
           <dd>{about?.version}</dd>
-          <dt className="small quiet">{text.empty.database}</dt>
+          <dt className="small muted">{text.empty.database}</dt>
           <dd className="mono">{about?.databasePath}</dd>
-          <dt className="small quiet">{text.empty.user}</dt>
+          <dt className="small muted">{text.empty.user}</dt>
           <dd>{about?.user}</dd>
-          <dt className="small quiet">{text.empty.network}</dt>
+          <dt className="small muted">{text.empty.network}</dt>
           <dd>{text.empty.noNetwork}</dd>
         </dl>
-        <p className="say">{labels.closing}</p>
+        <p className="prose">{labels.closing}</p>
       </section>
       <section aria-label={labels.licenses} data-region="licences">
         <h2>{labels.licenses}</h2>

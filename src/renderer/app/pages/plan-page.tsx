@@ -200,7 +200,7 @@ function fileNameOf(name: string, operation: OperationId): string {
 
 /** Loads the plan, and reloads it when the request changes. */
 export function usePlan(client: Client | null, request: PlanRequest) {
-  const [plan, setPlan] = useState<{ readonly key: string; readonly made: ShownPlan } | null>(null);
+  const [plan, setPlan] = useState<{ readonly key: string; readonly value: ShownPlan } | null>(null);
   const [error, setError] = useState<WireError | null>(null);
   const [round, setRound] = useState(0);
   const key = `${round} ${JSON.stringify(request)}`;
@@ -210,7 +210,7 @@ export function usePlan(client: Client | null, request: PlanRequest) {
     client?.call('runs.plan', request).then(
       (made) => {
         if (isStale) return;
-        setPlan({ key, made });
+        setPlan({ key, value: made });
         setError(null);
       },
       (failure: unknown) => {
@@ -224,7 +224,7 @@ export function usePlan(client: Client | null, request: PlanRequest) {
     };
   }, [client, key]);
   // Never show the previous operation's plan while the new one loads.
-  const shown = plan?.made.operation === request.operation ? plan.made : null;
+  const shown = plan?.value.operation === request.operation ? plan.value : null;
   const reload = useCallback(() => setRound((before) => before + 1), []);
   return { plan: shown, updating: plan?.key !== key && error === null, error, reload };
 }

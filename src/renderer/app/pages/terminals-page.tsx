@@ -32,18 +32,18 @@ export interface TerminalsPageProps {
 }
 
 interface Opened {
-  readonly desk: TerminalManager;
+  readonly manager: TerminalManager;
   readonly layout: TerminalsStore;
 }
 
 /** The layout survives navigation and reloads. The shells also survive closing the window. */
 export function TerminalsPage({ placeId, nodeId, connection, live, view, files }: TerminalsPageProps) {
-  const opened = useDesk(connection, placeId);
+  const opened = useTerminalManager(connection, placeId);
   useActions(() => (opened === null ? [] : actionsOn(opened, files)));
   if (opened === null) return null;
   return (
     <TerminalsScreen
-      manager={opened.desk}
+      manager={opened.manager}
       layout={opened.layout}
       transfers={files}
       onChooseFile={chooseAny}
@@ -61,37 +61,37 @@ function chooseAny(onFiles: (files: readonly File[]) => void): void {
   chooseFiles('', onFiles);
 }
 
-function actionsOn({ desk, layout }: Opened, files: Transfers): readonly Action[] {
-  const actions = new TerminalActions(desk, layout);
+function actionsOn({ manager, layout }: Opened, files: Transfers): readonly Action[] {
+  const actions = new TerminalActions(manager, layout);
   return terminalActions({
     layout: layout.getState(),
-    terminals: desk.known,
+    terminals: manager.known,
     hidden: actions.hidden(),
-    onAct: (at, action) => desk.act(at, action),
+    onAct: (at, action) => manager.act(at, action),
     onFont: (step) => stepFont(layout, step),
     onTarget: (id, receives) => (receives ? include(layout, id) : exclude(layout, id, null)),
     onSend: (to) => chooseAny((selected) => files.add(to, selected)),
-    onClose: (id) => desk.close(id),
-    onReconnect: (id) => desk.reconnect(id),
+    onClose: (id) => manager.close(id),
+    onReconnect: (id) => manager.reconnect(id),
     onOpenAgain: (ended) => void actions.reopen(ended),
     onShowHidden: (nodeId) => actions.showHidden(nodeId),
   });
 }
 
-function useDesk(connection: Connection, placeId: string): Opened | null {
+function useTerminalManager(connection: Connection, placeId: string): Opened | null {
   const [opened, setOpened] = useState<Opened | null>(null);
   useEffect(() => {
     const layout = createTerminalsStore({
       read: () => sessionStorage.getItem(`muster.terminals.${placeId}`),
       write: (text) => sessionStorage.setItem(`muster.terminals.${placeId}`, text),
     });
-    const desk: TerminalManager = new TerminalManager({
+    const manager: TerminalManager = new TerminalManager({
       connection,
       layout,
-      onAction: (action, at) => runAction(desk, layout, at, action),
+      onAction: (action, at) => runAction(manager, layout, at, action),
     });
-    setOpened({ desk, layout });
-    return () => desk.stop();
+    setOpened({ manager, layout });
+    return () => manager.stop();
   }, [connection, placeId]);
   return opened;
 }

@@ -18,10 +18,10 @@ export function LegendDialog({ onClose }: { readonly onClose: () => void }) {
         </button>
       }
     >
-      <p className="say dialog-say">{labels.intro}</p>
-      <div className="legend-sheet">
+      <p className="prose dialog-text">{labels.intro}</p>
+      <div className="legend-dialog">
         <section>
-          <h2 className="cap">{labels.marks}</h2>
+          <h2 className="caption">{labels.marks}</h2>
           <ul>
             {markNames.map((name) => (
               <li key={name}>
@@ -42,7 +42,7 @@ export function LegendDialog({ onClose }: { readonly onClose: () => void }) {
           </ul>
         </section>
         <section>
-          <h2 className="cap">{labels.keys}</h2>
+          <h2 className="caption">{labels.keys}</h2>
           <dl>
             {labels.keyList.map(([keys, meaning]) => (
               <div key={meaning}>
@@ -55,11 +55,11 @@ export function LegendDialog({ onClose }: { readonly onClose: () => void }) {
               </div>
             ))}
           </dl>
-          <h2 className="cap">{labels.colors}</h2>
+          <h2 className="caption">{labels.colors}</h2>
           <ul>
             {colors.map((color) => (
               <li key={color} className={`tone-${color}`}>
-                <i className="ink" /> {labels.colorNames[color]}
+                <i className="swatch" /> {labels.colorNames[color]}
               </li>
             ))}
           </ul>

@@ -10,18 +10,18 @@ export function requireLongPress(isTouch: () => boolean): () => void {
   let press: { readonly button: HTMLElement; readonly timer: ReturnType<typeof setTimeout> } | null = null;
   let allowed: HTMLElement | null = null;
   const destructiveButton = ({ target }: Event) =>
-    isTouch() && target instanceof Element ? target.closest<HTMLElement>('.btn.bad:not(:disabled)') : null;
+    isTouch() && target instanceof Element ? target.closest<HTMLElement>('.btn.danger:not(:disabled)') : null;
   const release = () => {
     if (press === null) return;
     clearTimeout(press.timer);
-    delete press.button.dataset.held;
+    delete press.button.dataset.pressing;
     press = null;
   };
   const onDown = (event: PointerEvent) => {
     const button = destructiveButton(event);
     release();
     if (button === null) return;
-    button.dataset.held = 'yes';
+    button.dataset.pressing = 'yes';
     const timer = setTimeout(() => {
       release();
       allowed = button;

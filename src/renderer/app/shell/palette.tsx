@@ -65,7 +65,7 @@ export function Palette({ registry, onClose }: PaletteProps) {
             setSelectedId(null);
           }}
         />
-        <span className="small quiet" role="status">
+        <span className="small muted" role="status">
           {labels.count(found.count, found.total)}
         </span>
       </div>
@@ -73,7 +73,7 @@ export function Palette({ registry, onClose }: PaletteProps) {
         {found.groups.map(({ group, actions: ofGroup }) => (
           // biome-ignore lint/a11y/useSemanticElements: HTML has no element for a group of listbox options.
           <div role="group" aria-labelledby={`${id}-${group}`} key={group}>
-            <div className="cap" id={`${id}-${group}`}>
+            <div className="caption" id={`${id}-${group}`}>
               {labels.groups[group]}
             </div>
             {ofGroup.map((action) => (
@@ -89,7 +89,7 @@ export function Palette({ registry, onClose }: PaletteProps) {
           </div>
         ))}
       </div>
-      {lines.length > 0 ? null : <p className="say palette-none">{labels.none}</p>}
+      {lines.length > 0 ? null : <p className="prose palette-empty">{labels.none}</p>}
       <div className="palette-foot small">
         {labels.hints.map(([keys, meaning]) => (
           <span key={meaning}>
@@ -129,11 +129,11 @@ function Line({ id, action, selected, onSelect, onRun }: LineProps) {
       onClick={onRun}
     >
       <span className="palette-mark">{mark === undefined ? null : <Mark name={mark} label="" />}</span>
-      <span className="palette-what">
+      <span className="palette-title">
         {name === undefined ? null : <b className="host">{name} </b>}
         {title}
       </span>
-      <span className="small quiet palette-say">{disabledReason ?? meaning}</span>
+      <span className="small muted palette-detail">{disabledReason ?? meaning}</span>
       <span className="push" />
       {keys === undefined && !selected ? null : <kbd>{selected && keys === undefined ? 'Enter' : keys}</kbd>}
     </div>

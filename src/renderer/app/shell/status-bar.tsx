@@ -38,10 +38,10 @@ export function StatusBar({ vault, onVault, live, clusterId, files }: StatusBarP
           files: transfers,
         });
   return (
-    <aside className="strip" aria-label={text.statusBar.title}>
+    <aside className="status-bar" aria-label={text.statusBar.title}>
       <dl>
         {cells.map(({ name, value, mark, isLong = false, opensVault = false }) => (
-          <div key={name} className={`${mark === null ? 'well' : ''} ${isLong ? 'long' : ''}`.trim()}>
+          <div key={name} className={`${mark === null ? 'ok' : ''} ${isLong ? 'long' : ''}`.trim()}>
             <dt>{name}</dt>
             <dd title={isLong ? value : undefined}>
               {mark === null ? null : <Mark name={mark} size={16} label="" />}{' '}

@@ -18,11 +18,11 @@ export interface TitleBarProps {
 
 export function TitleBar({ route, fleet, shownRun, screens, view, onFind }: TitleBarProps) {
   return (
-    <header className="bar" data-region="bar">
+    <header className="title-bar" data-region="bar">
       <div className="wordmark">
         <Wordmark /> {text.product}
       </div>
-      <div className="where">{locationLabel({ route, fleet, shownRun })}</div>
+      <div className="location">{locationLabel({ route, fleet, shownRun })}</div>
       <nav aria-label={text.screens}>
         {screens.map((link) => (
           <a
@@ -38,7 +38,7 @@ export function TitleBar({ route, fleet, shownRun, screens, view, onFind }: Titl
       </nav>
       <span className="push" />
       <NotificationButton fleet={fleet} />
-      <button type="button" className="find" onClick={onFind}>
+      <button type="button" className="bar-button" onClick={onFind}>
         {text.palette.title} <kbd>{text.palette.keys}</kbd>
       </button>
       <ThemeSwitch view={view} />
@@ -52,7 +52,7 @@ function NotificationButton({ fleet }: Pick<TitleBarProps, 'fleet'>) {
   const state = useNotificationState();
   if (state !== 'unknown' || fleet?.runs.some(({ run }) => isBusy(run)) !== true) return null;
   return (
-    <button type="button" className="find" onClick={() => void requestNotifications()}>
+    <button type="button" className="bar-button" onClick={() => void requestNotifications()}>
       {text.notifications.button}
     </button>
   );
@@ -62,7 +62,7 @@ function ThemeSwitch({ view }: Pick<TitleBarProps, 'view'>) {
   const theme = useStore(view, (state) => state.theme);
   return (
     // biome-ignore lint/a11y/useSemanticElements: a fieldset does not work in the bar's layout.
-    <div className="themes" role="group" aria-label={text.theme}>
+    <div className="segmented" role="group" aria-label={text.theme}>
       {themes.map((name) => (
         <button
           type="button"
@@ -82,7 +82,7 @@ function TouchSwitch({ view }: Pick<TitleBarProps, 'view'>) {
   const touch = useStore(view, (state) => state.touch);
   if (!touch) return null;
   return (
-    <button type="button" className="find" aria-pressed onClick={() => view.setState({ touch: false })}>
+    <button type="button" className="bar-button" aria-pressed onClick={() => view.setState({ touch: false })}>
       {text.touch.on}
     </button>
   );

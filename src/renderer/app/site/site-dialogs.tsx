@@ -108,7 +108,7 @@ function OpenDialog({ connection, fleet, view, dialog, onOpenDialog, onFailed }:
           onCreated={(clusterId) => {
             close();
             navigate({ screen: 'topology', clusterId });
-            focusWhenShown('[data-sheet-title]');
+            focusWhenShown('[data-canvas-title]');
           }}
           onClose={close}
           onFailed={(error) => onFailed({ kind: 'cluster', error })}
@@ -142,7 +142,7 @@ function VerifyHosts({ nodes, onAdd, ...flow }: VerifyHostsProps) {
       answers={[{ label: text.addHosts.button, tone: 'primary', onAnswer: onAdd }]}
       onClose={flow.onClose}
     >
-      <p className="say dialog-say">{labels.noHostsFound}</p>
+      <p className="prose dialog-text">{labels.noHostsFound}</p>
     </ConfirmDialog>
   );
 }

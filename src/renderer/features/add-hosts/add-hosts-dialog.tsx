@@ -91,7 +91,7 @@ export function AddHostsDialog(props: AddHostsDialogProps) {
           />
           <HostList lines={lines} />
         </div>
-        <div className="add-hosts-where">
+        <div className="add-hosts-options">
           <SiteFields
             sites={sites}
             draft={draft}
@@ -107,7 +107,7 @@ export function AddHostsDialog(props: AddHostsDialogProps) {
             }}
           />
           <fieldset>
-            <legend className="cap">{labels.port}</legend>
+            <legend className="caption">{labels.port}</legend>
             <Field label={labels.port} value={draft.port} mono onType={(port) => change({ port })} />
             <Choice
               label={labels.jump}
@@ -154,7 +154,7 @@ function SiteFields({ sites, draft, onDraft }: SiteFieldsProps) {
   const { siteId, newSite } = draft;
   return (
     <fieldset>
-      <legend className="cap">{labels.site}</legend>
+      <legend className="caption">{labels.site}</legend>
       {sites.length === 0 ? null : (
         <Choice
           label={labels.site}
@@ -201,8 +201,8 @@ function Header({ validCount, invalidCount }: { validCount: number; invalidCount
   return (
     <>
       <h1>{labels.title}</h1>
-      <span className="quiet">{validCount === 0 ? '' : labels.validCount(validCount)}</span>
-      <span className="add-hosts-bad">{invalidCount === 0 ? '' : labels.invalidCount(invalidCount)}</span>
+      <span className="muted">{validCount === 0 ? '' : labels.validCount(validCount)}</span>
+      <span className="add-hosts-invalid">{invalidCount === 0 ? '' : labels.invalidCount(invalidCount)}</span>
     </>
   );
 }
@@ -242,7 +242,7 @@ function LoginFields({ draft, logins, onDraft }: LoginFieldsProps) {
   const labels = text.addHosts;
   return (
     <fieldset>
-      <legend className="cap">{labels.login}</legend>
+      <legend className="caption">{labels.login}</legend>
       {logins.length === 0 ? null : (
         <Choice
           label={labels.login}

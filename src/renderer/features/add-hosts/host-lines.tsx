@@ -28,8 +28,8 @@ export function TypedHosts({ value, onType, onImportCsv, onScan }: TypedHostsPro
   return (
     <div className="typed-hosts">
       <label>
-        <span className="cap">{labels.paste}</span>
-        <span className="small quiet">{labels.pasteHint}</span>
+        <span className="caption">{labels.paste}</span>
+        <span className="small muted">{labels.pasteHint}</span>
         <textarea
           className="mono"
           data-first
@@ -58,7 +58,7 @@ export function TypedHosts({ value, onType, onImportCsv, onScan }: TypedHostsPro
           {labels.addToList}
         </button>
       </form>
-      <div className="row typed-ways">
+      <div className="row">
         <button type="button" className="btn slim" onClick={onImportCsv}>
           {labels.importCsv}
         </button>
@@ -85,7 +85,7 @@ export function HostList({ lines }: { lines: readonly HostLine[] }) {
   return (
     // biome-ignore lint/a11y/noNoninteractiveTabindex: keyboard users must be able to scroll it.
     <section className="host-list" ref={scroller} aria-label={text.addHosts.list} tabIndex={0}>
-      {lines.length === 0 ? <p className="say quiet">{text.addHosts.none}</p> : null}
+      {lines.length === 0 ? <p className="prose muted">{text.addHosts.none}</p> : null}
       <ul style={{ height: rows.getTotalSize() }}>
         {rows.getVirtualItems().map(({ index, start }) => {
           const line = lines[index];
@@ -113,20 +113,20 @@ function Row({ line, top, index, measure }: RowProps) {
     <li
       ref={measure}
       data-index={index}
-      className={host === null ? 'bad' : ''}
+      className={host === null ? 'invalid' : ''}
       style={{ transform: `translateY(${top}px)` }}
       data-line={line.line}
       title={host === null ? `${oneLine(line.typed).slice(0, 300)}: ${message}` : undefined}
     >
-      <span className="mono quiet">{line.line}</span>
+      <span className="mono muted">{line.line}</span>
       <Mark name={host === null ? 'blocks' : 'adds'} size={16} label="" />
       {host === null ? (
-        <span className="say">{message}</span>
+        <span className="prose">{message}</span>
       ) : (
         <>
           <span className="host">{host.hostname}</span>
           <span className="mono">{host.port === null ? host.address : `${host.address} :${host.port}`}</span>
-          <span className="small quiet">
+          <span className="small muted">
             {host.jump === null ? (host.isNamed ? '' : labels.noName) : labels.via(host.jump)}
           </span>
         </>

@@ -78,7 +78,7 @@ export function NewClusterDialog(props: NewClusterDialogProps) {
       }
     >
       <ErrorNote error={error} />
-      <p className="say">{labels.intro}</p>
+      <p className="prose">{labels.intro}</p>
       <div className="new-cluster">
         <NameFields draft={draft} sites={sites} onDraft={change} />
         <VersionFields draft={draft} onDraft={change} />

@@ -69,7 +69,7 @@ export function ScanDialog({ scan, taken, onAdd, onClose }: ScanDialogProps) {
       }
     >
       <form className="scan" onSubmit={submit}>
-        <div className="scan-where">
+        <div className="scan-range">
           <Field label={labels.range} value={typed} onType={typeRange} placeholder="10.0.0.0/24" mono first />
           <Field label={text.addHosts.port} value={portTyped} onType={setPortTyped} mono />
           {/* Separate keys: if React reused the button, a click on Stop would submit the form. */}
@@ -83,11 +83,11 @@ export function ScanDialog({ scan, taken, onAdd, onClose }: ScanDialogProps) {
             </button>
           )}
         </div>
-        <p className="small quiet" data-scan-say>
+        <p className="small muted" data-scan-hint>
           {fields.hint}
         </p>
         {isPublic ? (
-          <label className="accept">
+          <label className="checkbox">
             <input
               type="checkbox"
               checked={mayBePublic}
@@ -184,10 +184,10 @@ function FoundList({ found, taken, excluded, onToggle }: FoundListProps) {
                   onChange={() => onToggle(address)}
                 />
                 <span className="host">{address}</span>
-                <span className="mono quiet" title={greeting}>
+                <span className="mono muted" title={greeting}>
                   {greeting}
                 </span>
-                <span className="small quiet">{isTaken ? labels.alreadyAdded : ''}</span>
+                <span className="small muted">{isTaken ? labels.alreadyAdded : ''}</span>
               </label>
             </li>
           );

@@ -32,7 +32,7 @@ export function ClusterCard(props: ClusterCardProps) {
   const { servers, agents } = row;
   if (servers.length + agents.length === 0) {
     return (
-      <div className="cluster-sheet">
+      <div className="cluster-panel">
         <NoHosts />
         <footer className="cluster-foot">
           <span className="push" />
@@ -42,7 +42,7 @@ export function ClusterCard(props: ClusterCardProps) {
     );
   }
   return (
-    <div className="cluster-sheet">
+    <div className="cluster-panel">
       <Zone
         title={text.fleet.serversZone}
         hint={text.fleet.serversHint}
@@ -73,7 +73,7 @@ function shownOf({ shown }: ClusterRow, nodes: readonly FleetNode[]): readonly F
 /** After a rollback or uninstall, a cluster keeps its settings but has no hosts. */
 function NoHosts() {
   return (
-    <p className="say">
+    <p className="prose">
       <b>{text.fleet.noHosts}</b> {text.fleet.noHostsHint}
     </p>
   );
@@ -96,13 +96,13 @@ function Zone({
   return (
     <section className="zone" aria-label={title}>
       <h3>
-        {title} <span className="small quiet">{hint}</span>
+        {title} <span className="small muted">{hint}</span>
       </h3>
       <div className="cards">
         {nodes.slice(0, CARD_LIMIT).map((node) => (
           <NodeCard key={node.id} node={node} onTerminal={onTerminal} />
         ))}
-        {more > 0 ? <span className="quiet">{text.fleet.more(more)}</span> : null}
+        {more > 0 ? <span className="muted">{text.fleet.more(more)}</span> : null}
       </div>
       {children}
     </section>
@@ -121,7 +121,7 @@ function NodeCard({ node, onTerminal }: { node: FleetNode } & Pick<ClusterCardPr
         <TerminalButton hostname={node.hostname} onOpen={() => onTerminal(node)} />
       </div>
       <div className="mono">{sshAddressOf(node)}</div>
-      <div className="small quiet">{hostSize(node.facts)}</div>
+      <div className="small muted">{hostSize(node.facts)}</div>
       <div className="small">
         {text.nodeStatus[status]}
         {node.jumpHostId === null ? '' : `, ${text.fleet.via}`}
@@ -139,10 +139,10 @@ function Details({ row, now }: { row: ClusterRow; now: number }) {
     [text.fleet.lastSeen, seenAt === null ? text.fleet.neverSeen : formatTime(seenAt, now)],
   ] as const;
   return (
-    <dl className="corner-block">
+    <dl className="info-block">
       {cells.map(([title, value]) => (
         <div key={title}>
-          <dt className="cap">{title}</dt>
+          <dt className="caption">{title}</dt>
           <dd className={title === text.fleet.joinAddress ? 'mono' : ''}>{value}</dd>
         </div>
       ))}
@@ -233,7 +233,7 @@ export function ServerRing({ servers }: { servers: readonly FleetNode[] }) {
         </b>
         <span className="small">{text.fleet.tolerates(faultTolerance(servers.length))}</span>
         {active === servers.length ? null : (
-          <span className="small quiet">{text.fleet.activeNow(active)}</span>
+          <span className="small muted">{text.fleet.activeNow(active)}</span>
         )}
       </figcaption>
     </figure>

@@ -18,40 +18,40 @@ export function EmptyScreen({ about, live, nowMs, onImportFile, onAddHosts }: Em
   return (
     <>
       <main className="empty" aria-label={text.fleet.title}>
-        <section className="empty-sheet">
+        <section className="empty-panel">
           <h1>{labels.title}</h1>
-          <p className="say">{labels.intro}</p>
-          <div className="cap">{labels.getStarted}</div>
-          <div className="way">
-            <div className="way-say">
+          <p className="prose">{labels.intro}</p>
+          <div className="caption">{labels.getStarted}</div>
+          <div className="start-option">
+            <div className="start-option-text">
               <b>{labels.hostsTitle}</b>
-              <p className="say">{labels.hostsHint}</p>
+              <p className="prose">{labels.hostsHint}</p>
             </div>
             <button type="button" className="btn primary" onClick={onAddHosts}>
               {text.addHosts.button}
             </button>
           </div>
-          <div className="way">
-            <div className="way-say">
+          <div className="start-option">
+            <div className="start-option-text">
               <b>{labels.fileTitle}</b>
-              <p className="say">{labels.fileHint}</p>
+              <p className="prose">{labels.fileHint}</p>
             </div>
             <button type="button" className="btn" onClick={onImportFile}>
               {labels.fileButton}
             </button>
           </div>
-          <div className="cap">{labels.workflow}</div>
-          <ol className="usual-route">
+          <div className="caption">{labels.workflow}</div>
+          <ol className="workflow">
             {labels.steps.map(([name, hint]) => (
               <li key={name}>
                 <b>{name}</b>
-                <span className="small quiet">{hint}</span>
+                <span className="small muted">{hint}</span>
               </li>
             ))}
           </ol>
         </section>
         <aside className="empty-laptop" data-region="margin">
-          <span className="cap">{labels.laptop}</span>
+          <span className="caption">{labels.laptop}</span>
           {about === null ? null : <Laptop about={about} />}
         </aside>
       </main>
@@ -77,7 +77,7 @@ function Laptop({ about }: { about: About }) {
     <dl>
       {facts.map(([name, value]) => (
         <div key={name}>
-          <dt className="small quiet">{name}</dt>
+          <dt className="small muted">{name}</dt>
           <dd>{value}</dd>
         </div>
       ))}

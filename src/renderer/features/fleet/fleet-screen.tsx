@@ -78,7 +78,7 @@ function FleetOverview({ fleet, now, mark, ...props }: FleetOverviewProps) {
         <section className="fleet-list" data-region="list" ref={scroller}>
           <header className="fleet-head">
             <h1>{text.fleet.title}</h1>
-            <span className="quiet">{fleet === null ? '' : summaryOf(rows)}</span>
+            <span className="muted">{fleet === null ? '' : summaryOf(rows)}</span>
             <span className="push" />
             <button type="button" className="btn" onClick={props.onImportFile}>
               {text.siteFile.button}
@@ -129,7 +129,7 @@ function FleetOverview({ fleet, now, mark, ...props }: FleetOverviewProps) {
 
 function NoResults() {
   return (
-    <p className="say fleet-nothing">
+    <p className="prose fleet-empty">
       <b>{text.fleetTools.noResults}</b> {text.fleetTools.noResultsHint}
     </p>
   );

@@ -60,7 +60,7 @@ export function FleetTable(props: FleetTableProps) {
   const { columns } = text.fleet;
   return (
     <table
-      className={items.length > MANY_ROWS ? 'clusters many' : 'clusters'}
+      className={items.length > MANY_ROWS ? 'clusters virtualized' : 'clusters'}
       aria-rowcount={items.length + 1}
     >
       <thead>
@@ -135,7 +135,7 @@ function TableRow({ item, index, measure, selected, ...props }: TableRowProps) {
     case 'cluster':
       return (
         <tr
-          className={item.row.cluster.id === selected ? 'chosen' : ''}
+          className={item.row.cluster.id === selected ? 'selected' : ''}
           data-cluster={item.row.cluster.name}
           {...row}
         >
@@ -144,7 +144,7 @@ function TableRow({ item, index, measure, selected, ...props }: TableRowProps) {
       );
     case 'card':
       return (
-        <tr className="opened" {...row}>
+        <tr className="expanded" {...row}>
           <td colSpan={COLUMNS}>
             <ClusterCard {...props} row={item.row} />
           </td>
@@ -157,15 +157,15 @@ function SiteHead({ rows, onSecrets }: { rows: SiteRows } & Pick<FleetTableProps
   const { site } = rows;
   return (
     <>
-      <h2 className="site-name">{site.name}</h2> <span className="quiet small">{site.notes}</span>
-      <span className="site-glance">
+      <h2 className="site-name">{site.name}</h2> <span className="muted small">{site.notes}</span>
+      <span className="site-health">
         {healthCounts(rows).map(([health, count]) => (
           <span key={health} className="row">
             <Mark name={healthMarks[health]} size={16} label="" /> {count} {text.health[health]}
           </span>
         ))}
       </span>
-      <button type="button" className="btn slim site-do" onClick={() => onSecrets(site)}>
+      <button type="button" className="btn slim site-action" onClick={() => onSecrets(site)}>
         {text.secrets.button}
       </button>
     </>
@@ -196,12 +196,12 @@ function ClusterCells({
         >
           <Mark name={mark} />
           <span className="host">{cluster.name}</span>
-          <span className="glance">{text.health[health]}</span>
+          <span className="health">{text.health[health]}</span>
         </button>
       </td>
-      <td className="what">
+      <td>
         {text.distribution[cluster.distribution]} {cluster.version}
-        <span className="roomy">, {text.origin[cluster.origin]}</span>
+        <span className="wide-only">, {text.origin[cluster.origin]}</span>
       </td>
       <td>
         <NodeMarks nodes={servers} />
@@ -211,7 +211,7 @@ function ClusterCells({
       </td>
       <td>{toleranceText(row)}</td>
       <td className="run-text">{runText(row, now)}</td>
-      <td className="quiet">{seenAt === null ? text.fleet.neverSeen : seenText(seenAt, now)}</td>
+      <td className="muted">{seenAt === null ? text.fleet.neverSeen : seenText(seenAt, now)}</td>
     </>
   );
 }
@@ -268,7 +268,7 @@ function runText({ run }: ClusterRow, now: number) {
   return (
     <>
       {state} {phase === undefined ? '' : text.fleet.runPhase(index + 1, run.phases.length)}
-      {phase === undefined ? null : <span className="roomy">, {phase.title}</span>}
+      {phase === undefined ? null : <span className="wide-only">, {phase.title}</span>}
     </>
   );
 }

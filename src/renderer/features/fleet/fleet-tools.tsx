@@ -37,7 +37,7 @@ export function FleetTools({ view, sites, racks, found, all }: FleetToolsProps) 
         </span>
         <input
           ref={search}
-          className="line-field"
+          className="inline-field"
           value={filter.text}
           placeholder={labels.example}
           spellCheck={false}
@@ -83,7 +83,7 @@ export function FleetTools({ view, sites, racks, found, all }: FleetToolsProps) 
       )}
       {isFiltering(filter) ? (
         <>
-          <span className="fleet-found" role="status">
+          <span className="fleet-result-count" role="status">
             {labels.found(found, all)}
           </span>
           <button type="button" className="btn slim" onClick={() => view.setState({ fleet: noFilter })}>

@@ -114,14 +114,14 @@ export function ProblemList({ problems, isLoaded, onOpenRun, onVerifyKeys }: Pro
   const [showsAll, setShowsAll] = useState(false);
   const more = showsAll ? 0 : problems.length - MAX_NOTES;
   return (
-    <aside className="needs" data-region="margin" aria-label={text.fleet.problemsTitle}>
+    <aside className="problems" data-region="margin" aria-label={text.fleet.problemsTitle}>
       <div className="row">
-        <span className="cap">{text.fleet.problemsTitle}</span>
+        <span className="caption">{text.fleet.problemsTitle}</span>
         <span className="push" />
         <b>{isLoaded ? problems.length : ''}</b>
       </div>
       {isLoaded && problems.length === 0 ? (
-        <p className="say">
+        <p className="prose">
           <Mark name="done" label="" /> <b>{text.fleet.noProblems}</b> {text.fleet.noProblemsHint}
         </p>
       ) : null}
@@ -129,7 +129,7 @@ export function ProblemList({ problems, isLoaded, onOpenRun, onVerifyKeys }: Pro
         <ProblemNote key={problem.id} problem={problem} onOpenRun={onOpenRun} onVerifyKeys={onVerifyKeys} />
       ))}
       {more > 0 ? (
-        <button type="button" className="btn" data-more-needs onClick={() => setShowsAll(true)}>
+        <button type="button" className="btn" data-more-problems onClick={() => setShowsAll(true)}>
           {text.fleetTools.showMore(more)}
         </button>
       ) : null}
@@ -166,7 +166,7 @@ function ProblemNote({
   const [tone, mark] = appearance[kind];
   return (
     <Note tone={tone} mark={mark} title={titleOf(problem)}>
-      <p className="say">{hint[kind] ?? visible(error?.message ?? '')}</p>
+      <p className="prose">{hint[kind] ?? visible(error?.message ?? '')}</p>
       <FixSteps steps={error?.fix} />
       {nodes.length === 0 ? null : (
         <button type="button" className="btn" onClick={() => onVerifyKeys(nodes)}>

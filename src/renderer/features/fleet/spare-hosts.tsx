@@ -37,8 +37,8 @@ export function SpareHosts({ hosts, scroller, touch, onVerifyKeys, onTerminal }:
     <section className="spare" aria-label={text.fleet.spareTitle}>
       <header>
         <h2 className="spare-name">{text.fleet.spareTitle}</h2>{' '}
-        <span className="small quiet">{text.fleet.spareCount(hosts.length)}</span>
-        <button type="button" className="btn slim site-do" onClick={() => onVerifyKeys(hosts)}>
+        <span className="small muted">{text.fleet.spareCount(hosts.length)}</span>
+        <button type="button" className="btn slim site-action" onClick={() => onVerifyKeys(hosts)}>
           {text.hostKeys.button}
         </button>
       </header>
@@ -70,8 +70,8 @@ function SpareHost({ host, onTerminal }: { host: FleetNode } & Pick<SpareHostsPr
     <>
       <Mark name={mark} label="" />
       <HostName name={host.hostname} />
-      <span className="mono quiet">{sshAddressOf(host)}</span>
-      <span className="small quiet">{hint}</span>
+      <span className="mono muted">{sshAddressOf(host)}</span>
+      <span className="small muted">{hint}</span>
       <span className="push" />
       <TerminalButton hostname={host.hostname} onOpen={() => onTerminal(host)} />
     </>

@@ -46,8 +46,8 @@ export function AuditScreen({ audit, error, nowMs, search, onSearch }: AuditScre
         <section className="history-list" data-region="audit" aria-label={labels.list}>
           <ErrorNote error={error} />
           {entries.length === 0 ? null : <Entries entries={entries} nowMs={nowMs} />}
-          {audit?.more === true ? <p className="say quiet">{labels.newest(entries.length)}</p> : null}
-          {audit !== null && entries.length === 0 ? <p className="say quiet">{labels.none}</p> : null}
+          {audit?.more === true ? <p className="prose muted">{labels.newest(entries.length)}</p> : null}
+          {audit !== null && entries.length === 0 ? <p className="prose muted">{labels.none}</p> : null}
         </section>
       </main>
       <footer className="legend" />
@@ -77,14 +77,14 @@ function Entries({
               <time dateTime={at}>{formatTime(at, nowMs)}</time>
             </td>
             <td>{visible(who)}</td>
-            <td className="why">{visible(what)}</td>
-            <td className="host why">{visible(subject)}</td>
+            <td className="detail">{visible(what)}</td>
+            <td className="host detail">{visible(subject)}</td>
             <td>
               <span className="row">
                 <Mark name={marks[result]} size={16} label="" /> {text.audit.results[result]}
               </span>
             </td>
-            <td className="quiet why">{visible(detail)}</td>
+            <td className="muted detail">{visible(detail)}</td>
           </tr>
         ))}
       </tbody>

@@ -52,7 +52,7 @@ export function HistoryScreen(props: HistoryScreenProps) {
       <main className="history" aria-label={labels.title}>
         <header className="screen-head history-head" data-region="head">
           <h1>{labels.title}</h1>
-          <span className="quiet">{runs === null ? '' : labels.found(shown.length, runs.length)}</span>
+          <span className="muted">{runs === null ? '' : labels.found(shown.length, runs.length)}</span>
           <span className="push" />
           <a href="#/audit">{text.audit.title}</a>
           <input
@@ -66,8 +66,8 @@ export function HistoryScreen(props: HistoryScreenProps) {
         <section className="history-list" data-region="runs" aria-label={labels.list}>
           <ErrorNote error={error} />
           {shown.length === 0 ? null : <Runs {...props} shown={shown} />}
-          {runs !== null && more ? <p className="say quiet">{labels.newest(runs.length)}</p> : null}
-          <p className="say quiet">{listHint(props, shown.length)}</p>
+          {runs !== null && more ? <p className="prose muted">{labels.newest(runs.length)}</p> : null}
+          <p className="prose muted">{listHint(props, shown.length)}</p>
         </section>
         {comparison === null ? null : <ComparisonView comparison={comparison} nowMs={props.nowMs} />}
       </main>
@@ -104,7 +104,7 @@ function Runs({
       </thead>
       <tbody>
         {shown.map((run) => (
-          <tr key={run.id} data-run={run.id} className={selected.includes(run.id) ? 'chosen' : ''}>
+          <tr key={run.id} data-run={run.id} className={selected.includes(run.id) ? 'selected' : ''}>
             <td>
               <input
                 type="checkbox"
@@ -126,7 +126,7 @@ function Runs({
             </td>
             <td className="mono">{formatTime(run.startedAt, nowMs)}</td>
             <td className="mono">{durationText(run, nowMs)}</td>
-            <td className="quiet why">{visible(run.error?.message ?? '')}</td>
+            <td className="muted detail">{visible(run.error?.message ?? '')}</td>
           </tr>
         ))}
       </tbody>

@@ -160,12 +160,12 @@ export function ComparisonView({ comparison, nowMs }: ComparisonViewProps) {
 }
 
 function PhaseCell({ status, ms }: { readonly status: PhaseStatus | null; readonly ms: number | null }) {
-  if (status === null) return <td className="quiet">{text.history.compare.none}</td>;
+  if (status === null) return <td className="muted">{text.history.compare.none}</td>;
   return (
     <td>
       <span className="row">
         <Mark name={status} size={16} label="" /> {phaseStatusText[status]}
-        <span className="mono quiet">{ms === null ? '' : clockDuration(ms)}</span>
+        <span className="mono muted">{ms === null ? '' : clockDuration(ms)}</span>
       </span>
     </td>
   );
@@ -194,8 +194,8 @@ function Differing({
 }) {
   return (
     <>
-      <h2 className="cap">{title}</h2>
-      {children.length === 0 ? <p className="say quiet">{none}</p> : null}
+      <h2 className="caption">{title}</h2>
+      {children.length === 0 ? <p className="prose muted">{none}</p> : null}
       <ul className="mono">
         {children.map((line) => (
           <li key={line}>{visible(line)}</li>

@@ -41,13 +41,13 @@ export function Fingerprint({
   label: string;
 }) {
   return (
-    <div className="print" role="img" aria-label={label}>
+    <div className="fingerprint" role="img" aria-label={label}>
       {groups.map((group, index) => (
         // biome-ignore lint/suspicious/noArrayIndexKey: a group is identified only by its position.
         <span key={index}>
           {group.map(({ letter, kind }, position) => (
             // biome-ignore lint/suspicious/noArrayIndexKey: a character is identified only by its position.
-            <span key={position} className={`print-${kind}`}>
+            <span key={position} className={`fingerprint-${kind}`}>
               {letter}
             </span>
           ))}

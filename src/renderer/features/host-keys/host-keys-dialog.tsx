@@ -44,7 +44,7 @@ export function HostKeysDialog(props: HostKeysDialogProps) {
         <>
           {changed ? <Mark name="blocks" size={26} label="" /> : null}
           <h1>{titleOf(host, changed)}</h1>
-          <span className="quiet">{labels.progress(known, hosts.length)}</span>
+          <span className="muted">{labels.progress(known, hosts.length)}</span>
           <span className="push" />
           {changed ? (
             <Stamp tone="red">{labels.blockedAt(timeOfDay(host.hostKey?.askedAt ?? ''))}</Stamp>
@@ -55,11 +55,11 @@ export function HostKeysDialog(props: HostKeysDialogProps) {
       }
       foot={<Footer {...props} known={known} changed={changed} />}
     >
-      <div className="contact">
+      <div className="host-keys">
         <HostList hosts={hosts} selected={selected} onSelect={props.onSelect} />
-        <section className="contact-host" aria-live="polite">
+        <section className="host-key-panel" aria-live="polite">
           <ErrorNote error={error} />
-          {message === null ? null : <p className="say">{message}</p>}
+          {message === null ? null : <p className="prose">{message}</p>}
           {host === null ? null : (
             <>
               <JumpRoute host={host} />
@@ -87,7 +87,7 @@ function HostPanel(props: HostKeysDialogProps & { readonly host: HostState }) {
     const next = nextToVerify(hosts, host.nodeId);
     return <KnownKey host={host} now={now} onNext={next === null ? null : () => onSelect(next)} />;
   }
-  if (hostKey === null) return <p className="say">{text.hostKeys.fetching}</p>;
+  if (hostKey === null) return <p className="prose">{text.hostKeys.fetching}</p>;
   if (hostKey.state === 'unreachable') return <ErrorNote error={hostKey.error} />;
   if (hostKey.state === 'changed')
     return (
@@ -117,7 +117,7 @@ function Footer({ hosts, known, changed, onRefresh, onList, onTest, onClose }: F
   const statusText = changed ? labels.replaceHint : labels.safetyNote;
   return (
     <>
-      <span className="say">{testing > 0 ? labels.testing(tested, tested + testing) : statusText}</span>
+      <span className="prose">{testing > 0 ? labels.testing(tested, tested + testing) : statusText}</span>
       <span className="push" />
       <button type="button" className="btn" onClick={onRefresh} disabled={testing > 0}>
         {labels.refresh}
@@ -148,22 +148,22 @@ export function JumpRoute({ host }: { host: HostState }) {
   const [mark, statusText] = statusOf(host);
   const reached = host.hostKey !== null && host.hostKey.state !== 'unreachable';
   return (
-    <div className="key-way">
+    <div className="jump-route">
       <span className="host">{labels.laptop}</span>
       {host.jumpHosts.map((jump) => (
         <span className="row" key={jump}>
-          <span className={reached ? 'key-line' : 'key-line open'} />
+          <span className={reached ? 'jump-line' : 'jump-line open'} />
           <Mark name={reached ? 'done' : 'unseen'} label="" />
           <span className="host">{visible(jump)}</span>
-          <span className="small quiet">{reached ? labels.jumpReached : labels.jumpNotReached}</span>
+          <span className="small muted">{reached ? labels.jumpReached : labels.jumpNotReached}</span>
         </span>
       ))}
       <span
-        className={host.pinned !== null || host.hostKey?.state === 'known' ? 'key-line' : 'key-line open'}
+        className={host.pinned !== null || host.hostKey?.state === 'known' ? 'jump-line' : 'jump-line open'}
       />
       <Mark name={mark} label="" />
       <span className="host">{visible(host.hostname)}</span>
-      <span className="small quiet">{statusText}</span>
+      <span className="small muted">{statusText}</span>
     </div>
   );
 }
@@ -192,14 +192,18 @@ export function HostList({ hosts, selected, onSelect }: HostListProps) {
     if (at >= 0) rows.scrollToIndex(at);
   }, [at]);
   return (
-    <nav className="met-list" ref={scroller} aria-label={text.hostKeys.hosts}>
+    <nav className="host-key-list" ref={scroller} aria-label={text.hostKeys.hosts}>
       <ul style={{ height: rows.getTotalSize() }}>
         {rows.getVirtualItems().map(({ index, start }) => {
           const host = hosts[index];
           if (host === undefined) return null;
           const [mark, statusText] = statusOf(host);
           return (
-            <li key={host.nodeId} style={{ transform: `translateY(${start}px)` }} data-met={host.hostname}>
+            <li
+              key={host.nodeId}
+              style={{ transform: `translateY(${start}px)` }}
+              data-key-host={host.hostname}
+            >
               <button
                 type="button"
                 aria-current={host.nodeId === selected ? 'true' : undefined}
@@ -207,7 +211,7 @@ export function HostList({ hosts, selected, onSelect }: HostListProps) {
               >
                 <Mark name={mark} label="" />
                 <span className="host">{visible(host.hostname)}</span>
-                <span className="small quiet">{statusText}</span>
+                <span className="small muted">{statusText}</span>
               </button>
             </li>
           );

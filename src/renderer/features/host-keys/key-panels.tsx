@@ -33,13 +33,13 @@ export function UnknownKey({ hostKey, isPinning, onConfirm }: UnknownKeyProps) {
   };
   return (
     <form className="unknown-key" onSubmit={send}>
-      <p className="say">
+      <p className="prose">
         {labels.unknownKey(keyType(hostKey.algorithm))} <b>{labels.compare}</b>
       </p>
       <div className="row">
-        <span className="cap">{labels.fingerprint}</span>
+        <span className="caption">{labels.fingerprint}</span>
         <span className="push" />
-        <span className="small quiet">{labels.covered(maskedLength(hostKey.masked))}</span>
+        <span className="small muted">{labels.covered(maskedLength(hostKey.masked))}</span>
       </div>
       <Fingerprint label={labels.fingerprint} groups={fingerprintGroups(hostKey.masked)} />
       <div className="key-question">
@@ -70,8 +70,8 @@ export function KnownKey({ host, now, onNext }: KnownKeyProps) {
       {fingerprints.map(({ fingerprint, confirmedAt }) => (
         <div className="known-key" key={fingerprint}>
           <div className="row">
-            <span className="cap">{labels.pinned}</span>
-            <span className="small quiet">
+            <span className="caption">{labels.pinned}</span>
+            <span className="small muted">
               {confirmedAt === null ? labels.justPinned : labels.pinnedAt(formatTime(confirmedAt, now))}
             </span>
           </div>
@@ -101,12 +101,12 @@ function Next({ onNext }: { onNext: () => void }) {
 function LoginResult({ host }: { host: HostState }) {
   const { test } = host;
   const labels = text.hostKeys;
-  if (test === 'testing') return <p className="say">{labels.loggingIn}</p>;
+  if (test === 'testing') return <p className="prose">{labels.loggingIn}</p>;
   if (test?.error != null) return <ErrorNote error={test.error} />;
-  if (test?.facts == null) return <p className="say">{labels.known}</p>;
+  if (test?.facts == null) return <p className="prose">{labels.known}</p>;
   const { os, cpus, memoryBytes, architecture, sudo } = test.facts;
   return (
-    <p className="say" data-tested={host.hostname}>
+    <p className="prose" data-tested={host.hostname}>
       <Mark name={sudo === 'denied' ? 'warns' : 'done'} label="" /> <b>{labels.loggedIn}</b> {visible(os)},{' '}
       {labels.facts(cpus, Math.round(memoryBytes / 2 ** 30), visible(architecture))}; {labels.sudo[sudo]}.
     </p>
@@ -129,23 +129,23 @@ export function ChangedKey({ host, hostKey, now, onReplace }: ChangedKeyProps) {
   return (
     <div className="changed-key">
       {replacing ? null : (
-        <p className="say">
+        <p className="prose">
           <b>{labels.changedMessage(host.address)}</b> {labels.changedWhy}
         </p>
       )}
       {hostKey.pinned.map(({ fingerprint, confirmedAt }) => (
         <div key={fingerprint}>
           <div className="row">
-            <span className="cap">{labels.pinned}</span>
-            <span className="small quiet">{labels.pinnedAt(formatTime(confirmedAt, now))}</span>
+            <span className="caption">{labels.pinned}</span>
+            <span className="small muted">{labels.pinnedAt(formatTime(confirmedAt, now))}</span>
           </div>
           <Fingerprint label={labels.pinned} groups={fingerprintGroups(fingerprint)} />
         </div>
       ))}
       <div>
         <div className="row">
-          <span className="cap tone-red">{labels.currentKey}</span>
-          <span className="small quiet">{labels.differ(countDifferences(shown))}</span>
+          <span className="caption tone-red">{labels.currentKey}</span>
+          <span className="small muted">{labels.differ(countDifferences(shown))}</span>
         </div>
         <Fingerprint label={labels.currentKey} groups={shown} />
       </div>
@@ -163,18 +163,18 @@ function Blocked({ onReplace }: { onReplace: () => void }) {
   return (
     <div className="key-question">
       <div>
-        <div className="cap">{labels.sent}</div>
+        <div className="caption">{labels.sent}</div>
         <p className="row">
           <Mark name="skipped" size={16} label="" /> {labels.nothingSent}
         </p>
       </div>
       <div>
-        <div className="cap">{labels.reinstall}</div>
-        <p className="say">
+        <div className="caption">{labels.reinstall}</div>
+        <p className="prose">
           {labels.reinstallHint} <b>{labels.checkOnHost}</b>
         </p>
       </div>
-      <button type="button" className="btn bad" onClick={onReplace}>
+      <button type="button" className="btn danger" onClick={onReplace}>
         {labels.replace}
       </button>
     </div>
@@ -197,7 +197,7 @@ function Replacement({ host, hostKey, onReplace }: Omit<ChangedKeyProps, 'now'>)
       <Field label={labels.hostName(visible(host.hostname))} value={hostname} onType={setHostname} mono />
       <Field label={labels.reason} value={reason} onType={setReason} placeholder={labels.reasonExample} />
       <FingerprintInput hostKey={hostKey} typed={typed} onType={setTyped} />
-      <button type="submit" className="btn bad" disabled={!ready}>
+      <button type="submit" className="btn danger" disabled={!ready}>
         {labels.replaceNow}
       </button>
     </form>
@@ -226,22 +226,22 @@ export function FingerprintInput({ hostKey, typed, onType, first = false }: Fing
   return (
     <>
       <div>
-        <div className="cap">{labels.onHost}</div>
-        <p className="say">{labels.onHostHint}</p>
+        <div className="caption">{labels.onHost}</div>
+        <p className="prose">{labels.onHostHint}</p>
         <code className="mono">{fingerprintCommand(hostKey.algorithm)}</code>
       </div>
       <label>
-        <span className="cap">{labels.type(length)}</span>
+        <span className="caption">{labels.type(length)}</span>
         <input
           ref={field}
-          className="mono key-letters"
+          className="mono key-input"
           value={typed}
           maxLength={300}
           spellCheck={false}
           autoComplete="off"
           onChange={(event) => onType(event.target.value)}
         />
-        <span className="small quiet">{labels.typed(extractCharacters(typed).length, length)}</span>
+        <span className="small muted">{labels.typed(extractCharacters(typed).length, length)}</span>
       </label>
     </>
   );

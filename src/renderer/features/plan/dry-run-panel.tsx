@@ -29,8 +29,8 @@ export function DryRunPanel({ dryRun, nowMs, onDryRun, onStop }: DryRunPanelProp
   const words = text.plan.dryRun;
   const isRunning = dryRun !== null && dryRun.endedAtMs === null;
   return (
-    <section className="look" aria-label={words.title} data-region="look">
-      <header className="look-head">
+    <section className="dry-run" aria-label={words.title} data-region="look">
+      <header className="dry-run-head">
         <b>{words.title}</b>
         {dryRun === null ? null : <DryRunHeadline dryRun={dryRun} nowMs={nowMs} />}
         <span className="push" />
@@ -39,8 +39,8 @@ export function DryRunPanel({ dryRun, nowMs, onDryRun, onStop }: DryRunPanelProp
         </button>
       </header>
       {/* biome-ignore lint/a11y/noNoninteractiveTabindex: the region scrolls, so it needs keyboard focus. */}
-      <div className="look-lines" tabIndex={0}>
-        {dryRun === null ? <p className="say quiet">{words.none}</p> : <DryRunLines dryRun={dryRun} />}
+      <div className="dry-run-lines" tabIndex={0}>
+        {dryRun === null ? <p className="prose muted">{words.none}</p> : <DryRunLines dryRun={dryRun} />}
       </div>
     </section>
   );
@@ -51,7 +51,7 @@ function DryRunLines({ dryRun: { lines, error, end } }: { readonly dryRun: DryRu
     <>
       {lines.map((line) =>
         line.type === 'phase' ? (
-          <h2 key={line.phaseId} className="cap">
+          <h2 key={line.phaseId} className="caption">
             {line.number} {line.title}
           </h2>
         ) : (
@@ -67,13 +67,13 @@ function DryRunHeadline({ dryRun, nowMs }: { readonly dryRun: DryRunState; reado
   const words = text.plan.dryRun;
   const { endedAtMs, startedAtMs, end } = dryRun;
   if (endedAtMs === null)
-    return <span className="quiet">{words.running(formatDuration(nowMs - startedAtMs))}</span>;
+    return <span className="muted">{words.running(formatDuration(nowMs - startedAtMs))}</span>;
   const at = timeOfDay(new Date(endedAtMs).toISOString()).slice(0, 5);
   const verdict = dryRunVerdict(dryRun, at);
   return (
     <>
       <Stamp tone={verdict.tone}>{verdict.stamp}</Stamp>
-      {end === null ? null : <span className="quiet">{words.summary(end.summary)}</span>}
+      {end === null ? null : <span className="muted">{words.summary(end.summary)}</span>}
     </>
   );
 }
@@ -81,13 +81,13 @@ function DryRunHeadline({ dryRun, nowMs }: { readonly dryRun: DryRunState; reado
 function StepLine({ line }: { readonly line: Extract<DryRunLine, { type: 'step' }> }) {
   const { host, title, status, text: detail, diff } = line;
   return (
-    <div className="look-step">
+    <div className="dry-run-step">
       <p className="row">
         <Mark name={marks[status]} size={16} label="" />
         <HostName name={host ?? text.plan.dryRun.cluster} />
         <span title={title}>{title}</span>
         <b>{text.plan.dryRun.statuses[status]}</b>
-        <span className="quiet look-said">{visible(detail)}</span>
+        <span className="muted dry-run-detail">{visible(detail)}</span>
       </p>
       {diff === null ? null : <Diff text={diff} />}
     </div>
@@ -111,6 +111,6 @@ function Diff({ text: diff }: { readonly text: string }) {
 }
 
 function diffClass(line: string): string {
-  if (line.startsWith('+') && !line.startsWith('+++')) return 'comes';
-  return line.startsWith('-') && !line.startsWith('---') ? 'goes' : '';
+  if (line.startsWith('+') && !line.startsWith('+++')) return 'added';
+  return line.startsWith('-') && !line.startsWith('---') ? 'deleted' : '';
 }

@@ -17,7 +17,7 @@ export function HostSelection({ hosts, limit, onLimit }: HostSelectionProps) {
     onLimit(hosts.filter(matches).map(({ hostname }) => hostname));
   return (
     <>
-      <label className="accept">
+      <label className="checkbox">
         <input
           type="checkbox"
           checked={limit !== undefined}
@@ -44,7 +44,7 @@ export function HostSelection({ hosts, limit, onLimit }: HostSelectionProps) {
           </div>
           <div className="plan-host-list">
             {hosts.map(({ hostname }) => (
-              <label className="accept" key={hostname}>
+              <label className="checkbox" key={hostname}>
                 <input
                   type="checkbox"
                   checked={selected.has(hostname)}
@@ -58,7 +58,7 @@ export function HostSelection({ hosts, limit, onLimit }: HostSelectionProps) {
               </label>
             ))}
           </div>
-          <p className="small quiet">{words.others}</p>
+          <p className="small muted">{words.others}</p>
         </fieldset>
       )}
     </>

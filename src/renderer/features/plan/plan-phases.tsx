@@ -45,27 +45,27 @@ function PhaseRow(props: PhaseRowProps) {
   const isFinal = phase.reversal === 'irreversible' && phase.skip === null;
   return (
     <li
-      className={`${isFinal ? 'final' : ''} ${isFirstIrreversible ? 'no-return' : ''}`}
+      className={`${isFinal ? 'irreversible' : ''} ${isFirstIrreversible ? 'first-irreversible' : ''}`}
       data-phase={phase.id}
     >
       {isFirstIrreversible ? (
-        <p className="no-return-say row">
+        <p className="irreversible-warning row">
           <Mark name="blocks" label="" /> <b>{words.noReturn(phase.title)}</b>
         </p>
       ) : null}
       <button type="button" className="plan-row" aria-expanded={isOpen} onClick={onToggle}>
         <span className="plan-number">{number}</span>
         <b className="plan-name">{phase.title}</b>
-        <span className="say plan-say">{phase.purpose}</span>
+        <span className="prose">{phase.purpose}</span>
         <span className="mono plan-time">{time ?? ''}</span>
-        <span className="small quiet plan-where">{where}</span>
-        <span className={`small plan-back ${isFinal ? 'tone-red' : 'quiet'}`}>
+        <span className="small muted plan-targets">{where}</span>
+        <span className={`small plan-reversal ${isFinal ? 'tone-red' : 'muted'}`}>
           {phase.reversal === 'reversible' ? '↩ ' : ''}
           {phase.skip === null ? words.reversal[phase.reversal] : words.skipped}
         </span>
       </button>
       {phase.pauseBefore ? (
-        <p className="small row plan-wish">
+        <p className="small row plan-pause">
           <Mark name="waiting" size={16} label="" /> {words.pauses}
         </p>
       ) : null}
@@ -81,11 +81,11 @@ function PhaseDetails(props: PhaseRowProps) {
       <ul>
         {stepLines(phase, props.hostOf).map(({ id, host, title }) => (
           <li key={id}>
-            <span className="host">{host}</span> <span className="say">{title}</span>
+            <span className="host">{host}</span> <span className="prose">{title}</span>
           </li>
         ))}
       </ul>
-      <p className="small quiet">
+      <p className="small muted">
         {text.plan.rollback}: {phase.undo}
       </p>
       <PhaseOptions {...props} />
@@ -102,8 +102,8 @@ function PhaseOptions({ row, options, onOptions, questions }: PhaseRowProps) {
   const pauses = options.pauseBefore.includes(id);
   const others = options.pauseBefore.filter((other) => other !== id);
   return (
-    <div className="plan-wishes">
-      <label className="accept">
+    <div className="plan-options">
+      <label className="checkbox">
         <input
           type="checkbox"
           checked={pauses}
@@ -113,7 +113,7 @@ function PhaseOptions({ row, options, onOptions, questions }: PhaseRowProps) {
       </label>
       {question === undefined ? null : (
         <>
-          <label className="accept">
+          <label className="checkbox">
             <input
               type="checkbox"
               checked={skip !== undefined}
@@ -126,7 +126,7 @@ function PhaseOptions({ row, options, onOptions, questions }: PhaseRowProps) {
             />
             {words.skip}
           </label>
-          <span className="small quiet">{question}</span>
+          <span className="small muted">{question}</span>
         </>
       )}
       {skip === undefined ? null : (

@@ -57,12 +57,14 @@ export function PlanScreen(props: PlanScreenProps) {
   return (
     <>
       <main
-        className={props.dryRun === null ? 'plan-screen' : 'plan-screen looked'}
+        className={props.dryRun === null ? 'plan-screen' : 'plan-screen has-dry-run'}
         aria-label={text.plan.title}
       >
         <PlanHead {...props} />
-        <section className="plan-sheet" data-region="plan" aria-label={text.plan.phases}>
-          {plan === null && error === null ? <p className="say plan-wait">{text.plan.creating}</p> : null}
+        <section className="plan-body" data-region="plan" aria-label={text.plan.phases}>
+          {plan === null && error === null ? (
+            <p className="prose plan-loading">{text.plan.creating}</p>
+          ) : null}
           {plan === null ? null : (
             <PlanPhases
               rows={rows}
@@ -106,7 +108,7 @@ export function PlanScreen(props: PlanScreenProps) {
           />
         </aside>
       </main>
-      <footer className="legend small quiet">
+      <footer className="legend small muted">
         <span className="push" />
         {text.plan.legend}
       </footer>
@@ -123,12 +125,12 @@ function PlanHead(props: PlanScreenProps) {
       {plan === null ? null : (
         <>
           <Stamp tone="ink">{words.planned(timeOfDay(plan.madeAt).slice(0, 5))}</Stamp>
-          <span className="quiet">{summaryOf(plan)}</span>
+          <span className="muted">{summaryOf(plan)}</span>
         </>
       )}
       <span className="push" />
       {/* biome-ignore lint/a11y/useSemanticElements: a fieldset cannot be laid out as part of a bar. */}
-      <div className="themes" role="group" aria-label={words.operationList}>
+      <div className="segmented" role="group" aria-label={words.operationList}>
         {operationList.map(({ id: name, title }) => (
           <button
             type="button"

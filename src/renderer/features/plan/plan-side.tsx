@@ -35,11 +35,11 @@ export function PlanSide({ plan, error, durations, votes, dryRun, onFix }: PlanS
       <ErrorNote error={error} />
       {plan === null ? null : (
         <section>
-          <h2 className="cap side-head">
+          <h2 className="caption side-head">
             {words.findings} <span className="push" /> {words.findingCount(blocks, findings.length - blocks)}
           </h2>
           {findings.length === 0 ? (
-            <p className="say quiet">
+            <p className="prose muted">
               {dryRunResult === null ? words.noFindings : words.noFindingsAfterDryRun}
             </p>
           ) : null}
@@ -62,8 +62,8 @@ export function PlanSide({ plan, error, durations, votes, dryRun, onFix }: PlanS
       )}
       <Votes rows={votes} />
       <section>
-        <h2 className="cap">{words.time.title}</h2>
-        <p className="say">{estimateText(durations)}</p>
+        <h2 className="caption">{words.time.title}</h2>
+        <p className="prose">{estimateText(durations)}</p>
       </section>
     </>
   );
@@ -83,8 +83,8 @@ function Votes({ rows }: { readonly rows: readonly VotersRow[] }) {
   const danger = rows.find(({ isDangerous }) => isDangerous);
   return (
     <section>
-      <h2 className="cap">{words.title}</h2>
-      <table className="votes">
+      <h2 className="caption">{words.title}</h2>
+      <table className="quorum-table">
         <thead>
           <tr>
             <th scope="col">{words.columns.when}</th>
@@ -158,7 +158,7 @@ export function PlanStart(props: PlanStartProps) {
         limit={options.limit}
         onLimit={(limit) => onOptions({ ...options, limit })}
       />
-      <label className="accept">
+      <label className="checkbox">
         <input
           type="checkbox"
           checked={options.pauseBetween}
@@ -166,7 +166,7 @@ export function PlanStart(props: PlanStartProps) {
         />
         {words.pauseBetween}
       </label>
-      <p className="say">
+      <p className="prose">
         {starting ? words.starting : (blocker ?? (asksName ? '' : startHint(props.dryRun)))}
       </p>
       {asksName ? (
@@ -183,7 +183,12 @@ export function PlanStart(props: PlanStartProps) {
           {starting ? text.close : words.cancel}
         </button>
         <span className="push" />
-        <button type="submit" data-start className={asksName ? 'btn bad' : 'btn primary'} disabled={disabled}>
+        <button
+          type="submit"
+          data-start
+          className={asksName ? 'btn danger' : 'btn primary'}
+          disabled={disabled}
+        >
           {words.start}
         </button>
       </div>

@@ -80,23 +80,23 @@ export function NoteList({ run, runNotes, open, onOpen, onFix }: NoteListProps) 
   const { notes, passed } = runNotes;
   return (
     <>
-      <div className="margin-head">
-        <span className="cap">{text.run.notes}</span>
-        <span className="small quiet">{notes.length === 0 ? '' : `· ${notes.length}`}</span>
+      <div className="notes-head">
+        <span className="caption">{text.run.notes}</span>
+        <span className="small muted">{notes.length === 0 ? '' : `· ${notes.length}`}</span>
       </div>
       {notes.length === 0 ? (
-        <p className="say quiet">
+        <p className="prose muted">
           <b>{text.run.notesNone}</b> {text.run.notesNoneHint}
         </p>
       ) : null}
       {notes.map((note, index) => {
         const isOpen = note.id === open;
-        const fold =
-          index < OPEN_LIMIT ? {} : { folded: !isOpen, onFold: () => onOpen(isOpen ? null : note.id) };
-        return <NoteItem key={note.id} note={note} run={run} fold={fold} onFix={onFix} />;
+        const collapse =
+          index < OPEN_LIMIT ? {} : { collapsed: !isOpen, onToggle: () => onOpen(isOpen ? null : note.id) };
+        return <NoteItem key={note.id} note={note} run={run} collapse={collapse} onFix={onFix} />;
       })}
       {passed === 0 ? null : (
-        <p className="row small quiet">
+        <p className="row small muted">
           <Mark name="unchanged" size={16} label="" /> {text.run.checksPassed(passed)}
         </p>
       )}
@@ -104,43 +104,43 @@ export function NoteList({ run, runNotes, open, onOpen, onFix }: NoteListProps) 
   );
 }
 
-type Fold = Pick<NoteProps, 'folded' | 'onFold'>;
+type CollapseProps = Pick<NoteProps, 'collapsed' | 'onToggle'>;
 
 interface NoteItemProps extends Pick<NoteListProps, 'run' | 'onFix'> {
   readonly note: RunNote;
-  readonly fold: Fold;
+  readonly collapse: CollapseProps;
 }
 
-function NoteItem({ note, run, fold, onFix }: NoteItemProps) {
+function NoteItem({ note, run, collapse, onFix }: NoteItemProps) {
   if (note.kind === 'finding') {
     const { finding, subjects } = note;
     return (
-      <FindingNote finding={finding} subjects={subjects} {...fold}>
+      <FindingNote finding={finding} subjects={subjects} {...collapse}>
         <FixButton quickFix={quickFixForFinding(finding, subjects)} onFix={onFix} />
       </FindingNote>
     );
   }
-  return <StepNote step={note.step} run={run} fold={fold} onFix={onFix} />;
+  return <StepNote step={note.step} run={run} collapse={collapse} onFix={onFix} />;
 }
 
 interface StepNoteProps {
   readonly step: RunStep;
   readonly run: RunView;
-  readonly fold: Fold;
+  readonly collapse: CollapseProps;
   readonly onFix: (quickFix: QuickFix) => void;
 }
 
-function StepNote({ step, run, fold, onFix }: StepNoteProps) {
+function StepNote({ step, run, collapse, onFix }: StepNoteProps) {
   const { snapshot } = run;
   const host = snapshot.nodes.find(({ id }) => id === step.nodeId)?.hostname ?? snapshot.clusterName;
   const phase = snapshot.run.plan.phases.find(({ id }) => id === step.phaseId)?.title ?? step.phaseId;
-  const fixIt = fixesOfStep(step, host, snapshot.run).map((quickFix) => (
+  const fixButtons = fixesOfStep(step, host, snapshot.run).map((quickFix) => (
     <FixButton key={quickFix.kind} quickFix={quickFix} onFix={onFix} />
   ));
   if (step.status === 'waiting') {
     return (
-      <Note tone="ochre" mark="waiting" title={text.run.waitingTitle(host)} {...fold}>
-        <p className="say">
+      <Note tone="ochre" mark="waiting" title={text.run.waitingTitle(host)} {...collapse}>
+        <p className="prose">
           <b>{text.run.waitsFor(visible(step.waitingFor ?? ''))}</b>{' '}
           {sentence(text.run.lastStatusSentence(visible(step.lastReason ?? '')))}
         </p>
@@ -149,9 +149,9 @@ function StepNote({ step, run, fold, onFix }: StepNoteProps) {
   }
   if (step.status === 'interrupted') {
     return (
-      <Note tone="ochre" mark="interrupted" title={text.run.interruptedTitle(host, phase)} {...fold}>
+      <Note tone="ochre" mark="interrupted" title={text.run.interruptedTitle(host, phase)} {...collapse}>
         <ErrorBody error={step.error} />
-        {fixIt}
+        {fixButtons}
       </Note>
     );
   }
@@ -160,9 +160,9 @@ function StepNote({ step, run, fold, onFix }: StepNoteProps) {
       ? text.run.rollbackFailedTitle(host, phase)
       : text.run.failedTitle(host, phase);
   return (
-    <Note tone="red" mark="failed" title={title} tag={step.error?.code} {...fold}>
+    <Note tone="red" mark="failed" title={title} tag={step.error?.code} {...collapse}>
       <ErrorBody error={step.error} />
-      {fixIt}
+      {fixButtons}
     </Note>
   );
 }

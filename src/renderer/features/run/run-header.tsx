@@ -50,10 +50,10 @@ export function RunHead({ run, appNow, durations, ...actions }: RunHeadProps) {
           <Mark name="failed" label="" /> {text.run.failedSteps(failed)}
         </b>
       )}
-      <span className="small quiet run-facts">
+      <span className="small muted run-facts">
         {started} · <b>{formatDuration(runDurationMs(run, appNow))}</b>
         {isBusy(row) ? expected(durations) : ''}
-        <span className="roomy"> · {text.run.planned(formatTime(row.plan.madeAt, appNow))}</span>
+        <span className="wide-only"> · {text.run.planned(formatTime(row.plan.madeAt, appNow))}</span>
       </span>
       <span className="push" />
       <RunActions run={run} {...actions} />
@@ -102,7 +102,7 @@ function RunActions({
         </button>
       ) : null}
       {canRollBack(snapshot) ? (
-        <button type="button" className="btn bad" onClick={onRollBack}>
+        <button type="button" className="btn danger" onClick={onRollBack}>
           {status === 'needs-attention' ? text.run.resumeRollback : text.run.rollBack} <kbd>B</kbd>
         </button>
       ) : null}

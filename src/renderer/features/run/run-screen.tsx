@@ -43,7 +43,7 @@ export function RunScreen(props: RunScreenProps) {
   const now = useNow();
   const selected = useStore(view);
   const [open, setOpen] = useState<string | null>(null);
-  const [tall, setTall] = useState(false);
+  const [isExpanded, setExpanded] = useState(false);
   const run = live.known;
   // Recomputed when the run changes, not on every clock tick.
   const { matrix, runNotes, counts } = useMemo(() => deriveRun(run), [run]);
@@ -51,7 +51,7 @@ export function RunScreen(props: RunScreenProps) {
   const appNow = now + live.clockOffsetMs;
   return (
     <>
-      <main className={tall ? 'run tall' : 'run'} aria-label={text.run.nav}>
+      <main className={isExpanded ? 'run log-expanded' : 'run'} aria-label={text.run.nav}>
         <RunHead run={run} appNow={appNow} {...props} />
         <StatusBand run={run} columns={matrix.columns} durations={props.durations} appNow={appNow} />
         <MatrixTable
@@ -68,10 +68,10 @@ export function RunScreen(props: RunScreenProps) {
           view={view}
           services={log}
           appNow={appNow}
-          tall={tall}
-          onTall={setTall}
+          isExpanded={isExpanded}
+          onExpanded={setExpanded}
         />
-        <aside className="margin" data-region="margin" aria-label={text.run.notes}>
+        <aside className="notes-panel" data-region="margin" aria-label={text.run.notes}>
           {live.error === null ? null : (
             <Note tone="red" mark="blocks" title={live.error.message} tag={live.error.code}>
               <Fix of={live.error} />
@@ -91,7 +91,7 @@ export function RunScreen(props: RunScreenProps) {
 function RunSummary({ run: { snapshot } }: { readonly run: RunView }) {
   const { steps, run } = snapshot;
   return (
-    <p className="small quiet run-summary">
+    <p className="small muted run-summary">
       <span>{text.run.stepsDone(steps.filter(isDone).length, steps.length)}</span>
       <span className="mono">{run.id}</span>
     </p>

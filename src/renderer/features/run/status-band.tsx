@@ -84,8 +84,8 @@ function Band({ tone, mark, sentence, durationMs, foot }: BandProps) {
   return (
     <section className={`band band-${tone} ${foot === undefined ? 'band-plain' : ''}`} data-region="band">
       <Mark name={mark} size={26} label="" />
-      <p className="say">{sentence}</p>
-      <b className="band-span">{durationMs === undefined ? '' : formatDuration(durationMs)}</b>
+      <p className="prose">{sentence}</p>
+      <b className="band-duration">{durationMs === undefined ? '' : formatDuration(durationMs)}</b>
       {foot === undefined ? null : <div className="band-foot">{foot}</div>}
     </section>
   );
@@ -243,7 +243,7 @@ export function PhaseGauge({ nowMs, timeoutMs, usual }: GaugeTimes) {
         <path d={`M${2 + LINE_PX} 2V16`} stroke="var(--red)" strokeWidth={2} />
         <path d={`M${2 + at(nowMs)} 3V16`} stroke="var(--ink)" strokeWidth={4} />
       </svg>
-      <span>{labels.join(' · ')}</span> <span className="roomy">· {text.run.afterTimeout}</span>
+      <span>{labels.join(' · ')}</span> <span className="wide-only">· {text.run.afterTimeout}</span>
     </>
   );
 }

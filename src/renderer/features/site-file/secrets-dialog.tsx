@@ -27,7 +27,7 @@ export function SecretsDialog({ siteName, secrets, error, onSubmit, onClose }: S
       head={<h1>{title}</h1>}
       foot={
         <>
-          <span className="say">
+          <span className="prose">
             {open === 0 ? text.secrets.noneMissing : text.secrets.missingCount(open)}
           </span>
           <span className="push" />
@@ -37,7 +37,7 @@ export function SecretsDialog({ siteName, secrets, error, onSubmit, onClose }: S
         </>
       }
     >
-      <p className="say">{text.secrets.intro}</p>
+      <p className="prose">{text.secrets.intro}</p>
       <ErrorNote error={error} />
       {secrets.map((secret) => (
         <SecretField key={`${secret.kind} ${secret.id}`} secret={secret} onSubmit={onSubmit} />
@@ -72,7 +72,7 @@ function SecretField({
       <div className="row">
         <Mark name={isGiven ? 'done' : 'warns'} label="" />
         <b>{label}</b>
-        <span className="small quiet">
+        <span className="small muted">
           {isGiven ? labels.entered : labels.missing}, {isStored ? labels.stored : labels.notStored}
         </span>
       </div>
@@ -80,7 +80,7 @@ function SecretField({
         {kind === 'credential-key' ? (
           <textarea
             {...field}
-            className="mono covered"
+            className="mono masked"
             rows={3}
             placeholder={labels.keyHint}
             onChange={(event) => setTyped(event.target.value)}

@@ -42,7 +42,7 @@ export function SiteFileDialog(props: SiteFileDialogProps) {
       ) : (
         <>
           <ChangeList preview={read} />
-          <DirectoryField besideIt={read.relativePaths} directory={directory} onType={setTyped} />
+          <DirectoryField otherFiles={read.relativePaths} directory={directory} onType={setTyped} />
         </>
       )}
     </Dialog>
@@ -51,21 +51,21 @@ export function SiteFileDialog(props: SiteFileDialogProps) {
 
 function Unread({ fileName, preview, error }: SiteFileDialogProps) {
   if (preview?.read === false) return <Problems fileName={fileName} problems={preview.problems} />;
-  return error === null ? <p className="say">{text.siteFile.reading(fileName)}</p> : null;
+  return error === null ? <p className="prose">{text.siteFile.reading(fileName)}</p> : null;
 }
 
 interface DirectoryFieldProps {
-  readonly besideIt: readonly string[];
+  readonly otherFiles: readonly string[];
   readonly directory: string;
   readonly onType: (directory: string) => void;
 }
 
 /** Asks for the file's directory to resolve relative paths. The browser does not reveal it. */
-function DirectoryField({ besideIt, directory, onType }: DirectoryFieldProps) {
-  if (besideIt.length === 0) return null;
+function DirectoryField({ otherFiles, directory, onType }: DirectoryFieldProps) {
+  if (otherFiles.length === 0) return null;
   return (
     <label className="site-directory">
-      <span className="cap">{text.siteFile.directory}</span>
+      <span className="caption">{text.siteFile.directory}</span>
       <input
         className="mono"
         value={directory}
@@ -73,7 +73,7 @@ function DirectoryField({ besideIt, directory, onType }: DirectoryFieldProps) {
         spellCheck={false}
         onChange={(event) => onType(event.target.value)}
       />
-      <span className="say">{text.siteFile.directoryHint(besideIt)}</span>
+      <span className="prose">{text.siteFile.directoryHint(otherFiles)}</span>
     </label>
   );
 }
@@ -85,7 +85,7 @@ function Header({ fileName, read }: { fileName: string; read: Read | null }) {
   return (
     <>
       <h1>{read === null ? labels.title : labels.heading(fileName)}</h1>
-      <span className="quiet">{read === null ? '' : labels.summary(read.hosts, read.clusters.length)}</span>
+      <span className="muted">{read === null ? '' : labels.summary(read.hosts, read.clusters.length)}</span>
     </>
   );
 }
@@ -97,7 +97,7 @@ function Footer(props: SiteFileDialogProps & { readonly read: Read | null; reado
   const ready = read !== null && read.refused === null && (!hasRelativePaths || looksAbsolute(directory));
   return (
     <>
-      <span className="say">{saving ? labels.saving : read === null ? '' : labels.safetyNote}</span>
+      <span className="prose">{saving ? labels.saving : read === null ? '' : labels.safetyNote}</span>
       <span className="push" />
       <button type="button" className="btn" data-first onClick={props.onClose}>
         {saving ? text.close : labels.cancel}
@@ -138,11 +138,11 @@ function ChangeList({ preview }: { preview: Extract<SitePreview, { read: true }>
   const groups = groupsOf(changes);
   return (
     <>
-      <p className="say">
+      <p className="prose">
         <b>{(isNew ? labels.isNew : labels.isKnown)(visible(siteName))}</b>{' '}
         {changes.length === 0 && preview.refused === null ? labels.nothing : ''}
       </p>
-      {changes.some(({ kind }) => kind === 'trusts') ? <p className="say">{labels.accept}</p> : null}
+      {changes.some(({ kind }) => kind === 'trusts') ? <p className="prose">{labels.accept}</p> : null}
       <ul className="site-changes">
         {groups.map(([key, group]) => (
           <ChangeGroup key={key} group={group} />
@@ -175,13 +175,13 @@ function ChangeGroup({ group }: { group: readonly SiteChange[] }) {
             <li key={`${name} ${details.join(' ')}`}>
               <span className="host">{visible(name)}</span>
               {details.map((detail) => (
-                <span key={detail} className="mono quiet">
+                <span key={detail} className="mono muted">
                   {visible(detail)}
                 </span>
               ))}
             </li>
           ))}
-          {more > 0 ? <li className="quiet">{labels.more(more)}</li> : null}
+          {more > 0 ? <li className="muted">{labels.more(more)}</li> : null}
         </ul>
       </div>
     </li>
@@ -202,7 +202,7 @@ function groupsOf(changes: readonly SiteChange[]): readonly (readonly [string, r
 function Problems({ fileName, problems }: { fileName: string; problems: readonly SiteProblem[] }) {
   return (
     <Note tone="red" mark="blocks" title={text.siteFile.problems(fileName, problems.length)}>
-      <p className="say">{text.siteFile.problemsFix}</p>
+      <p className="prose">{text.siteFile.problemsFix}</p>
       <ProblemList problems={problems} />
     </Note>
   );
@@ -214,7 +214,7 @@ function ProblemList({ problems }: { problems: readonly SiteProblem[] }) {
       {problems.map(({ line, column, message, fix }) => (
         <li key={`${line}:${column}:${message}`}>
           <span className="mono">{text.siteFile.line(line)}</span>
-          <span className="say">
+          <span className="prose">
             <b>{visible(message)}</b> {visible(fix)}
           </span>
         </li>

@@ -25,7 +25,7 @@ export function BroadcastBar(props: BroadcastBarProps) {
   return (
     <section className="broadcast" data-region="broadcast" aria-label={words.broadcast}>
       <Mark name="warns" size={22} label="" />
-      <b className="broadcast-say" role="status">
+      <b className="broadcast-text" role="status">
         {promptingHost === null ? status : words.asksPassword(promptingHost)}
       </b>
       <div className="targets">
@@ -34,7 +34,7 @@ export function BroadcastBar(props: BroadcastBarProps) {
             <button
               type="button"
               key={id}
-              className="target out"
+              className="target excluded"
               aria-label={words.include(hostname)}
               onClick={() => include(layout, id)}
             >

@@ -40,7 +40,7 @@ export function HostList(props: HostListProps) {
     hosts.others.length === 0 ? hosts.nodes : [...hosts.nodes, null, ...hosts.others];
   const row = (entry: FleetNode | null) =>
     entry === null ? (
-      <h3 key="others" className="cap hosts-head">
+      <h3 key="others" className="caption hosts-head">
         {words.others}
       </h3>
     ) : (
@@ -48,7 +48,7 @@ export function HostList(props: HostListProps) {
     );
   return (
     <aside className="hosts" data-region="hosts" aria-label={words.hostsOf(scope.name)} ref={scroller}>
-      <h2 className="cap hosts-head">{words.hostsOf(scope.name)}</h2>
+      <h2 className="caption hosts-head">{words.hostsOf(scope.name)}</h2>
       {isLong ? (
         <div className="hosts-search">
           <input
@@ -58,17 +58,17 @@ export function HostList(props: HostListProps) {
             value={query}
             onChange={({ target }) => setQuery(target.value)}
           />
-          <span className="small quiet" role="status">
+          <span className="small muted" role="status">
             {query === '' ? '' : words.hostsFound(hosts.nodes.length + hosts.others.length, all)}
           </span>
         </div>
       ) : null}
-      {all === 0 ? <p className="small quiet hosts-none">{words.noHosts}</p> : null}
+      {all === 0 ? <p className="small muted hosts-none">{words.noHosts}</p> : null}
       {isLong ? <LongList scroller={scroller} entries={entries} row={row} /> : entries.map(row)}
       {props.broadcasting ? (
-        <div className="hosts-rule">
-          <h3 className="cap">{words.whileBroadcasting}</h3>
-          <p className="say">{words.broadcastRule}</p>
+        <div className="hosts-note">
+          <h3 className="caption">{words.whileBroadcasting}</h3>
+          <p className="prose">{words.broadcastRule}</p>
         </div>
       ) : null}
     </aside>
@@ -119,7 +119,7 @@ function HostRow({ host, panes, hidden, onOpen, onShow }: HostListProps & { read
   const shown = panes.get(host.id) ?? [];
   const others = hidden.get(host.id) ?? 0;
   return (
-    <div className={shown.length > 0 ? 'host-row on' : 'host-row'}>
+    <div className={shown.length > 0 ? 'host-row has-terminal' : 'host-row'}>
       <button
         type="button"
         aria-label={words.openOn(host.hostname)}
@@ -128,7 +128,7 @@ function HostRow({ host, panes, hidden, onOpen, onShow }: HostListProps & { read
       >
         {host.clusterId === null ? <span className="no-mark" /> : <Mark name={host.status} label="" />}
         <HostName name={host.hostname} />
-        <span className="small quiet host-pane">{shown.map(words.pane).join(', ')}</span>
+        <span className="small muted host-pane">{shown.map(words.pane).join(', ')}</span>
       </button>
       {others === 0 ? null : (
         <button

@@ -59,12 +59,12 @@ export function Pane(props: PaneProps) {
       <header className="pane-head">
         {node === undefined || node.clusterId === null ? null : <Mark name={node.status} label="" />}
         <HostName name={hostname} />
-        <span className="small quiet pane-role">{roleOf(node, terminal)}</span>
+        <span className="small muted pane-role">{roleOf(node, terminal)}</span>
         <span className="push" />
         {terminal.recording?.stopped === null ? (
           <span className="tag tone-red">● {words.recording}</span>
         ) : null}
-        {broadcast === 'receives' ? <span className="cap tone-ochre">{words.receives}</span> : null}
+        {broadcast === 'receives' ? <span className="caption tone-ochre">{words.receives}</span> : null}
         {broadcast === 'excluded' ? <span className="tag">{words.excluded}</span> : null}
         <button
           type="button"
@@ -87,7 +87,7 @@ export function Pane(props: PaneProps) {
         onDragLeave={() => setDropping(false)}
         onDrop={onDrop}
       />
-      {dropping ? <div className="pane-drop say">{words.drop(hostname)}</div> : null}
+      {dropping ? <div className="pane-drop prose">{words.drop(hostname)}</div> : null}
       {props.isSearched ? <FindBox manager={manager} terminal={terminal} /> : null}
       <PaneNotice terminal={terminal} manager={manager} onOpenAgain={props.onOpenAgain} />
     </section>
@@ -113,7 +113,7 @@ function FindBox({ manager, terminal: { id, hostname } }: { manager: TerminalMan
   return (
     <search className="find-box">
       <input
-        className="line-field mono"
+        className="inline-field mono"
         value={query}
         aria-label={words.findIn(hostname)}
         placeholder={words.findIn(hostname)}
@@ -179,8 +179,8 @@ function Lost({ terminal: { id, hostname, state }, manager }: PaneNoticeProps) {
         <span className="push" />
         {inSeconds === null ? null : <span className="mono">{words.retryIn(attempt, inSeconds)}</span>}
       </div>
-      <p className="say">{visible(`${error.message} ${describeFix(error.fix, 'app')}`)}</p>
-      {error.retryable ? <p className="small quiet">{words.shellGone}</p> : null}
+      <p className="prose">{visible(`${error.message} ${describeFix(error.fix, 'app')}`)}</p>
+      {error.retryable ? <p className="small muted">{words.shellGone}</p> : null}
       <div className="row">
         <button type="button" className="btn slim" onClick={() => manager.reconnect(id)}>
           {words.retryNow}
@@ -195,7 +195,7 @@ function Lost({ terminal: { id, hostname, state }, manager }: PaneNoticeProps) {
 
 function Ended({ terminal: { id, state }, manager, onOpenAgain }: PaneNoticeProps) {
   return (
-    <div className="pane-note quiet-note" role="status">
+    <div className="pane-note muted-note" role="status">
       <div className="row">
         <b>{words.ended(state.kind === 'ended' ? state.exitCode : null)}</b>
         <span className="push" />

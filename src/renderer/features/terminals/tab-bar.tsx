@@ -48,15 +48,15 @@ export function TabBar({
         ))}
       </nav>
       <span className="push" />
-      <button type="button" className="term-do" disabled={none} onClick={() => onAction('split-right')}>
+      <button type="button" className="term-action" disabled={none} onClick={() => onAction('split-right')}>
         {words.splitRight} <kbd>{words.keys.right}</kbd>
       </button>
-      <button type="button" className="term-do" disabled={none} onClick={() => onAction('split-down')}>
+      <button type="button" className="term-action" disabled={none} onClick={() => onAction('split-down')}>
         {words.splitDown} <kbd>{words.keys.down}</kbd>
       </button>
       <button
         type="button"
-        className="term-do"
+        className="term-action"
         disabled={!several && !isBroadcasting}
         aria-pressed={isBroadcasting}
         title={several ? undefined : words.broadcastNeeds}
@@ -66,22 +66,22 @@ export function TabBar({
       </button>
       <button
         type="button"
-        className="term-do"
+        className="term-action"
         disabled={none}
         aria-pressed={isRecording}
         onClick={() => onAction('record')}
       >
         {isRecording ? words.stopRecord : words.record} <kbd>{words.keys.record}</kbd>
       </button>
-      <button type="button" className="term-do" disabled={none} onClick={() => onAction('search')}>
+      <button type="button" className="term-action" disabled={none} onClick={() => onAction('search')}>
         {words.find} <kbd>{words.keys.find}</kbd>
       </button>
-      <button type="button" className="term-do" disabled={none} title={words.sendHint} onClick={onSend}>
+      <button type="button" className="term-action" disabled={none} title={words.sendHint} onClick={onSend}>
         {words.sendFile}
       </button>
       <button
         type="button"
-        className="term-do slim"
+        className="term-action slim"
         aria-label={words.smaller}
         onClick={() => stepFont(layout, -1)}
       >
@@ -89,7 +89,7 @@ export function TabBar({
       </button>
       <button
         type="button"
-        className="term-do slim"
+        className="term-action slim"
         aria-label={words.larger}
         onClick={() => stepFont(layout, 1)}
       >

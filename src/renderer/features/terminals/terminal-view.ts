@@ -44,7 +44,7 @@ export class TerminalView {
 
   constructor(options: TerminalViewOptions) {
     this.#options = options;
-    this.element.className = 'xterm-home';
+    this.element.className = 'xterm-container';
     this.#xterm = new Terminal({
       allowProposedApi: true,
       cursorBlink: false,

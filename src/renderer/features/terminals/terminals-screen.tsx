@@ -77,7 +77,9 @@ export function TerminalsScreen(props: TerminalsScreenProps) {
       >
         <h1 className="hidden">{scope === null ? words.title : words.of(scope.name)}</h1>
         {scope === null || known === null ? (
-          <p className="terminals-none say">{live.known === null || known === null ? '' : words.noHosts}</p>
+          <p className="terminals-empty prose">
+            {live.known === null || known === null ? '' : words.noHosts}
+          </p>
         ) : (
           <Workspace {...props} scope={scope} known={known} actions={actions} only={only} />
         )}
@@ -97,8 +99,8 @@ export function TerminalsScreen(props: TerminalsScreenProps) {
         )}
       </main>
       <Legend counts={counts} only={only} onToggle={(mark) => toggleMark(view, mark)}>
-        <span className="small quiet edge-legend">
-          <span className="double-edge" aria-hidden="true" /> {words.doubleBorder}
+        <span className="small muted broadcast-legend">
+          <span className="broadcast-border" aria-hidden="true" /> {words.doubleBorder}
         </span>
         <Freshness live={live} takenAt={live.known?.takenAt ?? null} nowMs={now} />
       </Legend>
@@ -218,7 +220,7 @@ function broadcastStateOf(
 
 function Dialogs({ manager, actions, known }: Pick<WorkspaceProps, 'manager' | 'actions' | 'known'>) {
   const { pasted, pendingRecording } = useStore(manager.state);
-  const recorded = pendingRecording === null ? undefined : known.get(pendingRecording);
+  const terminal = pendingRecording === null ? undefined : known.get(pendingRecording);
   if (pasted !== null) {
     return (
       <PasteDialog
@@ -229,11 +231,11 @@ function Dialogs({ manager, actions, known }: Pick<WorkspaceProps, 'manager' | '
       />
     );
   }
-  if (recorded === undefined) return null;
+  if (terminal === undefined) return null;
   return (
     <RecordDialog
-      terminal={recorded}
-      onRecord={() => manager.record(recorded.id, true)}
+      terminal={terminal}
+      onRecord={() => manager.record(terminal.id, true)}
       onClose={() => manager.state.setState({ pendingRecording: null })}
     />
   );
@@ -258,7 +260,7 @@ function Empty() {
   return (
     <div className="panes-empty">
       <h2>{words.empty}</h2>
-      <p className="say">{words.emptyHint}</p>
+      <p className="prose">{words.emptyHint}</p>
     </div>
   );
 }
@@ -282,14 +284,14 @@ function PasteDialog({ pasted, hostnames, onPaste, onClose }: PasteDialogProps) 
       answers={[{ label: words.doPaste(lines.length), tone: 'primary', onAnswer: onPaste }]}
       onClose={onClose}
     >
-      <p className="say">{words.pasteBody(hostnames.join(', '))}</p>
+      <p className="prose">{words.pasteBody(hostnames.join(', '))}</p>
       <ol className="paste-lines mono">
         {lines.slice(0, SHOWN_LINES).map((line, index) => (
           // biome-ignore lint/suspicious/noArrayIndexKey: a line has no identity other than its number.
           <li key={index}>{visible(line)}</li>
         ))}
       </ol>
-      {more > 0 ? <p className="small quiet">{words.pasteMore(more)}</p> : null}
+      {more > 0 ? <p className="small muted">{words.pasteMore(more)}</p> : null}
     </ConfirmDialog>
   );
 }
@@ -308,7 +310,7 @@ function RecordDialog({ terminal, onRecord, onClose }: RecordDialogProps) {
       answers={[{ label: words.record, tone: 'primary', onAnswer: onRecord }]}
       onClose={onClose}
     >
-      <p className="say">{words.recordBody(terminal.hostname)}</p>
+      <p className="prose">{words.recordBody(terminal.hostname)}</p>
     </ConfirmDialog>
   );
 }

@@ -35,7 +35,7 @@ function Name({ transfer }: { transfer: Transfer }) {
   return (
     <span className="file-name">
       <b className="mono">{visible(transfer.file.name)}</b>{' '}
-      <span className="small quiet">{sizeText(transfer.file.size)}</span>
+      <span className="small muted">{sizeText(transfer.file.size)}</span>
     </span>
   );
 }
@@ -52,10 +52,10 @@ function DestinationForm({ transfer, transfers }: RowProps) {
       }}
     >
       <Name transfer={transfer} />
-      <label className="file-where">
+      <label className="file-destination">
         {words.sendTo} <span className="host">{transfer.hostname}</span>
         <input
-          className="line-field mono"
+          className="inline-field mono"
           value={directory}
           placeholder={words.sendHome}
           aria-label={words.sendDirectory}
@@ -64,12 +64,12 @@ function DestinationForm({ transfer, transfers }: RowProps) {
           onChange={(event) => setDirectory(event.target.value)}
         />
       </label>
-      <label className="file-replace">
+      <label>
         <input type="checkbox" checked={replace} onChange={(event) => setReplace(event.target.checked)} />{' '}
         {words.replace}
       </label>
       {transfer.error === null ? null : (
-        <span className="small file-say" role="alert">
+        <span className="small" role="alert">
           {errorText(transfer.error)}
         </span>
       )}
@@ -105,9 +105,7 @@ function TransferRow({ transfer, transfers }: RowProps) {
       {status === 'sending' ? (
         <progress value={transfer.done} max={Math.max(1, file.size)} aria-label={visible(file.name)} />
       ) : null}
-      <span className="small quiet file-say">
-        {error === null ? progressText(transfer) : errorText(error)}
-      </span>
+      <span className="small muted">{error === null ? progressText(transfer) : errorText(error)}</span>
       <span className="push" />
       {status === 'sending' ? (
         <button type="button" className="btn slim" onClick={() => transfers.cancel(transfer.key)}>

@@ -54,14 +54,14 @@ export function ClusterSettings({ cluster: current, requests, onClose, ...props 
         answers={[
           {
             label: words.confirmRemove,
-            tone: 'bad',
+            tone: 'danger',
             disabled: busy,
             onAnswer: () => submit(requests.removeCluster(clusterId), props.onRemoved),
           },
         ]}
         onClose={() => setRemoving(false)}
       >
-        <p className="say dialog-say">{words.removeBody}</p>
+        <p className="prose dialog-text">{words.removeBody}</p>
       </ConfirmDialog>
     );
   }
@@ -85,7 +85,7 @@ export function ClusterSettings({ cluster: current, requests, onClose, ...props 
           disabled={busy || isSame || problem !== null}
           onSubmit={() => submit(requests.editCluster({ clusterId, revision, ...desired }), onClose)}
         >
-          <button type="button" className="btn bad" disabled={busy} onClick={() => setRemoving(true)}>
+          <button type="button" className="btn danger" disabled={busy} onClick={() => setRemoving(true)}>
             {words.remove}
           </button>
         </DialogFooter>

@@ -106,15 +106,15 @@ function Editor(props: EditorProps) {
         {...zone}
         zone="unassigned"
         head={
-          <header className="tray-head">
-            <h2 className="cap">{words.unassigned}</h2>
-            <span className="small quiet">{words.unassignedCount(spare)}</span>
+          <header className="spare-head">
+            <h2 className="caption">{words.unassigned}</h2>
+            <span className="small muted">{words.unassignedCount(spare)}</span>
           </header>
         }
       >
         <Templates canvas={canvas} store={store} requests={requests} />
       </ZoneBox>
-      <div className={grouping.collapsed ? 'map far' : 'map'}>
+      <div className={grouping.collapsed ? 'canvas-pane compact' : 'canvas-pane'}>
         <CanvasHeader
           canvas={canvas}
           store={store}
@@ -155,7 +155,8 @@ function Editor(props: EditorProps) {
 function ZoneName({ name }: { name: 'server' | 'agent' }) {
   return (
     <h2 className="zone-name">
-      {text.topology.zones[name]} <span className="small quiet zone-say">{text.topology.zoneHint[name]}</span>
+      {text.topology.zones[name]}{' '}
+      <span className="small muted zone-hint">{text.topology.zoneHint[name]}</span>
     </h2>
   );
 }
@@ -171,11 +172,11 @@ function CanvasHeader({ canvas, store, root, onSiteFile, onSettings }: CanvasHea
   const { cluster, zones } = canvas;
   const nodes = [...zones.server, ...zones.agent].filter(({ kind }) => kind !== 'ghost').length;
   return (
-    <header className="sheet-head" data-region="head">
-      <h1 tabIndex={-1} data-sheet-title>
+    <header className="canvas-head" data-region="head">
+      <h1 tabIndex={-1} data-canvas-title>
         {text.topology.heading(cluster.name)}
       </h1>
-      <span className="quiet sheet-what">{text.topology.nodes(nodes)}</span>
+      <span className="muted canvas-count">{text.topology.nodes(nodes)}</span>
       <span className="push" />
       <button type="button" className="btn slim" disabled={undoCount === 0} onClick={() => undo(store)}>
         {text.topology.undo} <kbd>Ctrl Z</kbd>
@@ -210,14 +211,14 @@ function CanvasHeader({ canvas, store, root, onSiteFile, onSettings }: CanvasHea
 function CanvasFooter({ canvas }: { readonly canvas: Canvas }) {
   const words = text.topology;
   return (
-    <div className="map-foot">
-      <dl className="corner-block map-block">
+    <div className="canvas-foot">
+      <dl className="info-block canvas-info">
         <div>
-          <dt className="cap">{words.joinAddress}</dt>
+          <dt className="caption">{words.joinAddress}</dt>
           <dd className="mono">{joinAddress(canvas) ?? words.unknown}</dd>
         </div>
         <div>
-          <dt className="cap">{words.version}</dt>
+          <dt className="caption">{words.version}</dt>
           <dd>
             {text.distribution[canvas.cluster.distribution]} {canvas.cluster.version}
           </dd>
@@ -231,7 +232,7 @@ function CanvasFooter({ canvas }: { readonly canvas: Canvas }) {
 /** The frame of the canvas, with the grid references that the command palette finds (`#C2`). Screen readers skip them. */
 function GridFrame({ children }: { children: ReactNode }) {
   return (
-    <div className="neat" data-sheet>
+    <div className="canvas" data-canvas>
       <div className="grid-columns" aria-hidden="true">
         {gridColumns.map((name) => (
           <span key={name}>{name}</span>
@@ -251,10 +252,10 @@ function GridFrame({ children }: { children: ReactNode }) {
 function LoadBalancerBox({ canvas }: { canvas: Canvas }) {
   if (canvas.cluster.apiAddress === null) return null;
   return (
-    <section className="map-station" data-station="balancer" aria-label={text.topology.endpoints.balancer}>
+    <section className="endpoint" data-endpoint="balancer" aria-label={text.topology.endpoints.balancer}>
       <h2 className="zone-name">{text.topology.endpoints.balancer}</h2>
-      <span className="mono map-station-name">{joinAddress(canvas)}</span>
-      <span className="small quiet">{text.topology.endpoints.balancerHint}</span>
+      <span className="mono endpoint-name">{joinAddress(canvas)}</span>
+      <span className="small muted">{text.topology.endpoints.balancerHint}</span>
     </section>
   );
 }
@@ -267,13 +268,13 @@ function RegistryBox({ hosts }: { hosts: readonly string[] }) {
   const more = hosts.length - MAX_REGISTRIES;
   return (
     <section
-      className="map-station map-station-foot"
+      className="endpoint endpoint-foot"
       aria-label={text.topology.endpoints.registry}
       title={hosts.join(', ')}
     >
       <h2 className="zone-name">{text.topology.endpoints.registry}</h2>
-      <span className="mono map-station-name">{hosts.slice(0, MAX_REGISTRIES).join(', ')}</span>
-      {more > 0 ? <span className="small quiet">{text.topology.andMore(more)}</span> : null}
+      <span className="mono endpoint-name">{hosts.slice(0, MAX_REGISTRIES).join(', ')}</span>
+      {more > 0 ? <span className="small muted">{text.topology.andMore(more)}</span> : null}
     </section>
   );
 }

@@ -59,7 +59,7 @@ function KeyStorageList({ status }: Pick<VaultDialogProps, 'status'>) {
   const { keyStorage, keyFile, hasKeychain, hasOldKeyFile } = status;
   return (
     <>
-      <p className="say">{keyStorage.length === 0 ? labels.empty : labels.opensWith}</p>
+      <p className="prose">{keyStorage.length === 0 ? labels.empty : labels.opensWith}</p>
       <dl>
         {keyStorage.map((kind) => {
           const [name, opens] = labels.storage[kind];
@@ -73,10 +73,10 @@ function KeyStorageList({ status }: Pick<VaultDialogProps, 'status'>) {
           );
         })}
       </dl>
-      {hasKeychain ? null : <p className="small quiet">{labels.noKeychain}</p>}
-      {canMoveToKeychain(status) ? <p className="say">{labels.moveToKeychain}</p> : null}
+      {hasKeychain ? null : <p className="small muted">{labels.noKeychain}</p>}
+      {canMoveToKeychain(status) ? <p className="prose">{labels.moveToKeychain}</p> : null}
       {hasOldKeyFile ? (
-        <p className="say">
+        <p className="prose">
           {labels.oldKeyFile} <span className="mono">{keyFile}</span>
         </p>
       ) : null}
@@ -116,7 +116,7 @@ function PassphraseForm({ status, busy, onSet, onRemove }: PassphraseFormProps) 
   return (
     <form onSubmit={set} aria-label={title}>
       <h2>{title}</h2>
-      <p className="say">{labels.set.why}</p>
+      <p className="prose">{labels.set.why}</p>
       <PassphraseField
         label={labels.set.field(MIN_PASSPHRASE_LENGTH)}
         value={typed}
@@ -124,7 +124,7 @@ function PassphraseForm({ status, busy, onSet, onRemove }: PassphraseFormProps) 
         first={!hasPassphrase}
       />
       <PassphraseField label={labels.set.again} value={again} onType={setAgain} />
-      {again === '' || typed.startsWith(again) ? null : <p className="say">{labels.set.differs}</p>}
+      {again === '' || typed.startsWith(again) ? null : <p className="prose">{labels.set.differs}</p>}
       <label>
         <input
           type="checkbox"

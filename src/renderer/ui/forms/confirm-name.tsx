@@ -22,19 +22,19 @@ export function ConfirmName({
   ...input
 }: ConfirmNameProps) {
   return (
-    <label className={isDestructive ? 'typed-name grave' : 'typed-name'}>
+    <label className={isDestructive ? 'confirm-name destructive' : 'confirm-name'}>
       {isDestructive ? (
         <span className="row">
           <Mark name="blocks" label="" /> <b>{label}</b>
         </span>
       ) : (
-        <span className="say">{label}</span>
+        <span className="prose">{label}</span>
       )}
       <input
         {...input}
         ref={field}
         type="text"
-        className={isDestructive ? 'mono' : 'line-field mono'}
+        className={isDestructive ? 'mono' : 'inline-field mono'}
         autoComplete="off"
         spellCheck={false}
         value={typed}

@@ -25,7 +25,7 @@ export function Field({ label, value, onType, mono = false, placeholder, hint, f
         data-first={first || undefined}
         onChange={(event) => onType(event.target.value)}
       />
-      {hint === undefined ? null : <span className="small quiet">{hint}</span>}
+      {hint === undefined ? null : <span className="small muted">{hint}</span>}
     </label>
   );
 }

@@ -8,7 +8,7 @@ import { FixSteps, Note, type NoteProps } from './note.tsx';
 /** Further names in a note's title are only counted. */
 const NAME_LIMIT = 4;
 
-export interface FindingNoteProps extends Pick<NoteProps, 'folded' | 'onFold'> {
+export interface FindingNoteProps extends Pick<NoteProps, 'collapsed' | 'onToggle'> {
   readonly finding: Finding;
   /** The hosts that have this finding. Null if the note is already shown next to its host. */
   readonly subjects: readonly string[] | null;
@@ -27,7 +27,7 @@ export function FindingNote({ finding, subjects, children, ...note }: FindingNot
       tag={rule}
       {...note}
     >
-      <p className="say">
+      <p className="prose">
         {subjects === null ? null : <b>{sentence(visible(fact))}</b>} {visible(why)}
       </p>
       <FixSteps steps={fix} />

@@ -12,11 +12,11 @@ export function FixButton({ quickFix, onFix }: FixButtonProps) {
   if (quickFix === null) return null;
   const labels = text.quickFix;
   return (
-    <div className="fix-it">
+    <div>
       <button type="button" className="btn primary" onClick={() => onFix(quickFix)}>
         {labels.labels[quickFix.kind]}
       </button>
-      <p className="small quiet">{labels.hints[quickFix.kind]}</p>
+      <p className="small muted">{labels.hints[quickFix.kind]}</p>
     </div>
   );
 }

@@ -11,14 +11,14 @@ export interface NoteProps {
   readonly mark: MarkName;
   readonly title: ReactNode;
   readonly tag?: string | undefined;
-  readonly folded?: boolean | undefined;
+  readonly collapsed?: boolean | undefined;
   /** Makes the header a button that collapses and expands the note. It keeps the focus. */
-  readonly onFold?: (() => void) | undefined;
+  readonly onToggle?: (() => void) | undefined;
   readonly children?: ReactNode;
 }
 
 /** A note about a problem or a result. */
-export function Note({ tone, mark, title, tag, folded = false, onFold, children }: NoteProps) {
+export function Note({ tone, mark, title, tag, collapsed = false, onToggle, children }: NoteProps) {
   const head = (
     <>
       <Mark name={mark} label="" />
@@ -29,14 +29,14 @@ export function Note({ tone, mark, title, tag, folded = false, onFold, children 
   );
   return (
     <section className={`note tone-${tone}`}>
-      {onFold === undefined ? (
+      {onToggle === undefined ? (
         <div className="note-head">{head}</div>
       ) : (
-        <button type="button" className="note-head" aria-expanded={!folded} onClick={onFold}>
+        <button type="button" className="note-head" aria-expanded={!collapsed} onClick={onToggle}>
           {head}
         </button>
       )}
-      {folded ? null : children}
+      {collapsed ? null : children}
     </section>
   );
 }
@@ -50,8 +50,8 @@ export function FixSteps({ steps = [] }: { steps: readonly FixStep[] | undefined
   if (steps.length === 0) return null;
   return (
     <>
-      <div className="cap">{text.toFix}</div>
-      <ol className="say">
+      <div className="caption">{text.toFix}</div>
+      <ol className="prose">
         {fixLines(steps, 'app').map((step) => (
           <li key={step}>{visible(step)}</li>
         ))}
@@ -62,7 +62,7 @@ export function FixSteps({ steps = [] }: { steps: readonly FixStep[] | undefined
 
 /** An error's fix as one paragraph. Renders nothing if there is none. */
 export function Fix({ of }: { of: { readonly fix?: readonly FixStep[] | undefined } }) {
-  return of.fix === undefined ? null : <p className="say">{visible(describeFix(of.fix, 'app'))}</p>;
+  return of.fix === undefined ? null : <p className="prose">{visible(describeFix(of.fix, 'app'))}</p>;
 }
 
 /** An error and its fix. Renders nothing for null. */
@@ -84,13 +84,13 @@ export function ErrorBody({ error }: { readonly error: WireError | null }) {
   if (error === null) return null;
   return (
     <>
-      <p className="say">
+      <p className="prose">
         <b>{visible(error.message)}</b>
       </p>
       <FixSteps steps={error.fix} />
       {error.detail === undefined ? null : (
         <>
-          <div className="cap">{text.run.evidence}</div>
+          <div className="caption">{text.run.evidence}</div>
           <pre className="mono evidence">{visible(error.detail)}</pre>
         </>
       )}

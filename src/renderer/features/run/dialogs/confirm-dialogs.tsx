@@ -18,11 +18,11 @@ export function CancelDialog({ clusterName, isRollback, onStop, onClose }: Cance
       cancelLabel={words.keepRunning}
       answers={[
         { label: words.soon, tone: 'plain', onAnswer: () => onStop('soon') },
-        { label: words.now, tone: 'bad', onAnswer: () => onStop('now') },
+        { label: words.now, tone: 'danger', onAnswer: () => onStop('now') },
       ]}
       onClose={onClose}
     >
-      <p className="say dialog-say">{isRollback ? words.rollbackBody : words.body}</p>
+      <p className="prose dialog-text">{isRollback ? words.rollbackBody : words.body}</p>
     </ConfirmDialog>
   );
 }
@@ -42,7 +42,7 @@ export function PauseDialog({ clusterName, onPause, onClose }: PauseDialogProps)
       answers={[{ label: words.pause, tone: 'primary', onAnswer: onPause }]}
       onClose={onClose}
     >
-      <p className="say dialog-say">{words.body}</p>
+      <p className="prose dialog-text">{words.body}</p>
     </ConfirmDialog>
   );
 }
@@ -66,11 +66,11 @@ export function ReportDialog({ clusterName, onReport, onClose }: ReportDialogPro
       }))}
       onClose={onClose}
     >
-      <dl className="dialog-say report-forms">
+      <dl className="dialog-text report-formats">
         {reportFormatSchema.options.map((format) => (
           <div key={format}>
             <dt>{words.formats[format]}</dt>
-            <dd className="say">{words.descriptions[format]}</dd>
+            <dd className="prose">{words.descriptions[format]}</dd>
           </div>
         ))}
       </dl>

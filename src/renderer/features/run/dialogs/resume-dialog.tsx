@@ -52,7 +52,7 @@ export function ResumeDialog(props: ResumeDialogProps) {
       foot={<Foot {...props} accepted={accepted} open={open.length} />}
     >
       <ErrorNote error={error} />
-      {preview === null && error === null ? <p className="say dialog-say">{words.loading}</p> : null}
+      {preview === null && error === null ? <p className="prose dialog-text">{words.loading}</p> : null}
       {preview === null ? null : <Point point={preview.point} />}
       <WithoutNote hosts={without} />
       {preview?.changes.map((change) => (
@@ -73,14 +73,14 @@ function DataLossWarning({ clusterName, preview, createsCluster }: ResumeDialogP
   if (createsCluster) {
     return (
       <Note tone="red" mark="blocks" title={text.createCluster.title(clusterName)}>
-        <p className="say">{text.createCluster.body}</p>
+        <p className="prose">{text.createCluster.body}</p>
       </Note>
     );
   }
   if (uninstalls === null) return null;
   return (
     <Note tone="red" mark="blocks" title={text.resume.uninstalls(clusterName)}>
-      <p className="say">{text.resume.uninstallsBody}</p>
+      <p className="prose">{text.resume.uninstallsBody}</p>
       {uninstalls.length === 0 ? null : <p className="mono">{visible(uninstalls.join(', '))}</p>}
     </Note>
   );
@@ -112,7 +112,7 @@ function Foot(props: FootProps) {
           onTyped={setTyped}
         />
       ) : null}
-      <span className="say">{starting ? words.starting : ready}</span>
+      <span className="prose">{starting ? words.starting : ready}</span>
       <span className="push" />
       <button type="button" className="btn" data-first onClick={onClose}>
         {starting ? text.close : words.cancel}
@@ -138,7 +138,7 @@ function StartButton(props: FootProps & { readonly typed: string }) {
   return (
     <button
       type="button"
-      className={isDestructive ? 'btn bad' : 'btn primary'}
+      className={isDestructive ? 'btn danger' : 'btn primary'}
       disabled={preview === null || !isConfirmed || starting}
       onClick={() => preview !== null && onStart({ accept: accepted, shown: preview, typedName: typed })}
     >
@@ -149,13 +149,13 @@ function StartButton(props: FootProps & { readonly typed: string }) {
 
 function Point({ point }: Pick<ResumePreview, 'point'>) {
   const words = text.resume;
-  if (point === null) return <p className="say dialog-say">{words.onlyEnd}</p>;
+  if (point === null) return <p className="prose dialog-text">{words.onlyEnd}</p>;
   return (
-    <div className="dialog-say">
-      <p className="say">
+    <div className="dialog-text">
+      <p className="prose">
         <b>{words.at(point.phase, point.number, point.phases)}</b> {words.step(point.step)}
       </p>
-      <p className="quiet">{words.progress(point.completedSteps, point.totalSteps)}</p>
+      <p className="muted">{words.progress(point.completedSteps, point.totalSteps)}</p>
     </div>
   );
 }
@@ -169,11 +169,11 @@ interface ChangeProps {
 function Change({ change, accepted, onToggle }: ChangeProps) {
   return (
     <Note tone="ochre" mark="warns" title={text.resume.changes[change.name]}>
-      <p className="say">{visible(change.what)}</p>
+      <p className="prose">{visible(change.what)}</p>
       {change.details.length === 0 ? null : (
         <pre className="mono evidence">{visible(change.details.join('\n'))}</pre>
       )}
-      <label className="accept">
+      <label className="checkbox">
         <input type="checkbox" checked={accepted} onChange={onToggle} />
         {text.resume.accept}
       </label>

@@ -51,7 +51,7 @@ export function RollbackDialog(props: RollbackDialogProps) {
           <Mark name="rolled-back" size={22} label="" />
           <h1>{title}</h1>
           <span className="push" />
-          <span className="quiet">{words.nothingYet}</span>
+          <span className="muted">{words.nothingYet}</span>
         </>
       }
       foot={<Foot {...props} ready={ready} typed={typed} onType={setTyped} />}
@@ -66,7 +66,7 @@ export function RollbackDialog(props: RollbackDialogProps) {
       >
         <WithoutNote hosts={props.without} />
         <Scopes {...props} />
-        {preview === null && error === null ? <p className="say dialog-say">{words.loading}</p> : null}
+        {preview === null && error === null ? <p className="prose dialog-text">{words.loading}</p> : null}
         {preview === null ? null : (
           <RollbackList rows={rollbackRows(preview.plan, props.hostOf)} isOpen={preview.isOpen} />
         )}
@@ -102,12 +102,12 @@ function Foot({ ready, typed, onType, ...props }: FootProps) {
       {preview?.isOpen === true && preview.touchesHosts ? (
         <NameField clusterName={props.clusterName} typed={typed} disabled={starting} onTyped={onType} />
       ) : null}
-      <span className="say">{starting ? words.starting : words.after[scope]}</span>
+      <span className="prose">{starting ? words.starting : words.after[scope]}</span>
       <span className="push" />
       <button type="button" className="btn" data-first onClick={onClose}>
         {words.cancel}
       </button>
-      <button type="submit" form={FORM} className="btn bad" disabled={!ready}>
+      <button type="submit" form={FORM} className="btn danger" disabled={!ready}>
         {words.start(preview === null ? 0 : stepsToUndo(preview.plan).length)}
       </button>
     </>
@@ -134,7 +134,7 @@ function Scopes({ failedHosts, scope, onScope, starting }: RollbackDialogProps) 
             checked={scope === value}
             onChange={() => onScope(value)}
           />
-          <b>{title}</b> <span className="quiet">{hint}</span>
+          <b>{title}</b> <span className="muted">{hint}</span>
         </label>
       ))}
     </fieldset>
@@ -144,17 +144,17 @@ function Scopes({ failedHosts, scope, onScope, starting }: RollbackDialogProps) 
 function Consequences({ plan: { removesCluster, clusterName } }: Pick<RollbackPreview, 'plan'>) {
   const words = text.rollback;
   return (
-    <div className="promises">
+    <div className="rollback-notes">
       {removesCluster ? (
         <Note tone="red" mark="blocks" title={words.removes(clusterName)}>
-          <p className="say">{words.removesBody}</p>
+          <p className="prose">{words.removesBody}</p>
         </Note>
       ) : null}
       <Note tone="green" mark="done" title={words.evidence}>
-        <p className="say">{words.evidenceBody}</p>
+        <p className="prose">{words.evidenceBody}</p>
       </Note>
       <Note tone="ochre" mark="warns" title={words.ifFails}>
-        <p className="say">{words.ifFailsBody}</p>
+        <p className="prose">{words.ifFailsBody}</p>
       </Note>
     </div>
   );
@@ -186,20 +186,20 @@ export function RollbackList({ rows, isOpen }: { rows: readonly RollbackRow[]; i
   const words = text.rollback;
   return (
     <>
-      <div className="row back-head">
-        <span className="cap">{isOpen ? words.list : words.listEmpty}</span>
+      <div className="row rollback-head">
+        <span className="caption">{isOpen ? words.list : words.listEmpty}</span>
         <span className="push" />
-        <span className="small quiet">{words.order}</span>
+        <span className="small muted">{words.order}</span>
       </div>
-      <ol className="back">
+      <ol className="rollback-list">
         {rows.map((row) => (
-          <li key={row.id} className={`back-${row.outcome}`}>
+          <li key={row.id} className={`rollback-${row.outcome}`}>
             <Mark name={marks[row.outcome]} label={words.actions[row.outcome]} />
             <b>{row.phase}</b>
-            <span className="say">{visible(row.description)}</span>
-            <span className="small back-note">{row.outcome === 'undo' ? '' : words.kept}</span>
+            <span className="prose">{visible(row.description)}</span>
+            <span className="small">{row.outcome === 'undo' ? '' : words.kept}</span>
             {row.batches.length === 0 ? null : (
-              <span className="mono back-hosts">
+              <span className="mono rollback-hosts">
                 {row.batches.map((group) => group.join(', ')).join(words.batchSeparator)}
               </span>
             )}

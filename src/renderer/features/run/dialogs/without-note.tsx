@@ -5,7 +5,7 @@ export function WithoutNote({ hosts }: { readonly hosts: readonly string[] }) {
   if (hosts.length === 0) return null;
   return (
     <Note tone="ochre" mark="warns" title={text.without.title(hosts)}>
-      <p className="say">{text.without.body}</p>
+      <p className="prose">{text.without.body}</p>
     </Note>
   );
 }

@@ -69,9 +69,9 @@ export function LogBox({ log, state, isFiltered, names, follow, view, query, cur
   return (
     // biome-ignore lint/a11y/noNoninteractiveTabindex: the region scrolls, so it needs keyboard focus.
     <div className="log-lines mono" ref={box} onScroll={onScroll} tabIndex={0} role="log" aria-live="off">
-      <div className="log-rule" ref={rule} />
+      <div className="log-ruler" ref={rule} />
       <EmptyLog state={state} isFiltered={isFiltered} />
-      <div className="log-sheet" style={{ height: logHeight(viewport) }}>
+      <div className="log-content" style={{ height: logHeight(viewport) }}>
         <div style={{ transform: `translateY(${offsetOf(initial, Math.max(0, at), viewport)}px)` }}>
           {loaded.events.map((event) => (
             <LogRow
@@ -100,7 +100,7 @@ function EmptyLog({ state, isFiltered }: Pick<LogBoxProps, 'state' | 'isFiltered
   if (count > 0 || lastSequence === null) return null;
   const { searching, noMatches, empty } = text.log;
   const words = isFiltered ? noMatches : empty;
-  return <p className="quiet">{scannedTo < lastSequence ? searching(scannedTo, lastSequence) : words}</p>;
+  return <p className="muted">{scannedTo < lastSequence ? searching(scannedTo, lastSequence) : words}</p>;
 }
 
 interface LogRowProps {
@@ -114,8 +114,8 @@ function LogRow({ event, names, query, isAt }: LogRowProps) {
   const line = useMemo(() => logLine(event, names), [event, names]);
   const tone = line.tone === null ? '' : `log-${line.tone}`;
   return (
-    <div className={`log-line ${tone} ${isAt ? 'log-at' : ''}`}>
-      <span className="quieter">{timeOfDay(line.at)}</span>
+    <div className={`log-line ${tone} ${isAt ? 'log-current' : ''}`}>
+      <span className="faint">{timeOfDay(line.at)}</span>
       <span className="log-host">{line.host}</span>
       <span>
         {piecesOf(line.text, query).map((piece) =>

@@ -12,8 +12,8 @@ export interface LogHeadProps {
   readonly follow: boolean;
   readonly view: ViewStore;
   readonly services: LogServices;
-  readonly tall: boolean;
-  readonly onTall: (tall: boolean) => void;
+  readonly isExpanded: boolean;
+  readonly onExpanded: (isExpanded: boolean) => void;
   readonly step: RunStep | undefined;
   readonly tab: LogTab;
   readonly onTab: (tab: LogTab) => void;
@@ -22,7 +22,7 @@ export interface LogHeadProps {
 }
 
 export function LogHead(props: LogHeadProps) {
-  const { step, tab, tall, onTall } = props;
+  const { step, tab, isExpanded, onExpanded } = props;
   const words = text.log;
   return (
     <header className="log-head">
@@ -34,8 +34,13 @@ export function LogHead(props: LogHeadProps) {
       <span className="push" />
       <CellButtons {...props} />
       {tab === 'log' ? <LogControls {...props} /> : null}
-      <button type="button" className="btn slim" aria-pressed={tall} onClick={() => onTall(!tall)}>
-        {tall ? words.collapse : words.expand}
+      <button
+        type="button"
+        className="btn slim"
+        aria-pressed={isExpanded}
+        onClick={() => onExpanded(!isExpanded)}
+      >
+        {isExpanded ? words.collapse : words.expand}
       </button>
     </header>
   );
@@ -61,7 +66,7 @@ function CellButtons({ cell, view, services }: LogHeadProps) {
         aria-label={words.showAll}
         onClick={() => view.setState({ cell: null })}
       >
-        <kbd>Esc</kbd> <span className="roomy">{words.whole}</span>
+        <kbd>Esc</kbd> <span className="wide-only">{words.whole}</span>
       </button>
       {nodeId === null || onTerminal === undefined ? null : (
         <button type="button" className="btn slim" onClick={() => onTerminal(nodeId)}>
@@ -83,7 +88,7 @@ function LogControls({ follow, view, tools, onTools }: LogHeadProps) {
         aria-expanded={tools}
         onClick={() => onTools(!tools)}
       >
-        {words.toolsShort} <span className="roomy">{words.toolsMore}</span> <kbd>/</kbd>
+        {words.toolsShort} <span className="wide-only">{words.toolsMore}</span> <kbd>/</kbd>
       </button>
       <button
         type="button"

@@ -117,7 +117,7 @@ function SearchField({ search, searchRequests }: Pick<LogToolsProps, 'search' | 
       />
       {query === '' ? null : (
         <>
-          <span className="small quiet" role="status">
+          <span className="small muted" role="status">
             {isSearching ? words.searching(found.scannedTo, found.lastSequence ?? 0) : position}
           </span>
           <button type="button" className="btn slim" aria-label={words.previous} onClick={() => onStep(-1)}>
@@ -168,7 +168,7 @@ function ExportButtons({ log, state, names, onSave }: LogToolsProps) {
   const disabled = reading || log === null || state.count === 0;
   return (
     <>
-      <span className="small quiet" role="status">
+      <span className="small muted" role="status">
         {message === '' ? words.lines(state.count) : message}
       </span>
       <button type="button" className="btn slim" disabled={disabled} onClick={() => void copy()}>

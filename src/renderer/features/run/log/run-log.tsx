@@ -33,8 +33,8 @@ export interface RunLogProps {
   readonly services: LogServices;
   /** The clock of the main process, in milliseconds. */
   readonly appNow: number;
-  readonly tall: boolean;
-  readonly onTall: (tall: boolean) => void;
+  readonly isExpanded: boolean;
+  readonly onExpanded: (isExpanded: boolean) => void;
 }
 
 const whole: LogFilter = { depth: 'story', nodeId: null, phaseId: null, text: '' };
@@ -175,22 +175,22 @@ export function StepDetails({ snapshot, step, phase, appNow }: StepDetailsProps)
     ({ subject, severity }) => subject.name === host && severity !== 'ok',
   );
   return (
-    <div className="log-panel cell-about">
+    <div className="log-panel step-details">
       <section>
-        <h2 className="cap">{words.step}</h2>
-        <p className="say">
+        <h2 className="caption">{words.step}</h2>
+        <p className="prose">
           <b>{step.title}.</b> {phase.purpose}
         </p>
         <StepDuration step={step} appNow={appNow} />
-        {phase.skip === null ? null : <p className="say">{visible(words.skip(phase.skip))}</p>}
+        {phase.skip === null ? null : <p className="prose">{visible(words.skip(phase.skip))}</p>}
       </section>
       <section>
-        <h2 className="cap">{words.result}</h2>
+        <h2 className="caption">{words.result}</h2>
         <StepResult step={step} />
       </section>
       <section>
-        <h2 className="cap">{words.rollback}</h2>
-        <p className="say">
+        <h2 className="caption">{words.rollback}</h2>
+        <p className="prose">
           <b className={phase.reversal === 'irreversible' ? 'tone-red' : ''}>
             {words.reversal[phase.reversal]}
           </b>{' '}
@@ -199,9 +199,9 @@ export function StepDetails({ snapshot, step, phase, appNow }: StepDetailsProps)
       </section>
       {found.length === 0 ? null : (
         <section>
-          <h2 className="cap">{words.findings}</h2>
+          <h2 className="caption">{words.findings}</h2>
           {found.map((finding) => (
-            <p className="say" key={finding.rule}>
+            <p className="prose" key={finding.rule}>
               <Mark name={finding.severity === 'block' ? 'blocks' : 'warns'} size={16} label="" />{' '}
               <b>{visible(finding.fact)}</b> {visible(finding.why)}
             </p>
@@ -216,10 +216,10 @@ function StepDuration({ step, appNow }: Pick<StepDetailsProps, 'step' | 'appNow'
   const ms = stepDurationMs(step, appNow);
   const words = text.log.about;
   const state = text.marks[stepMark(step, 'running')];
-  if (ms === null) return <p className="quiet">{state}</p>;
+  if (ms === null) return <p className="muted">{state}</p>;
   const duration = formatDuration(ms);
   return (
-    <p className="quiet">
+    <p className="muted">
       {state}. {step.finishedAt === null ? words.runs(duration) : words.took(duration, step.attempt)}
     </p>
   );
@@ -231,11 +231,11 @@ function StepResult({ step }: Pick<StepDetailsProps, 'step'>) {
   const waits = waitingFor === null ? null : words.waits(waitingFor, lastReason ?? '');
   return (
     <>
-      {output === null ? null : <p className="say">{visible(output)}</p>}
-      {waits === null ? null : <p className="say">{visible(waits)}</p>}
+      {output === null ? null : <p className="prose">{visible(output)}</p>}
+      {waits === null ? null : <p className="prose">{visible(waits)}</p>}
       <ErrorBody error={error} />
       {startedAt === null && output === null && error === null ? (
-        <p className="quiet">{words.notStarted}</p>
+        <p className="muted">{words.notStarted}</p>
       ) : null}
     </>
   );
@@ -275,7 +275,7 @@ function NodeJournalView({ host, read }: NodeJournalViewProps) {
   const waitedMs = now - requestedAt;
   return (
     <div className="log-panel">
-      <p className="row small quiet">
+      <p className="row small muted">
         {journal === null ? '' : words.read(journal.unit, journal.host, timeOfDay(journal.readAt))}
         {loading && waitedMs > 1000 ? ` ${words.reading(host, formatDuration(waitedMs))}` : ''}
         <span className="push" />

@@ -57,17 +57,17 @@ export function collapseRows(
   { keep, blocked }: CollapseRowsRequest,
 ): CollapsedGroup {
   const all = matrix.groups.reduce((sum, { rows }) => sum + rows.length, 0);
-  const folds = ({ node, cells }: Row) =>
+  const canCollapse = ({ node, cells }: Row) =>
     node !== null &&
     !keep.has(node.id) &&
     !blocked.has(node.hostname) &&
     node.status !== 'failed' &&
     cells.some((cell) => cell !== null) &&
     cells.every((cell) => isComplete(cell) && cell?.mark !== 'skipped');
-  const collapsed = all > MAX_ROWS ? group.rows.filter(folds) : [];
+  const collapsed = all > MAX_ROWS ? group.rows.filter(canCollapse) : [];
   if (collapsed.length < 2) return { shown: group.rows, collapsed: [] };
-  const gone = new Set(collapsed);
-  return { shown: group.rows.filter((row) => !gone.has(row)), collapsed };
+  const hidden = new Set(collapsed);
+  return { shown: group.rows.filter((row) => !hidden.has(row)), collapsed };
 }
 
 /** The mark for a row's collapsed cells: skipped if any of them was skipped. */

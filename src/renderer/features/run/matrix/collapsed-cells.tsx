@@ -27,14 +27,14 @@ export interface CollapsedHeaderProps {
 export function CollapsedHeader({ count, row, view }: CollapsedHeaderProps) {
   const words = text.run.collapse;
   return (
-    <th scope="col" className="milestone done first folded">
-      <span className="milestone-name">{words.passed}</span>
-      <span className="route">
-        <span className="station wide">{words.range(count)}</span>
+    <th scope="col" className="phase-head done first collapsed">
+      <span className="phase-name">{words.passed}</span>
+      <span className="phase-line">
+        <span className="phase-number wide">{words.range(count)}</span>
       </span>
       <button
         type="button"
-        className="milestone-count unfold"
+        className="phase-count expand-button"
         aria-expanded={false}
         onClick={() => expand(view, row === null ? null : firstStep(row))}
       >
@@ -57,14 +57,14 @@ export function CollapsedCell({ row, host, count, view }: CollapsedCellProps) {
   const words = text.run.collapse;
   if (of === 0) {
     return (
-      <td className="bare on-done">
+      <td className="no-step on-done">
         <span className="track" />
       </td>
     );
   }
   const mark = collapsedMark(row, count);
   return (
-    <td className={`${mark} folded`}>
+    <td className={`${mark} collapsed`}>
       <span className="track" />
       <button
         type="button"
@@ -91,11 +91,11 @@ export function CollapsedRows({
   readonly onExpand: () => void;
 }) {
   return (
-    <tr className="group folded-rows">
+    <tr className="group collapsed-rows">
       <th colSpan={columns}>
         <button type="button" className="row" aria-expanded={false} onClick={onExpand}>
           <Mark name="done" size={16} label="" /> {text.run.collapse.rows(count)}
-          <span className="small quiet">{text.run.collapse.expand}</span>
+          <span className="small muted">{text.run.collapse.expand}</span>
         </button>
       </th>
     </tr>

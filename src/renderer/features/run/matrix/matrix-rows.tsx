@@ -49,7 +49,7 @@ export function GroupRows(props: GroupRowsProps) {
     <tbody>
       <tr className="group">
         <th scope="rowgroup" colSpan={width}>
-          <span className="cap">{title}</span> <span className="small quiet">{hint}</span>
+          <span className="caption">{title}</span> <span className="small muted">{hint}</span>
         </th>
       </tr>
       {lines.map((line) =>
@@ -119,7 +119,7 @@ function RowName({
         <span className="host">{name}</span>
         {node?.isInitial === true ? (
           // A label would push the host name out of its column, so it is a tooltip.
-          <span className="row quiet initial" title={text.fleet.initial}>
+          <span className="row muted initial" title={text.fleet.initial}>
             <InitialFlag />
           </span>
         ) : null}
@@ -158,7 +158,7 @@ const MatrixCell = memo(function MatrixCell(props: MatrixCellProps) {
   const selected = useStore(view, (state) => state.cell?.nodeId === nodeId && state.cell.phaseId === phaseId);
   if (step === null) {
     return (
-      <td className={`bare on-${status}`}>
+      <td className={`no-step on-${status}`}>
         <span className="track" />
       </td>
     );
@@ -219,11 +219,11 @@ const BlockRow = memo(function BlockRow(props: BlockRowProps) {
       <th scope="row" title={name}>
         <button type="button" tabIndex={isTabStop ? 0 : -1} aria-expanded={isOpen} onClick={toggle}>
           <span className="host">{first}</span>{' '}
-          <span className="small quiet">{words.more(block.rows.length - 1)}</span>
+          <span className="small muted">{words.more(block.rows.length - 1)}</span>
         </button>
       </th>
       {collapsed === 0 ? null : (
-        <td className="bare on-done">
+        <td className="no-step on-done">
           <span className="track" />
         </td>
       )}
@@ -231,7 +231,7 @@ const BlockRow = memo(function BlockRow(props: BlockRowProps) {
         const cell = blockCell(block, collapsed + index, only);
         if (cell === null) {
           return (
-            <td key={phase.id} className={`bare on-${status}`}>
+            <td key={phase.id} className={`no-step on-${status}`}>
               <span className="track" />
             </td>
           );

@@ -46,7 +46,7 @@ export function MatrixTable({ view, clusterName, appNow, ...props }: MatrixTable
       <table onKeyDown={moveFocus} onFocus={(event) => setLast(stepAt(event))}>
         <colgroup>
           <col className="names" />
-          {collapsed === 0 ? null : <col className="folded" />}
+          {collapsed === 0 ? null : <col className="collapsed" />}
           {columns.map(({ phase }) => (
             <col key={phase.id} />
           ))}
@@ -54,7 +54,7 @@ export function MatrixTable({ view, clusterName, appNow, ...props }: MatrixTable
         <thead>
           <tr>
             <th scope="col">
-              <span className="cap">
+              <span className="caption">
                 {text.run.nodes(rows.length)}
                 <br />
                 {text.run.phases(matrix.columns.length)}
@@ -163,17 +163,17 @@ function useLines(matrix: Matrix, view: ViewStore, { mark, focused, worst, from 
       (keep.has(node.id) || (blocked.has(node.hostname) && blocked.size <= MAX_BLOCKED_ROWS));
     return matrix.groups.map((group): VisibleGroup => {
       const lines = linesOf(group.rows, { expanded, isPinned });
-      const isWhole = mark !== null || expanded.has(group.id) || lines.some(({ kind }) => kind === 'block');
-      const parted = isWhole
+      const showsAll = mark !== null || expanded.has(group.id) || lines.some(({ kind }) => kind === 'block');
+      const partition = showsAll
         ? { shown: group.rows, collapsed: [] }
         : collapseRows(matrix, group, { keep, blocked });
       const expand = () => {
         setExpanded((before) => new Set([...before, group.id]));
-        focusStep(firstVisibleStep(parted.collapsed, from));
+        focusStep(firstVisibleStep(partition.collapsed, from));
       };
-      const gone = new Set(parted.collapsed);
-      const left = lines.filter((line) => line.kind === 'block' || !gone.has(line.row));
-      return { group, lines: left, collapsedRows: gone.size, expand };
+      const hidden = new Set(partition.collapsed);
+      const left = lines.filter((line) => line.kind === 'block' || !hidden.has(line.row));
+      return { group, lines: left, collapsedRows: hidden.size, expand };
     });
   }, [matrix, mark, selected, focused, worst, from, expanded]);
   return { groups, onToggleBlock };
@@ -205,7 +205,7 @@ function CollapseSwitch({ view, count }: { readonly view: ViewStore; readonly co
   return (
     <button
       type="button"
-      className="fold-switch small"
+      className="collapse-switch small"
       aria-pressed={!allPhases}
       onClick={() => view.setState({ allPhases: !allPhases })}
     >
@@ -218,12 +218,12 @@ function PhaseHeader({ column, last }: { column: Column; last: boolean }) {
   const { phase, number, status, done, total } = column;
   const ends = `${number === 1 ? 'first' : ''} ${last ? 'last' : ''}`;
   return (
-    <th scope="col" className={`milestone ${status} ${ends}`} title={phase.purpose}>
-      <span className="milestone-name">{phase.title}</span>
-      <span className="route">
-        <span className="station">{number}</span>
+    <th scope="col" className={`phase-head ${status} ${ends}`} title={phase.purpose}>
+      <span className="phase-name">{phase.title}</span>
+      <span className="phase-line">
+        <span className="phase-number">{number}</span>
       </span>
-      <span className="milestone-count">
+      <span className="phase-count">
         {done}/{total}
       </span>
     </th>

@@ -29,10 +29,10 @@ import type { MarkName } from '../../../ui/mark.tsx';
 
 export type Host = PlacedHost<FleetNode>;
 
-/** One host on the canvas. A `recorded` card has no unsaved changes; a `ghost` marks a saved role that the draft changes. */
+/** One host on the canvas. A `saved` card has no unsaved changes; a `ghost` marks a saved role that the draft changes. */
 export interface Card {
   readonly host: Host;
-  readonly kind: 'recorded' | 'draft' | 'ghost';
+  readonly kind: 'saved' | 'draft' | 'ghost';
   readonly mark: MarkName;
   /** Its status, or what will happen to it. */
   readonly caption: string;
@@ -122,7 +122,7 @@ function zonesOf({ cluster, hosts, nodes, edits }: ZonesInput): Canvas['zones'] 
 /** A host with edited settings stays in its zone but is shown as a draft. */
 function withEdits(card: Card, edits: DraftState['edits']): Card {
   const edit = edits.get(card.host.node.id);
-  if (edit === undefined || card.kind !== 'recorded') return card;
+  if (edit === undefined || card.kind !== 'saved') return card;
   const names = settingNames.filter((name) => edit.desired[name] !== undefined);
   return { ...card, kind: 'draft', caption: text.topology.edited(names) };
 }
@@ -143,7 +143,7 @@ function memberCard(cluster: PlacementCluster, host: Host, caption: string): Car
   const { status } = host.node;
   return {
     host,
-    kind: moved ? 'draft' : 'recorded',
+    kind: moved ? 'draft' : 'saved',
     mark: moved ? 'adds' : status,
     caption,
     statements: hostStatements(cluster, host),
@@ -157,7 +157,7 @@ function unassignedCard(host: Host, jumps: ReadonlySet<NodeId | null>): Card {
   const caption = removed ? text.topology.wasRemoved : jumps.has(node.id) ? text.topology.jump : '';
   return {
     host,
-    kind: moved ? 'draft' : 'recorded',
+    kind: moved ? 'draft' : 'saved',
     mark: moved ? 'leaves' : removed ? 'removed' : node.facts === null ? 'unseen' : 'pending',
     caption: moved ? text.topology.savedAs(roleText(host.saved)) : caption,
     statements: [],

@@ -35,15 +35,15 @@ export const HostCard = memo(function HostCard(props: HostCardProps) {
     'host-card',
     `is-${kind}`,
     `node-${node.status}`,
-    dragged ? 'held' : '',
-    selected ? 'chosen' : '',
+    dragged ? 'dragged' : '',
+    selected ? 'selected' : '',
     marked ? 'marked' : '',
   ];
   return (
     <li className={classes.join(' ')} data-host={node.id} data-hostname={node.hostname} data-kind={kind}>
       <button
         type="button"
-        className="host-face"
+        className="host-body"
         data-card
         tabIndex={isTabStop ? 0 : -1}
         aria-pressed={selected}
@@ -61,7 +61,7 @@ export const HostCard = memo(function HostCard(props: HostCardProps) {
         </span>
         <span className="mono">{sshAddressOf(node)}</span>
         <span className="mono host-size">{hostSize(node.facts)}</span>
-        <span className="host-say">
+        <span className="host-caption">
           <span className={kind === 'draft' || dragged ? 'plum' : ''}>{caption}</span>
           {statements.length > 0 ? (
             <Mark name={worst(card)} size={16} label={statements[0]?.message ?? ''} />
@@ -83,7 +83,7 @@ function FlagTag({ host, onInitial }: { host: Card['host']; onInitial: HostCardP
   const { node, desired } = host;
   if (desired.isInitial) {
     return (
-      <span className="pennant-tag" data-pennant title={text.topology.dragFlag}>
+      <span className="flag-tag" data-flag title={text.topology.dragFlag}>
         <InitialFlag /> {text.topology.initial}
       </span>
     );
@@ -93,7 +93,7 @@ function FlagTag({ host, onInitial }: { host: Card['host']; onInitial: HostCardP
   return (
     <button
       type="button"
-      className="pennant-tag pennant-free"
+      className="flag-tag flag-button"
       data-no-drag
       tabIndex={-1}
       aria-label={label}
@@ -114,15 +114,15 @@ function Ghost({ card }: { card: Card }) {
   const { node, desired } = card.host;
   return (
     <li className="host-card is-ghost" data-ghost={node.hostname}>
-      <div className="host-face">
+      <div className="host-body">
         <span className="row">
           <Mark name="leaves" label="" />
           <s className="host" title={node.hostname}>
             {node.hostname}
           </s>
         </span>
-        <span className="host-say quiet">{text.topology.savedAs(card.caption)}</span>
-        <span className="host-say plum">{text.topology.desiredAs(roleText(desired))}</span>
+        <span className="host-caption muted">{text.topology.savedAs(card.caption)}</span>
+        <span className="host-caption plum">{text.topology.desiredAs(roleText(desired))}</span>
       </div>
     </li>
   );

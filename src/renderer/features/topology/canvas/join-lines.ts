@@ -1,6 +1,6 @@
 import type { Box } from './grid.ts';
 
-export type JoinKind = 'recorded' | 'draft' | 'broken';
+export type JoinKind = 'saved' | 'draft' | 'broken';
 
 /** A joining node and the position of its card. */
 export interface JoiningNode {
@@ -115,7 +115,7 @@ function firstRow(all: readonly JoiningNode[], box: Box): boolean {
   return all.every((other) => other.box.top > box.top - 4);
 }
 
-const kinds: readonly JoinKind[] = ['broken', 'draft', 'recorded'];
+const kinds: readonly JoinKind[] = ['broken', 'draft', 'saved'];
 
 /** Saved lines are drawn last, so they cover draft lines where the two overlap. */
 function inOrder(lines: readonly JoinLine[]): readonly JoinLine[] {

@@ -38,7 +38,7 @@ export function Joins({ canvas, store, only, root }: JoinsProps) {
     if (element === null) return;
     const observer = new ResizeObserver(measure);
     observer.observe(element);
-    for (const list of element.querySelectorAll('.host-cards, [data-station]')) observer.observe(list);
+    for (const list of element.querySelectorAll('.host-cards, [data-endpoint]')) observer.observe(list);
     element.addEventListener('scroll', measure, true);
     return () => {
       observer.disconnect();
@@ -64,12 +64,12 @@ export function Joins({ canvas, store, only, root }: JoinsProps) {
 }
 
 function measureLines(root: HTMLElement, canvas: Canvas, selected: ReadonlySet<NodeId>): JoinLines | null {
-  const frame = root.querySelector('[data-sheet]')?.getBoundingClientRect();
+  const frame = root.querySelector('[data-canvas]')?.getBoundingClientRect();
   const zone = (name: string) => root.querySelector(`[data-zone="${name}"]`)?.getBoundingClientRect();
   const [above, below] = [zone('server'), zone('agent')];
   if (frame === undefined || above === undefined || below === undefined) return null;
   const boxOf = ({ node }: Host): Box | null => {
-    const card = root.querySelector(`[data-sheet] [data-host="${CSS.escape(node.id)}"]`);
+    const card = root.querySelector(`[data-canvas] [data-host="${CSS.escape(node.id)}"]`);
     const view = card?.closest('.host-cards')?.getBoundingClientRect();
     if (card === null || view === undefined) return null;
     const { left, top, right, bottom } = card.getBoundingClientRect();
@@ -110,16 +110,16 @@ function lineBetween({ root, frame, above, below }: Between): {
   readonly gapY: number;
   readonly left: number;
 } {
-  const station = root.querySelector('[data-station="balancer"]')?.getBoundingClientRect();
+  const balancer = root.querySelector('[data-endpoint="balancer"]')?.getBoundingClientRect();
   const middle = (top: number, bottom: number) => (top + bottom) / 2 - frame.top;
-  return station === undefined
+  return balancer === undefined
     ? { gapY: middle(above.bottom, below.top), left: above.left - frame.left + 14 }
-    : { gapY: middle(station.top, station.bottom), left: station.right - frame.left };
+    : { gapY: middle(balancer.top, balancer.bottom), left: balancer.right - frame.left };
 }
 
 function kindOf(host: Host): JoinKind {
   if (isMoved(host)) return 'draft';
-  return host.node.status === 'failed' ? 'broken' : 'recorded';
+  return host.node.status === 'failed' ? 'broken' : 'saved';
 }
 
 /** More names do not fit on a line. */

@@ -10,7 +10,7 @@ const MAX_DOTS = 9;
 const CENTER = 58;
 const RADIUS = 42;
 
-type Voter = 'votes' | 'recorded' | 'draft' | 'drop';
+type Voter = 'voting' | 'saved' | 'draft' | 'drop';
 
 interface RingServer {
   readonly id: string;
@@ -26,11 +26,11 @@ export function VoterRing({ canvas, store }: { canvas: Canvas; store: TopologySt
   const servers = ringServers(canvas.hosts, after);
   const savedCount = canvas.hosts.filter((host) => host.saved.role === 'server').length;
   const drafted = serversOf(canvas.hosts).length;
-  const votes = canvas.hosts.filter((host) => voterOf(host) === 'votes').length;
+  const votes = canvas.hosts.filter((host) => voterOf(host) === 'voting').length;
   const rows = [
     // A saved server that is not installed adds no fault tolerance yet.
     ...(votes === savedCount ? [] : [['now', votes] as const]),
-    ['recorded', savedCount],
+    ['saved', savedCount],
     ...(drafted === savedCount ? [] : [['draft', drafted] as const]),
     ...(servers.length === drafted ? [] : [['drop', serversOf(after).length] as const]),
   ] as const;
@@ -48,7 +48,7 @@ export function VoterRing({ canvas, store }: { canvas: Canvas; store: TopologySt
           {text.topology.voters(drafted)}
         </text>
       </svg>
-      <table className="vote-table">
+      <table className="voter-table">
         <thead>
           <tr>
             <td />
@@ -59,7 +59,7 @@ export function VoterRing({ canvas, store }: { canvas: Canvas; store: TopologySt
         </thead>
         <tbody>
           {rows.map(([name, votes]) => (
-            <tr key={name} className={`votes-${name}`}>
+            <tr key={name} className={`voters-${name}`}>
               <th scope="row">{text.topology.rows[name]}</th>
               <td>{votes}</td>
               <td>{votes === 0 ? 0 : quorumOf(votes)}</td>
@@ -78,10 +78,10 @@ function serversOf(hosts: readonly Host[]): readonly Host[] {
 
 /** The servers after the drop, with the added ones marked. */
 function ringServers(drafted: readonly Host[], after: readonly Host[]): readonly RingServer[] {
-  const stays = new Set(serversOf(after).map(({ node }) => node.id));
+  const keptIds = new Set(serversOf(after).map(({ node }) => node.id));
   const before = new Set(serversOf(drafted).map(({ node }) => node.id));
   const remaining = serversOf(drafted).flatMap((host) =>
-    stays.has(host.node.id) ? [ringServer(host, voterOf(host))] : [],
+    keptIds.has(host.node.id) ? [ringServer(host, voterOf(host))] : [],
   );
   const added = serversOf(after).filter(({ node }) => !before.has(node.id));
   return [...remaining, ...added.map((host) => ringServer(host, 'drop'))];
@@ -94,12 +94,12 @@ function ringServer({ node }: Host, voter: Voter): RingServer {
 /** A server votes once it is active. */
 function voterOf({ node, saved }: Host): Voter {
   if (saved.role !== 'server') return 'draft';
-  return node.status === 'active' ? 'votes' : 'recorded';
+  return node.status === 'active' ? 'voting' : 'saved';
 }
 
 const dotStyles: Readonly<Record<Voter, { fill: string; stroke: string; ink: string; dash?: string }>> = {
-  votes: { fill: 'var(--green)', stroke: 'var(--green)', ink: 'var(--paper)' },
-  recorded: { fill: 'var(--paper)', stroke: 'var(--ink3)', ink: 'var(--ink2)', dash: '3 2.2' },
+  voting: { fill: 'var(--green)', stroke: 'var(--green)', ink: 'var(--paper)' },
+  saved: { fill: 'var(--paper)', stroke: 'var(--ink3)', ink: 'var(--ink2)', dash: '3 2.2' },
   draft: { fill: 'var(--paper)', stroke: 'var(--plum)', ink: 'var(--plum)' },
   drop: { fill: 'var(--paper)', stroke: 'var(--plum)', ink: 'var(--plum)', dash: '3 2.5' },
 };
@@ -111,7 +111,7 @@ function Dot({ server, angle }: { server: RingServer; angle: number }) {
   return (
     <>
       <circle cx={x} cy={y} r={13} fill={fill} stroke={stroke} strokeWidth={2} strokeDasharray={dash} />
-      <text x={x} y={y + 4} textAnchor="middle" className="station-name" fill={ink}>
+      <text x={x} y={y + 4} textAnchor="middle" className="voter-name" fill={ink}>
         {server.name}
       </text>
     </>

@@ -153,11 +153,11 @@ function DropPreview({ canvas, store, zone, drag }: RuleBoxProps & { readonly dr
     // This button disappears with the drop, and the moved host gets a new card.
     focusAfter(() => document.querySelector<HTMLElement>('[data-card][aria-pressed="true"]'));
   };
-  const classes = ['rule-box', 'speaks', over ? 'over' : '', outcome.refusal === null ? '' : 'refuses'];
+  const classes = ['rule-box', 'has-preview', over ? 'over' : '', outcome.refusal === null ? '' : 'refused'];
   return (
-    <div className={classes.join(' ')} data-rule={outcome.refusal === null ? 'allows' : 'refuses'}>
+    <div className={classes.join(' ')} data-rule={outcome.refusal === null ? 'allowed' : 'refused'}>
       {outcome.refusal === null ? null : <RefusalReason refusal={outcome.refusal} />}
-      {outcome.moving === 0 ? <p className="say quiet">{text.topology.alreadyHere}</p> : null}
+      {outcome.moving === 0 ? <p className="prose muted">{text.topology.alreadyHere}</p> : null}
       {outcome.refusal === null ? <Statements statements={outcome.statements} /> : null}
       {over && drag.by === 'touch' ? (
         <button type="button" className="btn primary" onClick={drop}>
@@ -171,12 +171,14 @@ function DropPreview({ canvas, store, zone, drag }: RuleBoxProps & { readonly dr
 function FlagPreview({ canvas, over }: { canvas: Canvas; over: NodeId | null }) {
   const outcome = previewInitial(canvas, over);
   const refusal = outcome?.refusal ?? null;
-  const says = outcome === null ? text.topology.flagNowhere : text.topology.flagTo(outcome.who);
+  const message = outcome === null ? text.topology.flagNowhere : text.topology.flagTo(outcome.who);
   return (
-    <div className={`rule-box speaks ${refusal === null ? '' : 'refuses'} ${over === null ? '' : 'over'}`}>
+    <div
+      className={`rule-box has-preview ${refusal === null ? '' : 'refused'} ${over === null ? '' : 'over'}`}
+    >
       {refusal === null ? (
-        <p className="say">
-          {outcome === null ? says : <b>{says}</b>} {outcome === null ? '' : text.topology.flagHint}
+        <p className="prose">
+          {outcome === null ? message : <b>{message}</b>} {outcome === null ? '' : text.topology.flagHint}
         </p>
       ) : (
         <RefusalReason refusal={refusal} />
@@ -187,7 +189,7 @@ function FlagPreview({ canvas, over }: { canvas: Canvas; over: NodeId | null }) 
 
 function RefusalReason({ refusal }: { refusal: Refusal }) {
   return (
-    <p className="say">
+    <p className="prose">
       <b>{refusal.message}</b> {refusal.why}
     </p>
   );
@@ -197,7 +199,10 @@ function RefusalReason({ refusal }: { refusal: Refusal }) {
 function RefusalNote({ refused, store }: { refused: Refused; store: TopologyStore }) {
   const { who, at, refusal, isInfo } = refused;
   return (
-    <div className={isInfo ? 'rule-box stays' : 'rule-box refuses stays'} role={isInfo ? 'status' : 'alert'}>
+    <div
+      className={isInfo ? 'rule-box persistent' : 'rule-box refused persistent'}
+      role={isInfo ? 'status' : 'alert'}
+    >
       <div className="refused-head">
         {isInfo ? null : <Stamp tone="red">{text.topology.refused}</Stamp>}
         <span className="small">
@@ -205,7 +210,7 @@ function RefusalNote({ refused, store }: { refused: Refused; store: TopologyStor
         </span>
       </div>
       <RefusalReason refusal={refusal} />
-      <p className="say">{refusal.fix}</p>
+      <p className="prose">{refusal.fix}</p>
       <button type="button" className="btn slim" onClick={() => store.setState({ refused: null })}>
         {text.topology.dismiss}
       </button>
@@ -215,7 +220,7 @@ function RefusalNote({ refused, store }: { refused: Refused; store: TopologyStor
 
 function Statements({ statements }: { statements: readonly Statement[] }) {
   return statements.map(({ severity, message, detail }) => (
-    <p className="say" key={message} data-severity={severity}>
+    <p className="prose" key={message} data-severity={severity}>
       {severity === 'ok' ? null : (
         <Mark name={severity === 'block' ? 'blocks' : 'warns'} size={16} label="" />
       )}{' '}

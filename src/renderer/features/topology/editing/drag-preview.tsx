@@ -30,17 +30,17 @@ export function DragPreview({ canvas, store, pointer }: DragPreviewProps) {
         {announcement(canvas, store)}
       </div>
       {flagDrag ? (
-        <div className="in-hand in-hand-pennant" ref={card}>
+        <div className="drag-preview drag-preview-flag" ref={card}>
           <InitialFlag label="" /> {text.topology.initial}
         </div>
       ) : null}
       {first === undefined || drag === null ? null : (
-        <div className="in-hand" ref={card}>
+        <div className="drag-preview" ref={card}>
           <div className="row">
             <Mark name="adds" label="" />
             <b className="host">{first.node.hostname}</b>
           </div>
-          <div className="small quiet">
+          <div className="small muted">
             {drag.ids.size === 1 ? text.topology.escCancels : text.topology.andMore(drag.ids.size - 1)}
           </div>
         </div>

@@ -119,7 +119,7 @@ function Menu({ at, label, actions, onClose }: MenuProps) {
           onClose(false);
       }}
     >
-      <span className="cap">{label}</span>
+      <span className="caption">{label}</span>
       {actions.map(({ key, label: title, hint, disabled, preview, run }) => (
         <button
           type="button"

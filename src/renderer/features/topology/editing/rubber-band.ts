@@ -58,8 +58,10 @@ export function watchBand(root: HTMLElement, listener: BandListener): () => void
 }
 
 function isBackground(target: EventTarget | null): boolean {
-  if (!(target instanceof Element) || target.closest('[data-sheet]') === null) return false;
-  return target.closest('[data-host], [data-square], button, input, select, a, .rule-box.stays') === null;
+  if (!(target instanceof Element) || target.closest('[data-canvas]') === null) return false;
+  return (
+    target.closest('[data-host], [data-square], button, input, select, a, .rule-box.persistent') === null
+  );
 }
 
 function boxBetween(one: { x: number; y: number }, other: { x: number; y: number }): Box {
@@ -80,7 +82,7 @@ function draw(band: HTMLElement, { left, top, right, bottom }: Box): void {
 }
 
 function idsUnder(root: HTMLElement, box: Box): ReadonlySet<NodeId> {
-  const cards = root.querySelectorAll('[data-sheet] [data-host]');
+  const cards = root.querySelectorAll('[data-canvas] [data-host]');
   return new Set(
     [...cards].flatMap((card) => {
       if (!overlaps(card.getBoundingClientRect(), box)) return [];

@@ -26,7 +26,7 @@ export function Templates({ canvas, store, requests }: TemplatesProps) {
   const own = templateOf(canvas.hosts, '');
   return (
     <section className="templates" aria-label={words.title}>
-      <h2 className="cap">{words.title}</h2>
+      <h2 className="caption">{words.title}</h2>
       {naming ? (
         <SaveAsForm
           onName={(name) => {
@@ -96,7 +96,7 @@ function StartButton({ template, onStart }: { template: Template; onStart: () =>
   return (
     <button type="button" className="template" title={words.shape(servers, agents)} onClick={onStart}>
       <b>{name}</b>
-      <span className="quiet small">{words.tolerance(toleranceOf(servers))}</span>
+      <span className="muted small">{words.tolerance(toleranceOf(servers))}</span>
     </button>
   );
 }
@@ -109,7 +109,7 @@ function SaveAsForm({ onName }: { onName: (name: string) => void }) {
     if (typeof name === 'string' && name.trim() !== '') onName(name.trim());
   };
   return (
-    <form className="row keep-as" onSubmit={onSubmit}>
+    <form className="row save-as" onSubmit={onSubmit}>
       {/* biome-ignore lint/a11y/noAutofocus: the user opened this field to type a name. */}
       <input name="name" aria-label={words.name} placeholder={words.name} maxLength={60} autoFocus />
       <button type="submit" className="btn slim">

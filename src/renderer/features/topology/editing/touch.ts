@@ -30,8 +30,8 @@ export function onTap(store: TopologyStore, canvas: Canvas, { zone, ids }: Tap):
     return;
   }
   const rest = [...dragged].filter((id) => !ids.includes(id));
-  const isAllHeld = rest.length + ids.length === dragged.size;
-  const next = new Set(isAllHeld ? rest : [...dragged, ...ids]);
+  const isAllDragged = rest.length + ids.length === dragged.size;
+  const next = new Set(isAllDragged ? rest : [...dragged, ...ids]);
   const [first] = ids;
   if (first === undefined || next.size === 0) cancelDrag(store);
   else {

@@ -81,7 +81,7 @@ function bindDrags(
     },
     move: (x, y) => {
       pointer.current = { x, y };
-      element.querySelector<HTMLElement>('.in-hand')?.style.setProperty('translate', `${x}px ${y}px`);
+      element.querySelector<HTMLElement>('.drag-preview')?.style.setProperty('translate', `${x}px ${y}px`);
     },
     hover: ({ zone, host }) => {
       if (store.getState().flagDrag === null) setDragTarget(store, zone);
@@ -205,7 +205,7 @@ type State =
   | { readonly is: 'dragging' };
 
 /**
- * Tracks drags of hosts (`data-host`), groups (`data-square`) and the flag (`data-pennant`) over zones (`data-zone`). Uses
+ * Tracks drags of hosts (`data-host`), groups (`data-square`) and the flag (`data-flag`) over zones (`data-zone`). Uses
  * pointer events, because native drag and drop draws its own image and reports too little.
  * @returns a function that removes the listeners.
  */
@@ -270,7 +270,7 @@ function watchDrags(root: HTMLElement, listener: DragListener): () => void {
 function dragItemAt(event: PointerEvent): DragItem | null {
   const target = event.target instanceof Element ? event.target : null;
   if (target === null || target.closest('[data-no-drag]') !== null) return null;
-  if (target.closest('[data-pennant]') !== null) return { is: 'flag' };
+  if (target.closest('[data-flag]') !== null) return { is: 'flag' };
   const name = target.closest('[data-square]')?.getAttribute('data-square');
   if (typeof name === 'string') return { is: 'square', name };
   const id = hostOf(target);

@@ -174,8 +174,8 @@ const Square = memo(function Square({ group, store, theme, isTabStop, selected, 
   const { name, cards, exceptions } = group;
   const words = text.topology.groups;
   const rest = useMemo(() => statusOf(group), [group]);
-  const draft = cards.some(({ kind }) => kind !== 'recorded');
-  const classes = ['square', selected ? 'chosen' : '', dragged ? 'held' : '', draft ? 'is-draft' : ''];
+  const draft = cards.some(({ kind }) => kind !== 'saved');
+  const classes = ['square', selected ? 'selected' : '', dragged ? 'dragged' : '', draft ? 'is-draft' : ''];
   const exceptionText = exceptions.map(([mark, count]) => `${count} ${text.marks[mark]}`).join(', ');
   return (
     <li>
@@ -191,7 +191,7 @@ const Square = memo(function Square({ group, store, theme, isTabStop, selected, 
         onDoubleClick={() => openSquare(store, name)}
       >
         <span className="square-head">
-          <b>{name}</b> <span className="quiet">{cards.length}</span>
+          <b>{name}</b> <span className="muted">{cards.length}</span>
         </span>
         <Dots cards={cards} theme={theme} width={DOTS_WIDTH} />
         <span className="square-foot">
@@ -200,7 +200,7 @@ const Square = memo(function Square({ group, store, theme, isTabStop, selected, 
               <Mark name={mark} label="" /> {count}
             </span>
           ))}
-          {exceptions.length === 0 ? <span className="small quiet">{rest}</span> : null}
+          {exceptions.length === 0 ? <span className="small muted">{rest}</span> : null}
         </span>
       </button>
     </li>

@@ -40,7 +40,7 @@ const colors = { dot: 'green', square: 'red', cross: 'plum', ring: 'ink3', bar: 
 type DotSymbol = keyof typeof colors;
 
 export function symbolOf({ kind, host }: Card): DotSymbol {
-  if (kind !== 'recorded') return 'cross';
+  if (kind !== 'saved') return 'cross';
   const { status } = host.node;
   if (status === 'active') return 'dot';
   if (status === 'failed') return 'square';

@@ -51,7 +51,7 @@ function BulkEditor({ canvas, store, requests, ...props }: BulkEditProps & { rea
   const [{ hosts, nodes }] = useState({ hosts: props.hosts, nodes: canvas.nodes });
   const savedVariables = useVariables(hosts, requests);
   if (savedVariables === null)
-    return <div className="prop-part small quiet">{text.topology.form.loading}</div>;
+    return <div className="prop-part small muted">{text.topology.form.loading}</div>;
   const desiredVariables = (id: NodeId) => canvas.edits.get(id)?.desired.variables ?? savedVariables.get(id);
   const known = hosts.every(({ node }) => savedVariables.has(node.id));
   return (
@@ -145,7 +145,7 @@ function BulkForm({ hosts, onApply, onCancel }: BulkFormProps) {
           <MixedLine mixed={mixed.variables} />
         </>
       ) : (
-        <p className="small quiet">{words.variablesUnavailable}</p>
+        <p className="small muted">{words.variablesUnavailable}</p>
       )}
     </SettingsForm>
   );

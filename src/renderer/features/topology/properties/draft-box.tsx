@@ -41,16 +41,16 @@ export function DraftBox({ canvas, store, onSave, onPlan }: DraftBoxProps) {
   return (
     <section className="draft-box" aria-label={text.topology.draft} data-region="draft">
       <div className="row">
-        <span className="cap plum">{text.topology.draft}</span>
+        <span className="caption plum">{text.topology.draft}</span>
         <b>{count === 0 ? '' : text.topology.changes(count)}</b>
       </div>
-      <p className="small quiet">
+      <p className="small muted">
         {count === 0 ? text.topology.noChanges : text.topology.changeSummary(changes)}
       </p>
-      {count === 0 && saved ? <p className="say">{text.topology.siteFileOutdated}</p> : null}
+      {count === 0 && saved ? <p className="prose">{text.topology.siteFileOutdated}</p> : null}
       <ConflictNote canvas={canvas} store={store} conflicts={conflicts} />
       {refusal === null ? null : (
-        <p className="say" role="status">
+        <p className="prose" role="status">
           <b>{refusal.message}</b> {refusal.fix}
         </p>
       )}
@@ -80,7 +80,7 @@ function ConflictNote({ canvas, store, conflicts }: ConflictNoteProps) {
   if (conflicts.length === 0) return null;
   return (
     <Note tone="ochre" mark="warns" title={text.topology.conflict}>
-      <p className="say">{text.topology.conflictBody(describeHosts(conflicts))}</p>
+      <p className="prose">{text.topology.conflictBody(describeHosts(conflicts))}</p>
       <button
         type="button"
         className="btn slim"

@@ -69,8 +69,8 @@ export function HostProperties({ canvas, store, host, group, requests, nowMs }: 
           <GridReference id={node.id} group={group} canvas={canvas} />
           <TerminalButton hostname={node.hostname} onOpen={() => requests.terminal(node)} />
         </div>
-        <div className="mono quiet">{sshAddressOf(node)}</div>
-        <div className="small quiet">{route.join(' · ')}</div>
+        <div className="mono muted">{sshAddressOf(node)}</div>
+        <div className="small muted">{route.join(' · ')}</div>
       </header>
       {editing?.node.id === node.id ? (
         <HostForm
@@ -111,7 +111,7 @@ function RuleNotes({ canvas, id }: { canvas: Canvas; id: NodeId }) {
         mark={severity === 'block' ? 'blocks' : 'warns'}
         title={message}
       >
-        {detail === null ? null : <p className="say">{detail}</p>}
+        {detail === null ? null : <p className="prose">{detail}</p>}
       </Note>
     </div>
   ));
@@ -164,12 +164,12 @@ function StateTable({ rows, opener, onEdit }: StateTableProps) {
   const words = text.topology;
   return (
     <div className="prop-part">
-      <table className="two-states">
+      <table className="state-table">
         <thead>
           <tr>
             <td />
-            <th className="cap">{words.columns.saved}</th>
-            <th className="cap plum">{words.columns.desired}</th>
+            <th className="caption">{words.columns.saved}</th>
+            <th className="caption plum">{words.columns.desired}</th>
           </tr>
         </thead>
         <tbody>
@@ -202,7 +202,7 @@ function GridReference({ id, group, canvas }: { id: NodeId; group: string | null
   const [square, setSquare] = useState<string | null>(null);
   // biome-ignore lint/correctness/useExhaustiveDependencies: a card's position depends on the whole canvas.
   useLayoutEffect(() => {
-    const frame = document.querySelector('[data-sheet]');
+    const frame = document.querySelector('[data-canvas]');
     const card =
       frame?.querySelector(`[data-host="${CSS.escape(id)}"]`) ??
       (group === null ? null : frame?.querySelector(`[data-square="${CSS.escape(group)}"]`));
@@ -212,7 +212,7 @@ function GridReference({ id, group, canvas }: { id: NodeId; group: string | null
         : gridCellOf(frame.getBoundingClientRect(), card.getBoundingClientRect());
     setSquare(found);
   }, [id, group, canvas]);
-  return square === null ? null : <span className="small quiet">{text.topology.square(square)}</span>;
+  return square === null ? null : <span className="small muted">{text.topology.square(square)}</span>;
 }
 
 /** Loads the details that the fleet snapshot lacks. Reloads when the host changes and after a reconnect. */
@@ -245,8 +245,8 @@ export function Facts({ host, details, nowMs }: { host: Host; details: HostDetai
   return (
     <div className="prop-part">
       <div className="row">
-        <span className="cap">{words.facts}</span>
-        <span className="small quiet">
+        <span className="caption">{words.facts}</span>
+        <span className="small muted">
           {facts === null ? words.notChecked : words.factsChecked(formatTime(facts.observedAt, nowMs))}
         </span>
       </div>

@@ -76,7 +76,7 @@ function SelectionHeader({ hosts }: { hosts: readonly Host[] }) {
   return (
     <header className="prop-head">
       <b>{text.topology.hosts(hosts.length)}</b>
-      <div className="mono quiet prop-names">
+      <div className="mono muted prop-names">
         {names.join(', ')} {more > 0 ? text.topology.andMore(more) : ''}
       </div>
     </header>
@@ -86,7 +86,7 @@ function SelectionHeader({ hosts }: { hosts: readonly Host[] }) {
 function HowTo() {
   return (
     <div className="prop-part">
-      <p className="quiet">{text.topology.noSelection}</p>
+      <p className="muted">{text.topology.noSelection}</p>
       <dl className="how-to">
         {text.topology.howTo.map(([key, what]) => (
           <div key={key}>
@@ -117,7 +117,7 @@ function MoveMenu({
   return (
     // biome-ignore lint/a11y/useSemanticElements: a fieldset cannot be laid out as a row with its own caption.
     <div className="prop-part move-menu" ref={menu} role="group" aria-label={text.topology.moveTo}>
-      <span className="cap">{text.topology.moveTo}</span>
+      <span className="caption">{text.topology.moveTo}</span>
       <div className="row move-row">
         {hostActions(canvas, store, hosts).map(({ key, label, hint, disabled, preview, run }) => (
           <button
@@ -171,10 +171,10 @@ function RemoveHosts({ hosts, store, requests }: RemoveHostsProps) {
         <ConfirmDialog
           title={words.title(names)}
           cancelLabel={words.cancelRemove}
-          answers={[{ label: words.confirm, tone: 'bad', onAnswer: remove }]}
+          answers={[{ label: words.confirm, tone: 'danger', onAnswer: remove }]}
           onClose={() => setConfirming(store, false)}
         >
-          <p className="say dialog-say">{words.body}</p>
+          <p className="prose dialog-text">{words.body}</p>
         </ConfirmDialog>
       ) : null}
     </div>
@@ -203,9 +203,9 @@ export function SquarePanel({ group, store }: { group: Group; store: TopologySto
         <div className="row">
           <h2>{group.name}</h2>
           <span className="push" />
-          <span className="small quiet">{text.topology.nodes(group.cards.length)}</span>
+          <span className="small muted">{text.topology.nodes(group.cards.length)}</span>
         </div>
-        <div className="small quiet">{words.exceptions(rows.length)}</div>
+        <div className="small muted">{words.exceptions(rows.length)}</div>
       </header>
       <div style={{ height: Math.min(rows.length, VISIBLE_ROWS) * ROW_PX, display: 'grid' }}>
         <VirtualList
@@ -215,7 +215,7 @@ export function SquarePanel({ group, store }: { group: Group; store: TopologySto
         />
       </div>
       <div className="prop-part row">
-        <span className="small quiet">{words.rest(rest)}</span>
+        <span className="small muted">{words.rest(rest)}</span>
         <span className="push" />
         <button
           type="button"
@@ -228,7 +228,7 @@ export function SquarePanel({ group, store }: { group: Group; store: TopologySto
       {common === null ? null : (
         <div className="prop-part">
           <Note tone="red" mark="failed" title={words.commonError(common.count)}>
-            <p className="say">{visible(common.reason)}</p>
+            <p className="prose">{visible(common.reason)}</p>
           </Note>
         </div>
       )}

@@ -43,7 +43,7 @@ export function SettingsForm({ title, applyLabel, cancel, onValues, onCancel, ch
     <form ref={form} className="prop-part host-form" aria-label={title} onSubmit={onSubmit}>
       {children}
       {problem === null ? null : (
-        <p className="say" role="alert">
+        <p className="prose" role="alert">
           <b>{text.topology.form.notApplied}</b> {problem}
         </p>
       )}

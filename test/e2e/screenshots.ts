@@ -9,7 +9,7 @@ import { watchFaults } from './served-app.ts';
 const pictures = join(import.meta.dirname, 'pictures');
 const madeWith = join(pictures, 'made-with.txt');
 const themes = ['paper', 'slate', 'sun'] as const;
-const like = {
+const screenshotOptions = {
   animations: 'disabled',
   caret: 'hide',
   scale: 'css',
@@ -32,23 +32,23 @@ export const test = base.extend<{ show: Show }>({
   timezoneId: 'UTC',
   contextOptions: { reducedMotion: 'reduce' },
   show: async ({ page }, use) => {
-    const ends: (() => Promise<void>)[] = [];
+    const cleanups: (() => Promise<void>)[] = [];
     await use(async ({ stories = [], ...options } = {}) => {
       const still = stillApp(options);
       for (const end of stories) still.tell(end);
       const rendererDirectory = join(import.meta.dirname, '../../out/renderer');
-      const face = await createWebServer({ handlers: still.app.handlers, rendererDirectory, port: 0 });
-      const faults = watchFaults(page, face.host);
-      ends.push(async () => {
-        await face.close();
+      const server = await createWebServer({ handlers: still.app.handlers, rendererDirectory, port: 0 });
+      const faults = watchFaults(page, server.host);
+      cleanups.push(async () => {
+        await server.close();
         expect(faults).toEqual([]);
       });
       await page.clock.setFixedTime(still.nowMs());
-      await page.goto(face.url);
-      await expect(page.locator('.strip dt').first()).toBeVisible();
+      await page.goto(server.url);
+      await expect(page.locator('.status-bar dt').first()).toBeVisible();
       return still;
     });
-    for (const end of ends) await end();
+    for (const end of cleanups) await end();
   },
 });
 
@@ -69,7 +69,7 @@ export async function expectPicture(page: Page, name: string, reference = refere
   await page.evaluate(() => document.fonts.ready.then(() => undefined));
   const updating = isUpdating(test.info());
   if (!updating && reference !== thisBrowser(page.context().browser())) return;
-  await expect.soft(page).toHaveScreenshot(`${name}.png`, like);
+  await expect.soft(page).toHaveScreenshot(`${name}.png`, screenshotOptions);
   if (updating) shrinkPng(join(pictures, `${name}.png`));
 }
 
@@ -111,7 +111,7 @@ async function showTheme(page: Page, theme: string): Promise<void> {
     }, theme);
     return;
   }
-  await page.locator('.themes').getByRole('button', { name: theme }).click();
+  await page.locator('.segmented').getByRole('button', { name: theme }).click();
   await expect(page.locator('html')).toHaveAttribute('data-theme', theme);
   // The focus ring of the last button is not part of the picture.
   await page.mouse.move(0, 0);

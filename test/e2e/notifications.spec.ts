@@ -11,9 +11,9 @@ test.describe('system notifications', () => {
   test('appear only if enabled and the window is hidden, and open the run', async ({ page, served }) => {
     // System notifications are not visible to the test, but their arguments are.
     await page.addInitScript(() => {
-      const told: { title: string; body: string; click: () => void }[] = [];
+      const notifications: { title: string; body: string; click: () => void }[] = [];
       let permission = 'default';
-      class Told {
+      class FakeNotification {
         onclick: () => void = () => undefined;
         static get permission() {
           return permission;
@@ -23,13 +23,13 @@ test.describe('system notifications', () => {
           return Promise.resolve(permission);
         }
         constructor(title: string, { body }: { body: string }) {
-          told.push({ title, body, click: () => this.onclick() });
+          notifications.push({ title, body, click: () => this.onclick() });
         }
         close() {
           this.onclick = () => undefined;
         }
       }
-      Object.assign(globalThis, { Notification: Told, told, unseen: false });
+      Object.assign(globalThis, { Notification: FakeNotification, notifications, unseen: false });
       Object.defineProperty(document, 'hidden', { get: () => Reflect.get(globalThis, 'unseen') });
     });
     const titles = async () =>
@@ -37,10 +37,10 @@ test.describe('system notifications', () => {
         .array(z.string())
         .parse(
           await page.evaluate(() =>
-            Reflect.get(globalThis, 'told').map(({ title }: { title: string }) => title),
+            Reflect.get(globalThis, 'notifications').map(({ title }: { title: string }) => title),
           ),
         );
-    await page.goto(served.face.url);
+    await page.goto(served.server.url);
     await expect(page.getByRole('heading', { name: 'Fleet' })).toBeVisible();
     await expect(page).toHaveTitle('Muster');
     const ask = page.getByRole('button', { name: 'Notify me' });
@@ -54,7 +54,7 @@ test.describe('system notifications', () => {
     served.app.goOn();
     await expect(page).toHaveTitle('km7: failed – Muster');
     expect(await titles()).toEqual(['Install of km7: failed']);
-    await page.evaluate(() => Reflect.get(globalThis, 'told')[0].click());
+    await page.evaluate(() => Reflect.get(globalThis, 'notifications')[0].click());
     await expect(new MusterPage(page).state('stopped')).toBeVisible();
 
     // There is no notification while the window is visible.

@@ -4,18 +4,18 @@ import { MusterPage } from './run-page.ts';
 import { expect, test } from './served-app.ts';
 
 test.describe('a run with more phases than fit on the screen', () => {
-  test.use({ options: { script: 'fails', pace: 5, empty: false, folds: true } });
+  test.use({ options: { script: 'fails', pace: 5, empty: false, collapsesPhases: true } });
 
   test('collapses completed phases, expands them by keyboard, and remembers that after a reload', async ({
     page,
     served,
   }, info) => {
     served.app.start();
-    await page.goto(served.face.url);
+    await page.goto(served.server.url);
     await page.getByRole('link', { name: 'Run' }).click();
     const screen = new MusterPage(page);
     await expect(screen.state('stopped')).toBeVisible();
-    const columns = page.locator('.matrix thead .milestone');
+    const columns = page.locator('.matrix thead .phase-head');
     await expect(columns).toHaveText([
       /^done1–9expand/,
       /^Join other agents/,
@@ -25,14 +25,14 @@ test.describe('a run with more phases than fit on the screen', () => {
     ]);
     await expect(screen.step('join-agents/km7-a3')).toHaveClass(/failed/);
     await expect(screen.step('connect/km7-a3')).toHaveCount(0);
-    await expectAccessible(page, 'a folded run');
+    await expectAccessible(page, 'a collapsed run');
     for (const theme of ['Paper', 'Slate', 'Sun']) {
       await page.getByRole('button', { name: theme, exact: true }).click();
-      await page.screenshot({ path: info.outputPath(`folded-${theme}.png`) });
+      await page.screenshot({ path: info.outputPath(`collapsed-${theme}.png`) });
     }
     await page.keyboard.press('Control+Alt+t');
     await expect(columns.first()).toContainText('1–9');
-    await page.screenshot({ path: info.outputPath('folded-touch.png') });
+    await page.screenshot({ path: info.outputPath('collapsed-touch.png') });
     await page.keyboard.press('Control+Alt+t');
 
     await screen.step('join-agents/km7-a3').getByRole('button').focus();
@@ -76,7 +76,7 @@ test.describe('a run of two thousand nodes', () => {
       return { type: 'step', stepId, phaseId, nodeId, ...nothing, ...outcome };
     });
     app.journal.append(runId, [{ type: 'phase', phaseId: 'connect', status: 'running' }, ...bodies]);
-    await page.goto(served.face.url);
+    await page.goto(served.server.url);
     await page.getByRole('link', { name: 'Run' }).click();
     const screen = new MusterPage(page);
     const squares = page.locator('.square-row');
@@ -87,7 +87,7 @@ test.describe('a run of two thousand nodes', () => {
     await expect(squares.nth(2)).toContainText('83/84');
     const down = screen.step('connect/r03-n05');
     await expect(down).toHaveClass(/failed/);
-    await expect(page.locator('.margin')).toContainText('r03-n05 failed in');
+    await expect(page.locator('.notes-panel')).toContainText('r03-n05 failed in');
     await page.screenshot({ path: info.outputPath('squares.png') });
     await expectAccessible(page, 'a run of squares');
 
