@@ -48,6 +48,7 @@ test.describe('a run with more phases than fit on the screen', () => {
     await page.getByRole('button', { name: 'expand', exact: true }).click();
     await expect(columns).toHaveCount(13);
     await page.getByRole('button', { name: 'Collapse done' }).click();
+    await expect(page.getByRole('button', { name: 'Show all phases' })).toBeVisible();
     await expect(columns).toHaveCount(5);
   });
 });

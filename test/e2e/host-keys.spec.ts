@@ -40,12 +40,12 @@ test.describe('verifying the keys of real hosts', () => {
     await secrets.getByRole('button', { name: 'Done' }).click();
 
     await page.getByRole('button', { name: 'Verify keys…' }).click();
-    const contact = page.getByRole('dialog', { name: 'Verify host keys' });
-    const row = (name: string) => contact.locator(`[data-key-host="${name}"]`);
+    const keysDialog = page.getByRole('dialog', { name: 'Verify host keys' });
+    const row = (name: string) => keysDialog.locator(`[data-key-host="${name}"]`);
     await expect(row('silent')).toContainText('unreachable');
     for (const { name } of [one, two]) await expect(row(name)).toContainText('unknown key');
-    const letters = contact.getByLabel(/Type the first \d+ characters/);
-    const verifyButton = contact.getByRole('button', { name: 'Pin this key' });
+    const letters = keysDialog.getByLabel(/Type the first \d+ characters/);
+    const verifyButton = keysDialog.getByRole('button', { name: 'Verify this key' });
     await shot('unknown');
     for (const theme of ['slate', 'sun', 'paper']) {
       await page.evaluate((name) => {
@@ -64,26 +64,26 @@ test.describe('verifying the keys of real hosts', () => {
       if (name === 'server-1') {
         await letters.fill('abcd efgh jkmn pqrs tuvw');
         await verifyButton.click();
-        await expect(contact).toContainText('The fingerprint does not match the host key');
+        await expect(keysDialog).toContainText('The fingerprint does not match the host key');
         await shot('wrong-letters');
         expect(fresh.written().join()).not.toContain('confirm host key');
       }
       await letters.fill(read);
       await verifyButton.click();
-      await expect(row(name)).toContainText('key pinned');
+      await expect(row(name)).toContainText('key verified');
     }
-    await shot('pinned');
+    await shot('verified');
     await row('silent').getByRole('button').click();
-    await expect(contact.locator('.host-key-panel')).toContainText(
+    await expect(keysDialog.locator('.host-key-panel')).toContainText(
       /cannot be reached|did not respond|timed out/,
     );
     await shot('silent');
 
-    const tests = contact.getByRole('button', { name: 'Test login' });
+    const tests = keysDialog.getByRole('button', { name: 'Test login' });
     await tests.click();
     for (const { name } of [one, two]) await expect(row(name)).toContainText('login failed');
     await row('server-1').getByRole('button').click();
-    await expect(contact.locator('.host-key-panel')).toContainText('Cannot log in to server-1');
+    await expect(keysDialog.locator('.host-key-panel')).toContainText('Cannot log in to server-1');
     await shot('wrong-password');
     await page.keyboard.press('Escape');
     await page.getByRole('button', { name: 'Secrets…' }).click();
@@ -92,10 +92,10 @@ test.describe('verifying the keys of real hosts', () => {
     await secrets.getByRole('button', { name: 'Done' }).click();
 
     await page.getByRole('button', { name: 'Verify keys…' }).click();
-    for (const { name } of [one, two]) await expect(row(name)).toContainText('key pinned');
+    for (const { name } of [one, two]) await expect(row(name)).toContainText('key verified');
     await tests.click();
     for (const { name } of [one, two]) await expect(row(name)).toContainText('logged in');
-    await expect(contact.locator('[data-tested="server-1"]')).toContainText('sudo works');
+    await expect(keysDialog.locator('[data-tested="server-1"]')).toContainText('sudo works');
     await shot('logged-in');
     await page.keyboard.press('Escape');
 
@@ -120,14 +120,14 @@ test.describe('verifying the keys of real hosts', () => {
     await expect(problems).toContainText('The host key of server-2 changed');
     await shot('fleet-changed');
     await problems.getByRole('button', { name: 'Compare keys' }).click();
-    await contact.getByRole('button', { name: 'Replace pinned key…' }).click();
-    await contact.getByLabel('Type the host name').fill('server-2');
-    await contact.getByLabel('Reason').fill('its disk was replaced');
+    await keysDialog.getByRole('button', { name: 'Replace saved key…' }).click();
+    await keysDialog.getByLabel('Type the host name').fill('server-2');
+    await keysDialog.getByLabel('Reason').fill('its disk was replaced');
     await letters.fill((await readOf('server-2')).trim());
     await shot('replacing');
     expect(fresh.app.deps.stores.hostKeys.byEndpoint(`${two.address}:22`)).toEqual(before);
-    await contact.getByRole('button', { name: 'Replace key' }).click();
-    await expect(row('server-2')).toContainText('key pinned');
+    await keysDialog.getByRole('button', { name: 'Replace key' }).click();
+    await expect(row('server-2')).toContainText('key verified');
     expect(fresh.written().join('\n')).toContain('its disk was replaced: server-2');
     await tests.click();
     await expect(row('server-2')).toContainText('logged in');

@@ -20,13 +20,13 @@ test.describe('the command palette', () => {
     await expect(page.getByRole('heading', { name: 'Fleet' })).toBeVisible();
     const palette = page.getByRole('dialog', { name: 'Search or run a command' });
     const field = palette.getByRole('combobox');
-    const chosen = palette.getByRole('option', { selected: true });
+    const selectedOption = palette.getByRole('option', { selected: true });
 
     await page.keyboard.press('Control+k');
     await expect(field).toBeFocused();
     await expectAccessible(page, 'the palette');
     await page.keyboard.type('a2');
-    await expect(chosen).toContainText('km7-a2 show in topology');
+    await expect(selectedOption).toContainText('km7-a2 show in topology');
     for (const theme of ['Paper', 'Slate', 'Sun']) {
       await page.evaluate((name) => {
         document.documentElement.dataset.theme = name.toLowerCase();
@@ -39,8 +39,8 @@ test.describe('the command palette', () => {
 
     await page.keyboard.press('Control+k');
     await page.keyboard.type('> undo');
-    await expect(chosen).toHaveAttribute('aria-disabled', 'true');
-    await expect(chosen).toContainText('nothing to undo');
+    await expect(selectedOption).toHaveAttribute('aria-disabled', 'true');
+    await expect(selectedOption).toContainText('nothing to undo');
     await page.keyboard.press('Enter');
     await expect(palette).toBeVisible();
     await page.keyboard.press('Escape');
@@ -49,7 +49,7 @@ test.describe('the command palette', () => {
 
     await page.keyboard.press('Control+k');
     await page.keyboard.type('#');
-    await expect(chosen).toContainText(/#[A-F][1-4] .*km7-/);
+    await expect(selectedOption).toContainText(/#[A-F][1-4] .*km7-/);
     await page.keyboard.press('Enter');
     await expect(page.locator('[data-canvas] [data-card]:focus')).toHaveCount(1);
 

@@ -55,12 +55,12 @@ test('the About page', async ({ page, show }) => {
 test('host key verification', async ({ page, show }) => {
   await show();
   await page.getByRole('button', { name: 'Verify keys…' }).first().click();
-  const contact = page.getByRole('dialog', { name: 'Verify host keys' });
-  await contact.locator('[data-key-host="km7-s2"]').getByRole('button').click();
-  await expect(contact.getByLabel(/Type the first \d+ characters/)).toBeVisible();
+  const keysDialog = page.getByRole('dialog', { name: 'Verify host keys' });
+  await keysDialog.locator('[data-key-host="km7-s2"]').getByRole('button').click();
+  await expect(keysDialog.getByLabel(/Type the first \d+ characters/)).toBeVisible();
   await expectPictures(page, 'host-keys');
-  await contact.locator('[data-key-host="km7-s3"]').getByRole('button').click();
-  await expect(contact).toContainText('key changed');
+  await keysDialog.locator('[data-key-host="km7-s3"]').getByRole('button').click();
+  await expect(keysDialog).toContainText('key changed');
   await expectPictures(page, 'key-changed');
 });
 

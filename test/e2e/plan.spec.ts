@@ -94,9 +94,9 @@ test.describe('a finding of a dry run', () => {
       await page.screenshot({ path: info.outputPath(`fix-${theme}.png`) });
     }
     await note('km7-a3').getByRole('button', { name: 'Verify host keys…' }).click();
-    const contact = page.getByRole('dialog', { name: 'Verify host keys' });
-    await expect(contact.locator('[data-key-host]')).toHaveCount(1);
-    await expect(contact.locator('[data-key-host="km7-a3"]')).toBeVisible();
+    const keysDialog = page.getByRole('dialog', { name: 'Verify host keys' });
+    await expect(keysDialog.locator('[data-key-host]')).toHaveCount(1);
+    await expect(keysDialog.locator('[data-key-host="km7-a3"]')).toBeVisible();
     await page.keyboard.press('Escape');
     await note('km7-a1').getByRole('button', { name: 'Edit host settings' }).click();
     await expect(page.locator('[data-hostname="km7-a1"] [data-card]')).toBeFocused();

@@ -73,7 +73,7 @@ test.describe('a run that waits', () => {
     await page.keyboard.press('Enter');
     await expect(page.getByRole('button', { name: 'Cancel…' })).toBeFocused();
     await page.getByRole('button', { name: 'Cancel…' }).click();
-    await page.getByRole('button', { name: 'Stop now' }).click();
+    await page.getByRole('button', { name: 'Cancel now' }).click();
     await expect(muster.state('cancelled')).toHaveText(/cancelled \d\d:\d\d$/);
     await expect(page.getByRole('button', { name: 'Resume…' })).toBeVisible();
   });

@@ -122,10 +122,10 @@ test.describe('a complete install on real hosts', () => {
       const row = dialog.locator(`[data-key-host="${name}"]`);
       await expect(row).toContainText('unknown key');
       await row.getByRole('button').click();
-      const print = await lab.sh(name, 'ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub');
-      await dialog.getByLabel(/Type the first \d+ characters/).fill(print.trim());
-      await dialog.getByRole('button', { name: 'Pin this key' }).click();
-      await expect(row).toContainText('key pinned');
+      const fingerprint = await lab.sh(name, 'ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub');
+      await dialog.getByLabel(/Type the first \d+ characters/).fill(fingerprint.trim());
+      await dialog.getByRole('button', { name: 'Verify this key' }).click();
+      await expect(row).toContainText('key verified');
     }
     await dialog.getByRole('button', { name: 'Test login' }).click();
     for (const { name } of lab.hosts)

@@ -116,7 +116,7 @@ export class TopologyPage {
     await this.page.getByRole('heading', { name: 'Topology of mill' }).waitFor();
   }
 
-  zone(name: 'Unassigned' | 'Servers' | 'Agents') {
+  zone(name: 'Spare hosts' | 'Servers' | 'Agents') {
     return this.page.getByRole('region', { name, exact: true });
   }
 
@@ -126,17 +126,17 @@ export class TopologyPage {
   }
 
   /** The card of a host in a zone. */
-  in(zone: 'Unassigned' | 'Servers' | 'Agents', hostname: string) {
+  in(zone: 'Spare hosts' | 'Servers' | 'Agents', hostname: string) {
     return this.zone(zone).locator(`[data-hostname="${hostname}"]`);
   }
 
   /** The message box of a zone. */
-  rule(zone: 'Unassigned' | 'Servers' | 'Agents') {
+  rule(zone: 'Spare hosts' | 'Servers' | 'Agents') {
     return this.zone(zone).locator('.rule-box');
   }
 
   /** Presses a host and moves the mouse over a zone, without letting go. */
-  async startDrag(hostname: string, zone: 'Unassigned' | 'Servers' | 'Agents'): Promise<void> {
+  async startDrag(hostname: string, zone: 'Spare hosts' | 'Servers' | 'Agents'): Promise<void> {
     const { mouse } = this.page;
     await this.card(hostname).scrollIntoViewIfNeeded();
     const from = await this.card(hostname).boundingBox();
@@ -176,7 +176,7 @@ export class TopologyPage {
     await this.page.mouse.up();
   }
 
-  async drag(hostname: string, zone: 'Unassigned' | 'Servers' | 'Agents'): Promise<void> {
+  async drag(hostname: string, zone: 'Spare hosts' | 'Servers' | 'Agents'): Promise<void> {
     await this.startDrag(hostname, zone);
     await this.drop();
   }

@@ -14,7 +14,7 @@ test.describe('the topology of a cluster that is not installed', () => {
   test('shows every host in its zone, the initial server marked', async () => {
     for (const name of ['m-s1', 'm-s2', 'm-s3']) await expect(topology.in('Servers', name)).toBeVisible();
     for (const name of ['m-a1', 'm-a2']) await expect(topology.in('Agents', name)).toBeVisible();
-    for (const name of ['m-h1', 'm-h2', 'm-h3']) await expect(topology.in('Unassigned', name)).toBeVisible();
+    for (const name of ['m-h1', 'm-h2', 'm-h3']) await expect(topology.in('Spare hosts', name)).toBeVisible();
     await expect(topology.card('m-s1')).toContainText('initial');
     await expect(topology.card('m-s2')).toContainText('joins 1st');
     await expect(topology.card('m-a1')).toContainText('canary');
@@ -31,7 +31,7 @@ test.describe('the topology of a cluster that is not installed', () => {
     await expect(page.locator('.voters-drop')).toHaveText('drop431');
     await page.keyboard.press('Escape');
     await topology.drop();
-    await expect(topology.in('Unassigned', 'm-h1')).toBeVisible();
+    await expect(topology.in('Spare hosts', 'm-h1')).toBeVisible();
     await expect(page.locator('.drag-preview')).toHaveCount(0);
     await expect(topology.rule('Servers')).toHaveText('3 servers tolerate 1 failure.');
   });
@@ -46,7 +46,7 @@ test.describe('the topology of a cluster that is not installed', () => {
     await topology.startDrag('m-h3', 'Servers');
     await expect(topology.rule('Servers')).toContainText('m-h3 and m-s1 have the same address 10.0.0.11.');
     await topology.drop();
-    await expect(topology.in('Unassigned', 'm-h3')).toBeVisible();
+    await expect(topology.in('Spare hosts', 'm-h3')).toBeVisible();
     await expect(topology.rule('Servers').locator('.stamp')).toHaveText('Not allowed');
     await page.getByRole('button', { name: 'Dismiss' }).click();
     await expect(topology.page.locator('.stamp')).toHaveCount(0);
@@ -55,10 +55,10 @@ test.describe('the topology of a cluster that is not installed', () => {
   test('is edited with the mouse, saved and exported to the site file', async ({ page, mill }) => {
     await topology.drag('m-h1', 'Agents');
     await expect(topology.in('Agents', 'm-h1')).toHaveAttribute('data-kind', 'draft');
-    await topology.drag('m-s3', 'Unassigned');
-    await expect(topology.in('Unassigned', 'm-s3')).toHaveAttribute('data-kind', 'draft');
+    await topology.drag('m-s3', 'Spare hosts');
+    await expect(topology.in('Spare hosts', 'm-s3')).toHaveAttribute('data-kind', 'draft');
     await expect(topology.zone('Servers').locator('[data-ghost="m-s3"]')).toContainText(
-      'desired: unassigned',
+      'desired: spare host',
     );
     await topology.card('m-s2').hover();
     await page.getByRole('button', { name: 'Make m-s2 the initial server' }).click();
@@ -105,7 +105,7 @@ test.describe('the topology of a cluster that is not installed', () => {
   });
 
   test('is edited with the keyboard', async ({ page, mill }) => {
-    await topology.in('Unassigned', 'm-h1').getByRole('button').focus();
+    await topology.in('Spare hosts', 'm-h1').getByRole('button').focus();
     await page.keyboard.press('Space');
     await expect(topology.card('m-h1')).toContainText('moving');
     await page.keyboard.press('ArrowDown');
@@ -190,7 +190,7 @@ test.describe('the topology of a cluster that is not installed', () => {
   });
 
   test('selects a range with Shift, and all spare hosts with Ctrl A', async ({ page }) => {
-    const selected = topology.zone('Unassigned').locator('.selected');
+    const selected = topology.zone('Spare hosts').locator('.selected');
     await topology.card('m-h1').getByRole('button').click();
     await topology
       .card('m-h3')
@@ -266,7 +266,7 @@ test.describe('the topology of a cluster that is not installed', () => {
   test('updates a second window when the first one saves', async ({ page, context }) => {
     const second = new TopologyPage(await context.newPage());
     await second.page.goto(page.url());
-    await expect(second.in('Unassigned', 'm-h1')).toBeVisible();
+    await expect(second.in('Spare hosts', 'm-h1')).toBeVisible();
     await topology.drag('m-h1', 'Agents');
     await page.getByRole('button', { name: /^Save Ctrl/ }).click();
     await expect(second.in('Agents', 'm-h1')).toHaveAttribute('data-kind', 'saved');

@@ -22,6 +22,7 @@ export const markNames = [
   'rolled-back',
   'warns',
   'blocks',
+  'changes',
   'adds',
   'leaves',
 ] as const;
@@ -97,7 +98,8 @@ const drawings: Readonly<Record<MarkName, Drawing>> = {
   'rolled-back': { shape: leftArrow, color: 'var(--ink3)', style: 'hollow', letter: 'U', at: [11.4, 14] },
   warns: { shape: triangle, color: 'var(--ochre)', style: 'filled', letter: '!', at: [10, 16] },
   blocks: { shape: triangle, color: 'var(--red)', style: 'filled', letter: '!', at: [10, 16] },
-  // Plum means an unsaved change.
+  // Plum means a pending change.
+  changes: { shape: circle, color: 'var(--plum)', style: 'hollow', letter: '~', at: [10, 14] },
   adds: { shape: circle, color: 'var(--plum)', style: 'hollow', letter: '+', at: [10, 14] },
   leaves: { shape: square, color: 'var(--plum)', style: 'hollow', letter: '-', at: [10, 14] },
 };
@@ -107,6 +109,7 @@ const signs: Readonly<Record<string, string>> = {
   '✓': 'm6 10.300 2.800 2.900L14 7.200',
   '=': 'M6.2 8h7.600M6.2 12.200h7.6',
   '+': 'M10 5.800v8.400M5.800 10h8.4',
+  '~': 'M5.400 11.400C8.400 4.500 11.600 15.500 14.600 8.600',
   '-': 'M5.800 10h8.4',
 };
 

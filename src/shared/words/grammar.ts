@@ -12,3 +12,8 @@ export function sentence(clause: string): string {
   const text = clause.trim();
   return text === '' || /[.!?]$/.test(text) ? text : `${text}.`;
 }
+
+/** Capitalizes only a common first word. Any other may be a host name, a path or a command, whose case matters. */
+export function capitalizeFact(fact: string): string {
+  return /^(the|an?|this|no|not|only|cannot) /.test(fact) ? capitalize(fact) : fact;
+}

@@ -110,7 +110,12 @@ export const hostKeysText = {
     `Showing the first ${n.toLocaleString('en-GB')} of ${count(of, 'host', 'hosts')}. To verify the others, start from their clusters.`,
   noHosts: 'the site has no hosts',
   fetching: 'fetching key',
-  states: { known: 'key pinned', unknown: 'unknown key', changed: 'key changed', unreachable: 'unreachable' },
+  states: {
+    known: 'key verified',
+    unknown: 'unknown key',
+    changed: 'key changed',
+    unreachable: 'unreachable',
+  },
   tested: { ok: 'logged in', failed: 'login failed', testing: 'logging in' },
   unknownKey: (kind: string) => `This host presents an unknown ${kind} key.`,
   laptop: 'laptop',
@@ -124,11 +129,11 @@ export const hostKeysText = {
   onHostHint: 'Read the printed label, or run this at its console:',
   type: (n: number) => `Type the first ${n} characters after “SHA256:”`,
   typed: (n: number, of: number) =>
-    `${n} of ${of} typed. Spaces and case are ignored. 0 and O are treated as equal. The same applies to 1, l and I. You can also paste the whole line.`,
-  safetyNote: 'No credentials are sent to a host until its key is pinned.',
-  pinned: 'Pinned',
-  justPinned: 'confirmed just now',
-  pin: 'Pin this key',
+    `${n} of ${of} typed. Spaces and case are ignored. Zero and the letter O count as the same, and so do one, lower-case L and capital i. You can also paste the whole line.`,
+  safetyNote: 'No credentials are sent to a host until its key is verified.',
+  savedKey: 'Saved key',
+  justVerified: 'verified just now',
+  verify: 'Verify this key',
   next: 'Next host',
   close: 'Close',
   done: 'Done',
@@ -136,7 +141,7 @@ export const hostKeysText = {
   list: 'Compare with a list…',
   listResult: (n: { confirmed: number; differs: number; notListed: number }) =>
     [
-      `${count(n.confirmed, 'key', 'keys')} matched and pinned`,
+      `${count(n.confirmed, 'key', 'keys')} matched and verified`,
       ...(n.differs === 0 ? [] : [`${n.differs} did not match: do not use these hosts`]),
       ...(n.notListed === 0 ? [] : [`${n.notListed} not in the list`]),
     ].join(' · '),
@@ -144,7 +149,7 @@ export const hostKeysText = {
   testing: (done: number, all: number) => `${done} of ${all} tested`,
   loggingIn: 'Logging in, checking sudo and collecting facts…',
   loggedIn: 'Logged in.',
-  known: 'The key is pinned. Select "Test login" to check the credentials.',
+  known: 'The key is verified. Select "Test login" to check the credentials.',
   facts: (cpus: number, gib: number, architecture: string) =>
     `${count(cpus, 'CPU', 'CPUs')}, ${gib} GiB, ${architecture}`,
   sudo: {
@@ -157,7 +162,7 @@ export const hostKeysText = {
   blockedAt: (at: string) => `Blocked ${at}`,
   changedMessage: (address: string) => `New connections to ${address} are blocked.`,
   changedWhy: 'Either the host was reinstalled, or another machine is answering at its address.',
-  pinnedAt: (at: string) => `confirmed ${at}`,
+  verifiedAt: (at: string) => `verified ${at}`,
   currentKey: 'Current key',
   differ: (n: number) =>
     `${count(n, 'character differs', 'characters differ')} (underlined). The first characters are hidden.`,
@@ -167,7 +172,7 @@ export const hostKeysText = {
   reinstallHint: 'A reinstall creates a new key. Confirm that the host was reinstalled.',
   checkOnHost: 'Compare the fingerprint on the host itself.',
   replaceHint: 'To replace the key, you need the host name, a reason and the fingerprint from the host.',
-  replace: 'Replace pinned key…',
+  replace: 'Replace saved key…',
   replaceNow: 'Replace key',
   keepBlocked: 'Keep blocked',
   hostName: (host: string) => `Type the host name: ${host}`,

@@ -34,7 +34,7 @@ export const planText = {
     others: 'Preflight still runs on all hosts.',
   },
 
-  legend: '↩ can be rolled back · phases below a double red line cannot',
+  legend: '↩ reversible with a rollback · phases below a double red line are irreversible',
   findings: 'Findings',
   findingCount: (blocks: number, warns: number) =>
     `${blocks} blocking · ${count(warns, 'warning', 'warnings')}`,
@@ -43,7 +43,7 @@ export const planText = {
   noFindingsAfterDryRun: 'No problems found.',
   votes: {
     title: 'Quorum during the run',
-    columns: { when: 'when', votes: 'votes', quorum: 'quorum', mayFail: 'can lose' },
+    columns: { when: 'when', votes: 'voters', quorum: 'quorum', mayFail: 'can lose' },
     now: 'now',
     joins: (host: string) => `${host} joins`,
     danger: 'needs every voter',
@@ -55,6 +55,7 @@ export const planText = {
     unknown: 'Unknown: no similar run has finished on this laptop yet.',
     range: (range: string, runs: number) =>
       `${range}, based on ${count(runs, 'earlier run', 'earlier runs')}.`,
+    takes: (range: string) => `takes ${range}`,
     between: (min: string, max: string) => `${min} to ${max}`,
   },
 

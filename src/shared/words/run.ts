@@ -7,6 +7,7 @@ export const runText = {
   failedSteps: (n: number) => `${n} failed`,
   started: (at: string) => `started ${at}`,
   planned: (at: string) => `planned ${at}`,
+  timers: { run: 'this run', step: 'this step', wait: 'this wait' },
   cancel: 'Cancel…',
   resume: 'Resume…',
   rollBack: 'Roll back…',
@@ -60,13 +61,13 @@ export const runText = {
     pause: 'Pause after current steps',
   },
   gauge: {
-    now: (duration: string) => `elapsed ${duration}`,
+    now: (duration: string) => `this phase ${duration}`,
     usual: (min: string, max: string) => `usually ${min} to ${max}`,
     unknown: 'no estimate yet',
     timeout: (duration: string) => `phase timeout ${duration}`,
   },
   collapse: {
-    action: 'Collapse done',
+    action: (all: boolean) => (all ? 'Collapse done' : 'Show all phases'),
     passed: 'done',
     expand: 'expand',
     range: (n: number) => `1–${n}`,
@@ -95,13 +96,13 @@ export const runText = {
 } as const;
 
 export const cancelText = {
-  title: (cluster: string) => `Stop the run on ${cluster}?`,
-  body: 'Let the current steps finish, or stop them on the hosts now. Completed steps are kept, and you can resume the run later. Nothing is rolled back.',
+  title: (cluster: string) => `Cancel the run on ${cluster}?`,
+  body: 'Let the current steps finish, or cancel them on the hosts now. Completed steps are kept, and you can resume the run later. Nothing is rolled back.',
   rollbackBody:
-    'You can let the current steps finish, or stop them now. Steps that are already rolled back stay rolled back. You can resume the rollback later.',
+    'You can let the current steps finish, or cancel them now. Steps that are already rolled back stay rolled back. You can resume the rollback later.',
   keepRunning: 'Keep running',
-  soon: 'Stop after current steps',
-  now: 'Stop now',
+  soon: 'Cancel after current steps',
+  now: 'Cancel now',
 } as const;
 
 export const resumeText = {
@@ -172,7 +173,7 @@ export const fixText = {
     'new-cluster': 'Confirm a new cluster…',
   },
   hints: {
-    contact: 'A key is pinned only after you confirm its fingerprint.',
+    contact: 'To verify a key, you compare its fingerprint with the one on the host.',
     secrets: 'Secrets are saved in the vault. No host is changed.',
     host: 'Edits go into the topology draft. No host is changed.',
     topology: 'Edits go into the topology draft. No host is changed.',

@@ -92,7 +92,7 @@ export const shellText = {
       noProblems: 'nothing needs attention',
       unsaved: 'save the draft first',
       noneSelected: 'no host is selected',
-      hasRole: 'unassign the host first',
+      hasRole: 'move it to spare hosts first',
       alreadyThere: 'already there',
       noTerminal: 'no active terminal',
       onePane: 'needs two panes',

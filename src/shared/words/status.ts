@@ -56,9 +56,10 @@ export const markText = {
   ...nodeStatusText,
   ...stepStatusText,
   queued: 'queued',
-  unseen: 'not seen yet',
+  unseen: 'not checked yet',
   warns: runStatusText['needs-attention'],
   blocks: 'blocking',
+  changes: 'would change',
   adds: 'draft: add',
   leaves: 'draft: remove',
 } as const;

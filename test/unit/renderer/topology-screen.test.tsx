@@ -97,7 +97,7 @@ describe('the topology screen', () => {
     expect(html).toContain('Save the draft first.');
   });
 
-  it('sets the row height of a long unassigned list, higher in touch mode', () => {
+  it('sets the row height of a long list of spare hosts, higher in touch mode', () => {
     const fleet = fleetSnapshot(scriptedApp({ pace: 1000 }).sources, null);
     const [model] = fleet.nodes;
     if (model === undefined) throw new Error('no hosts');

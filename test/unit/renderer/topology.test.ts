@@ -69,7 +69,7 @@ describe('the canvas', () => {
       'joins 1st',
       'joins 2nd',
     ]);
-    expect(zones.agent.map(({ caption }) => caption).slice(0, 2)).toEqual(['canary', 'joins']);
+    expect(zones.agent.map(({ caption }) => caption).slice(0, 2)).toEqual(['canary', 'joins in a batch']);
     expect(zones.unassigned.map(({ mark }) => mark)).toEqual(['pending', 'unseen']);
   });
 

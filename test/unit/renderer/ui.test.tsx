@@ -8,6 +8,7 @@ import { Mark, markNames } from '../../../src/renderer/ui/mark.tsx';
 import { Note } from '../../../src/renderer/ui/notes/note.tsx';
 import { clockDuration, formatTime } from '../../../src/renderer/ui/time.ts';
 import { runIdSchema } from '../../../src/shared/model/ids.ts';
+import { capitalizeFact } from '../../../src/shared/words/grammar.ts';
 import { formatDuration } from '../../../src/shared/words/units.ts';
 
 const renderer = join(import.meta.dirname, '../../../src/renderer');
@@ -126,6 +127,16 @@ describe('marks', () => {
   it('have an accessible name unless the label is empty', () => {
     expect(render('unchanged').html).toContain('aria-label="no change"');
     expect(renderToStaticMarkup(<Mark name="unchanged" label="" />)).toContain('aria-hidden="true"');
+  });
+});
+
+describe('the fact of a finding', () => {
+  it.each([
+    ['the etcd disk is slow', 'The etcd disk is slow'],
+    ['etcd has no quorum', 'etcd has no quorum'],
+    ['a-1 is unreachable', 'a-1 is unreachable'],
+  ])('is capitalized unless it starts with an identifier: %s', (fact, shown) => {
+    expect(capitalizeFact(fact)).toBe(shown);
   });
 });
 

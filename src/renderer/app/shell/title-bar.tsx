@@ -17,12 +17,15 @@ export interface TitleBarProps {
 }
 
 export function TitleBar({ route, fleet, shownRun, screens, view, onFind }: TitleBarProps) {
+  const label = locationLabel({ route, fleet, shownRun });
   return (
     <header className="title-bar" data-region="bar">
       <div className="wordmark">
         <Wordmark /> {text.product}
       </div>
-      <div className="location">{locationLabel({ route, fleet, shownRun })}</div>
+      <div className="location" title={label}>
+        {label}
+      </div>
       <nav aria-label={text.screens}>
         {screens.map((link) => (
           <a

@@ -45,7 +45,7 @@ export function UnknownKey({ hostKey, isPinning, onConfirm }: UnknownKeyProps) {
       <div className="key-question">
         <FingerprintInput hostKey={hostKey} typed={typed} onType={setTyped} first />
         <button type="submit" className="btn primary" disabled={!ready}>
-          {labels.pin}
+          {labels.verify}
         </button>
       </div>
     </form>
@@ -70,12 +70,12 @@ export function KnownKey({ host, now, onNext }: KnownKeyProps) {
       {fingerprints.map(({ fingerprint, confirmedAt }) => (
         <div className="known-key" key={fingerprint}>
           <div className="row">
-            <span className="caption">{labels.pinned}</span>
+            <span className="caption">{labels.savedKey}</span>
             <span className="small muted">
-              {confirmedAt === null ? labels.justPinned : labels.pinnedAt(formatTime(confirmedAt, now))}
+              {confirmedAt === null ? labels.justVerified : labels.verifiedAt(formatTime(confirmedAt, now))}
             </span>
           </div>
-          <Fingerprint label={labels.pinned} groups={fingerprintGroups(fingerprint)} />
+          <Fingerprint label={labels.savedKey} groups={fingerprintGroups(fingerprint)} />
         </div>
       ))}
       <LoginResult host={host} />
@@ -136,10 +136,10 @@ export function ChangedKey({ host, hostKey, now, onReplace }: ChangedKeyProps) {
       {hostKey.pinned.map(({ fingerprint, confirmedAt }) => (
         <div key={fingerprint}>
           <div className="row">
-            <span className="caption">{labels.pinned}</span>
-            <span className="small muted">{labels.pinnedAt(formatTime(confirmedAt, now))}</span>
+            <span className="caption">{labels.savedKey}</span>
+            <span className="small muted">{labels.verifiedAt(formatTime(confirmedAt, now))}</span>
           </div>
-          <Fingerprint label={labels.pinned} groups={fingerprintGroups(fingerprint)} />
+          <Fingerprint label={labels.savedKey} groups={fingerprintGroups(fingerprint)} />
         </div>
       ))}
       <div>

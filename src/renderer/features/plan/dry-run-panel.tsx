@@ -19,7 +19,7 @@ export interface DryRunPanelProps {
 const marks: Readonly<Record<DryRunStatus, MarkName>> = {
   passed: 'done',
   unchanged: 'unchanged',
-  'would-change': 'running',
+  'would-change': 'changes',
   unknown: 'unseen',
   skipped: 'skipped',
   failed: 'blocks',

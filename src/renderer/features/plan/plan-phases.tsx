@@ -57,7 +57,7 @@ function PhaseRow(props: PhaseRowProps) {
         <span className="plan-number">{number}</span>
         <b className="plan-name">{phase.title}</b>
         <span className="prose">{phase.purpose}</span>
-        <span className="mono plan-time">{time ?? ''}</span>
+        <span className="small plan-time">{time === null ? '' : words.time.takes(time)}</span>
         <span className="small muted plan-targets">{where}</span>
         <span className={`small plan-reversal ${isFinal ? 'tone-red' : 'muted'}`}>
           {phase.reversal === 'reversible' ? '↩ ' : ''}

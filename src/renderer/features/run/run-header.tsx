@@ -51,7 +51,7 @@ export function RunHead({ run, appNow, durations, ...actions }: RunHeadProps) {
         </b>
       )}
       <span className="small muted run-facts">
-        {started} · <b>{formatDuration(runDurationMs(run, appNow))}</b>
+        {started} · {text.run.timers.run} <b>{formatDuration(runDurationMs(run, appNow))}</b>
         {isBusy(row) ? expected(durations) : ''}
         <span className="wide-only"> · {text.run.planned(formatTime(row.plan.madeAt, appNow))}</span>
       </span>

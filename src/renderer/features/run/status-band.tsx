@@ -46,7 +46,7 @@ export function StatusBand({ run, columns, durations, appNow }: StatusBandProps)
           {others === 0 ? '' : `, ${text.run.andMore(others)}`}
         </>
       }
-      durationMs={durationMs}
+      timer={{ label: text.run.timers.wait, durationMs }}
       foot={
         <>
           <Deadline
@@ -76,16 +76,20 @@ interface BandProps {
   readonly tone: Tone;
   readonly mark: MarkName;
   readonly sentence: ReactNode;
-  readonly durationMs?: number;
+  readonly timer?: { readonly label: string; readonly durationMs: number };
   readonly foot?: ReactNode;
 }
 
-function Band({ tone, mark, sentence, durationMs, foot }: BandProps) {
+function Band({ tone, mark, sentence, timer, foot }: BandProps) {
   return (
     <section className={`band band-${tone} ${foot === undefined ? 'band-plain' : ''}`} data-region="band">
       <Mark name={mark} size={26} label="" />
       <p className="prose">{sentence}</p>
-      <b className="band-duration">{durationMs === undefined ? '' : formatDuration(durationMs)}</b>
+      {timer === undefined ? null : (
+        <span className="small muted">
+          {timer.label} <b className="band-duration">{formatDuration(timer.durationMs)}</b>
+        </span>
+      )}
       {foot === undefined ? null : <div className="band-foot">{foot}</div>}
     </section>
   );
@@ -120,7 +124,7 @@ function WorkingBand({
           <b>{text.run.working(column?.phase.title ?? '')}</b> {listHosts(hosts) || column?.phase.purpose}
         </>
       }
-      durationMs={durationMs}
+      timer={{ label: text.run.timers.step, durationMs }}
       foot={<Deadline column={column} durations={durations} appNow={appNow} />}
     />
   );

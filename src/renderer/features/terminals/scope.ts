@@ -5,7 +5,7 @@ export interface Scope {
   readonly name: string;
   /** The initial server first, then other servers, then agents. */
   readonly nodes: readonly FleetNode[];
-  /** Jump hosts and, for a site, unassigned hosts. */
+  /** Jump hosts and, for a site, spare hosts. */
   readonly others: readonly FleetNode[];
 }
 

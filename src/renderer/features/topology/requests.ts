@@ -22,6 +22,6 @@ export interface TopologyRequests {
   editCluster(edit: ClusterEdit): Promise<WireError | null>;
   /** Only for a cluster with nothing installed. @returns the error, or null on success. */
   removeCluster(clusterId: ClusterId): Promise<WireError | null>;
-  /** Only for unassigned hosts. @returns the error, or null on success. */
+  /** Only for spare hosts. @returns the error, or null on success. */
   removeHosts(nodeIds: readonly NodeId[]): Promise<WireError | null>;
 }

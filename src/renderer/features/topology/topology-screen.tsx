@@ -173,7 +173,7 @@ function CanvasHeader({ canvas, store, root, onSiteFile, onSettings }: CanvasHea
   const nodes = [...zones.server, ...zones.agent].filter(({ kind }) => kind !== 'ghost').length;
   return (
     <header className="canvas-head" data-region="head">
-      <h1 tabIndex={-1} data-canvas-title>
+      <h1 tabIndex={-1} title={text.topology.heading(cluster.name)} data-canvas-title>
         {text.topology.heading(cluster.name)}
       </h1>
       <span className="muted canvas-count">{text.topology.nodes(nodes)}</span>

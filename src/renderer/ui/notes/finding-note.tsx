@@ -1,7 +1,7 @@
 import type { ReactNode } from 'react';
 import type { Finding } from '../../../shared/model/finding.ts';
 import { visible } from '../../../shared/rules/text/plain-text.ts';
-import { sentence } from '../../../shared/words/grammar.ts';
+import { capitalizeFact, sentence } from '../../../shared/words/grammar.ts';
 import { text } from '../../../shared/words/text.ts';
 import { FixSteps, Note, type NoteProps } from './note.tsx';
 
@@ -17,7 +17,8 @@ export interface FindingNoteProps extends Pick<NoteProps, 'collapsed' | 'onToggl
 
 /** A finding: subjects, fact, impact and fix. Control characters from hosts are made visible. */
 export function FindingNote({ finding, subjects, children, ...note }: FindingNoteProps) {
-  const { rule, severity, fact, why, fix } = finding;
+  const { rule, severity, why, fix } = finding;
+  const fact = capitalizeFact(finding.fact);
   const blocks = severity === 'block';
   return (
     <Note

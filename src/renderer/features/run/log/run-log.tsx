@@ -9,6 +9,7 @@ import type { LogFilter } from '../../../../shared/model/log-filter.ts';
 import type { PlannedPhase } from '../../../../shared/model/plan.ts';
 import type { RunStep } from '../../../../shared/model/run.ts';
 import { visible } from '../../../../shared/rules/text/plain-text.ts';
+import { capitalizeFact } from '../../../../shared/words/grammar.ts';
 import { text } from '../../../../shared/words/text.ts';
 import type { RunView } from '../../../stores/projections/run-projection.ts';
 import type { SelectedCell, ViewStore } from '../../../stores/view/view-store.ts';
@@ -203,7 +204,7 @@ export function StepDetails({ snapshot, step, phase, appNow }: StepDetailsProps)
           {found.map((finding) => (
             <p className="prose" key={finding.rule}>
               <Mark name={finding.severity === 'block' ? 'blocks' : 'warns'} size={16} label="" />{' '}
-              <b>{visible(finding.fact)}</b> {visible(finding.why)}
+              <b>{visible(capitalizeFact(finding.fact))}</b> {visible(finding.why)}
             </p>
           ))}
         </section>

@@ -185,7 +185,6 @@ const MatrixCell = memo(function MatrixCell(props: MatrixCellProps) {
 
 /** `appNow` is the clock of the main process, in milliseconds. */
 function durationText({ step, mark }: Cell, appNow: number): string {
-  if (mark === 'unchanged') return text.marks.unchanged;
   if (mark === 'skipped') return '';
   if (step.status === 'rolling-back' || step.status === 'rolled-back' || step.status === 'rollback-failed') {
     const ms = stepDurationMs({ startedAt: step.undoStartedAt, finishedAt: step.undoFinishedAt }, appNow);

@@ -206,10 +206,9 @@ function CollapseSwitch({ view, count }: { readonly view: ViewStore; readonly co
     <button
       type="button"
       className="collapse-switch small"
-      aria-pressed={!allPhases}
       onClick={() => view.setState({ allPhases: !allPhases })}
     >
-      {text.run.collapse.action} <kbd>U</kbd>
+      {text.run.collapse.action(allPhases)} <kbd>U</kbd>
     </button>
   );
 }

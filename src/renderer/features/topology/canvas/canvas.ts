@@ -135,7 +135,7 @@ function serverCaption({ node, desired }: Host, position: number): string {
 
 function agentCaption({ node }: Host, index: number): string {
   if (isOccupied(node.status)) return text.nodeStatus[node.status];
-  return index === 0 ? text.topology.canary : text.topology.joinsAs;
+  return index === 0 ? text.topology.canary : text.topology.joinsInBatch;
 }
 
 function memberCard(cluster: PlacementCluster, host: Host, caption: string): Card {

@@ -22,7 +22,7 @@ import { VirtualList } from '../virtual-list.tsx';
 import { type Canvas, type Card, matchesFilter } from './canvas.ts';
 import { HostCard } from './host-card.tsx';
 
-/** With more unassigned hosts than this, the list is virtualized and uses compact rows. */
+/** With more spare hosts than this, the list is virtualized and uses compact rows. */
 const VIRTUALIZE_ABOVE = 100;
 /** In touch mode, the same height as other list rows. */
 const LIST_ROW_PX = { fine: 48, touch: 70 };

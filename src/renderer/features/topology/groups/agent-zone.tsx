@@ -190,8 +190,8 @@ const Square = memo(function Square({ group, store, theme, isTabStop, selected, 
         onClick={() => selectAll(store, cards)}
         onDoubleClick={() => openSquare(store, name)}
       >
-        <span className="square-head">
-          <b>{name}</b> <span className="muted">{cards.length}</span>
+        <span className="square-head" title={`${name}: ${words.size(cards.length)}`}>
+          <b>{name}</b> <span className="small muted">({cards.length})</span>
         </span>
         <Dots cards={cards} theme={theme} width={DOTS_WIDTH} />
         <span className="square-foot">

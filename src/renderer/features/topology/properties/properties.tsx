@@ -145,7 +145,7 @@ export interface RemoveHostsProps {
   readonly requests: Pick<TopologyRequests, 'removeHosts'>;
 }
 
-/** Removes unassigned hosts from the site. Changes nothing on the hosts. */
+/** Removes spare hosts from the site. Changes nothing on the hosts. */
 function RemoveHosts({ hosts, store, requests }: RemoveHostsProps) {
   const confirming = useStore(store, (state) => state.dialog === 'removal');
   // The confirmation must not carry over to another selection.
