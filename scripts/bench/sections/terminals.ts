@@ -1,6 +1,6 @@
 import type { Browser, Page } from '@playwright/test';
 import type { CallContext } from '../../../src/main/platform/call-context.ts';
-import { openTerminalsApp, type TerminalsApp, TerminalsSheet } from '../../../test/e2e/terminals-app.ts';
+import { openTerminalsApp, type TerminalsApp, TerminalsPage } from '../../../test/e2e/terminals-app.ts';
 import { importAccepted } from '../../../test/support/accepted-site.ts';
 import { rendererMegabytes, softwareBrowser } from '../browser.ts';
 import { largeSiteText } from '../canvas-page.ts';
@@ -45,14 +45,14 @@ declare global {
 async function fairness(ctx: CallContext, at: TerminalsApp, browser: Browser): Promise<readonly Metric[]> {
   const server = await at.serve();
   const page = await browser.newPage({ viewport: { width: 1366, height: 768 } });
-  const sheet = new TerminalsSheet(page);
-  await sheet.enter(server.url);
-  await sheet.open('server-2');
-  const alone = await keyLatencies(sheet, 'server-2');
-  await sheet.open('server-1');
-  await sheet.type('server-1', 'yes printed without end');
-  await sheet.shown('server-1').getByText('printed without end').first().waitFor();
-  const beside = await keyLatencies(sheet, 'server-2');
+  const terminals = new TerminalsPage(page);
+  await terminals.enter(server.url);
+  await terminals.open('server-2');
+  const alone = await keyLatencies(terminals, 'server-2');
+  await terminals.open('server-1');
+  await terminals.type('server-1', 'yes printed without end');
+  await terminals.shown('server-1').getByText('printed without end').first().waitFor();
+  const beside = await keyLatencies(terminals, 'server-2');
   await server.close();
   await page.close();
   for (const { id } of at.app.terminals.list()) await at.app.terminals.close(id);
@@ -67,10 +67,10 @@ async function fairness(ctx: CallContext, at: TerminalsApp, browser: Browser): P
 }
 
 /** Times from a key to the next change of what the terminal shows, as the page sees both. */
-async function keyLatencies(sheet: TerminalsSheet, hostname: string): Promise<readonly number[]> {
-  await sheet.pane(hostname).locator('.xterm-screen').click();
+async function keyLatencies(terminals: TerminalsPage, hostname: string): Promise<readonly number[]> {
+  await terminals.pane(hostname).locator('.xterm-screen').click();
   // One listener for all keys, because a new listener for each could miss a change.
-  await sheet.shown(hostname).evaluate((rows) => {
+  await terminals.shown(hostname).evaluate((rows) => {
     let pressed = 0;
     const times: number[] = [];
     window.keyTimes = times;
@@ -88,17 +88,17 @@ async function keyLatencies(sheet: TerminalsSheet, hostname: string): Promise<re
     }).observe(rows, { childList: true, subtree: true, characterData: true });
   });
   for (let n = 1; n <= KEYS; n += 1) {
-    await sheet.page.keyboard.press('x');
-    await sheet.page.waitForFunction((count) => (window.keyTimes ?? []).length >= count, n);
+    await terminals.page.keyboard.press('x');
+    await terminals.page.waitForFunction((count) => (window.keyTimes ?? []).length >= count, n);
   }
-  await sheet.page.keyboard.press('Control+U');
-  return sheet.page.evaluate(() => window.keyTimes ?? []);
+  await terminals.page.keyboard.press('Control+U');
+  return terminals.page.evaluate(() => window.keyTimes ?? []);
 }
 
 async function memory(ctx: CallContext, at: TerminalsApp, browser: Browser): Promise<readonly Metric[]> {
   const server = await at.serve();
   const page = await browser.newPage({ viewport: { width: 1366, height: 768 } });
-  const sheet = new TerminalsSheet(page);
+  const terminals = new TerminalsPage(page);
   importAccepted(at.app.deps, { text: largeSiteText(NODES), fileName: 'hall.yaml', directory: at.home });
   await page.goto(server.url);
   // The large topology is rendered first, so that its memory counts too.
@@ -114,8 +114,8 @@ async function memory(ctx: CallContext, at: TerminalsApp, browser: Browser): Pro
     const button = page.getByRole('button', { name: `Open a terminal on ${host}` });
     await button.click({ modifiers: ['Shift'] });
     await page.locator(`[data-terminal="${host}"][data-terminal-state="open"]`).first().waitFor();
-    await sheet.type(host, 'seq 1 2000');
-    await sheet.shown(host).getByText('2000').first().waitFor();
+    await terminals.type(host, 'seq 1 2000');
+    await terminals.shown(host).getByText('2000').first().waitFor();
   }
   const megabytes = await rendererMegabytes(browser);
   ctx.progress({ text: `${NODES} nodes and ${TERMINALS} terminals: ${megabytes.toFixed(0)} MB` });

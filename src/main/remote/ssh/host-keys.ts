@@ -56,7 +56,7 @@ export function keyChanged(target: HostTarget, pinned: readonly HostKey[], offer
   return new MusterError('host-key-changed', message, {
     host: target.name,
     fix:
-      'The host was reinstalled, or the connection is being intercepted. Before you replace the pinned key, run `ssh-keygen -lf` ' +
+      'The host was reinstalled, or the connection is being intercepted. Before you replace the saved key, run `ssh-keygen -lf` ' +
       `on the public host key file at the host's console, and compare the fingerprints. If another machine now has this address, add \`--without ${target.name}\`.`,
     detail: `endpoint ${endpointOf(target)}, algorithm ${offered.algorithm}`,
   });

@@ -169,7 +169,7 @@ class PendingKeys {
     if (this.#pinned(one).length > 0) {
       throw new MusterError(
         'host-key-changed',
-        `A different host key is already pinned for ${one.target.name}.`,
+        `A different host key is already saved for ${one.target.name}.`,
         {
           fix: 'Fetch the host key again, and compare the two keys.',
         },
@@ -305,7 +305,7 @@ function requirePinned(deps: VerifierDeps, target: HostTarget): void {
 function hideFingerprint(error: WireError): WireError {
   if (error.code !== 'host-key-changed') return error;
   const { code, retryable } = error;
-  const message = 'The host key differs from the pinned key, so Muster did not log in.';
+  const message = 'The host key differs from the saved key, so Muster did not log in.';
   return {
     code,
     retryable,

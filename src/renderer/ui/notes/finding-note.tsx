@@ -1,14 +1,14 @@
 import type { ReactNode } from 'react';
 import type { Finding } from '../../../shared/model/finding.ts';
 import { visible } from '../../../shared/rules/text/plain-text.ts';
-import { sentence } from '../../../shared/words/grammar.ts';
+import { capitalizeFact, sentence } from '../../../shared/words/grammar.ts';
 import { text } from '../../../shared/words/text.ts';
 import { FixSteps, Note, type NoteProps } from './note.tsx';
 
 /** Further names in a note's title are only counted. */
 const NAME_LIMIT = 4;
 
-export interface FindingNoteProps extends Pick<NoteProps, 'folded' | 'onFold'> {
+export interface FindingNoteProps extends Pick<NoteProps, 'collapsed' | 'onToggle'> {
   readonly finding: Finding;
   /** The hosts that have this finding. Null if the note is already shown next to its host. */
   readonly subjects: readonly string[] | null;
@@ -17,7 +17,8 @@ export interface FindingNoteProps extends Pick<NoteProps, 'folded' | 'onFold'> {
 
 /** A finding: subjects, fact, impact and fix. Control characters from hosts are made visible. */
 export function FindingNote({ finding, subjects, children, ...note }: FindingNoteProps) {
-  const { rule, severity, fact, why, fix } = finding;
+  const { rule, severity, why, fix } = finding;
+  const fact = capitalizeFact(finding.fact);
   const blocks = severity === 'block';
   return (
     <Note
@@ -27,7 +28,7 @@ export function FindingNote({ finding, subjects, children, ...note }: FindingNot
       tag={rule}
       {...note}
     >
-      <p className="say">
+      <p className="prose">
         {subjects === null ? null : <b>{sentence(visible(fact))}</b>} {visible(why)}
       </p>
       <FixSteps steps={fix} />
