@@ -5,7 +5,7 @@ import type { NodeId } from '../../../../shared/model/ids.ts';
 import { text } from '../../../../shared/words/text.ts';
 import type { ViewStore } from '../../../stores/view/view-store.ts';
 import { toggled } from '../../../ui/toggled.ts';
-import { collapsedColumns, collapseRows, firstVisibleStep, MAX_COLUMNS } from './collapse.ts';
+import { collapsedColumns, collapseRows, firstVisibleStep } from './collapse.ts';
 import { CollapsedHeader, focusStep } from './collapsed-cells.tsx';
 import { type Column, type Group, type Matrix, onlyMark, type Row, tabStopOf } from './matrix.ts';
 import { GroupRows, type WorstFindings } from './matrix-rows.tsx';
@@ -59,7 +59,7 @@ export function MatrixTable({ view, clusterName, appNow, ...props }: MatrixTable
                 <br />
                 {text.run.phases(matrix.columns.length)}
               </span>
-              <CollapseSwitch view={view} count={matrix.columns.length} />
+              <CollapseSwitch view={view} matrix={matrix} />
             </th>
             {collapsed === 0 ? null : (
               <CollapsedHeader count={collapsed} row={first?.kind === 'row' ? first.row : null} view={view} />
@@ -199,9 +199,9 @@ function findTabStop(
 }
 
 /** Shown only if phases can collapse. */
-function CollapseSwitch({ view, count }: { readonly view: ViewStore; readonly count: number }) {
+function CollapseSwitch({ view, matrix }: { readonly view: ViewStore; readonly matrix: Matrix }) {
   const { touch, allPhases } = useStore(view);
-  if (!touch && count <= MAX_COLUMNS) return null;
+  if (collapsedColumns(matrix, { keep: new Set(), always: touch }) === 0) return null;
   return (
     <button
       type="button"
