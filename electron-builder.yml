@@ -31,11 +31,11 @@ protocols:
   - name: Muster run
     schemes:
       - muster
-# A double click on a site file asks what it would change; nothing is recorded by it.
+# A double click on a site file shows what it would change, and saves nothing.
 fileAssociations:
   - ext: muster
     name: Muster site
-    description: Description of a site for Muster
+    description: Muster site file
     mimeType: application/x-muster-site
     role: Editor
 electronFuses:
@@ -49,8 +49,10 @@ electronFuses:
   grantFileProtocolExtraPrivileges: false
 linux:
   executableName: muster
+  # Names the launcher entry and its window class after desktopName in package.json.
+  syncDesktopName: true
   category: System
-  synopsis: Brings bare Linux hosts, stage by stage, into a running RKE2 or K3s cluster
+  synopsis: Installs RKE2 and K3s clusters on bare Linux hosts
   target:
     - AppImage
     - deb

@@ -30,6 +30,7 @@ const slow = [
   'bundles/verify',
   'cli/vault',
   'orchestrator/scenarios',
+  'platform/electron-binary',
   'remote/lock',
   'remote/ssh',
   'reports/pdf',

@@ -1,8 +1,9 @@
-import { spawn, spawnSync } from 'node:child_process';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { execFileSync, type SpawnOptions, spawn, spawnSync } from 'node:child_process';
+import { copyFile, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type CallContext, rootContext } from '../src/main/platform/call-context.ts';
+import { ensureElectron } from '../src/main/platform/electron-binary.ts';
 import { defaultVersions, packDistribution } from '../test/lab/distribution/pack.ts';
 import { createLab, type Lab, removeLab } from '../test/lab/lab.ts';
 import { prepareMachine } from '../test/lab/machine.ts';
@@ -32,11 +33,11 @@ function log(text: string): void {
 }
 
 /** Runs a program on this terminal. @returns its exit code. @throws Error when the demo has been stopped. */
-function show(argv: readonly string[]): Promise<number> {
+function show(argv: readonly string[], user: SpawnOptions = {}): Promise<number> {
   stop.signal.throwIfAborted();
   const [command = '', ...rest] = argv;
   return new Promise((resolve, reject) => {
-    const child = spawn(command, rest, { cwd: root, stdio: ['ignore', 'inherit', 'inherit'] });
+    const child = spawn(command, rest, { ...user, cwd: root, stdio: ['ignore', 'inherit', 'inherit'] });
     // The terminal already sends Ctrl-C to the program. A second SIGINT would end it at once.
     stop.signal.addEventListener('abort', () => child.kill('SIGTERM'), { once: true });
     child.once('error', reject);
@@ -65,7 +66,7 @@ async function main(): Promise<number> {
     build();
     if (problem === null) return await demo(ctx, home);
     log(`${problem} The demo cannot boot hosts, so it opens the app without any.`);
-    return interactive ? await serve(home) : 0;
+    return interactive ? await openApp(home) : 0;
   } finally {
     await rm(home, { recursive: true, force: true });
   }
@@ -82,13 +83,17 @@ async function demo(ctx: CallContext, home: string): Promise<number> {
   const lab = await createLab({ name: LAB, servers: 3, agents: 2, context: ctx });
   try {
     const site = join(home, 'site.yaml');
-    const text = labSiteFile(lab, { distribution: 'rke2', version, bundle, clusterName: 'demo' });
+    // Only root can read the lab's key, and the app does not run as root.
+    const key = join(home, 'id_ed25519');
+    await copyFile(lab.keyPath, key);
+    const options = { distribution: 'rke2', version, bundle, clusterName: 'demo' } as const;
+    const text = labSiteFile(lab, options).replace(lab.keyPath, key);
     await writeFile(site, text, { mode: 0o600 });
     log(`installing the cluster: muster up ${site} (about 2 minutes)`);
     const code = await show(['node', cli, '--home', home, 'up', site, ...acceptOptions(text)]);
     if (code !== 0) return code;
     await showCluster(lab);
-    return interactive ? await serve(home) : 0;
+    return interactive ? await openApp(home) : 0;
   } finally {
     log('removing the hosts and everything else the demo created');
     // Cleanup needs its own context, because the other one may be aborted.
@@ -110,10 +115,30 @@ async function showCluster(lab: Lab): Promise<void> {
   );
 }
 
-async function serve(home: string): Promise<number> {
-  log('opening the app; Ctrl-C ends the demo and removes everything');
-  await show(['node', cli, '--home', home, 'serve']);
+async function openApp(home: string): Promise<number> {
+  log('opening the app; closing it, or Ctrl-C, ends the demo and removes everything');
+  const user = sudoUser(home);
+  if (user !== null) {
+    // If root installed the packages, the user cannot add Electron to them. `muster open` reports a failure.
+    if ((process.env.DISPLAY ?? '') !== '')
+      await ensureElectron(root, { onStart: log, onProgress: () => undefined });
+    execFileSync('chown', ['-R', `${user.uid}:${user.gid}`, home]);
+  }
+  await show([process.execPath, cli, '--home', home, 'open'], user ?? {});
   return 0;
+}
+
+/** The user who ran sudo. The hosts need root, but the desktop app refuses to run as root. */
+function sudoUser(home: string): SpawnOptions | null {
+  const { SUDO_UID = '0', SUDO_GID = '0' } = process.env;
+  if (process.getuid?.() !== 0 || SUDO_UID === '0') return null;
+  const [USER, , , , , HOME] = execFileSync('getent', ['passwd', SUDO_UID], { encoding: 'utf8' }).split(':');
+  const directories = {
+    HOME,
+    XDG_RUNTIME_DIR: `/run/user/${SUDO_UID}`,
+    XDG_CONFIG_HOME: join(home, 'config'),
+  };
+  return { uid: Number(SUDO_UID), gid: Number(SUDO_GID), env: { ...process.env, USER, ...directories } };
 }
 
 try {

@@ -1,19 +1,10 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { join } from 'node:path';
-import { electronBinary } from './electron-binary.ts';
 
 const root = join(import.meta.dirname, '..');
-const electron = electronBinary(root);
-const options = process.argv.slice(2);
 
 build();
-if (electron === null) {
-  console.log("Electron's binary is not installed here; Muster opens in a browser of this machine instead.");
-  // The address contains a key, so it is printed rather than passed to a browser's command line, which other users can read.
-  follow(process.execPath, [join(root, 'out/main/cli.js'), ...options, 'serve']);
-} else {
-  follow(electron, [root, ...options]);
-}
+follow(process.execPath, [join(root, 'out/main/cli.js'), ...process.argv.slice(2), 'open']);
 
 /** Builds quietly; what the build says is shown only when it fails. */
 function build(): void {

@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import { rootContext } from '../src/main/platform/call-context.ts';
+import { prepareDesktop } from '../test/desktop/machine.ts';
 import { prepareMachine } from '../test/lab/machine.ts';
 import { checkSteps } from './check-steps.ts';
 import { ensureBrowser } from './ensure-browser.ts';
@@ -35,6 +36,9 @@ async function whyNoHosts(): Promise<string | undefined> {
 
 const noHosts = await whyNoHosts();
 const noBrowser = await ensureBrowser(ctx);
+const noDesktop = await prepareDesktop(ctx).catch(
+  (error: unknown) => `cannot prepare the desktop: ${String(error)}`,
+);
 await runAll([{ name: 'Ansible packages', argv: ['node', 'scripts/pack-ansible.ts'] }], 1);
 await runAll(checkSteps(), PARALLEL_CHECKS);
 await runAll(
@@ -42,6 +46,12 @@ await runAll(
     { name: 'build', argv: ['electron-vite', 'build'] },
     { name: 'slow unit tests', argv: ['vitest', 'run', '--project', 'slow'], report: 'vitest' },
     { name: 'properties', argv: ['vitest', 'run', '--project', 'properties'], report: 'vitest' },
+    {
+      name: 'desktop',
+      argv: ['playwright', 'test', '-c', 'test/desktop'],
+      report: 'playwright',
+      skip: noDesktop,
+    },
     {
       name: 'integration',
       argv: ['vitest', 'run', '--project', 'integration'],

@@ -1,67 +1,75 @@
-import { join } from 'node:path';
-import { _electron, type Page } from '@playwright/test';
-import { electronBinary } from '../../scripts/electron-binary.ts';
-import type { MusterCli } from '../support/muster-cli.ts';
+import { readFile } from 'node:fs/promises';
+import { basename, join } from 'node:path';
+import type { Page } from '@playwright/test';
+import { Desktop } from '../desktop/desktop.ts';
+import { testElectron } from '../desktop/machine.ts';
+import { MusterCli } from '../support/muster-cli.ts';
 import { showEveryPhase } from './run-page.ts';
 import { serveMuster } from './serve-muster.ts';
 import { watchFaults } from './served-app.ts';
 
-const root = join(import.meta.dirname, '../..');
-const electron = electronBinary(root);
-
 /** The running app, as a user sees it. */
 export interface OpenApp {
-  readonly name: 'desktop' | 'browser';
   readonly page: Page;
   /** Page errors and forbidden requests so far. */
   readonly faults: readonly string[];
+  /** A copy of a private file that the app can read. @returns its path. */
+  share(path: string): Promise<string>;
+  /** Resolves with the content of the file that `start` saves. */
+  download(start: () => Promise<void>): Promise<Buffer>;
   close(): Promise<void>;
 }
 
-/** Opens Muster on a CLI's data directory: in Electron if it is installed, otherwise in `browserPage`. */
-export function openApp(
-  cli: MusterCli,
-  secrets: Readonly<Record<string, string>>,
-  browserPage: Page,
-): Promise<OpenApp> {
-  return electron === null
-    ? openBrowserFace(cli, secrets, browserPage)
-    : openDesktopFace(cli, secrets, electron);
+/** Opens an empty Muster: the desktop app if Electron can run here, otherwise in `browserPage`. */
+export function openApp(browserPage: Page): Promise<OpenApp> {
+  return testElectron() === null ? openInBrowser(browserPage) : openOnDesktop();
 }
 
-async function openBrowserFace(
-  cli: MusterCli,
-  secrets: Readonly<Record<string, string>>,
-  page: Page,
-): Promise<OpenApp> {
-  const served = await serveMuster(cli, secrets);
+async function openInBrowser(page: Page): Promise<OpenApp> {
+  const cli = await MusterCli.create({});
+  const served = await serveMuster(cli, {});
   const faults = watchFaults(page, served.host);
   await showEveryPhase(page);
   await page.goto(served.url);
-  return { name: 'browser', page, faults, close: served.stop };
+  return {
+    page,
+    faults,
+    share: async (path) => path,
+    download: async (start) => {
+      const [download] = await Promise.all([page.waitForEvent('download'), start()]);
+      return readFile(await download.path());
+    },
+    close: () => served.stop().then(() => cli.dispose()),
+  };
 }
 
-async function openDesktopFace(
-  cli: MusterCli,
-  secrets: Readonly<Record<string, string>>,
-  executablePath: string,
-): Promise<OpenApp> {
-  // A home of its own: Electron keeps its profile, and the lock of the only instance, below it.
-  const env = { ...definedEnvironment(), ...secrets, HOME: cli.directory, MUSTER_HOME: cli.home };
-  const desktop = await _electron.launch({
-    executablePath,
-    args: [root, '--no-sandbox', `--user-data-dir=${join(cli.directory, 'profile')}`],
-    cwd: cli.directory,
-    env: { ...env, TMPDIR: cli.temporary },
-  });
-  const page = await desktop.firstWindow();
-  const faults = watchFaults(page, new URL(page.url()).host);
-  return { name: 'desktop', page, faults, close: () => desktop.close() };
-}
-
-function definedEnvironment(): Record<string, string> {
-  const defined = Object.entries(process.env).flatMap(([name, value]) =>
-    value === undefined ? [] : [[name, value] as const],
-  );
-  return Object.fromEntries(defined);
+async function openOnDesktop(): Promise<OpenApp> {
+  const desktop = await Desktop.start();
+  const { electron, page } = await desktop.open();
+  const faults = watchFaults(page, 'muster');
+  await page.evaluate(() => localStorage.setItem('muster.all-phases', 'on'));
+  await page.reload();
+  const saved = join(desktop.home, '..', 'download');
+  return {
+    page,
+    faults,
+    share: async (path) => desktop.file(basename(path), await readFile(path)),
+    download: async (start) => {
+      // Choosing the path here replaces the native save dialog.
+      const download = await electron.evaluateHandle(({ session }, path) => {
+        const done = new Promise((resolve) =>
+          session.defaultSession.once('will-download', (_event, item) => {
+            item.setSavePath(path);
+            item.once('done', (_done, state) => resolve(state));
+          }),
+        );
+        return { done };
+      }, saved);
+      await start();
+      const state = await download.evaluate(({ done }) => done);
+      if (state !== 'completed') throw new Error(`The download was ${String(state)}.`);
+      return readFile(saved);
+    },
+    close: () => desktop.stop(),
+  };
 }

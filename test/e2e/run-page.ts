@@ -6,6 +6,8 @@ export async function showEveryPhase(page: Page): Promise<void> {
   await page.context().addInitScript(() => localStorage.setItem('muster.all-phases', 'on'));
 }
 
+export type ReportFormat = 'HTML' | 'Markdown' | 'PDF';
+
 /** A page object for the fleet and run screens, for scripted runs and real hosts. */
 export class MusterPage {
   readonly page: Page;
@@ -49,13 +51,13 @@ export class MusterPage {
     await expect(this.page.getByRole('dialog')).toHaveCount(0);
   }
 
-  /** Saves the report of the run in a form. */
-  async saveReport(form: 'HTML' | 'Markdown' | 'PDF'): Promise<{ name: string; content: Buffer }> {
+  async requestReport(format: ReportFormat): Promise<void> {
     await this.page.getByRole('button', { name: 'Save report…' }).click();
-    const [download] = await Promise.all([
-      this.page.waitForEvent('download'),
-      this.page.getByRole('dialog').getByRole('button', { name: form, exact: true }).click(),
-    ]);
+    await this.page.getByRole('dialog').getByRole('button', { name: format, exact: true }).click();
+  }
+
+  async saveReport(format: ReportFormat): Promise<{ name: string; content: Buffer }> {
+    const [download] = await Promise.all([this.page.waitForEvent('download'), this.requestReport(format)]);
     return { name: download.suggestedFilename(), content: await readFile(await download.path()) };
   }
 
@@ -71,10 +73,14 @@ export class MusterPage {
   }
 
   /**
-   * Follows a run to its end, and reloads the page when the step `reloadAt` is done. `goOn` releases a run that was waiting for the
+   * Follows a run to its end, and reloads the page when the step `reloadAt` is done. `release` releases a run that was waiting for the
    * reload.
    */
-  async watchToEnd(reloadAt: string, deadlineMs: number, goOn: () => void = () => undefined): Promise<void> {
+  async watchToEnd(
+    reloadAt: string,
+    deadlineMs: number,
+    release: () => void = () => undefined,
+  ): Promise<void> {
     await expect(this.step(reloadAt)).toHaveClass(/done|unchanged/, { timeout: deadlineMs });
     await expect(this.state('running')).toBeVisible();
     const before = await this.count('done');
@@ -84,7 +90,7 @@ export class MusterPage {
     await expect(this.step(reloadAt)).toHaveClass(/done|unchanged/);
     // A resumed run checks some steps again, so the count can drop for a moment.
     await expect.poll(() => this.count('done')).toBeGreaterThanOrEqual(before);
-    goOn();
+    release();
     await expect(this.state('done')).toBeVisible({ timeout: deadlineMs });
     for (const mark of ['pending', 'queued', 'running', 'waiting', 'failed'])
       expect(await this.count(mark)).toBe(0);

@@ -174,6 +174,7 @@ test('the preview of a dismissed file is not shown for the next file', async ({ 
     page.waitForEvent('filechooser'),
     dialog.getByRole('button', { name: 'Choose another file…' }).click(),
   ]);
+  expect(await chooser.element().getAttribute('accept')).toContain('.muster');
   await chooser.setFiles({
     name: 'film.yaml',
     mimeType: 'text/yaml',

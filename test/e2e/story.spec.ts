@@ -3,9 +3,8 @@ import { extractText, getDocumentProxy } from 'unpdf';
 import { rootContext } from '../../src/main/platform/call-context.ts';
 import { defaultVersions, packDistribution } from '../lab/distribution/pack.ts';
 import { acquireLab, type Lab, type ReservedLab } from '../lab/lab.ts';
-import { MusterCli } from '../support/muster-cli.ts';
 import { openApp } from './open-app.ts';
-import { MusterPage } from './run-page.ts';
+import { MusterPage, type ReportFormat } from './run-page.ts';
 import { TopologyPage } from './topology-app.ts';
 
 /** Two cores, real control plane, shared with whatever else runs there. */
@@ -14,18 +13,15 @@ const INSTALL_MS = 9 * 60_000;
 test.describe('a complete install on real hosts', () => {
   let acquired: ReservedLab | undefined;
   let lab: Lab;
-  let muster: MusterCli;
 
   test.beforeAll(async () => {
     test.setTimeout(10 * 60_000);
     acquired = await acquireLab({ name: 'e2e', servers: 1, agents: 1 });
     lab = acquired.lab;
-    muster = await MusterCli.create({});
   });
 
   test.afterAll(async () => {
     test.setTimeout(5 * 60_000);
-    await muster?.dispose();
     await acquired?.release();
   });
 
@@ -36,11 +32,11 @@ test.describe('a complete install on real hosts', () => {
     const release = { distribution: 'rke2', version: defaultVersions.rke2 } as const;
     const bundle = await packDistribution(rootContext(), release);
     const [server, agent] = [hostIn('server'), hostIn('agent')];
-    const app = await openApp(muster, {}, browserPage);
+    const app = await openApp(browserPage);
     const { page } = app;
     const shot = (name: string) => page.screenshot({ path: info.outputPath(`${name}.png`) });
     try {
-      await addHosts(page);
+      await addHosts(page, await app.share(lab.keyPath));
       await meetHosts(page);
       await shot('verified');
       await makeCluster(page, { ...release, bundle });
@@ -80,9 +76,10 @@ test.describe('a complete install on real hosts', () => {
       await screen.resume();
       await screen.watchToEnd(`install-initial-server/${server}`, INSTALL_MS);
       await shot('done');
-      expect((await screen.saveReport('HTML')).content.toString()).toContain(agent);
-      expect((await screen.saveReport('Markdown')).content.toString()).toContain(agent);
-      const pdf = await getDocumentProxy(new Uint8Array((await screen.saveReport('PDF')).content));
+      const report = (format: ReportFormat) => app.download(() => screen.requestReport(format));
+      expect((await report('HTML')).toString()).toContain(agent);
+      expect((await report('Markdown')).toString()).toContain(agent);
+      const pdf = await getDocumentProxy(new Uint8Array(await report('PDF')));
       expect((await extractText(pdf, { mergePages: true })).text).toContain(agent);
 
       await page.getByRole('link', { name: 'Fleet' }).click();
@@ -101,7 +98,7 @@ test.describe('a complete install on real hosts', () => {
   });
 
   /** Types the hosts, with the key that logs in to them. */
-  async function addHosts(page: Page): Promise<void> {
+  async function addHosts(page: Page, keyPath: string): Promise<void> {
     await page.getByRole('button', { name: 'Add hosts…' }).click();
     const dialog = page.getByRole('dialog', { name: 'Add hosts' });
     const lines = lab.hosts.map(({ address, name }) => `${address} ${name}`);
@@ -109,7 +106,7 @@ test.describe('a complete install on real hosts', () => {
     await dialog.getByLabel('Site name').fill('Mill');
     await dialog.getByLabel('SSH user').fill('keyed');
     await dialog.getByLabel('Authentication').selectOption('key-file');
-    await dialog.getByLabel('Path to the key').fill(lab.keyPath);
+    await dialog.getByLabel('Path to the key').fill(keyPath);
     await dialog.getByRole('button', { name: `Add ${lines.length} hosts` }).click();
     await expect(dialog).toHaveCount(0);
   }

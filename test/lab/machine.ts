@@ -65,10 +65,16 @@ async function isDebianLike(): Promise<boolean> {
 /** Makes this machine an ordinary Ansible control node. Muster does not need that; running the playbooks by hand does. */
 export async function installAnsible(ctx: CallContext): Promise<void> {
   const ansible = { package: 'ansible-core', command: 'ansible-playbook', why: 'runs the playbooks by hand' };
-  if (!onPath(ansible.command)) await install(ctx, [ansible]);
+  await installPackages(ctx, [ansible]);
 }
 
-function onPath(command: string): boolean {
+/** Installs the packages whose command is missing. */
+export async function installPackages(ctx: CallContext, packages: readonly Requirement[]): Promise<void> {
+  const missing = packages.filter(({ command }) => !onPath(command));
+  if (missing.length > 0) await install(ctx, missing);
+}
+
+export function onPath(command: string): boolean {
   const folders = [...(process.env.PATH ?? '').split(delimiter), '/usr/sbin', '/sbin'];
   return folders.some((folder) => existsSync(join(folder, command)));
 }

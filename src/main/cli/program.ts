@@ -11,6 +11,7 @@ import { addBundleCommands } from './commands/bundle.ts';
 import { addClusterCommands } from './commands/cluster.ts';
 import { addDbCommands } from './commands/db.ts';
 import { addHistoryCommands } from './commands/history.ts';
+import { addOpenCommand } from './commands/open.ts';
 import { addOperationCommands } from './commands/operations.ts';
 import { addPlanCommands } from './commands/plan.ts';
 import { addResumeCommand } from './commands/resume.ts';
@@ -47,6 +48,14 @@ export async function runProgram(argv: readonly string[], deps: ProgramDeps): Pr
     const database = { readOnly: access === 'read-only', copy: access === 'copy' };
     exit = await runCommand({ ...deps, ...database, options: commonOptions(program) }, work);
   };
+  const setExitCode = (code: ExitCode) => {
+    exit = code;
+  };
+  addOpenCommand(program, run, {
+    terminal: deps.terminal,
+    options: () => commonOptions(program),
+    setExitCode,
+  });
   addPlanCommands(program, run);
   addOperationCommands(program, run);
   addResumeCommand(program, run);

@@ -1,5 +1,6 @@
 import { toWireError } from '../../shared/model/error.ts';
 import { isBusy, type Run } from '../../shared/model/run.ts';
+import { desktopText } from '../../shared/words/desktop.ts';
 import { fixLines } from '../../shared/words/fixes.ts';
 
 export type ClosingAnswer = 'keep-running' | 'stop' | 'stay';
@@ -10,25 +11,44 @@ export interface ClosingQuestion {
   readonly buttons: readonly { readonly answer: ClosingAnswer; readonly label: string }[];
 }
 
+/** Everything that ends if this process quits. */
+export interface ActiveWork {
+  readonly runs: readonly Pick<Run, 'plan'>[];
+  readonly terminals: number;
+  readonly uploads: number;
+}
+
 /** Only the runs of this process. Closing the window does not affect those of other processes. */
 export function runsInProgress(runs: readonly Run[], pid: number): readonly Run[] {
   return runs.filter((run) => isBusy(run) && run.owner.pid === pid);
 }
 
-/** Null if no run is in progress. The first button is the safe default. */
-export function closingQuestion(runs: readonly Pick<Run, 'plan'>[]): ClosingQuestion | null {
-  const [first] = runs;
-  if (first === undefined) return null;
-  const one = runs.length === 1;
-  const which = one ? `The run on ${first.plan.clusterName} is` : `${runs.length} runs are`;
+/** Null if nothing would be lost. The first button is the safe default. */
+export function closingQuestion({ runs, terminals, uploads }: ActiveWork): ClosingQuestion | null {
+  const words = desktopText.closing;
+  const [run] = runs;
+  const parts = [
+    run !== undefined && {
+      fact: runs.length === 1 ? words.run(run.plan.clusterName) : words.runs(runs.length),
+      hint: `${words.keepRunningHint} ${words.stopRunsHint}`,
+    },
+    terminals > 0 && { fact: words.terminals(terminals), hint: words.stopTerminalsHint },
+    uploads > 0 && { fact: words.uploads(uploads), hint: words.stopUploadsHint },
+  ].filter((part) => part !== false);
+  if (parts.length === 0) return null;
+  const stay = { answer: 'stay', label: words.keepOpen } as const;
   return {
-    message: `${which} in progress.`,
-    detail: `If you close the window, ${one ? 'the run continues' : 'the runs continue'} in the background, and the window reopens at the end. To see it sooner, start Muster again. If you stop, playbooks that have started finish on their hosts, and you can resume later.`,
-    buttons: [
-      { answer: 'keep-running', label: one ? 'Close and keep running' : 'Close and keep running' },
-      { answer: 'stay', label: 'Cancel' },
-      { answer: 'stop', label: one ? 'Stop run and quit' : 'Stop runs and quit' },
-    ],
+    message: parts.map(({ fact }) => fact).join(' '),
+    detail: parts.map(({ hint }) => hint).join(' '),
+    // Without a run, nothing would reopen a hidden window.
+    buttons:
+      run === undefined
+        ? [stay, { answer: 'stop', label: words.quit }]
+        : [
+            { answer: 'keep-running', label: words.keepRunning },
+            stay,
+            { answer: 'stop', label: words.stopRuns(runs.length) },
+          ],
   };
 }
 
@@ -55,14 +75,6 @@ export function createCrashWatch(nowMs: () => number): { onCrash(reason: string)
     },
   };
 }
-
-/** Shown in a native dialog, because the page cannot be displayed. */
-export const crashQuestion = {
-  message: 'The Muster window crashed twice.',
-  detail:
-    'Runs in progress are not affected. To see their status, reload the window or run `muster status` in a terminal.',
-  buttons: ['Reload window', 'Close window'],
-} as const;
 
 /** The message of an error, followed by its fix. */
 export function fatalErrorText(error: unknown): string {

@@ -1,15 +1,28 @@
-import { join } from 'node:path';
+import { hash } from 'node:crypto';
+import { join, resolve } from 'node:path';
 import { app, dialog, Menu, protocol, safeStorage, session } from 'electron';
+import { desktopText } from '../../shared/words/desktop.ts';
 import { createApp } from '../app.ts';
 import { createLogger, type LogRecord } from '../platform/log.ts';
 import { fatalErrorText } from './dialogs.ts';
 import { systemKeychain } from './keychain.ts';
-import { type Launch, LINK_SCHEME, parseLaunch, routeOfLaunch } from './launch.ts';
+import { argumentsOf, type Launch, LINK_SCHEME, parseLaunch, routeOfLaunch } from './launch.ts';
 import { type MainWindow, openMainWindow } from './main-window.ts';
 import { menuTemplate } from './menu.ts';
 import { lockDown, lockSession } from './security.ts';
 import { pageSchemePrivileges } from './window-options.ts';
 
+// As root, the sandboxed processes crash in an endless loop, and no window or dialog can open.
+if (process.getuid?.() === 0 && process.platform === 'linux') {
+  process.stderr.write(`${desktopText.root}\n`);
+  process.exit(1);
+}
+
+// The profile holds the single-instance lock, so each data directory needs its own.
+if (process.env.MUSTER_HOME !== undefined && process.env.MUSTER_HOME !== '') {
+  const profile = hash('sha256', resolve(process.env.MUSTER_HOME)).slice(0, 12);
+  app.setPath('userData', join(app.getPath('userData'), 'profiles', profile));
+}
 protocol.registerSchemesAsPrivileged([pageSchemePrivileges]);
 // Windows shows notifications only under the appId of the installer.
 if (process.platform === 'win32') app.setAppUserModelId('site.muster.desktop');
@@ -19,6 +32,8 @@ lockDown(app);
 let window: MainWindow | null = null;
 /** A launch request that arrived before the window was open. */
 let pendingLaunch: Launch = { kind: 'nothing' };
+/** A launch request that arrived while Muster was quitting. The other process has exited, so this one must start again. */
+let relaunch: Launch | null = null;
 let offer: ((path: string) => void) | null = null;
 
 /** Shows the window and opens the requested link or site file. Paths are relative to `directory`. */
@@ -26,6 +41,10 @@ function handleLaunch(args: readonly string[], directory: string): void {
   const launch = parseLaunch(args, directory);
   if (window === null || offer === null) {
     if (launch.kind !== 'nothing') pendingLaunch = launch;
+    return;
+  }
+  if (window.isClosed()) {
+    relaunch = launch;
     return;
   }
   if (launch.kind === 'site-file') offer(launch.path);
@@ -66,12 +85,7 @@ async function start(): Promise<void> {
   lockSession(session.defaultSession, join(import.meta.dirname, '../renderer'));
   offer = muster.offerSiteFile;
   if (pendingLaunch.kind === 'site-file') offer(pendingLaunch.path);
-  window = openMainWindow({
-    handlers: muster.handlers,
-    sources: muster.deps,
-    log,
-    route: routeOfLaunch(pendingLaunch),
-  });
+  window = openMainWindow({ muster, log, route: routeOfLaunch(pendingLaunch) });
   app.on('window-all-closed', () => app.quit());
   let isClosing = false;
   // Prevent every quit request, so that a second one cannot interrupt runs that are stopping.
@@ -79,8 +93,18 @@ async function start(): Promise<void> {
     event.preventDefault();
     if (isClosing) return;
     isClosing = true;
-    muster.close().then(() => app.exit(0), fail);
+    muster.close().then(exit, fail);
   });
+}
+
+function exit(): void {
+  if (relaunch !== null) {
+    const ownArguments = process.argv.slice(1).filter((arg) => parseLaunch([arg], '/').kind === 'nothing');
+    // An AppImage is unmounted when this process exits.
+    const execPath = process.env.APPIMAGE ?? process.execPath;
+    app.relaunch({ execPath, args: [...ownArguments, ...argumentsOf(relaunch)] });
+  }
+  app.exit(0);
 }
 
 /** The app shows internal errors without their stack trace, so print it here. */
@@ -90,6 +114,6 @@ function logToStderr({ level, text }: LogRecord): void {
 
 /** Shows a fatal error in a native dialog and exits. */
 function fail(error: unknown): void {
-  dialog.showErrorBox('Muster has to close', fatalErrorText(error));
+  dialog.showErrorBox(desktopText.fatalError, fatalErrorText(error));
   app.exit(1);
 }

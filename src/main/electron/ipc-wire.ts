@@ -51,9 +51,8 @@ export function ipcWires(
     current?.receive(message);
   };
   ipc.on(WIRE_CHANNEL, onIpc);
-  contents.on('did-start-navigation', (details) => {
-    if (details.isMainFrame && !details.isSameDocument) renew();
-  });
+  // Not `did-start-navigation`: a navigation can still be refused, and the old page keeps its wire then.
+  contents.on('did-navigate', renew);
   contents.on('render-process-gone', () => current?.end());
   contents.on('destroyed', () => {
     ipc.removeListener(WIRE_CHANNEL, onIpc);

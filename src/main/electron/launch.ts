@@ -1,12 +1,10 @@
 import { resolve } from 'node:path';
+import { siteFileExtensions } from '../../shared/contract/sites.ts';
 import { type RunId, runIdSchema } from '../../shared/model/ids.ts';
 import { decodePercent } from '../../shared/rules/text/decode.ts';
 
 /** The scheme of links that open in Muster, such as `muster://run/run-1`. */
 export const LINK_SCHEME = 'muster';
-
-/** Muster is the default app only for the first extension. The others are opened with "Open with". */
-const siteFileExtensions = ['.muster', '.yaml', '.yml'] as const;
 
 export type Launch =
   | { readonly kind: 'nothing' }
@@ -40,8 +38,17 @@ function parseLink(link: string): Launch {
   return runId.success ? { kind: 'run', runId: runId.data } : { kind: 'nothing' };
 }
 
+/** The page reads the offered site file when it loads this route. */
+export const IMPORT_ROUTE = '#/open';
+
+/** The arguments that request the same launch from any working directory. */
+export function argumentsOf(launch: Launch): readonly string[] {
+  if (launch.kind === 'site-file') return [launch.path];
+  return launch.kind === 'run' ? [`${LINK_SCHEME}://run/${encodeURIComponent(launch.runId)}`] : [];
+}
+
 /** Null keeps the current route. */
 export function routeOfLaunch(launch: Launch): string | null {
-  if (launch.kind === 'site-file') return '#/open';
+  if (launch.kind === 'site-file') return IMPORT_ROUTE;
   return launch.kind === 'run' ? `#/run/${encodeURIComponent(launch.runId)}` : null;
 }

@@ -1,27 +1,21 @@
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { app, BrowserWindow, dialog, ipcMain, Notification, screen } from 'electron';
-import type { SnapshotSources } from '../api/fleet-snapshot.ts';
-import { type Handlers, serveWire } from '../api/router.ts';
+import { app, BrowserWindow, dialog, ipcMain, Menu, Notification, screen } from 'electron';
+import { desktopText } from '../../shared/words/desktop.ts';
+import { serveWire } from '../api/router.ts';
+import type { App } from '../app.ts';
 import type { Logger } from '../platform/log.ts';
-import {
-  closingAnswer,
-  closingQuestion,
-  crashQuestion,
-  createCrashWatch,
-  runsInProgress,
-} from './dialogs.ts';
+import { shippedDirectory } from '../platform/resource-paths.ts';
+import { closingAnswer, closingQuestion, createCrashWatch, runsInProgress } from './dialogs.ts';
 import { ipcWires } from './ipc-wire.ts';
+import { IMPORT_ROUTE } from './launch.ts';
+import { contextMenuTemplate } from './menu.ts';
 import { isHidden, notificationBody, notificationsOf } from './notifications.ts';
 import { PAGE_URL, windowOptions } from './window-options.ts';
-import { boundsOn, readWindowState, routeInUrl, type WindowState } from './window-state.ts';
-
-type RunSources = Pick<SnapshotSources, 'stores' | 'journal'>;
+import { type Bounds, boundsOn, readWindowState, routeInUrl, type WindowState } from './window-state.ts';
 
 export interface MainWindowOptions {
-  readonly handlers: Handlers;
-  /** Tells the window which runs are in progress. */
-  readonly sources: RunSources;
+  readonly muster: App;
   readonly log: Logger;
   /** The route to open instead of the saved one. */
   readonly route: string | null;
@@ -30,43 +24,50 @@ export interface MainWindowOptions {
 export interface MainWindow {
   /** Brings the window to the front, and navigates if a route is given. */
   show(route: string | null): void;
+  /** If so, Muster is quitting. It may still be waiting for its runs to stop. */
+  isClosed(): boolean;
 }
 
-/** Opens the window at its saved position and route. Closing it during a run asks first. */
-export function openMainWindow({ handlers, sources, log, route }: MainWindowOptions): MainWindow {
+/** Opens the window at its saved position and route. Closing it asks first if that would end runs, terminals or uploads. */
+export function openMainWindow({ muster, log, route }: MainWindowOptions): MainWindow {
   const statePath = join(app.getPath('userData'), 'window.json');
   const saved = readWindowState(contentOf(statePath));
   const displays = screen.getAllDisplays().map(({ workArea }) => workArea);
   const window = new BrowserWindow({
     ...windowOptions(join(import.meta.dirname, '../preload/index.cjs')),
     ...(saved === null ? {} : boundsOn(displays, saved)),
+    icon: join(shippedDirectory('resources', 'icon.png'), 'icon.png'),
   });
+  const normalBounds = trackNormalBounds(window);
   if (saved?.maximized === true) window.maximize();
-  ipcWires(ipcMain, window.webContents, (wire) => serveWire(wire, { handlers, log }));
+  ipcWires(ipcMain, window.webContents, (wire) => serveWire(wire, { handlers: muster.handlers, log }));
   const show = (next: string | null) => {
-    // Muster is quitting, and waits for its runs to stop.
     if (window.isDestroyed()) return;
     if (window.isMinimized()) window.restore();
     window.show();
     window.focus();
-    if (next !== null) load(window, next);
+    if (next === null) return;
+    // Loading the current address again can reload the page, which loses typed text. Only another site file needs that.
+    if (next !== routeInUrl(window.webContents.getURL())) load(window, next);
+    else if (next === IMPORT_ROUTE) window.webContents.reload();
   };
   // Must be registered first: the next listener shows the hidden window again, and a visible window gets no notification.
-  notifyWhileHidden(window, sources, show);
-  askBeforeClosing(window, sources);
-  saveStateOnChange(window, statePath, log);
+  notifyWhileHidden(window, muster, show);
+  askBeforeClosing(window, muster);
+  saveStateOnChange(window, { path: statePath, normalBounds, log });
   recoverFromCrashes(window);
+  window.webContents.on('context-menu', (_event, target) => {
+    const template = contextMenuTemplate(target);
+    if (template.length > 0) Menu.buildFromTemplate(template).popup({ window });
+  });
   window.once('ready-to-show', () => window.show());
   load(window, route ?? saved?.place ?? '');
-  return { show };
+  return { show, isClosed: () => window.isDestroyed() };
 }
 
 /** Shows a system notification for run results while the window is hidden. Clicking it opens the run. */
-function notifyWhileHidden(
-  window: BrowserWindow,
-  { journal }: RunSources,
-  show: (route: string | null) => void,
-): void {
+function notifyWhileHidden(window: BrowserWindow, muster: App, show: (route: string | null) => void): void {
+  const { journal } = muster.deps;
   // Keep a reference, or the notification is garbage collected before it is clicked.
   const shown = new Set<Notification>();
   const stopListening = journal.onDidAppend((events) => {
@@ -88,12 +89,48 @@ function load(window: BrowserWindow, route: string): void {
   });
 }
 
+/** A window manager can resize a window before it reports it as maximized. */
+const SETTLE_MS = 300;
+
+/**
+ * The bounds that the window has when it is not maximized. Electron's `getNormalBounds` returns the maximized size on X11.
+ * A window that the user did not move keeps the bounds it was opened with: reading them back would add its border at each start.
+ */
+function trackNormalBounds(window: BrowserWindow): () => Bounds {
+  let normal = window.getBounds();
+  let timer: NodeJS.Timeout | undefined;
+  const update = () => {
+    if (window.isDestroyed() || window.isMaximized() || window.isMinimized() || window.isFullScreen()) return;
+    const current = window.getBounds();
+    if (!isAlmostEqual(current, normal)) normal = current;
+  };
+  const updateSoon = () => {
+    clearTimeout(timer);
+    timer = setTimeout(update, SETTLE_MS);
+  };
+  window.on('move', updateSoon);
+  window.on('resize', updateSoon);
+  window.on('close', update);
+  return () => normal;
+}
+
+const BORDER_PX = 2;
+
+function isAlmostEqual(a: Bounds, b: Bounds): boolean {
+  return (['x', 'y', 'width', 'height'] as const).every((key) => Math.abs(a[key] - b[key]) <= BORDER_PX);
+}
+
+interface StateFile {
+  readonly path: string;
+  readonly normalBounds: () => Bounds;
+  readonly log: Logger;
+}
+
 /** Saves on close and on every navigation, so that the route also survives a crash. */
-function saveStateOnChange(window: BrowserWindow, path: string, log: Logger): void {
+function saveStateOnChange(window: BrowserWindow, { path, normalBounds, log }: StateFile): void {
   const save = () => {
-    const { x, y, width, height } = window.getNormalBounds();
     const state: WindowState = {
-      bounds: { x, y, width, height },
+      bounds: normalBounds(),
       maximized: window.isMaximized(),
       place: routeInUrl(window.webContents.getURL()),
     };
@@ -110,24 +147,36 @@ function saveStateOnChange(window: BrowserWindow, path: string, log: Logger): vo
   window.on('close', save);
 }
 
-function askBeforeClosing(window: BrowserWindow, { journal, stores }: RunSources): void {
+/** Dialogs here must be asynchronous. A synchronous one blocks the main process, and with it every run and SSH connection. */
+function askBeforeClosing(window: BrowserWindow, { deps: { journal, stores }, terminals }: App): void {
   const activeRuns = () =>
     runsInProgress(
       stores.clusters.list().flatMap(({ id }) => journal.currentRun(id) ?? []),
       process.pid,
     );
+  let state: 'open' | 'asking' | 'in-background' | 'quitting' = 'open';
+  window.on('show', () => {
+    if (state === 'in-background') state = 'open';
+  });
   const stopListening = journal.onDidAppend((events) => {
-    // Show the hidden window when the last run ends. Only run events are checked, because there are thousands of log events.
-    if (window.isDestroyed() || window.isVisible() || !events.some(({ body }) => body.type === 'run')) return;
-    if (activeRuns().length === 0) window.show();
+    // Only run events are checked, because there are thousands of log events.
+    const hasRunChanged = events.some(({ body }) => body.type === 'run');
+    // Reopens without taking the focus: the user may be typing somewhere else.
+    if (state === 'in-background' && hasRunChanged && activeRuns().length === 0) window.showInactive();
   });
   window.on('closed', stopListening);
   window.on('close', (event) => {
-    const question = closingQuestion(activeRuns());
-    if (question === null) return;
+    const question = closingQuestion({ runs: activeRuns(), ...terminals.active() });
+    if (state === 'quitting' || question === null) return;
+    event.preventDefault();
+    if (state === 'asking') return;
+    state = 'asking';
+    // The dialog of a hidden window would be hidden too.
+    if (isHidden(window)) window.show();
     const { message, detail, buttons } = question;
-    const index = dialog.showMessageBoxSync(window, {
+    const asked = dialog.showMessageBox(window, {
       type: 'question',
+      title: 'Close Muster',
       message,
       detail,
       buttons: buttons.map(({ label }) => label),
@@ -135,28 +184,41 @@ function askBeforeClosing(window: BrowserWindow, { journal, stores }: RunSources
       cancelId: buttons.findIndex(({ answer }) => answer === 'stay'),
       noLink: true,
     });
-    const answer = closingAnswer(question, index);
-    if (answer !== 'stop') event.preventDefault();
-    if (answer === 'keep-running') window.hide();
+    void asked.then(({ response }) => {
+      if (window.isDestroyed()) return;
+      const answer = closingAnswer(question, response);
+      // If the run ended while the dialog was open, nothing would reopen a hidden window.
+      const hides = answer === 'keep-running' && activeRuns().length > 0;
+      state = answer === 'stop' ? 'quitting' : hides ? 'in-background' : 'open';
+      if (hides) window.hide();
+      if (answer === 'stop') window.close();
+    });
   });
 }
 
 function recoverFromCrashes(window: BrowserWindow): void {
   const watch = createCrashWatch(() => Date.now());
-  window.webContents.on('render-process-gone', (_event, { reason }) => {
-    const next = watch.onCrash(reason);
-    if (next === 'reload') window.webContents.reload();
-    if (next !== 'ask') return;
-    const { message, detail, buttons } = crashQuestion;
-    const index = dialog.showMessageBoxSync({
+  const ask = async () => {
+    const { message, detail, buttons } = desktopText.crashed;
+    const { response } = await dialog.showMessageBox(window, {
       type: 'error',
+      title: 'Muster crashed',
       message,
       detail,
       buttons: [...buttons],
+      defaultId: 0,
+      cancelId: 0,
       noLink: true,
     });
-    if (index === 0) window.webContents.reload();
-    else window.close();
+    if (window.isDestroyed()) return;
+    // Also before closing, because the user can still decide to keep the window.
+    window.webContents.reload();
+    if (response !== 0) window.close();
+  };
+  window.webContents.on('render-process-gone', (_event, { reason }) => {
+    const next = watch.onCrash(reason);
+    if (next === 'reload') window.webContents.reload();
+    if (next === 'ask') void ask();
   });
 }
 

@@ -1,4 +1,4 @@
-import type { MenuItemConstructorOptions } from 'electron';
+import type { ContextMenuParams, MenuItemConstructorOptions } from 'electron';
 
 export interface MenuActions {
   /** Opens a route, such as `#/fleet`. */
@@ -39,5 +39,21 @@ export function menuTemplate(
         { role: 'togglefullscreen' },
       ],
     },
+  ];
+}
+
+/** Empty where there is nothing to copy or paste. A terminal counts as editable. */
+export function contextMenuTemplate({
+  isEditable,
+  editFlags,
+}: Pick<ContextMenuParams, 'isEditable' | 'editFlags'>): MenuItemConstructorOptions[] {
+  const copy = { role: 'copy', enabled: editFlags.canCopy } as const;
+  if (!isEditable) return editFlags.canCopy ? [copy] : [];
+  return [
+    { role: 'cut', enabled: editFlags.canCut },
+    copy,
+    { role: 'paste', enabled: editFlags.canPaste },
+    { type: 'separator' },
+    { role: 'selectAll' },
   ];
 }

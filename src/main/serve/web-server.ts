@@ -22,12 +22,16 @@ export interface ServeOptions {
   readonly rendererDirectory: string;
   /** 0 lets the system choose. */
   readonly port: number;
+  /** Offers `redirectUrl`, on Linux. Other systems do not tell which user made a connection. */
+  readonly redirectsOnce?: boolean;
   readonly log?: Logger;
 }
 
 export interface WebServer {
   /** Its fragment contains a key that works once, within ten minutes. */
   readonly url: string;
+  /** Redirects once to `url`, only for this user. It contains no key, so it can be a browser's argument. */
+  readonly redirectUrl: string | null;
   /** Address and port. */
   readonly host: string;
   /** Closes all connections and stops listening. Safe to call twice. */
@@ -56,9 +60,16 @@ export async function createWebServer(options: ServeOptions): Promise<WebServer>
     );
   });
   const isOtherUser = ({ socket }: IncomingMessage) => users.get(socket) !== null;
-  server.on('request', (request, response) =>
-    handleRequest({ ownHost, files, isOtherUser: isOtherUser(request) }, request, response),
-  );
+  const url = `http://${ownHost}/#token=${session.linkKey}`;
+  let redirects = options.redirectsOnce === true && process.platform === 'linux';
+  server.on('request', (request, response) => {
+    if (redirects && request.url === '/open' && isOurHost(request, ownHost) && !isOtherUser(request)) {
+      redirects = false;
+      response.writeHead(303, { Location: url, 'Cache-Control': 'no-store' }).end();
+    } else {
+      handleRequest({ ownHost, files, isOtherUser: isOtherUser(request) }, request, response);
+    }
+  });
   const sockets = new WebSocketServer({ noServer: true, maxPayload: MESSAGE_LIMIT_BYTES });
   server.on('upgrade', (request, socket, head) => {
     const isOurs = request.url === '/wire' && isOurHost(request, ownHost) && isOurOrigin(request, ownHost);
@@ -72,7 +83,8 @@ export async function createWebServer(options: ServeOptions): Promise<WebServer>
     });
   });
   return {
-    url: `http://${ownHost}/#token=${session.linkKey}`,
+    url,
+    redirectUrl: redirects ? `http://${ownHost}/open` : null,
     host: ownHost,
     close: () => close(server, sockets),
   };

@@ -30,6 +30,8 @@ export interface TerminalsOptions {
 }
 
 export interface Terminals extends TerminalServices {
+  /** How many terminals and uploads `closeAll` would end. */
+  active(): { readonly terminals: number; readonly uploads: number };
   closeAll(): Promise<void>;
 }
 
@@ -88,10 +90,15 @@ export function createTerminals(options: TerminalsOptions): Terminals {
     sendChunk: (id, at, data) => uploads.write(id, at, data),
     sendEnd: (id) => uploads.end(id),
     sendCancel: (id) => uploads.cancel(id),
+    active: () => ({ terminals: [...sessions.values()].filter(isConnected).length, uploads: uploads.count }),
     closeAll: async () => {
       await Promise.all([uploads.close(), ...[...sessions.keys()].map(close)]);
     },
   };
+}
+
+function isConnected({ terminal: { state } }: TerminalSession): boolean {
+  return state.kind === 'open' || state.kind === 'opening';
 }
 
 function createSession(options: TerminalsOptions, target: HostTarget, size: TerminalSize): TerminalSession {

@@ -23,12 +23,16 @@ export class Uploads {
   readonly #all = new Map<UploadId, Upload>();
   #opening = 0;
 
+  get count(): number {
+    return this.#all.size + this.#opening;
+  }
+
   /** @throws MusterError `bad-input` if too many uploads are in progress. */
   async start(
     sizeBytes: number,
     open: () => Promise<FileUpload>,
   ): Promise<{ sendingId: UploadId; path: string }> {
-    if (this.#all.size + this.#opening >= MAX_UPLOADS) {
+    if (this.count >= MAX_UPLOADS) {
       throw new MusterError('bad-input', `${MAX_UPLOADS} uploads are already in progress.`, {
         fix: 'Wait for one of them to finish.',
       });

@@ -1,5 +1,6 @@
 import { useEffect, useState } from 'react';
 import { useStore } from 'zustand';
+import { siteFileExtensions } from '../../shared/contract/sites.ts';
 import type { WireError } from '../../shared/model/error.ts';
 import type { ClusterId } from '../../shared/model/ids.ts';
 import { text } from '../../shared/words/text.ts';
@@ -61,7 +62,7 @@ export function App({ connection, fleet, view, draftOf, files }: AppProps) {
       files={files}
       dialog={dialog}
       onOpenDialog={setDialog}
-      onImportFile={() => chooseFiles('.yaml,.yml', setSiteFiles)}
+      onImportFile={() => chooseFiles(siteFileExtensions.join(), setSiteFiles)}
     >
       <CurrentPage
         route={route}

@@ -36,6 +36,7 @@ For the options of a command, run \`muster COMMAND --help\`.`,
     yes: "the cluster's name, to confirm without a prompt",
   },
 
+  open: 'open the desktop app, or the browser if that is impossible; downloads Electron once if it is missing',
   plan: 'import a site file, and show the install plan and the preflight findings; changes no hosts',
   check: {
     command: 'run the preflight checks and write a report; changes no hosts',

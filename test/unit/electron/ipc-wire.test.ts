@@ -30,7 +30,7 @@ function windowOf() {
   };
   // The emitters have only the events that the wire uses. Electron's types require hundreds more.
   ipcWires(ipc as never, contents as never, serve);
-  const load = () => contents.emit('did-start-navigation', { isMainFrame: true, isSameDocument: false });
+  const load = () => contents.emit('did-navigate');
   const sendFromPage = (message: unknown, senderFrame: unknown = mainFrame) =>
     ipc.emit(WIRE_CHANNEL, { senderFrame }, message);
   return { ipc, contents, wires, sent, load, sendFromPage, closedCount: () => closedCount };

@@ -163,9 +163,20 @@ describe('the saved window state', () => {
 });
 
 describe('closing the window', () => {
+  const idle = { runs: [], terminals: 0, uploads: 0 };
+
+  it('asks while terminals or uploads are active, and keeps the window open by default', () => {
+    const question = closingQuestion({ ...idle, terminals: 2, uploads: 1 });
+    expect(question?.message).toBe('2 terminals are open. 1 file is being uploaded.');
+    expect(question?.buttons.map(({ answer }) => answer)).toEqual(['stay', 'stop']);
+    expect(closingQuestion({ ...idle, uploads: 1 })).not.toBeNull();
+  });
+
   it('does not ask if this process has no run in progress', () => {
     const app = scriptedApp({ pace: 1_000_000 });
-    expect(closingQuestion(runsInProgress(app.journal.runsOf(null), process.pid))).toBeNull();
+    expect(
+      closingQuestion({ ...idle, runs: runsInProgress(app.journal.runsOf(null), process.pid) }),
+    ).toBeNull();
     app.start();
     expect(runsInProgress(app.journal.runsOf(null), process.pid)).toHaveLength(1);
     expect(runsInProgress(app.journal.runsOf(null), process.pid + 1)).toEqual([]);
@@ -174,7 +185,7 @@ describe('closing the window', () => {
   it('asks during a run, names it, and keeps it running by default', () => {
     const app = scriptedApp({ pace: 1_000_000 });
     app.start();
-    const question = closingQuestion(app.journal.runsOf(null));
+    const question = closingQuestion({ ...idle, runs: app.journal.runsOf(null) });
     if (question === null) throw new Error('nothing is asked');
     expect(question.message).toBe('The run on km7 is in progress.');
     expect(question.buttons.map(({ answer }) => answer)).toEqual(['keep-running', 'stay', 'stop']);

@@ -1,3 +1,4 @@
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { type Command, InvalidArgumentError } from 'commander';
 import { visible } from '../../../shared/rules/text/plain-text.ts';
@@ -21,7 +22,12 @@ function portNumber(text: string): number {
   throw new InvalidArgumentError('Expected a port number from 0 to 65535.');
 }
 
-async function serve(command: CommandContext, args: { readonly port: number }): Promise<ExitCode> {
+interface ServeArguments {
+  readonly port: number;
+  readonly opensBrowser?: boolean;
+}
+
+export async function serve(command: CommandContext, args: ServeArguments): Promise<ExitCode> {
   const { app, ctx, terminal } = command;
   // Ask now, because the user may not look at this terminal later. Without a terminal, the browser asks.
   const secrets = app.vaultKey.status();
@@ -35,14 +41,23 @@ async function serve(command: CommandContext, args: { readonly port: number }): 
     handlers: app.handlers,
     rendererDirectory: app.rendererDirectory,
     port: args.port,
+    redirectsOnce: args.opensBrowser ?? false,
     log: createLogger({ sink, redact: app.deps.vault.redact }),
   });
   try {
     command.print(serveText.open(server.url), serveText.hint);
     command.json({ type: 'serving', url: server.url });
+    if (server.redirectUrl !== null) openBrowser(server.redirectUrl);
     if (!ctx.signal.aborted) await once(ctx.signal, 'abort');
   } finally {
     await server.close();
   }
   return exitCodes.ok;
+}
+
+/** A failure is ignored, because the link is printed too. */
+function openBrowser(url: string): void {
+  // Detached, so that Ctrl-C does not close a browser that this started.
+  const child = spawn('xdg-open', [url], { stdio: 'ignore', detached: true });
+  child.on('error', () => undefined).unref();
 }

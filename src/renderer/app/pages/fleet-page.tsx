@@ -1,5 +1,6 @@
 import type { About } from '../../../shared/contract/app.ts';
 import type { FleetSnapshot } from '../../../shared/contract/fleet.ts';
+import { siteFileExtensions } from '../../../shared/contract/sites.ts';
 import type { ClusterId } from '../../../shared/model/ids.ts';
 import { FleetScreen } from '../../features/fleet/fleet-screen.tsx';
 import { withJumpHosts } from '../../features/host-keys/jump-hosts.ts';
@@ -35,7 +36,7 @@ export function FleetPage({ live, about, view, onOpenDialog, onInstall, onFiles 
       }
       onAddHosts={() => onOpenDialog({ kind: 'hosts' })}
       onNewCluster={() => onOpenDialog({ kind: 'cluster' })}
-      onImportFile={() => chooseFiles('.yaml,.yml', onFiles)}
+      onImportFile={() => chooseFiles(siteFileExtensions.join(), onFiles)}
       onSecrets={({ id: siteId, name: siteName }) =>
         onOpenDialog({ kind: 'secrets', siteId, siteName, onlyMissing: false })
       }

@@ -1,5 +1,6 @@
 import { useEffect, useRef, useState } from 'react';
 import type { SitePreview } from '../../../shared/contract/sites.ts';
+import { siteFileExtensions } from '../../../shared/contract/sites.ts';
 import { toWireError, type WireError } from '../../../shared/model/error.ts';
 import type { SiteId } from '../../../shared/model/ids.ts';
 import { text } from '../../../shared/words/text.ts';
@@ -148,7 +149,7 @@ export function SiteFileFlow({ connection, files, onFiles, onSaved, onClose, onF
       error={refused ?? error}
       saving={saving}
       onSave={save}
-      onChoose={() => chooseFiles('.yaml,.yml', onFiles)}
+      onChoose={() => chooseFiles(siteFileExtensions.join(), onFiles)}
       onClose={onClose}
     />
   );
