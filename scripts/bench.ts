@@ -10,6 +10,7 @@ import { isMet, type Metric, metricTable } from './bench/metrics.ts';
 import { buildMuster } from './bench/muster.ts';
 import type { BenchOptions, Section } from './bench/section.ts';
 import { canvas } from './bench/sections/canvas.ts';
+import { desktop } from './bench/sections/desktop.ts';
 import { fleet } from './bench/sections/fleet.ts';
 import { install } from './bench/sections/install.ts';
 import { journal } from './bench/sections/journal.ts';
@@ -28,6 +29,7 @@ const sections: readonly Section[] = [
   logView,
   canvas,
   ui,
+  desktop,
   terminals,
 ];
 const usage = `npm run bench [-- [--repeat N] [--patience S] section …]   (metrics on standard output, progress on standard error)

@@ -187,11 +187,15 @@ export class Desktop {
   }
 
   /** Like `open`, but controls only the page. It also works for a package, whose fuses forbid inspecting the main process. */
-  async connect(argv: readonly string[], env: Readonly<Record<string, string>> = {}): Promise<ConnectedApp> {
+  async connect(
+    argv: readonly string[],
+    env: Readonly<Record<string, string>> = {},
+    beforeConnecting: () => Promise<unknown> = () => this.window(/Muster$/),
+  ): Promise<ConnectedApp> {
     const child = this.spawn([...argv, SOFTWARE_RENDERING, '--remote-debugging-port=0'], env);
     const url = (await firstLine(child.stderr, /ws:\/\//)).split(' ').at(-1) ?? '';
     child.stderr.resume();
-    await this.window(/Muster$/);
+    await beforeConnecting();
     const browser = await chromium.connectOverCDP(url);
     const page = browser.contexts()[0]?.pages()[0];
     if (page === undefined) throw new Error('The app has no page.');
@@ -230,17 +234,23 @@ export class Desktop {
     await this.run('xdotool', 'windowactivate', '--sync', window.id, 'key', '--delay', '60', ...keys);
   }
 
-  /** Process ids of the app, including its helper processes, that have this text in their arguments. */
-  async processes(argument = ''): Promise<readonly number[]> {
+  /** Process ids of the app, including its helper processes. */
+  async processes(): Promise<readonly number[]> {
     const pids = (await readdir('/proc')).filter((name) => /^\d+$/.test(name));
     const commands = await Promise.all(
       pids.map((pid) => readFile(`/proc/${pid}/cmdline`, 'utf8').catch(() => '')),
     );
     const isOurs = (command = '') =>
       command.startsWith(this.directory) || command.includes(`--user-data-dir=${this.directory}`);
-    return pids
-      .filter((_, index) => isOurs(commands[index]) && commands[index]?.includes(argument))
-      .map(Number);
+    return pids.filter((_, index) => isOurs(commands[index])).map(Number);
+  }
+
+  /** Renderers keep the arguments of the zygote that forked them. Only they have a compositor thread. */
+  async renderers(): Promise<readonly number[]> {
+    const threads = (
+      await this.run('ps', '-L', '-o', 'pid=,comm=', '-p', (await this.processes()).join())
+    ).split('\n');
+    return threads.filter((line) => line.endsWith(' Compositor')).map((line) => Number.parseInt(line, 10));
   }
 
   async killApp(): Promise<void> {

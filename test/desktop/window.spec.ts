@@ -110,7 +110,7 @@ test('a crashed page returns to its screen, and the dialog after a second crash 
   const app = await desktop.connect([desktop.electronPath, desktop.appDirectory], stalledHostEnv);
   await startRun(app.page, host);
   await app.disconnect();
-  const renderers = () => desktop.processes('--type=renderer');
+  const renderers = () => desktop.renderers();
   const [first = Number.NaN] = await renderers();
   process.kill(first, 'SIGKILL');
   await expect.poll(async () => (await renderers()).filter((pid) => pid !== first)).toHaveLength(1);

@@ -217,7 +217,8 @@ function recoverFromCrashes(window: BrowserWindow): void {
   };
   window.webContents.on('render-process-gone', (_event, { reason }) => {
     const next = watch.onCrash(reason);
-    if (next === 'reload') window.webContents.reload();
+    // Reloading inside this event crashes the main process (seen on Electron 41), and with it every run.
+    if (next === 'reload') setImmediate(() => window.isDestroyed() || window.webContents.reload());
     if (next === 'ask') void ask();
   });
 }

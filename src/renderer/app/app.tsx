@@ -47,6 +47,11 @@ export function App({ connection, fleet, view, draftOf, files }: AppProps) {
   useEffect(() => {
     document.title = title;
   }, [title]);
+  const isLoaded = live.known !== null;
+  useEffect(() => {
+    // The bench measures the start up to here.
+    if (isLoaded) performance.mark('usable');
+  }, [isLoaded]);
   const screen = hashOf(route);
   // biome-ignore lint/correctness/useExhaustiveDependencies: the selection is reset when the screen changes.
   useEffect(() => view.setState({ mark: null, cell: null, follow: true }), [screen, view]);
