@@ -117,28 +117,25 @@ async function showCluster(lab: Lab): Promise<void> {
 
 async function openApp(home: string): Promise<number> {
   log('opening the app; closing it, or Ctrl-C, ends the demo and removes everything');
-  const user = sudoUser(home);
+  const user = sudoUser();
   if (user !== null) {
     // If root installed the packages, the user cannot add Electron to them. `muster open` reports a failure.
-    if ((process.env.DISPLAY ?? '') !== '')
-      await ensureElectron(root, { onStart: log, onProgress: () => undefined });
+    const onProgress = (text: string) => process.stdout.write(`        ${text}\r`);
+    if ((process.env.DISPLAY ?? '') !== '') await ensureElectron(root, { onStart: log, onProgress });
     execFileSync('chown', ['-R', `${user.uid}:${user.gid}`, home]);
   }
-  await show([process.execPath, cli, '--home', home, 'open'], user ?? {});
-  return 0;
+  const code = await show([process.execPath, cli, '--home', home, 'open'], user ?? {});
+  return stop.signal.aborted ? 0 : code;
 }
 
-/** The user who ran sudo. The hosts need root, but the desktop app refuses to run as root. */
-function sudoUser(home: string): SpawnOptions | null {
+/** The user who ran sudo, if that user can run this checkout. The hosts need root, but the desktop app refuses to run as root. */
+function sudoUser(): SpawnOptions | null {
   const { SUDO_UID = '0', SUDO_GID = '0' } = process.env;
   if (process.getuid?.() !== 0 || SUDO_UID === '0') return null;
   const [USER, , , , , HOME] = execFileSync('getent', ['passwd', SUDO_UID], { encoding: 'utf8' }).split(':');
-  const directories = {
-    HOME,
-    XDG_RUNTIME_DIR: `/run/user/${SUDO_UID}`,
-    XDG_CONFIG_HOME: join(home, 'config'),
-  };
-  return { uid: Number(SUDO_UID), gid: Number(SUDO_GID), env: { ...process.env, USER, ...directories } };
+  const env = { ...process.env, USER, HOME, XDG_RUNTIME_DIR: `/run/user/${SUDO_UID}` };
+  const user = { uid: Number(SUDO_UID), gid: Number(SUDO_GID), env };
+  return spawnSync(process.execPath, [cli, '--version'], user).status === 0 ? user : null;
 }
 
 try {

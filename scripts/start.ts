@@ -4,7 +4,7 @@ import { join } from 'node:path';
 const root = join(import.meta.dirname, '..');
 
 build();
-follow(process.execPath, [join(root, 'out/main/cli.js'), ...process.argv.slice(2), 'open']);
+follow(process.execPath, [join(root, 'out/main/cli.js'), 'open', ...process.argv.slice(2)]);
 
 /** Builds quietly; what the build says is shown only when it fails. */
 function build(): void {

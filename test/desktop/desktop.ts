@@ -71,10 +71,15 @@ export class Desktop {
     if (electron === null) throw new Error('Electron cannot run here. See test/desktop/README.md.');
     const desktop = new Desktop(await mkdtemp(join(tmpdir(), 'muster-desktop-')));
     await chmod(desktop.directory, 0o755);
-    await desktop.#copyApp(electron);
-    await desktop.#resetUser();
-    await desktop.#startServices();
-    return desktop;
+    try {
+      await desktop.#copyApp(electron);
+      await desktop.#resetUser();
+      await desktop.#startServices();
+      return desktop;
+    } catch (error) {
+      await desktop.stop();
+      throw error;
+    }
   }
 
   async #copyApp(electron: string): Promise<void> {

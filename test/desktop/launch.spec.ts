@@ -1,4 +1,4 @@
-import { execFile } from 'node:child_process';
+import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { chmod, copyFile, readFile } from 'node:fs/promises';
@@ -102,17 +102,33 @@ test.describe('muster open', () => {
     expect(existsSync(join(dist, 'other/muster.db'))).toBe(true);
   });
 
+  for (const [reason, env] of [
+    ['it does not run as root', { DISPLAY: ':0' }],
+    ['there is no display', {}],
+  ] as const) {
+    test(`serves the app if ${reason}`, async ({ desktop }) => {
+      const [node = '', ...args] = await cli(desktop);
+      const child = spawn(node, [...args, '--home', join(desktop.directory, 'root'), 'open'], {
+        env: { ...env, PATH: '/nonexistent' },
+      });
+      expect(await firstLine(child.stderr)).toContain(`Cannot open the desktop app: ${reason}.`);
+      expect(await firstLine(child.stdout)).toMatch(/^Open http:/);
+      child.kill();
+      await once(child, 'exit');
+    });
+  }
+
   test('says why Electron cannot start, and opens the browser without a key in its arguments', async ({
     desktop,
   }) => {
-    await script(desktop, 'electron', 'kill -TRAP $$');
+    await script(desktop, 'electron', 'kill -SEGV $$');
     const bin = await script(desktop, 'xdg-open', 'echo "$@" > opened');
     const child = desktop.spawn([...(await cli(desktop)), 'open'], {
       ELECTRON_OVERRIDE_DIST_PATH: bin,
       PATH: `${bin}:/usr/bin`,
     });
     expect(await firstLine(child.stderr)).toBe(
-      'Cannot open the desktop app: Electron did not start (SIGTRAP). Using the browser instead.',
+      'Cannot open the desktop app: Electron did not start (SIGSEGV). Check the messages above. For now, use a browser.',
     );
     const link = (await firstLine(child.stdout)).replace('Open ', '');
     await expect

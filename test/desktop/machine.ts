@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { CallContext } from '../../src/main/platform/call-context.ts';
-import { electronBinary } from '../../src/main/platform/electron-binary.ts';
+import { electronBinary, ensureElectron } from '../../src/main/platform/electron-binary.ts';
 import { installPackages, onPath } from '../lab/machine.ts';
 import { cacheRoot } from '../lab/paths.ts';
 import { run } from '../lab/run-command.ts';
@@ -44,8 +44,11 @@ export async function prepareDesktop(ctx: CallContext): Promise<string | undefin
   if (process.platform !== 'linux' || process.getuid?.() !== 0) return 'the desktop tests need root on Linux';
   await installPackages(ctx, packages);
   if (testElectron() !== null) return undefined;
-  if (process.arch !== 'x64' || !onPath('micromamba'))
-    return 'no Electron: run `node node_modules/electron/install.js`, or install micromamba';
+  if (process.arch !== 'x64' || !onPath('micromamba')) {
+    const report = (text: string) => ctx.progress({ text });
+    const electron = await ensureElectron(root, { onStart: report, onProgress: () => undefined });
+    return 'reason' in electron ? electron.reason : undefined;
+  }
   await fetchElectron(ctx);
   return undefined;
 }

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { expect } from '@playwright/test';
+import { expect, type Page } from '@playwright/test';
 import type { Desktop } from './desktop.ts';
 import { stalledHostEnv, startRun, test } from './fixtures.ts';
 
@@ -14,6 +14,15 @@ async function requestClose(desktop: Desktop): Promise<void> {
 
 async function titles(desktop: Desktop): Promise<readonly string[]> {
   return (await desktop.windows()).map(({ title }) => title);
+}
+
+function linkToRun(page: Page): string {
+  return `muster://run/${page.url().split('/').at(-1)}`;
+}
+
+function status(desktop: Desktop): Promise<string> {
+  const cli = join(desktop.appDirectory, 'out/main/cli.js');
+  return desktop.run('env', 'ELECTRON_RUN_AS_NODE=1', desktop.electronPath, cli, 'status');
 }
 
 function exited(desktop: Desktop): Promise<void> {
@@ -59,9 +68,23 @@ test.describe('closing the window', () => {
     await exited(desktop);
   });
 
+  test('is not asked about on SIGTERM: the run is cancelled, and the app quits', async ({
+    desktop,
+    host,
+  }) => {
+    const { page } = await desktop.open([], stalledHostEnv);
+    await startRun(page, host);
+    await requestClose(desktop);
+    process.kill((await desktop.window(QUESTION)).pid, 'SIGTERM');
+    await exited(desktop);
+    expect(await status(desktop)).toContain('uninstall cancelled');
+  });
+
   test('starts again if Muster is started while it is still quitting', async ({ desktop, host }) => {
     const { electron, page } = await desktop.open([], stalledHostEnv);
     await startRun(page, host);
+    const link = linkToRun(page);
+    await page.getByRole('link', { name: 'Fleet' }).click();
     const first = await desktop.window(MAIN);
     // Makes quitting last until the second instance has been started.
     await electron.evaluate(({ app }) => {
@@ -75,8 +98,9 @@ test.describe('closing the window', () => {
     await requestClose(desktop);
     await desktop.press(await desktop.window(QUESTION), 'Tab', 'Tab', 'Return');
     await expect.poll(() => titles(desktop)).toEqual([]);
-    await desktop.openAgain();
-    expect((await desktop.window(MAIN)).pid).not.toBe(first.pid);
+    await desktop.openAgain(link);
+    // A cancelled run is in the title only on its own screen.
+    expect((await desktop.window(/^edge: cancelled/)).pid).not.toBe(first.pid);
   });
 });
 
@@ -120,30 +144,45 @@ test('a crashed page returns to its screen, and the dialog after a second crash 
   process.kill(second, 'SIGKILL');
   const question = await desktop.window(/^Muster crashed$/);
   host.fail();
-  const status = [
-    'ELECTRON_RUN_AS_NODE=1',
-    desktop.electronPath,
-    join(desktop.appDirectory, 'out/main/cli.js'),
-    'status',
-  ];
-  await expect.poll(() => desktop.run('env', ...status)).toContain('uninstall failed');
+  await expect.poll(() => status(desktop)).toContain('uninstall failed');
   await desktop.press(question, 'Return');
   await desktop.window(/^edge: failed/);
+});
+
+test('the dialog of an internal error does not freeze the run', async ({ desktop, host }) => {
+  const { electron, page } = await desktop.open([], stalledHostEnv);
+  await startRun(page, host);
+  await electron.evaluate(() => {
+    setImmediate(() => {
+      throw new Error('unexpected');
+    });
+  });
+  await desktop.window(/^Internal error$/);
+  host.fail();
+  await expect(page.locator('[data-run-status="stopped"]')).toBeVisible();
 });
 
 test('a link opens its run in the first instance, without reloading a run that is shown', async ({
   desktop,
   host,
 }) => {
-  const { page } = await desktop.open([], stalledHostEnv);
+  const { electron, page } = await desktop.open([], stalledHostEnv);
   await startRun(page, host);
-  const link = `muster://run/${page.url().split('/').at(-1)}`;
+  const link = linkToRun(page);
   await page.getByRole('link', { name: 'Fleet' }).click();
   await desktop.openAgain(link);
   await expect(page.locator('[data-run-status="running"]')).toBeVisible();
   await page.keyboard.press('Control+K');
   await page.keyboard.type('typed');
+  const navigation = await electron.evaluateHandle(({ app, BrowserWindow }) => {
+    const contents = BrowserWindow.getAllWindows()[0]?.webContents;
+    // Muster's own listener has run by then.
+    return {
+      isLoading: new Promise((resolve) => app.once('second-instance', () => resolve(contents?.isLoading()))),
+    };
+  });
   await desktop.openAgain(link);
+  expect(await navigation.evaluate(({ isLoading }) => isLoading)).toBe(false);
   await expect(page.getByRole('combobox')).toHaveValue('typed');
   expect(await titles(desktop)).toHaveLength(1);
 });

@@ -45,7 +45,10 @@ async function openInBrowser(page: Page): Promise<OpenApp> {
 
 async function openOnDesktop(): Promise<OpenApp> {
   const desktop = await Desktop.start();
-  const { electron, page } = await desktop.open();
+  const { electron, page } = await desktop.open().catch(async (error: unknown) => {
+    await desktop.stop();
+    throw error;
+  });
   const faults = watchFaults(page, 'muster');
   await page.evaluate(() => localStorage.setItem('muster.all-phases', 'on'));
   await page.reload();

@@ -1,9 +1,11 @@
-import { hash } from 'node:crypto';
+import { mkdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { app, dialog, Menu, protocol, safeStorage, session } from 'electron';
 import { desktopText } from '../../shared/words/desktop.ts';
 import { createApp } from '../app.ts';
 import { createLogger, type LogRecord } from '../platform/log.ts';
+import { requireOwnDirectory } from '../platform/own-directory.ts';
+import { defaultDataDirectory } from '../platform/resource-paths.ts';
 import { fatalErrorText } from './dialogs.ts';
 import { systemKeychain } from './keychain.ts';
 import { argumentsOf, type Launch, LINK_SCHEME, parseLaunch, routeOfLaunch } from './launch.ts';
@@ -12,29 +14,53 @@ import { menuTemplate } from './menu.ts';
 import { lockDown, lockSession } from './security.ts';
 import { pageSchemePrivileges } from './window-options.ts';
 
+let window: MainWindow | null = null;
+let redact = (text: string) => text;
+
 // As root, the sandboxed processes crash in an endless loop, and no window or dialog can open.
 if (process.getuid?.() === 0 && process.platform === 'linux') {
   process.stderr.write(`${desktopText.root}\n`);
   process.exit(1);
 }
 
-// The profile holds the single-instance lock, so each data directory needs its own.
-if (process.env.MUSTER_HOME !== undefined && process.env.MUSTER_HOME !== '') {
-  const profile = hash('sha256', resolve(process.env.MUSTER_HOME)).slice(0, 12);
-  app.setPath('userData', join(app.getPath('userData'), 'profiles', profile));
-}
+// Electron's default is a synchronous dialog, which would freeze every run. A closed terminal is no error at all.
+process.stderr.on('error', () => undefined);
+process.on('uncaughtException', (error) => {
+  process.stderr.write(`${redact(error.stack ?? error.message)}\n`);
+  if (window === null) fail(error);
+  else window.showError(redact(fatalErrorText(error)));
+});
+
+selectProfile();
 protocol.registerSchemesAsPrivileged([pageSchemePrivileges]);
 // Windows shows notifications only under the appId of the installer.
 if (process.platform === 'win32') app.setAppUserModelId('site.muster.desktop');
 app.enableSandbox();
 lockDown(app);
 
-let window: MainWindow | null = null;
 /** A launch request that arrived before the window was open. */
 let pendingLaunch: Launch = { kind: 'nothing' };
 /** A launch request that arrived while Muster was quitting. The other process has exited, so this one must start again. */
 let relaunch: Launch | null = null;
 let offer: ((path: string) => void) | null = null;
+
+/**
+ * The profile holds the single-instance lock, so another data directory gets its own. Not on Windows: there the profile also holds
+ * the keychain's key, and the stored secrets would be lost with it.
+ */
+function selectProfile(): void {
+  const home = resolve(defaultDataDirectory(process.env));
+  if (process.platform === 'win32' || home === defaultDataDirectory({ ...process.env, MUSTER_HOME: '' }))
+    return;
+  try {
+    mkdirSync(home, { recursive: true, mode: 0o700 });
+    requireOwnDirectory(home);
+    mkdirSync(join(home, 'desktop'), { recursive: true, mode: 0o700 });
+    app.setPath('userData', join(home, 'desktop'));
+  } catch {
+    // Opening the database fails for the same reason, and reports it.
+  }
+}
 
 /** Shows the window and opens the requested link or site file. Paths are relative to `directory`. */
 function handleLaunch(args: readonly string[], directory: string): void {
@@ -44,7 +70,7 @@ function handleLaunch(args: readonly string[], directory: string): void {
     return;
   }
   if (window.isClosed()) {
-    relaunch = launch;
+    if (relaunch === null || launch.kind !== 'nothing') relaunch = launch;
     return;
   }
   if (launch.kind === 'site-file') offer(launch.path);
@@ -78,7 +104,8 @@ async function start(): Promise<void> {
     decider: { confirm: () => Promise.resolve(false) },
     logSink: () => undefined,
   });
-  const log = createLogger({ sink: logToStderr, redact: (text) => muster.deps.vault.redact(text) });
+  redact = (text) => muster.deps.vault.redact(text);
+  const log = createLogger({ sink: logToStderr, redact });
   if (app.isPackaged) app.setAsDefaultProtocolClient(LINK_SCHEME);
   const template = menuTemplate({ onNavigate: (route) => window?.show(route) }, process.platform);
   Menu.setApplicationMenu(Menu.buildFromTemplate(template));
@@ -87,6 +114,9 @@ async function start(): Promise<void> {
   if (pendingLaunch.kind === 'site-file') offer(pendingLaunch.path);
   window = openMainWindow({ muster, log, route: routeOfLaunch(pendingLaunch) });
   app.on('window-all-closed', () => app.quit());
+  // Electron would ask the closing question, but the user may not be there to answer it.
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'])
+    process.on(signal, () => window?.closeWithoutAsking());
   let isClosing = false;
   // Prevent every quit request, so that a second one cannot interrupt runs that are stopping.
   app.on('will-quit', (event) => {

@@ -26,6 +26,10 @@ export interface MainWindow {
   show(route: string | null): void;
   /** If so, Muster is quitting. It may still be waiting for its runs to stop. */
   isClosed(): boolean;
+  /** Muster then cancels its runs and quits. */
+  closeWithoutAsking(): void;
+  /** For an unexpected error. Further ones are not shown while its dialog is open. */
+  showError(text: string): void;
 }
 
 /** Opens the window at its saved position and route. Closing it asks first if that would end runs, terminals or uploads. */
@@ -53,7 +57,7 @@ export function openMainWindow({ muster, log, route }: MainWindowOptions): MainW
   };
   // Must be registered first: the next listener shows the hidden window again, and a visible window gets no notification.
   notifyWhileHidden(window, muster, show);
-  askBeforeClosing(window, muster);
+  const closeWithoutAsking = askBeforeClosing(window, muster);
   saveStateOnChange(window, { path: statePath, normalBounds, log });
   recoverFromCrashes(window);
   window.webContents.on('context-menu', (_event, target) => {
@@ -62,7 +66,23 @@ export function openMainWindow({ muster, log, route }: MainWindowOptions): MainW
   });
   window.once('ready-to-show', () => window.show());
   load(window, route ?? saved?.place ?? '');
-  return { show, isClosed: () => window.isDestroyed() };
+  return {
+    show,
+    isClosed: () => window.isDestroyed(),
+    closeWithoutAsking,
+    showError: createErrorDialog(window),
+  };
+}
+
+function createErrorDialog(window: BrowserWindow): MainWindow['showError'] {
+  let isOpen = false;
+  return (detail) => {
+    if (isOpen || window.isDestroyed()) return;
+    isOpen = true;
+    void dialog.showMessageBox(window, { type: 'error', ...desktopText.internalError, detail }).then(() => {
+      isOpen = false;
+    });
+  };
 }
 
 /** Shows a system notification for run results while the window is hidden. Clicking it opens the run. */
@@ -147,8 +167,11 @@ function saveStateOnChange(window: BrowserWindow, { path, normalBounds, log }: S
   window.on('close', save);
 }
 
-/** Dialogs here must be asynchronous. A synchronous one blocks the main process, and with it every run and SSH connection. */
-function askBeforeClosing(window: BrowserWindow, { deps: { journal, stores }, terminals }: App): void {
+/**
+ * Dialogs here must be asynchronous. A synchronous one blocks the main process, and with it every run and SSH connection.
+ * @returns a function that closes the window without the question.
+ */
+function askBeforeClosing(window: BrowserWindow, { deps: { journal, stores }, terminals }: App): () => void {
   const activeRuns = () =>
     runsInProgress(
       stores.clusters.list().flatMap(({ id }) => journal.currentRun(id) ?? []),
@@ -176,7 +199,7 @@ function askBeforeClosing(window: BrowserWindow, { deps: { journal, stores }, te
     const { message, detail, buttons } = question;
     const asked = dialog.showMessageBox(window, {
       type: 'question',
-      title: 'Close Muster',
+      title: desktopText.closing.title,
       message,
       detail,
       buttons: buttons.map(({ label }) => label),
@@ -194,15 +217,23 @@ function askBeforeClosing(window: BrowserWindow, { deps: { journal, stores }, te
       if (answer === 'stop') window.close();
     });
   });
+  return () => {
+    if (window.isDestroyed()) return;
+    // A window with an open dialog ignores `close`.
+    const isAsking = state === 'asking';
+    state = 'quitting';
+    if (isAsking) window.destroy();
+    else window.close();
+  };
 }
 
 function recoverFromCrashes(window: BrowserWindow): void {
   const watch = createCrashWatch(() => Date.now());
   const ask = async () => {
-    const { message, detail, buttons } = desktopText.crashed;
+    const { title, message, detail, buttons } = desktopText.crashed;
     const { response } = await dialog.showMessageBox(window, {
       type: 'error',
-      title: 'Muster crashed',
+      title,
       message,
       detail,
       buttons: [...buttons],

@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
@@ -15,9 +16,14 @@ const NO_DATA_MS = 20_000;
  * the `electron` package would return it too, but would download it without progress.
  */
 export function electronBinary(root: string): string | null {
-  const directory = process.env.ELECTRON_OVERRIDE_DIST_PATH ?? join(root, 'node_modules/electron/dist');
-  const path = join(directory, programs[process.platform] ?? 'electron');
-  return existsSync(path) ? path : null;
+  const copy = process.env.ELECTRON_OVERRIDE_DIST_PATH;
+  const path = join(
+    copy ?? join(root, 'node_modules/electron/dist'),
+    programs[process.platform] ?? 'electron',
+  );
+  // The installer writes path.txt last. Without it, unpacking was interrupted.
+  const isComplete = copy !== undefined || existsSync(join(root, 'node_modules/electron/path.txt'));
+  return isComplete && existsSync(path) ? path : null;
 }
 
 const programs: Partial<Record<NodeJS.Platform, string>> = {
@@ -40,11 +46,15 @@ export async function ensureElectron(
 ): Promise<{ readonly path: string } | { readonly reason: string }> {
   const existing = electronBinary(root);
   if (existing !== null) return { path: existing };
+  const copy = process.env.ELECTRON_OVERRIDE_DIST_PATH;
+  if (copy !== undefined) return { reason: openText.reasons.notAt(copy) };
   const directory = join(root, 'node_modules/electron');
   if (!existsSync(join(directory, 'install.js'))) return { reason: openText.reasons.notInstalled };
   const { version } = JSON.parse(readFileSync(join(directory, 'package.json'), 'utf8'));
   progress.onStart(openText.downloading(String(version)));
-  const error = await runInstaller(directory, progress);
+  const error = await rm(join(directory, 'dist'), { recursive: true, force: true })
+    .then(() => runInstaller(directory, progress))
+    .catch((failure: unknown) => (failure instanceof Error ? failure.message : String(failure)));
   if (error !== null) return { reason: openText.reasons.download(error) };
   const path = electronBinary(root);
   return path === null ? { reason: openText.reasons.notInstalled } : { path };
@@ -52,13 +62,13 @@ export async function ensureElectron(
 
 /** @returns the installer's error, or null. */
 async function runInstaller(directory: string, progress: DownloadProgress): Promise<string | null> {
+  const dist = join(directory, 'dist');
   // The installer reports progress only after 30 s, so watch its temporary files instead.
   const temporary = mkdtempSync(join(tmpdir(), 'muster-electron-'));
   const child = spawn(process.execPath, [join(directory, 'install.js')], {
     env: { ...process.env, TMPDIR: temporary, TEMP: temporary, ELECTRON_GET_NO_PROGRESS: '1' },
     stdio: ['ignore', 'ignore', 'pipe'],
   });
-  const dist = join(directory, 'dist');
   let last = { bytes: 0, at: Date.now() };
   const watching = setInterval(() => {
     const bytes = bytesIn(temporary);
@@ -70,7 +80,7 @@ async function runInstaller(directory: string, progress: DownloadProgress): Prom
   try {
     const [stderr] = await Promise.all([text(child.stderr), once(child, 'close')]);
     if (child.exitCode === 0) return null;
-    if (child.killed) return openText.reasons.noData;
+    if (child.killed) return openText.noData;
     return /^\w*Error: (.+)$/m.exec(stderr)?.[1] ?? `exit code ${child.exitCode}`;
   } finally {
     clearInterval(watching);

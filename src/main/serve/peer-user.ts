@@ -8,16 +8,29 @@ const tables = ['/proc/net/tcp', '/proc/net/tcp6'];
  * The uid of another local user who opened this connection. Null for our own user, for root, and on systems other than Linux. All
  * users share loopback, and they can read the link in the arguments of a browser that is starting.
  */
-export function otherUserOf({ remoteAddress, remotePort, localAddress, localPort }: Socket): number | null {
+export function otherUserOf(socket: Socket): number | null {
+  const peer = peerOf(socket);
+  return peer === null || isTrusted(peer) ? null : peer;
+}
+
+/** Unlike `otherUserOf`, this does not give an unknown peer the benefit of the doubt. */
+export function isOwnUser(socket: Socket): boolean {
+  const peer = peerOf(socket);
+  return peer !== null && isTrusted(peer);
+}
+
+function isTrusted(peer: number): boolean {
   const uid = process.getuid?.();
-  if (uid === undefined || remoteAddress === undefined) return null;
-  const peer = userOfSocket(
+  // With sudo, the browser still runs as the original user.
+  return peer === 0 || peer === uid || (uid === 0 && String(peer) === process.env.SUDO_UID);
+}
+
+function peerOf({ remoteAddress, remotePort, localAddress, localPort }: Socket): number | null {
+  if (remoteAddress === undefined) return null;
+  return userOfSocket(
     toTableFormat(remoteAddress, remotePort ?? 0),
     toTableFormat(localAddress ?? '', localPort ?? 0),
   );
-  // With sudo, the browser still runs as the original user.
-  const isOurs = peer === uid || (uid === 0 && String(peer) === process.env.SUDO_UID);
-  return peer === null || peer === 0 || isOurs ? null : peer;
 }
 
 function userOfSocket(local: string, remote: string): number | null {

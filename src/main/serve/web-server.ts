@@ -7,7 +7,7 @@ import { MusterError } from '../../shared/model/error.ts';
 import { type Handlers, serveWire } from '../api/router.ts';
 import { type Logger, silentLogger } from '../platform/log.ts';
 import { handleRequest, isOurHost, isOurOrigin, loadStaticFiles, loopbackAddress } from './http.ts';
-import { otherUserOf } from './peer-user.ts';
+import { isOwnUser, otherUserOf } from './peer-user.ts';
 import { createSession } from './session.ts';
 import { socketWire } from './socket-wire.ts';
 
@@ -15,6 +15,8 @@ import { socketWire } from './socket-wire.ts';
 const MESSAGE_LIMIT_BYTES = 4 * 1024 * 1024;
 /** Concurrent connections. */
 const CONNECTION_LIMIT = 32;
+/** Long enough for a browser to start. */
+const REDIRECT_MS = 60_000;
 
 export interface ServeOptions {
   readonly handlers: Handlers;
@@ -61,10 +63,12 @@ export async function createWebServer(options: ServeOptions): Promise<WebServer>
   });
   const isOtherUser = ({ socket }: IncomingMessage) => users.get(socket) !== null;
   const url = `http://${ownHost}/#token=${session.linkKey}`;
-  let redirects = options.redirectsOnce === true && process.platform === 'linux';
+  const redirects = options.redirectsOnce === true && process.platform === 'linux';
+  let redirectsUntil = redirects ? Date.now() + REDIRECT_MS : 0;
   server.on('request', (request, response) => {
-    if (redirects && request.url === '/open' && isOurHost(request, ownHost) && !isOtherUser(request)) {
-      redirects = false;
+    const isRedirect = request.url === '/open' && Date.now() < redirectsUntil;
+    if (isRedirect && isOurHost(request, ownHost) && isOwnUser(request.socket)) {
+      redirectsUntil = 0;
       response.writeHead(303, { Location: url, 'Cache-Control': 'no-store' }).end();
     } else {
       handleRequest({ ownHost, files, isOtherUser: isOtherUser(request) }, request, response);

@@ -1,9 +1,9 @@
 import { hash } from 'node:crypto';
 import { once } from 'node:events';
-import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { zipSync } from 'fflate';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { ensureElectron } from '../../../src/main/platform/electron-binary.ts';
@@ -67,10 +67,28 @@ it('downloads Electron from the mirror once, with progress', async () => {
   expect(requests).toBe(1);
 });
 
+it('installs again if unpacking was interrupted', async () => {
+  installPackage(hash('sha256', zip));
+  const path = join(root.path, 'node_modules/electron/dist/electron');
+  mkdirSync(dirname(path));
+  writeFileSync(path, 'partial');
+  expect(await ensure()).toEqual({ path });
+  expect(readFileSync(path)).toHaveLength(2e6);
+});
+
+it('downloads nothing if ELECTRON_OVERRIDE_DIST_PATH is wrong', async () => {
+  installPackage(hash('sha256', zip));
+  vi.stubEnv('ELECTRON_OVERRIDE_DIST_PATH', root.path);
+  expect(await ensure()).toEqual({
+    reason: expect.stringContaining(`${root.path} does not contain Electron`),
+  });
+  expect(requests).toBe(0);
+});
+
 it('installs nothing if the checksum is wrong', async () => {
   installPackage('0'.repeat(64));
   expect(await ensure()).toEqual({
-    reason: expect.stringMatching(/^Electron could not be downloaded \(.*checksum.*\)$/i),
+    reason: expect.stringMatching(/^Electron could not be downloaded \(.*checksum.*\)\. Try/i),
   });
   expect(existsSync(join(root.path, 'node_modules/electron/dist'))).toBe(false);
 });
@@ -79,6 +97,6 @@ it('gives the reason in one line if the mirror is unreachable', async () => {
   installPackage(hash('sha256', zip));
   mirror.close();
   expect(await ensure()).toEqual({
-    reason: expect.stringMatching(/^Electron could not be downloaded \(.+\)$/),
+    reason: expect.stringMatching(/^Electron could not be downloaded \(.+\)\. Try/),
   });
 });

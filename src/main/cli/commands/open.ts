@@ -1,6 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { dirname, resolve } from 'node:path';
+import { existsSync, readFileSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
 import type { Command } from 'commander';
 import { help } from '../../../shared/words/cli.ts';
 import { openText } from '../../../shared/words/desktop.ts';
@@ -12,8 +13,9 @@ import { serve } from './serve.ts';
 
 /** A crash within this time means that Electron cannot run here, for example without its sandbox or a system library. */
 const START_MS = 15_000;
-/** The exit code of the dynamic linker if a library is missing. */
-const MISSING_LIBRARY = 127;
+/** Muster itself exits with 1 after it has shown an error. */
+const OWN_EXIT_CODES: readonly (number | null)[] = [0, 1];
+const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
 interface OpenDeps {
   readonly terminal: Terminal;
@@ -23,13 +25,14 @@ interface OpenDeps {
 
 export function addOpenCommand(program: Command, run: CommandRunner, deps: OpenDeps): void {
   program
-    .command('open')
+    .command('open [site.yaml]')
     .description(help.open)
-    .action(async () => {
+    .action(async (file: string | undefined) => {
       // The desktop app opens the database itself, so this process must not.
-      const result = await runDesktopApp(deps.terminal, deps.options().home);
+      const result = await runDesktopApp(deps.terminal, deps.options().home, file);
       if ('exitCode' in result) return deps.setExitCode(result.exitCode === 0 ? 0 : 1);
       deps.terminal.err(`${openText.inBrowser(result.reason)}\n`);
+      if (file !== undefined) deps.terminal.err(`${openText.dropFile(file)}\n`);
       await run((command) => serve(command, { port: 0, opensBrowser: hasDisplay() }));
     });
 }
@@ -43,6 +46,7 @@ function hasDisplay(): boolean {
 async function runDesktopApp(
   terminal: Terminal,
   home: string | null,
+  file: string | undefined,
 ): Promise<{ readonly exitCode: number } | { readonly reason: string }> {
   if (!hasDisplay()) return { reason: openText.reasons.noDisplay };
   if (process.getuid?.() === 0) return { reason: openText.reasons.root };
@@ -55,7 +59,7 @@ async function runDesktopApp(
   if ('reason' in electron) return electron;
   // Terminals of Electron-based editors set this variable, which would start a plain Node.js.
   const { ELECTRON_RUN_AS_NODE: _, ...env } = process.env;
-  const child = spawn(electron.path, [root], {
+  const child = spawn(electron.path, [root, ...(file === undefined ? [] : [resolve(file)])], {
     env: { ...env, ...(home !== null && { MUSTER_HOME: resolve(home) }) },
     stdio: 'inherit',
   });
@@ -64,19 +68,28 @@ async function runDesktopApp(
 
 async function follow(child: ChildProcess): ReturnType<typeof runDesktopApp> {
   const startedAt = Date.now();
-  // The terminal sends Ctrl-C to the app directly.
-  const ignore = () => undefined;
-  const forward = () => child.kill('SIGTERM');
-  process.on('SIGINT', ignore).on('SIGTERM', forward);
+  // The app cancels its runs before it exits, so wait for it. On Windows, `kill` would end it at once.
+  const forward = () => process.platform === 'win32' || child.kill('SIGTERM');
+  for (const signal of SIGNALS) process.on(signal, forward);
   try {
     await once(child, 'exit');
   } catch (error) {
     return { reason: openText.reasons.start(error instanceof Error ? error.message : String(error)) };
   } finally {
-    process.off('SIGINT', ignore).off('SIGTERM', forward);
+    for (const signal of SIGNALS) process.off(signal, forward);
   }
   const { exitCode, signalCode } = child;
-  const hasCrashed = exitCode === MISSING_LIBRARY || signalCode === 'SIGTRAP' || signalCode === 'SIGABRT';
-  if (!hasCrashed || Date.now() - startedAt > START_MS) return { exitCode: exitCode ?? 1 };
+  const wasStopped =
+    child.killed || SIGNALS.some((signal) => signal === signalCode) || signalCode === 'SIGKILL';
+  if (wasStopped || OWN_EXIT_CODES.includes(exitCode) || Date.now() - startedAt > START_MS)
+    return { exitCode: exitCode ?? 1 };
+  if (signalCode === 'SIGTRAP' && restrictsUserNamespaces())
+    return { reason: openText.reasons.sandbox(join(dirname(child.spawnfile), 'chrome-sandbox')) };
   return { reason: openText.reasons.start(signalCode ?? `exit code ${exitCode}`) };
+}
+
+/** Ubuntu does since 24.04. Chromium then needs its sandbox helper to be setuid root. */
+function restrictsUserNamespaces(): boolean {
+  const setting = '/proc/sys/kernel/apparmor_restrict_unprivileged_userns';
+  return existsSync(setting) && readFileSync(setting, 'utf8').trim() === '1';
 }
