@@ -57,9 +57,7 @@ test.describe('the topology of a cluster that is not installed', () => {
     await expect(topology.in('Agents', 'm-h1')).toHaveAttribute('data-kind', 'draft');
     await topology.drag('m-s3', 'Spare hosts');
     await expect(topology.in('Spare hosts', 'm-s3')).toHaveAttribute('data-kind', 'draft');
-    await expect(topology.zone('Servers').locator('[data-ghost="m-s3"]')).toContainText(
-      'desired: spare host',
-    );
+    await expect(topology.zone('Servers').locator('[data-ghost="m-s3"]')).toContainText('draft: spare host');
     await topology.card('m-s2').hover();
     await page.getByRole('button', { name: 'Make m-s2 the initial server' }).click();
     await expect(page.getByText('4 unsaved changes')).toBeVisible();

@@ -168,7 +168,9 @@ describe('files sent to a host', () => {
     const { sendingId, path } = await send(id, content);
     expect(path).toBe("/home/keyed/a 'quoted' name");
     expect(await listing()).toEqual([expect.stringMatching(/^\.muster-part-\S+ 300000 600 /)]);
+    expect(terminals.active().uploads).toBe(1);
     await terminals.sendEnd(sendingId);
+    expect(terminals.active().uploads).toBe(0);
     expect(await listing()).toEqual([expect.stringMatching(/^a 'quoted' name 300000 600 [1-9]/)]);
     const sum = await at.lab.sh('jump', `cat "${path}" | base64 -w0`);
     expect(Buffer.from(sum, 'base64').equals(content)).toBe(true);

@@ -126,10 +126,10 @@ export const hostKeysText = {
   fingerprint: 'Fingerprint',
   covered: (n: number) => `The first ${n} characters are hidden. Read them on the host.`,
   onHost: 'On the host',
-  onHostHint: 'Read the printed label, or run this at its console:',
+  onHostHint: 'Run this at its console, or read the fingerprint from its sticker, if it has one:',
   type: (n: number) => `Type the first ${n} characters after “SHA256:”`,
   typed: (n: number, of: number) =>
-    `${n} of ${of} typed. Spaces and case are ignored. Zero and the letter O count as the same, and so do one, lower-case L and capital i. You can also paste the whole line.`,
+    `${n} of ${of} typed. Spaces and case are ignored. The digit 0 matches the letter O. The digit 1 matches the letters L and I. You can also paste the whole line.`,
   safetyNote: 'No credentials are sent to a host until its key is verified.',
   savedKey: 'Saved key',
   justVerified: 'verified just now',

@@ -65,6 +65,7 @@ export const planText = {
     again: 'Repeat dry run',
     stop: 'Stop dry run',
     none: 'A dry run logs in to the hosts and shows what each step would change. It changes nothing.',
+    phase: (number: number, title: string) => `Phase ${number}: ${title}`,
     stamp: (at: string) => `checked ${at}, read-only`,
     incomplete: (at: string) => `incomplete ${at}`,
     stopped: (at: string) => `stopped ${at}`,
@@ -90,7 +91,7 @@ export const planText = {
   starting: 'Checking the plan again and starting the run…',
   dryRunFailed:
     'The dry run found a problem that would stop this run. If you start anyway, hosts may be changed before the run fails.',
-  safe: 'Steps that need no change are not repeated.',
+  safe: 'Muster changes only what is needed.',
   noPlan: 'No plan could be created. Fix the error above.',
   busy: 'Another run is in progress on this cluster. Wait for it to finish.',
   blocked: 'Fix the blocking findings before you start.',

@@ -178,7 +178,7 @@ export const fixText = {
     host: 'Edits go into the topology draft. No host is changed.',
     topology: 'Edits go into the topology draft. No host is changed.',
     without: 'Only a host that is down can be skipped.',
-    'new-cluster': 'Only if no earlier cluster with this name still exists.',
+    'new-cluster': 'Only if any earlier cluster with this name is gone.',
   },
 } as const;
 

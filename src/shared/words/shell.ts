@@ -56,7 +56,7 @@ export const shellText = {
       [['@'], 'hosts'],
       [['#'], 'grid squares'],
     ],
-    safetyNote: 'a plan opens before a run starts',
+    safetyNote: 'you review the plan before any run starts',
     showHost: 'show in topology',
 
     noCluster: 'spare host',
@@ -114,7 +114,7 @@ export const shellText = {
     voters: 'Voters',
     tolerance: (voters: number, failures: number) => `${voters}, can lose ${failures}`,
     seenAt: (at: string) => `seen ${at}`,
-    saved: 'saved',
+    saved: 'last known',
     none: 'none',
     failed: 'Failed',
     lock: 'Lock',

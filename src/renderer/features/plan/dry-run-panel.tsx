@@ -52,7 +52,7 @@ function DryRunLines({ dryRun: { lines, error, end } }: { readonly dryRun: DryRu
       {lines.map((line) =>
         line.type === 'phase' ? (
           <h2 key={line.phaseId} className="caption">
-            {line.number} {line.title}
+            {text.plan.dryRun.phase(line.number, line.title)}
           </h2>
         ) : (
           <StepLine key={line.stepId} line={line} />

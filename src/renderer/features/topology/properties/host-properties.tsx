@@ -151,7 +151,7 @@ function rowsOf({ host, savedNode, details, variables }: RowsInput): readonly Ro
 
 function sshText({ useExternalIp, sshPort }: FleetNode): string {
   const words = text.topology.form;
-  return `${useExternalIp ? words.external : words.internal}, ${sshPort}`;
+  return `${useExternalIp ? words.external : words.internal}, ${text.topology.port(sshPort)}`;
 }
 
 interface StateTableProps {
