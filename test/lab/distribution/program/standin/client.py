@@ -1,4 +1,3 @@
-import { capitalize } from '../../../../../src/shared/words/grammar.ts';
 """HTTPS requests to a supervisor or an API server."""
 
 import base64
