@@ -20,7 +20,14 @@ export default defineConfig({
       rollupOptions: {
         external,
         input: { index: 'src/main/electron/index.ts', cli: 'src/main/cli/main.ts' },
-        output: { format: 'es', entryFileNames: '[name].js', chunkFileNames: 'chunks/[name]-[hash].js' },
+        output: {
+          format: 'es',
+          entryFileNames: '[name].js',
+          chunkFileNames: 'chunks/[name]-[hash].js',
+          // Without comments the code is ASCII, which halves its memory. Names stay, for stack traces.
+          comments: false,
+          minify: { compress: false, mangle: false, codegen: { removeWhitespace: false, asciiOnly: true } },
+        },
       },
     },
   },

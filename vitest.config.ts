@@ -47,6 +47,7 @@ const withoutHosts = {
   maxWorkers: '100%',
   // Loading the modules again for every file takes longer than most tests.
   isolate: false,
+  fsModuleCache: true,
   env: inMemory(),
 };
 

@@ -106,8 +106,9 @@ export class Desktop {
   }
 
   async #startServices(): Promise<void> {
+    // The services also end if the test run is killed, and the app ends with its display.
     const start = (...argv: string[]) => {
-      const child = spawn(argv[0] ?? '', argv.slice(1), {
+      const child = spawn('setpriv', [...asUser.slice(1), '--pdeathsig', 'TERM', ...argv], {
         env: this.env,
         stdio: ['ignore', 'pipe', 'ignore'],
       });
@@ -126,10 +127,10 @@ export class Desktop {
       '-noreset',
     );
     this.env.DISPLAY = `:${await firstLine(display)}`;
-    const bus = start(...asUser, 'dbus-daemon', '--session', '--nofork', '--print-address');
+    const bus = start('dbus-daemon', '--session', '--nofork', '--print-address');
     this.env.DBUS_SESSION_BUS_ADDRESS = await firstLine(bus);
-    start(...asUser, 'openbox');
-    start(...asUser, 'dunst');
+    start('openbox');
+    start('dunst');
     await expect(() => this.run('wmctrl', '-m')).toPass({ intervals: [50] });
   }
 

@@ -78,7 +78,9 @@ clusters:
 
 export const test = base.extend<{ desktop: Desktop; host: StalledHost }, { sharedDesktop: Desktop }>({
   sharedDesktop: [
-    async ({ playwright: _ }, use) => {
+    // biome-ignore lint/correctness/noEmptyPattern: Playwright requires the pattern.
+    async ({}, use) => {
+      // oxlint-disable-line no-empty-pattern
       const desktop = await Desktop.start();
       await use(desktop);
       await desktop.stop();

@@ -197,7 +197,7 @@ test('a site file in the arguments is previewed, also a second one', async ({ de
   await expect(page.getByRole('dialog')).toContainText('Mine is a new site.');
 });
 
-test('the menu navigates and keeps typed text, and its shortcuts work', async ({ desktop, host: _ }) => {
+test('the menu navigates and keeps typed text, and its shortcuts work', async ({ desktop }) => {
   const { electron, page } = await desktop.open();
   const choose = (label: string) =>
     electron.evaluate(({ Menu }, name) => {
@@ -205,7 +205,7 @@ test('the menu navigates and keeps typed text, and its shortcuts work', async ({
         ?.items[0]?.submenu?.items.find((item) => item.label === name)
         ?.click();
     }, label);
-  await page.getByRole('heading', { name: 'Fleet' }).waitFor();
+  await page.getByRole('heading', { name: 'No hosts yet' }).waitFor();
   await choose('About and licenses');
   await expect(page.getByRole('heading', { name: 'About Muster' })).toBeVisible();
   await choose('Fleet');

@@ -1,3 +1,4 @@
+import '../platform/small-memory.ts';
 import { mkdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { app, dialog, Menu, protocol, safeStorage, session } from 'electron';
@@ -36,6 +37,8 @@ protocol.registerSchemesAsPrivileged([pageSchemePrivileges]);
 // Windows shows notifications only under the appId of the installer.
 if (process.platform === 'win32') app.setAppUserModelId('site.muster.desktop');
 app.enableSandbox();
+// The page uses no network, so a process for it would only cost memory.
+app.commandLine.appendSwitch('enable-features', 'NetworkServiceInProcess2');
 lockDown(app);
 
 /** A launch request that arrived before the window was open. */

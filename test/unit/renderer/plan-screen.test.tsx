@@ -116,7 +116,7 @@ describe('plan screen', () => {
     const ended = { summary: { unchanged: 1, wouldChange: 2, unknown: 0 }, findings: [], error: null };
     const good = render({ dryRun: { ...dryRun, endedAtMs: 9000, end: ended } });
     expect(good).toContain(', read-only');
-    expect(good).toContain('need no change are not repeated');
+    expect(good).toContain('changes only what is needed');
     expect(good).toContain('No problems found.');
   });
 
@@ -140,7 +140,7 @@ describe('plan screen', () => {
     expect(found.match(/Open it\./g)).toHaveLength(1);
     for (const html of [stopped, lost, failing, found]) expect(html).not.toContain(', read-only');
     for (const html of [lost, failing, found]) {
-      expect(html).not.toContain('need no change are not repeated');
+      expect(html).not.toContain('changes only what is needed');
       expect(html.match(startButton)?.[0]).not.toContain('disabled');
     }
   });
@@ -150,7 +150,7 @@ describe('plan screen', () => {
     expect(render({ busy: true }).match(startButton)?.[0]).toContain('disabled');
     const none = render({ plan: null, error: { code: 'not-found', message: 'gone', retryable: false } });
     expect(none).toContain('No plan could be created');
-    expect(none).not.toContain('need no change are not repeated');
+    expect(none).not.toContain('changes only what is needed');
   });
 
   it('says that hosts have not been checked before a dry run', () => {

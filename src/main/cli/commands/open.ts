@@ -78,10 +78,14 @@ async function follow(child: ChildProcess): ReturnType<typeof runDesktopApp> {
   } finally {
     for (const signal of SIGNALS) process.off(signal, forward);
   }
+  return resultOf(child, Date.now() - startedAt);
+}
+
+function resultOf(child: ChildProcess, durationMs: number): Awaited<ReturnType<typeof runDesktopApp>> {
   const { exitCode, signalCode } = child;
   const wasStopped =
     child.killed || SIGNALS.some((signal) => signal === signalCode) || signalCode === 'SIGKILL';
-  if (wasStopped || OWN_EXIT_CODES.includes(exitCode) || Date.now() - startedAt > START_MS)
+  if (wasStopped || OWN_EXIT_CODES.includes(exitCode) || durationMs > START_MS)
     return { exitCode: exitCode ?? 1 };
   if (signalCode === 'SIGTRAP' && restrictsUserNamespaces())
     return { reason: openText.reasons.sandbox(join(dirname(child.spawnfile), 'chrome-sandbox')) };
