@@ -78,9 +78,8 @@ clusters:
 
 export const test = base.extend<{ desktop: Desktop; host: StalledHost }, { sharedDesktop: Desktop }>({
   sharedDesktop: [
-    // biome-ignore lint/correctness/noEmptyPattern: Playwright requires the pattern.
-    async ({}, use) => {
-      // oxlint-disable-line no-empty-pattern
+    // oxlint-disable-next-line no-unused-vars -- Playwright requires a pattern here, and Biome one that is not empty.
+    async ({ playwright: _ }, use) => {
       const desktop = await Desktop.start();
       await use(desktop);
       await desktop.stop();

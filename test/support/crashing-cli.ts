@@ -1,6 +1,6 @@
 /** The CLI, except that it kills itself where `MUSTER_TEST_CRASH` says (see crash-trigger.ts). The product has no such option. */
 import '../../src/main/cli/node-version.ts';
-import '../../src/main/cli/small-memory.ts';
+import '../../src/main/platform/small-memory.ts';
 import { writeSync } from 'node:fs';
 import { createApp } from '../../src/main/app.ts';
 import { runProgram } from '../../src/main/cli/program.ts';
