@@ -23,12 +23,12 @@ const extended = [
   'rollback-hosts',
 ].map((name) => `test/integration/${name}.test.ts`);
 
-/** Unit tests that spend seconds on key derivation, fonts, fuzzing or real processes. `npm test` runs them; `npm run check` does not. */
+/** Unit tests that spend seconds on databases, key derivation, fonts, fuzzing or processes. `npm test` runs them; `npm run check` does not. */
 const slow = [
   'ansible/hostile-facts',
   'bench/timed-program',
   'bundles/verify',
-  'cli/vault',
+  'cli/*',
   'orchestrator/scenarios',
   'platform/electron-binary',
   'remote/lock',
@@ -37,7 +37,8 @@ const slow = [
   'secrets/vault-key',
   'serve/*',
   'site-file/{fuzz,hostile,round-trip}',
-  'store/open-database',
+  'store/**/*',
+  'use-cases/**/*',
 ].map((name) => `test/unit/${name}.test.ts`);
 
 const withoutHosts = {
