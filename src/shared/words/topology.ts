@@ -177,7 +177,7 @@ export const topologyText = {
   memory: 'memory',
   architecture: 'architecture',
   gib: (n: number) => `${n} GiB`,
-  port: (n: number) => `port ${n}`,
+  port: (n: number) => `port\u00a0${n}`,
   via: (host: string) => `via ${host}`,
   moveTo: 'Move to',
   draft: 'Draft',
