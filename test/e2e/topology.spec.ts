@@ -99,7 +99,7 @@ test.describe('the topology of a cluster that is not installed', () => {
     await page.reload();
     await expect(topology.in('Servers', 'm-a2')).toHaveAttribute('data-kind', 'draft');
     await page.getByRole('button', { name: 'Discard' }).click();
-    await expect(topology.zone('Agents').locator('[data-kind="recorded"]')).toHaveCount(2);
+    await expect(topology.zone('Agents').locator('[data-kind="saved"]')).toHaveCount(2);
   });
 
   test('is edited with the keyboard', async ({ page, mill }) => {
