@@ -31,7 +31,7 @@ test.describe('appearance', () => {
     const button = page.getByRole('button', { name: /^Roll back/ });
     const words = await wordsOf(page);
     await page.keyboard.press('Control+Alt+t');
-    await expect(page.getByRole('button', { name: 'Touch on' })).toBeVisible();
+    await expect(page.getByRole('button', { name: 'Exit touch mode' })).toBeVisible();
     expect((await button.boundingBox())?.height).toBeGreaterThanOrEqual(60);
     expect(
       (await page.locator('.matrix tbody tr:not(.group)').first().boundingBox())?.height,
@@ -58,8 +58,8 @@ test.describe('appearance', () => {
     await page.mouse.up();
     await page.keyboard.press('Escape');
     await page.reload();
-    await expect(page.getByRole('button', { name: 'Touch on' })).toBeVisible();
-    await page.getByRole('button', { name: 'Touch on' }).click();
+    await expect(page.getByRole('button', { name: 'Exit touch mode' })).toBeVisible();
+    await page.getByRole('button', { name: 'Exit touch mode' }).click();
     await button.click();
     await expect(page.getByRole('dialog')).toBeVisible();
   });

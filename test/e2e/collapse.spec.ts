@@ -47,7 +47,7 @@ test.describe('a run with more phases than fit on the screen', () => {
     await expect(columns).toHaveCount(5);
     await page.getByRole('button', { name: 'expand', exact: true }).click();
     await expect(columns).toHaveCount(13);
-    await page.getByRole('button', { name: 'Collapse done' }).click();
+    await page.getByRole('button', { name: 'Collapse completed phases' }).click();
     await expect(page.getByRole('button', { name: 'Show all phases' })).toBeVisible();
     await expect(columns).toHaveCount(5);
   });

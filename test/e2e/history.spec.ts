@@ -11,7 +11,7 @@ test.describe('the history of runs', () => {
     await page.goto(server.url);
     await page.getByRole('link', { name: 'Run' }).click();
     await expect(new MusterPage(page).state('interrupted')).toBeVisible();
-    await page.getByRole('button', { name: 'All runs…' }).click();
+    await page.getByRole('button', { name: 'Show all runs' }).click();
     const rows = page.locator('.history-list tr[data-run]');
     await expect(rows).toHaveCount(1);
     app.start();

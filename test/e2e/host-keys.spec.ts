@@ -43,7 +43,7 @@ test.describe('verifying the keys of real hosts', () => {
     const keysDialog = page.getByRole('dialog', { name: 'Verify host keys' });
     const row = (name: string) => keysDialog.locator(`[data-key-host="${name}"]`);
     await expect(row('silent')).toContainText('unreachable');
-    for (const { name } of [one, two]) await expect(row(name)).toContainText('unknown key');
+    for (const { name } of [one, two]) await expect(row(name)).toContainText('key not verified');
     const letters = keysDialog.getByLabel(/Type the first \d+ characters/);
     const verifyButton = keysDialog.getByRole('button', { name: 'Verify this key' });
     await shot('unknown');
@@ -119,7 +119,7 @@ test.describe('verifying the keys of real hosts', () => {
     const problems = page.getByRole('complementary', { name: 'Needs attention' });
     await expect(problems).toContainText('The host key of server-2 changed');
     await shot('fleet-changed');
-    await problems.getByRole('button', { name: 'Compare keys' }).click();
+    await problems.getByRole('button', { name: 'Compare keys…' }).click();
     await keysDialog.getByRole('button', { name: 'Replace saved key…' }).click();
     await keysDialog.getByLabel('Type the host name').fill('server-2');
     await keysDialog.getByLabel('Reason').fill('its disk was replaced');

@@ -65,7 +65,7 @@ test.describe('an uninstall', () => {
 
   test('is started only when the name was typed', async ({ page, served }) => {
     await page.goto(served.server.url);
-    await page.getByRole('button', { name: 'Install…' }).click();
+    await page.getByRole('button', { name: 'Install…', exact: true }).click();
     await page.getByRole('button', { name: 'Uninstall' }).click();
     await expect(page.locator('.first-irreversible')).toContainText('No rollback from here on');
     const start = page.getByRole('button', { name: 'Start', exact: true });

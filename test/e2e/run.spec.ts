@@ -36,7 +36,7 @@ test.describe('an install', () => {
 
   test('does not start when its plan is opened', async ({ page, served }) => {
     await page.goto(served.server.url);
-    await page.getByRole('button', { name: 'Install…' }).click();
+    await page.getByRole('button', { name: 'Install…', exact: true }).click();
     await expect(page).toHaveURL(/#\/plan\/cluster-km7$/);
     await expect(page.locator('.plan > li')).toHaveCount(13);
     await page.getByRole('button', { name: 'Cancel', exact: true }).click();

@@ -117,7 +117,7 @@ test.describe('a complete install on real hosts', () => {
     const dialog = page.getByRole('dialog', { name: 'Verify host keys' });
     for (const { name } of lab.hosts) {
       const row = dialog.locator(`[data-key-host="${name}"]`);
-      await expect(row).toContainText('unknown key');
+      await expect(row).toContainText('key not verified');
       await row.getByRole('button').click();
       const fingerprint = await lab.sh(name, 'ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub');
       await dialog.getByLabel(/Type the first \d+ characters/).fill(fingerprint.trim());

@@ -146,7 +146,7 @@ test.describe('terminals on real hosts', () => {
     await expect(terminals.pane('agent-1')).toContainText('Recording all output');
     const [{ recording } = { recording: null }] = at.app.terminals.list();
     await terminals.drop('agent-1', 'notes.txt', 'x'.repeat(300_000));
-    await page.getByRole('button', { name: 'Send', exact: true }).click();
+    await page.getByRole('button', { name: 'Upload', exact: true }).click();
     // The upload continues on other screens, and the status bar shows it.
     await terminals.drop('agent-1', 'asked.txt', 'x');
     await page.getByRole('link', { name: 'Fleet' }).click();

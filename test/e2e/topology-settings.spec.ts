@@ -16,7 +16,9 @@ test.describe('the settings of a host', () => {
     await card('m-a2').click({ modifiers: ['Shift'] });
     await page.getByRole('button', { name: 'Edit 2 hosts…' }).click();
     const form = page.getByRole('form', { name: 'Settings for 2 hosts' });
-    await expect(form).toContainText('Mixed values, left unchanged: rack (1, not set on 1)');
+    await expect(form).toContainText(
+      'These differ between the hosts and stay unchanged: rack (1, not set on 1)',
+    );
     await expectAccessible(page, 'the settings of several hosts');
     await labels.fill('zone=b');
     await page.getByLabel('Variables, one per line').fill('debug: true');

@@ -73,14 +73,14 @@ test.describe('the topology of a cluster that is not installed', () => {
       )
       .replace('      - m-a2\n', '      - m-a2\n      - m-h1\n');
     expect(mill.siteFile()).toBe(edited);
-    await expect(page.getByText('The site file on disk is out of date.')).toBeVisible();
+    await expect(page.getByText('If you use a site file, it is now out of date.')).toBeVisible();
     const [download] = await Promise.all([
       page.waitForEvent('download'),
       page.getByRole('button', { name: 'Save site file' }).click(),
     ]);
     expect(download.suggestedFilename()).toBe('mill.yaml');
     expect(await readFile(await download.path(), 'utf8')).toBe(edited);
-    await expect(page.getByText('The site file on disk is out of date.')).toHaveCount(0);
+    await expect(page.getByText('If you use a site file, it is now out of date.')).toHaveCount(0);
     await page.reload();
     await expect(topology.in('Agents', 'm-h1')).toHaveAttribute('data-kind', 'saved');
   });

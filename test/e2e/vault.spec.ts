@@ -47,7 +47,7 @@ test.describe('stored secrets that a key file protects, on a desktop with a keyc
     },
   });
 
-  test('are moved to the keychain by setting a recovery passphrase, which the window offers', async ({
+  test('are moved to the keychain by setting a passphrase, which the window offers', async ({
     page,
     served,
   }, info) => {

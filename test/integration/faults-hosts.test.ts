@@ -110,7 +110,7 @@ describe.skipIf(!isRoot)('faults of hosts and artifacts (skipped without root: h
       code: 5,
       message:
         /^muster: agent-1 \(.*\.99:22 through jump\) cannot be reached from its jump host jump: no route to host\.$/,
-      fix: /-> Check that the host is powered on and connected, and that its address in the site file is correct\./,
+      fix: /-> Check that the host is powered on and connected, and that its address is correct\./,
     },
     {
       title: 'an unconfirmed host key in an unattended run',

@@ -58,7 +58,7 @@ describe.skipIf(!isRoot)('hosts that were rebuilt (skipped without root: hosts n
     });
     for (const command of ['check', 'up']) {
       const refused = await other.run([command, withoutRoles]);
-      expect(refused.stdout).toContain('a cluster exists on hosts without a role: server-2, server-3');
+      expect(refused.stdout).toContain('a cluster exists on spare hosts: server-2, server-3');
       expect(refused.code).toBe(3);
     }
     const whole = await other.run(['up', await siteFor(lab, other, { distribution: 'k3s', user: 'keyed' })]);

@@ -60,7 +60,7 @@ export function noDistribution(directory: string, found: readonly Distribution[]
     rule: 'distribution',
     severity: 'block',
     fact: 'this directory has both RKE2 and K3s files',
-    why: 'Both use the same names for install.sh and the checksum files, so one set has overwritten the other.',
+    why: 'RKE2 and K3s use the same names for install.sh and the checksum files, so one set has overwritten the other.',
     fix: ['Copy the RKE2 and K3s files again, into separate directories.'],
   });
 }

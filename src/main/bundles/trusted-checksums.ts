@@ -52,7 +52,7 @@ export async function importChecksums(
   if (!remove && siblings.some(({ role }) => mustBeVerified.includes(role))) {
     throw new MusterError(
       'bad-input',
-      `${path} is in the same directory as the files it should verify. Anyone who changes them can change it too.`,
+      `${path} is in the same directory as the files it should verify. Anyone who changes those files can change the checksums too.`,
       {
         fix: 'Get the checksum file from another source, such as the release page, and save it in another directory.',
       },

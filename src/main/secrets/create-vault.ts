@@ -231,7 +231,7 @@ function emptyAnswer(what: string): MusterError {
 
 function notStored(what: string): MusterError {
   return missingSecret(what, 'it is not stored in the database.', [
-    'Enter it once in the app, or set another source in the site file.',
-    commandStep('To enter it on the command line', 'secret set', 'KIND', 'NAME'),
+    commandStep('To enter it', 'secret set', 'KIND', 'NAME'),
+    'Or set another source in the site file.',
   ]);
 }

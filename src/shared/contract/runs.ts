@@ -202,10 +202,10 @@ export const runsEntries = {
   'runs.snapshot': query(z.object({ runId: runIdSchema }), runSnapshotSchema),
   /** The plan that a run would follow if it started now. */
   'runs.plan': query(planRequestSchema, shownPlanSchema),
-  /** The phases that can be skipped, each with the warning that the user must confirm. */
+  /** The phases that can be skipped, each with the warning that is shown next to the option. */
   'runs.skippable': query(
     z.object({ operation: operationIdSchema }),
-    z.array(z.object({ phaseId: z.string(), question: z.string() })),
+    z.array(z.object({ phaseId: z.string(), warning: z.string() })),
   ),
   /** Durations of earlier runs of the same operation, on clusters with the same distribution. */
   'runs.durations': query(

@@ -40,19 +40,28 @@ const fixActionSchema = z.discriminatedUnion('action', [
     args: argsSchema,
     purpose: z.string(),
   }),
-  // For a stopped rollback whose limit is not known, because limits are not saved.
-  z.object({ action: z.literal('resume-rollback'), target: z.string() }),
+  // `args` is absent if the limit of the stopped rollback is not known, because limits are not saved.
+  z.object({ action: z.literal('resume-rollback'), target: z.string(), args: argsSchema }),
+  z.object({ action: z.literal('instruction'), text: z.string(), cliHint: z.string() }),
   z.object({ action: z.literal('unlock-vault') }),
 ]);
 export type FixAction = z.infer<typeof fixActionSchema>;
 
-/** An action, or an instruction in full sentences. An instruction never names a Muster command, because the app could not adapt it. */
+/** An action, or an instruction in full sentences. An instruction never names a Muster command or option, because the app could not adapt it. */
 const fixStepSchema = z.union([z.string(), fixActionSchema]);
 export type FixStep = z.infer<typeof fixStepSchema>;
 
 /** What the user can do about an error or a finding, in order. */
 export const fixSchema = z.array(fixStepSchema).readonly();
 export type Fix = z.infer<typeof fixSchema>;
+
+/**
+ * An instruction that applies to several commands. Only the CLI shows `cliHint`, which names the option.
+ * Neither text has final punctuation.
+ */
+export function withCliHint(text: string, cliHint: string) {
+  return { action: 'instruction', text, cliHint } as const satisfies FixAction;
+}
 
 /** The step that runs `muster COMMAND ARGS…`. */
 export function commandStep(purpose: string, command: FixCommand, ...args: readonly string[]) {

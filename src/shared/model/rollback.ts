@@ -57,10 +57,5 @@ export function stepsToUndo(plan: RollbackPlan): readonly RollbackItem[] {
 export function continueRollback({ runId, limit }: Pick<RollbackPlan, 'runId' | 'limit'>) {
   const flag = limit.kind === 'all' ? [] : [`--${limit.kind}`];
   const args = limit.kind === 'to' ? [...flag, limit.phaseId] : flag;
-  return {
-    action: 'rollback',
-    target: runId,
-    args,
-    purpose: 'To resume the rollback',
-  } as const satisfies FixAction;
+  return { action: 'resume-rollback', target: runId, args } as const satisfies FixAction;
 }

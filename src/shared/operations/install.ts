@@ -18,7 +18,7 @@ export const install: OperationDeclaration<'install'> = {
     unchanged: (cluster) => `No changes: cluster ${cluster} matches the site file.`,
     nextSteps: [
       'To get the admin kubeconfig, run `muster kubeconfig`. Keep it secret.',
-      'To check the cluster at any time, run `muster status`.',
+      'To see the saved status of the cluster, run `muster status`.',
       "To back up Muster's database, run `muster db backup`. Keep the copy on another device.",
       "File this report with the site's documentation.",
     ],

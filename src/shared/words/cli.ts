@@ -24,7 +24,7 @@ For the options of a command, run \`muster COMMAND --help\`.`,
   options: {
     cluster: 'cluster to use, if the site file has more than one',
     accept:
-      'accept new or changed hosts, host-keys, logins or clusters without a prompt, as KIND=DIGEST (repeatable)',
+      'accept new or changed settings without a prompt; KIND is hosts, host-keys, logins or clusters; to get DIGEST, run `echo no | muster check site.yaml` (repeatable)',
     pauseBefore: 'pause before this phase (repeatable)',
     pauseBetween: 'pause after each batch that changed hosts',
     skip: 'skip an optional phase; the reason is saved with the run (repeatable)',
@@ -33,11 +33,11 @@ For the options of a command, run \`muster COMMAND --help\`.`,
     dryRun: 'show the changes with diffs, but do not make them',
     without: 'continue without this unreachable host (repeatable)',
     newCluster:
-      'treat this as a new cluster; give its name to confirm that any earlier cluster with this name is gone',
+      'treat this as a new cluster; give its name to confirm that no earlier cluster with this name still exists',
     yes: "the cluster's name, to confirm without a prompt",
   },
 
-  open: 'open the desktop app, or the browser if that is impossible; downloads Electron once if it is missing',
+  open: 'open the desktop app, or the browser if the desktop app cannot run; downloads Electron once if it is missing',
   plan: 'import a site file, and show the install plan and the preflight findings; changes no hosts',
   check: {
     command: 'run the preflight checks and write a report; changes no hosts',
@@ -92,7 +92,7 @@ For the options of a command, run \`muster COMMAND --help\`.`,
   bundle: {
     group: 'verify RKE2 and K3s bundles',
     verify: 'check every file in a bundle directory',
-    trust: 'trust the checksums in a file; the file must not come from the same source as the bundle',
+    trust: 'trust the checksums in a file; get the file from a different source than the bundle',
     remove: 'stop trusting these checksums',
   },
   secret: {
@@ -245,9 +245,9 @@ export const dbText = {
   noSecrets: 'It contains no stored secrets.',
   needsPassphrase: 'Your passphrase decrypts its stored secrets.',
   needsKeyFile: (path: string) =>
-    `Its stored secrets need the key file: to restore them, copy ${path} into that data directory too. Until then, keep it in a different place from the backup.`,
+    `Its stored secrets need the key file. To restore them, copy ${path} into that data directory too. Until then, keep the key file and the backup in different places.`,
   needsKeychain:
-    'Its stored secrets can be decrypted only on this computer. To change that, set a recovery passphrase in the desktop app ("Secrets" at the bottom of the window), then back up again.',
+    'Its stored secrets can be decrypted only on this computer. To change that, set a passphrase in the desktop app ("Secrets" at the bottom of the window), then back up again.',
   noProblems: 'No problems found in the database.',
   problems: (problems: string) => `The database has ${problems}:`,
   restore:
@@ -300,7 +300,7 @@ export const hostKeyText = {
 
 export const trustText = {
   heading: (file: string, site: string) =>
-    `${file} asks Muster to trust the following for ${site}. Muster connects to these addresses and sends them these logins:`,
+    `${file} has new or changed settings for ${site}. If you accept them, Muster will connect to these addresses with these logins:`,
   prompt: 'Type "yes" to accept all of the above, or press Enter to reject: ',
 } as const;
 
@@ -309,5 +309,6 @@ export const historyText = {
   processExited: 'The process for this run has exited. To continue, run `muster resume`.',
   noResults: 'No results.',
   truncated: (limit: number) => `Showing the newest ${limit} entries. To see more, increase \`--limit\`.`,
-  unreadableRows: 'These rows cannot be read and are missing above. They are kept unchanged:',
+  unreadableRows:
+    'These database rows cannot be read, so they are not listed above. They are kept unchanged:',
 } as const;

@@ -9,8 +9,8 @@ export const desktopText = {
     terminals: (n: number) => `${count(n, 'terminal is', 'terminals are')} open.`,
     uploads: (n: number) => `${count(n, 'file is', 'files are')} being uploaded.`,
     keepRunningHint:
-      'If you close the window, Muster keeps running in the background, and the window reopens when the run ends. To see it sooner, start Muster again.',
-    stopRunsHint: 'If you quit, playbooks that have started finish on their hosts, and you can resume later.',
+      'If you close the window, Muster keeps running in the background, and the window reopens when the run ends. To reopen it sooner, start Muster again.',
+    stopRunsHint: 'If you quit, running playbooks still finish on their hosts. You can resume the run later.',
     stopTerminalsHint: 'Quitting closes the terminals and ends the programs that run in them.',
     stopUploadsHint: 'Quitting cancels the uploads.',
     keepRunning: 'Close and keep running',

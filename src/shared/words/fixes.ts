@@ -1,17 +1,41 @@
 import type { Fix, FixAction, FixCommand, FixStep } from '../model/fix.ts';
-import { runText } from './run.ts';
+import { operationInfo } from '../operations/index.ts';
+import { fleetText } from './fleet.ts';
+import { planText } from './plan.ts';
+import { fixText, resumeText, rollbackText, runText } from './run.ts';
+import { secretsText } from './secrets.ts';
+import { shellText } from './shell.ts';
+import { siteFileText } from './site-file.ts';
+import { topologyText } from './topology.ts';
 
 /** Logs, reports and other files use the text for the CLI. */
 export type FrontEnd = 'cli' | 'app';
 
 /** An action that has a command line. */
-export type CommandAction = Exclude<FixAction, { action: 'unlock-vault' | 'resume-rollback' }>;
+export type CommandAction = Exclude<FixAction, { action: 'unlock-vault' | 'instruction' }>;
 
-const SECRETS_BUTTON = '"Secrets" at the bottom of the window';
+const screenNamed = (title: string) => `the ${title} screen`;
+const FLEET_SCREEN = screenNamed(fleetText.title);
+const PLAN_SCREEN = screenNamed(planText.title);
+const RUN_SCREEN = screenNamed(runText.nav);
+const SECRETS_BUTTON = `"${shellText.statusBar.vault}" at the bottom of the window`;
+const CLUSTER_SETTINGS = `"${topologyText.cluster.open}" on ${screenNamed(topologyText.title)}`;
+
+/** Fixes for settings that can be changed both in the app and in a site file. */
+export const settingFixes = {
+  bundle: `Set the bundle directory of the cluster (${CLUSTER_SETTINGS}, or "bundle" in a site file).`,
+  /** A clause, so that it can follow an alternative. */
+  version: `correct the version of the cluster (${CLUSTER_SETTINGS}, or "version" in a site file)`,
+  initialServer: 'Make exactly one server the initial server ("initial: true" in a site file).',
+} as const;
+
+export const SAME_ROLLBACK_OPTION =
+  'If you used `--only-failed` or `--to`, use the same option again. Otherwise, the whole run is rolled back.';
 
 const runActions = {
   resume: { purpose: 'To continue', button: runText.resume },
   rollback: { purpose: 'To roll back the run', button: runText.rollBack },
+  'resume-rollback': { purpose: 'To resume the rollback', button: runText.resumeRollback },
 } as const;
 
 const unlockVault: Readonly<Record<FrontEnd, string>> = {
@@ -19,31 +43,30 @@ const unlockVault: Readonly<Record<FrontEnd, string>> = {
   app: `Select ${SECRETS_BUTTON} and enter the passphrase.`,
 };
 
-const resumeRollback: Readonly<Record<FrontEnd, (target: string) => string>> = {
-  cli: (target) =>
-    `To resume the rollback, run \`muster rollback ${target}\`. If you used \`--only-failed\` or \`--to\`, add it again; without it, the whole run is rolled back.`,
-  app: () =>
-    `To resume the rollback, select "${runText.resumeRollback}" on the run screen and choose the same scope as before.`,
+/** Follows the instruction to resume a rollback whose limit is not known. */
+const sameScope: Readonly<Record<FrontEnd, string>> = {
+  cli: SAME_ROLLBACK_OPTION,
+  app: 'Choose the same scope as before.',
 };
 
-const inTerminal = (line: string) => `run \`${line}\` in a terminal`;
+const inTerminal = (step: CommandAction) => `run \`${commandLine(step)}\` in a terminal`;
 /** Only one process can open the database for writing, and the app has it open. */
-const afterClosing = (line: string) => `close Muster and ${inTerminal(line)}`;
+const afterClosing = (step: CommandAction) => `close Muster and ${inTerminal(step)}`;
 
-const commandsInApp: Readonly<Record<FixCommand, (line: string) => string>> = {
+const commandsInApp: Readonly<Record<FixCommand, (step: CommandAction) => string>> = {
   'bundle trust': afterClosing,
   'bundle verify': afterClosing,
   'db backup': inTerminal,
   'db verify': inTerminal,
-  down: afterClosing,
-  plan: afterClosing,
+  down: uninstallInApp,
+  plan: () => `select "${siteFileText.button}" on ${FLEET_SCREEN}`,
   runs: inTerminal,
-  'secret set': afterClosing,
+  'secret set': () => `select "${secretsText.button}" next to the site on ${FLEET_SCREEN}`,
   serve: afterClosing,
   show: inTerminal,
   status: inTerminal,
   unlock: afterClosing,
-  up: afterClosing,
+  up: installInApp,
   'vault passphrase set': () => `select ${SECRETS_BUTTON}`,
 };
 
@@ -59,22 +82,61 @@ export function describeFix(fix: Fix | undefined, frontEnd: FrontEnd): string {
 
 /** For example `muster resume edge --without s3`. */
 export function commandLine(step: CommandAction): string {
-  const command = step.action === 'command' ? [step.command] : [step.action, step.target];
+  const command =
+    step.action === 'command'
+      ? [step.command]
+      : [step.action === 'resume-rollback' ? 'rollback' : step.action, step.target];
   return ['muster', ...command, ...(step.args ?? [])].filter((word) => word !== undefined).join(' ');
 }
 
 function describeStep(step: FixStep, frontEnd: FrontEnd): string {
   if (typeof step === 'string') return step;
   if (step.action === 'unlock-vault') return unlockVault[frontEnd];
-  if (step.action === 'resume-rollback') return resumeRollback[frontEnd](step.target);
-  const purpose =
-    step.action === 'command' ? step.purpose : (step.purpose ?? runActions[step.action].purpose);
-  return `${purpose}, ${frontEnd === 'cli' ? `run \`${commandLine(step)}\`` : instructionInApp(step)}.`;
+  if (step.action === 'instruction')
+    return frontEnd === 'cli' ? `${step.text} (${step.cliHint}).` : `${step.text}.`;
+  const text = `${purposeOf(step)}, ${frontEnd === 'cli' ? `run \`${commandLine(step)}\`` : instructionInApp(step)}.`;
+  return step.action === 'resume-rollback' && step.args === undefined
+    ? `${text} ${sameScope[frontEnd]}`
+    : text;
 }
 
+function purposeOf(step: CommandAction): string {
+  if (step.action === 'command') return step.purpose;
+  return ('purpose' in step ? step.purpose : undefined) ?? runActions[step.action].purpose;
+}
+
+/** An option that has no control needs the command line. The button alone would do something else, such as roll back the whole run. */
 function instructionInApp(step: CommandAction): string {
-  if (step.action === 'command') return commandsInApp[step.command](commandLine(step));
-  const select = `select "${runActions[step.action].button}" on the run screen`;
-  // The button alone would hide options that matter: without --only-failed, the whole run is rolled back.
-  return (step.args ?? []).length === 0 ? select : `${select} (command line: \`${commandLine(step)}\`)`;
+  if (step.action === 'command') return commandsInApp[step.command](step);
+  const select = `select "${runActions[step.action].button}" on ${RUN_SCREEN}`;
+  const [option, value] = step.args ?? [];
+  switch (option) {
+    case undefined:
+      return select;
+    case '--only-failed':
+      return `${select}, then "${rollbackText.scopes.onlyFailedName}"`;
+    case '--accept':
+      return `${select}, then "${resumeText.accept}"`;
+    case '--new-cluster':
+      return `select "${fixText.labels['new-cluster']}" on ${RUN_SCREEN}`;
+    case '--without':
+      return `${select}. When the run fails to connect to ${value}, select "${fixText.labels.without}"`;
+    default:
+      return afterClosing(step);
+  }
+}
+
+function installInApp(step: CommandAction): string {
+  const [, option, hosts] = step.args ?? [];
+  const select = `open ${PLAN_SCREEN} and select "${operationInfo('install').title}"`;
+  if (option === undefined) return select;
+  if (option !== '--limit') return afterClosing(step);
+  return `${select}, then "${planText.limit.enable}" (${hosts?.replaceAll(',', ', ')})`;
+}
+
+/** Names the cluster, because the Plan screen may open with another one. */
+function uninstallInApp(step: CommandAction): string {
+  const [cluster = 'the cluster', option] = step.args ?? [];
+  if (option !== undefined) return afterClosing(step);
+  return `open ${PLAN_SCREEN} of ${cluster} and select "${operationInfo('uninstall').title}"`;
 }

@@ -31,9 +31,9 @@ export const fleetText = {
   noProblems: 'Nothing needs attention.',
   noProblemsHint: 'Problems and questions appear here.',
   install: 'Install…',
-  continueInstall: 'Continue…',
+  continueInstall: 'Finish install…',
   installPending: 'Install pending hosts…',
-  checkAgain: 'Check again…',
+  checkAgain: 'Run install again…',
   openRun: 'Open run',
   serversZone: 'Servers',
   serversHint: 'control plane and etcd',
@@ -142,7 +142,7 @@ export const fleetToolsText = {
   keyChangedHint: 'New connections and logins are blocked until you compare the old and the new key.',
   partlyInstalled: (cluster: string) => `${cluster} is partly installed`,
   partlyInstalledHint:
-    'Its last run ended before the install was complete and will not continue automatically. Install the cluster again, or uninstall it.',
-  compare: 'Compare keys',
+    'Its last run ended before the install was complete. The install will not continue automatically. Install the cluster again, or uninstall it.',
+  compare: 'Compare keys…',
   showMore: (n: number) => `Show ${n} more`,
 } as const;

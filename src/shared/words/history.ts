@@ -2,7 +2,7 @@ import { count } from './grammar.ts';
 
 export const historyText = {
   title: 'History',
-  open: 'All runs…',
+  open: 'Show all runs',
   found: (n: number, of: number) =>
     n === of ? count(of, 'run', 'runs') : `${n} of ${count(of, 'run', 'runs')}`,
   loading: 'Loading runs…',
@@ -50,7 +50,7 @@ export const auditText = {
   list: 'Audit trail, newest first',
   none: 'No results.',
   newest: (n: number) =>
-    `These are the newest ${count(n, 'entry', 'entries')}. To see older ones, search, or run \`muster audit --until <date>\`.`,
+    `These are the newest ${count(n, 'entry', 'entries')}. To see older ones, use the search field or run \`muster audit --until <date>\`.`,
   columns: {
     at: 'Time',
     who: 'User',

@@ -86,7 +86,7 @@ export const scanText = {
   example: 'For example 10.0.0.0/24 or 10.0.0.5-90. Only these addresses are scanned, from this laptop.',
   addresses: (n: number, first: string, last: string) =>
     n === 1 ? `1 address, ${first}.` : `${n} addresses, ${first} to ${last}.`,
-  mayBePublic: 'These are public addresses. I confirm that they are ours and may be scanned.',
+  mayBePublic: 'These are public addresses. I confirm that I have permission to scan them.',
   start: 'Scan',
   stop: 'Stop',
   progress: (scanned: number, total: number) =>
@@ -107,12 +107,12 @@ export const hostKeysText = {
   hosts: 'Hosts',
   noHostsFound: 'There are no hosts to verify. They were removed, or none were added yet. Add hosts first.',
   onlyFirst: (n: number, of: number) =>
-    `Showing the first ${n.toLocaleString('en-GB')} of ${count(of, 'host', 'hosts')}. To verify the others, start from their clusters.`,
+    `Showing the first ${n.toLocaleString('en-GB')} of ${count(of, 'host', 'hosts')}. To verify the others, select "Verify keys…" on their clusters.`,
   noHosts: 'the site has no hosts',
   fetching: 'fetching key',
   states: {
     known: 'key verified',
-    unknown: 'unknown key',
+    unknown: 'key not verified',
     changed: 'key changed',
     unreachable: 'unreachable',
   },
@@ -122,7 +122,7 @@ export const hostKeysText = {
   jumpReached: 'verified',
   jumpNotReached: 'not reached',
   compare:
-    'Check the fingerprint on the host itself. Do not rely on anything received over the same network.',
+    'Check the fingerprint on the host itself. Do not rely on a fingerprint that you received over the same network.',
   fingerprint: 'Fingerprint',
   covered: (n: number) => `The first ${n} characters are hidden. Read them on the host.`,
   onHost: 'On the host',

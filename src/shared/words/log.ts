@@ -18,7 +18,7 @@ export const logText = {
   collapse: 'Collapse',
   tabs: { log: 'Log', about: 'Details', journal: 'Node journal' },
   tabList: 'Step view',
-  terminal: 'Terminal…',
+  terminal: 'Open terminal',
   depth: 'Log level',
   depths: {
     everything: 'everything',

@@ -24,7 +24,7 @@ export const planText = {
   pauses: 'pauses before this phase',
   pauseBefore: 'Pause before this phase',
   skip: 'Skip this phase',
-  reason: 'Reason (saved in the journal and the report)',
+  reason: 'Reason (saved with the run and in the report)',
   pauseBetween: 'Pause after each batch',
   limit: {
     enable: 'Change only selected hosts',
@@ -37,7 +37,7 @@ export const planText = {
   legend: '↩ reversible with a rollback · phases below a double red line are irreversible',
   findings: 'Findings',
   findingCount: (blocks: number, warns: number) =>
-    `${blocks} blocking · ${count(warns, 'warning', 'warnings')}`,
+    `${count(blocks, 'blocker', 'blockers')} · ${count(warns, 'warning', 'warnings')}`,
   noFindings:
     'No problems found so far. Hosts have not been checked yet: start a dry run, or let preflight check them.',
   noFindingsAfterDryRun: 'No problems found.',
@@ -48,7 +48,7 @@ export const planText = {
     joins: (host: string) => `${host} joins`,
     danger: 'needs every voter',
     dangerBody: (host: string) =>
-      `After ${host} joins, both servers must stay up until a third is a voter. If either fails, etcd loses quorum.`,
+      `After ${host} joins, both servers must stay up until a third server is a voter. If either fails, etcd loses quorum.`,
   },
   time: {
     title: 'Estimated time',
@@ -70,9 +70,7 @@ export const planText = {
     incomplete: (at: string) => `incomplete ${at}`,
     stopped: (at: string) => `stopped ${at}`,
     wouldFail: (steps: number, findings: number) =>
-      steps === 0
-        ? count(findings, 'blocking finding', 'blocking findings')
-        : `${count(steps, 'step', 'steps')} would fail`,
+      steps === 0 ? count(findings, 'blocker', 'blockers') : `${count(steps, 'step', 'steps')} would fail`,
     running: (duration: string) => `checking, ${duration}`,
     summary: (n: { unchanged: number; wouldChange: number; unknown: number }) =>
       `${n.wouldChange} would change · ${n.unchanged} no change · ${n.unknown} unknown`,
@@ -94,7 +92,7 @@ export const planText = {
   safe: 'Muster changes only what is needed.',
   noPlan: 'No plan could be created. Fix the error above.',
   busy: 'Another run is in progress on this cluster. Wait for it to finish.',
-  blocked: 'Fix the blocking findings before you start.',
+  blocked: 'Fix the blockers before you start.',
   updating: 'Updating the plan…',
   reasonMissing: 'Enter a reason for skipping the phase before you start.',
   typeName: (warning: string) => `${warning} To confirm, type the cluster name:`,

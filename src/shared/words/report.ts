@@ -1,5 +1,6 @@
 import type { Finding, Severity } from '../model/finding.ts';
 import type { RunStatus } from '../model/run.ts';
+import { SAME_ROLLBACK_OPTION } from './fixes.ts';
 import { count } from './grammar.ts';
 
 const severityNouns: Readonly<Record<Severity, readonly [one: string, many: string]>> = {
@@ -57,11 +58,10 @@ export const reportText = {
     resume: 'To continue, run `muster resume`. Completed steps are not repeated.',
     waitForRun: 'Wait for the run to end. This report is then updated.',
     waitForRollback: 'Wait for the rollback to end. This report is then updated.',
-    continueRollback:
-      'To resume the rollback, run `muster rollback`. Add `--only-failed` or `--to` if you used it before.',
+    continueRollback: `To resume the rollback, run \`muster rollback\`. ${SAME_ROLLBACK_OPTION}`,
     restart: (command: string) => `To start a new run, run \`${command}\`.`,
     partlyRolledBack:
-      'The run is partly rolled back. To continue it, run `muster resume`. To roll back the rest, run `muster rollback`.',
+      'The run is partly rolled back. To resume it, run `muster resume`. To roll back the rest, run `muster rollback`.',
   },
 
   preflight: {

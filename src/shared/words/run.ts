@@ -30,7 +30,7 @@ export const runText = {
   doneIn: (duration: string) => `All phases done in ${duration}.`,
   unchangedIn: (duration: string) => `No changes were needed. Checked in ${duration}.`,
   needsAttention: 'The rollback stopped.',
-  rollingBack: (title: string) => `Rolling back ${title}:`,
+  rollingBack: (title: string) => `Rolling back "${title}":`,
   rollingBackBetween: 'Rolling back: starting the next step…',
   cancelled: 'Cancelled as requested. Completed steps are kept.',
   paused: 'Paused as requested. Resume to continue; completed steps are not repeated.',
@@ -67,7 +67,7 @@ export const runText = {
     timeout: (duration: string) => `phase timeout ${duration}`,
   },
   collapse: {
-    action: (all: boolean) => (all ? 'Collapse done' : 'Show all phases'),
+    action: (all: boolean) => (all ? 'Collapse completed phases' : 'Show all phases'),
     passed: 'done',
     expand: 'expand',
     range: (n: number) => `1–${n}`,
@@ -128,13 +128,16 @@ export const resumeText = {
   uninstall: 'Uninstall',
 } as const;
 
+const ONLY_FAILED = 'Only failed hosts';
+
 export const rollbackText = {
   title: (cluster: string) => `Roll back the run on ${cluster}`,
   nothingYet: 'rollback not started yet',
   loading: 'Listing what this run changed…',
   scopes: {
     legend: 'What to roll back',
-    onlyFailed: (hosts: readonly string[]) => `Only failed hosts: ${hosts.join(', ')}`,
+    onlyFailedName: ONLY_FAILED,
+    onlyFailed: (hosts: readonly string[]) => `${ONLY_FAILED}: ${hosts.join(', ')}`,
     onlyFailedHint: 'Other hosts are not changed.',
     all: 'The whole run',
     allHint: 'All changes from this run. Anything that existed before is kept.',
@@ -149,7 +152,7 @@ export const rollbackText = {
   removesBody: 'This run created the cluster. Rolling it back deletes the cluster with all its data.',
   evidence: 'Evidence is kept',
   evidenceBody:
-    'Before the rollback, Muster saves the run log and the journal and configuration of each host (without secrets) on this laptop.',
+    'Before the rollback, Muster saves evidence on this laptop: the run log, and each host’s journal and configuration (without secrets).',
   ifFails: 'If a step fails',
   ifFailsBody: 'The rollback stops and shows how to fix the problem. You can then resume it.',
   typeName: (cluster: string) => `To confirm, type the cluster name (${cluster}):`,
@@ -178,7 +181,7 @@ export const fixText = {
     host: 'Edits go into the topology draft. No host is changed.',
     topology: 'Edits go into the topology draft. No host is changed.',
     without: 'Only a host that is down can be skipped.',
-    'new-cluster': 'Only if any earlier cluster with this name is gone.',
+    'new-cluster': 'Confirm only if no earlier cluster with this name still exists.',
   },
 } as const;
 

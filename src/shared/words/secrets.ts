@@ -19,7 +19,7 @@ export const secretsText = {
   save: 'Save',
   use: 'Use',
   missingCount: (n: number) =>
-    `${count(n, 'secret is', 'secrets are')} missing. Hosts that need them cannot be reached yet.`,
+    `${count(n, 'secret is', 'secrets are')} missing. Muster cannot use the affected hosts yet.`,
   noneMissing: 'All secrets are entered.',
   later: 'Later',
   done: 'Done',

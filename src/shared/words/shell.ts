@@ -136,13 +136,13 @@ export const shellText = {
     vaultStates: {
       empty: 'none stored',
       unlocked: 'encrypted',
-      keychain: 'no recovery passphrase',
+      keychain: 'keychain, no passphrase',
       keyFile: 'key file',
       locked: 'locked',
     },
   },
   notifications: { button: 'Notify me', action: 'Notify me when a run ends or needs attention' },
-  touch: { on: 'Touch on', action: 'Touch mode', keys: 'Ctrl Alt T' },
+  touch: { exit: 'Exit touch mode', action: 'Touch mode', keys: 'Ctrl Alt T' },
   legendDialog: {
     title: 'Legend',
     open: 'Legend and keyboard shortcuts',
@@ -166,7 +166,7 @@ export const shellText = {
       green: 'done',
       blue: 'in progress',
       ochre: 'waiting or warning',
-      red: 'failed, blocking or irreversible',
+      red: 'failed, blocker or irreversible',
       plum: 'unsaved change',
     },
     keyList: [

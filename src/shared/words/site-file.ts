@@ -45,6 +45,6 @@ export const siteFileText = {
   save: 'Save',
   acceptAndSave: 'Accept and save',
   accept:
-    'Muster connects to these addresses and sends them these logins. Check each line marked “to accept”.',
+    'This file has new or changed settings. If you accept them, Muster will connect to these addresses with these logins. Check each line marked “to accept”.',
   chooseAnother: 'Choose another file…',
 } as const;

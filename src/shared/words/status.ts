@@ -58,7 +58,7 @@ export const markText = {
   queued: 'queued',
   unseen: 'not checked yet',
   warns: runStatusText['needs-attention'],
-  blocks: 'blocking',
+  blocks: 'blocker',
   changes: 'would change',
   adds: 'draft: add',
   leaves: 'draft: remove',

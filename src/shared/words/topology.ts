@@ -4,7 +4,7 @@ export const topologyText = {
   title: 'Topology',
   heading: (cluster: string) => `Topology of ${cluster}`,
   nodes: (n: number) => count(n, 'node', 'nodes'),
-  open: 'Topology…',
+  open: 'Open topology',
   unassigned: 'Spare hosts',
   unassignedCount: (n: number) =>
     n === 0 ? 'every host has a role' : `${count(n, 'host', 'hosts')} without a role`,
@@ -32,7 +32,7 @@ export const topologyText = {
     spare: (host: string) => `${host} has no join address: it is not in a cluster.`,
     why: 'All nodes use the same join address: the API address if one is set, otherwise the address of the initial server.',
     fixInitial:
-      'To change it, make another server the initial server (I), or set an API address in the site file.',
+      'To change it, make another server the initial server (select it and press I), or set an API address in the site file.',
     fixAddress: 'To change it, edit the cluster’s API address in the site file.',
     fixSpare: 'Assign it a role first.',
   },
@@ -117,7 +117,7 @@ export const topologyText = {
     applyToAll: (n: number) => `Apply to ${n} hosts`,
     cancelAll: 'Cancel',
     loading: 'Loading settings…',
-    mixed: 'Mixed values, left unchanged:',
+    mixed: 'These differ between the hosts and stay unchanged:',
     mixedOf: ({ name, values, without }: { name: string; values: readonly string[]; without: number }) => {
       const shown = values.slice(0, 4).join(', ') + (values.length > 4 ? ', …' : '');
       const missing = without === 0 ? '' : `${shown === '' ? '' : ', '}not set on ${without}`;
@@ -204,8 +204,7 @@ export const topologyText = {
   saving: 'Saving…',
   discard: 'Discard',
   plan: 'Review plan',
-  siteFileOutdated:
-    'The site file on disk is out of date. Select "Save site file" before you run `muster up` again.',
+  siteFileOutdated: 'If you use a site file, it is now out of date. To update it, select "Save site file".',
   square: (name: string) => `grid ${name}`,
   groups: {
     groupedBy: 'Group by',

@@ -156,10 +156,7 @@ describe('a step that cannot be rolled back', () => {
     const result = await rollback(harness, id, operationOf(phases));
     expect(result).toMatchObject({ status: 'needs-attention', rolledBack: 1 });
     expect(result.error?.message).toBe('a1: the toy is stuck');
-    expect(result.error?.fix).toEqual([
-      'Pull harder.',
-      { action: 'rollback', target: id, args: [], purpose: 'To resume the rollback' },
-    ]);
+    expect(result.error?.fix).toEqual(['Pull harder.', { action: 'resume-rollback', target: id, args: [] }]);
     expect(statuses(id)).toMatchObject({
       'agents/a1': 'rollback-failed',
       'agents/a2': 'rolled-back',
@@ -225,7 +222,7 @@ describe('stopping a rollback', () => {
     });
     expect(result).toMatchObject({ status: 'needs-attention', error: { code: 'cancelled' } });
     expect(result.error?.message).toBe('Rollback stopped as requested: 3 of 8 steps are rolled back.');
-    expect(result.error?.fix).toMatchObject([{ action: 'rollback', target: id }]);
+    expect(result.error?.fix).toMatchObject([{ action: 'resume-rollback', target: id }]);
     expect(statuses(id)).toMatchObject({ 'servers/s1': 'done', 'servers/s2': 'rolled-back' });
     expect((await rollback(harness, id, operationOf(phases))).status).toBe('rolled-back');
     expect(toys.log).toEqual(reverse);

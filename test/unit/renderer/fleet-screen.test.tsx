@@ -143,7 +143,7 @@ describe('fleet screen', () => {
     const runs = fleet.runs.map((row) => ({ ...row, run: { ...row.run, status: 'rolling-back' as const } }));
     const html = draw(loadedLive({ ...fleet, runs }, fleet.takenAt, Date.now()));
     expect(html).toContain('Open run');
-    expect(html).not.toMatch(/Continue…|Install…/);
+    expect(html).not.toMatch(/Finish install…|Install…/);
   });
 
   it('offers no install after an incomplete uninstall', async () => {
@@ -151,7 +151,7 @@ describe('fleet screen', () => {
     const runs = fleet.runs.map((row) => ({ ...row, run: { ...row.run, operation: 'uninstall' as const } }));
     const html = draw(loadedLive({ ...fleet, runs }, fleet.takenAt, Date.now()));
     expect(html).toContain('Open run');
-    expect(html).not.toMatch(/Continue…|Install…/);
+    expect(html).not.toMatch(/Finish install…|Install…/);
   });
 
   it('explains how to assign hosts to an empty cluster, and offers no install', async () => {

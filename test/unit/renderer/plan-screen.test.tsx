@@ -26,7 +26,7 @@ function render(props: Partial<ComponentProps<typeof PlanScreen>>): string {
       error={null}
       durations={null}
       votes={[]}
-      questions={new Map()}
+      skipWarnings={new Map()}
       options={defaultRunOptions}
       onOptions={noop}
       hosts={nodes}
@@ -136,7 +136,7 @@ describe('plan screen', () => {
     });
     expect(failing).toContain('1 step would fail');
     const found = render({ dryRun: { ...dryRun, end: { ...end, findings: [finding, finding] } } });
-    expect(found).toContain('2 blocking findings');
+    expect(found).toContain('2 blockers');
     expect(found.match(/Open it\./g)).toHaveLength(1);
     for (const html of [stopped, lost, failing, found]) expect(html).not.toContain(', read-only');
     for (const html of [lost, failing, found]) {

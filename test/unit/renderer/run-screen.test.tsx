@@ -136,7 +136,7 @@ describe('a run that is rolled back', () => {
 
   it('is not shown as failed during the rollback', () => {
     const html = render(viewAfter([back, stepBody('connect', 'km7-s1', 'rolling-back')]));
-    expect(html).toMatch(/Rolling back [^:]+:<\/b> km7-s1/);
+    expect(html).toMatch(/Rolling back &quot;[^:]+&quot;:<\/b> km7-s1/);
     expect(html).not.toContain('Failed.');
     expect(html).toContain('Cancel…');
     expect(html).not.toContain('Roll back…');

@@ -66,7 +66,7 @@ describe('the status bar', () => {
   });
 
   it.each([
-    [['keychain'], 'no recovery passphrase'],
+    [['keychain'], 'keychain, no passphrase'],
     [['keychain', 'key-file', 'passphrase'], 'key file'],
   ] as const)('shows the weakness of protection by %j', (keyStorage, shown) => {
     const vault = { state: 'unlocked' as const, keyStorage: [...keyStorage] };

@@ -300,7 +300,7 @@ describe('a restored backup', () => {
       state: 'locked',
       opensWithPassphrase: true,
       problem: {
-        fix: [expect.stringContaining('backup made before you set a passphrase'), expect.any(String)],
+        fix: [expect.stringContaining('backup from before you set a passphrase'), expect.any(String)],
       },
     });
     expect([null, OLD_PASSPHRASE, NEW_PASSPHRASE].map(opensWith)).toEqual([false, false, true]);

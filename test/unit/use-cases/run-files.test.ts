@@ -288,7 +288,7 @@ describe('a database that is older than the run files', () => {
     // Like a copy without its WAL file, which lacks the last commits.
     await appendFile(file('events.jsonl'), '{"sequence":3}\n{"sequence":4}\n{"sequ');
     const older =
-      'the files end at event 4, but the database ends at event 2, so the database is older than the files';
+      'its log files end at event 4, but the database ends at event 2, so the database is older than the log files';
     expect(await missingEvents(deps())).toEqual([`run ${runId}: ${older}`]);
     await expect(requireCurrentDatabase(deps(), runId)).rejects.toMatchObject({
       code: 'database-corrupt',
@@ -306,7 +306,7 @@ describe('a database that is older than the run files', () => {
     await appendFile(file('events.jsonl'), `${JSON.stringify(kept)}\n`);
     database.journal.append(runId, [log('written after')]);
     expect(await missingEvents(deps())).toEqual([
-      `run ${runId}: event 2 differs between the files and the database, so the database is older than the files`,
+      `run ${runId}: event 2 differs between its log files and the database, so the database is older than the log files`,
     ]);
     await expect(requireCurrentDatabase(deps(), runId)).rejects.toMatchObject({ code: 'database-corrupt' });
   });
@@ -317,7 +317,7 @@ describe('a database that is older than the run files', () => {
     await mkdir(join(runsDirectory(), '.cache'));
     await writeFile(join(runsDirectory(), 'run-lost', 'events.1.jsonl'), '{"sequence":7}\n');
     expect(await missingEvents(deps())).toEqual([
-      'run run-lost: the files end at event 7, but the database ends at event 0, so the database is older than the files',
+      'run run-lost: its log files end at event 7, but the database ends at event 0, so the database is older than the log files',
     ]);
   });
 });

@@ -157,7 +157,8 @@ describe('a run is refused without a host', () => {
   ])('%s', async (_, names, site, message) => {
     const error = await errorOf(without(names, site));
     expect(error.message).toMatch(message);
-    expect(error).toMatchObject({ code: 'bad-input', fix: expect.arrayContaining([expect.any(String)]) });
+    expect(error.code).toBe('bad-input');
+    expect(error.fix?.length).toBeGreaterThan(0);
   });
 
   it('that only this laptop cannot reach, even if the cluster is being removed', async () => {

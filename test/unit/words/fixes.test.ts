@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { MusterError, toWireError, wireErrorSchema } from '../../../src/shared/model/error.ts';
-import { commandStep, type FixStep } from '../../../src/shared/model/fix.ts';
+import { commandStep, type FixStep, withCliHint } from '../../../src/shared/model/fix.ts';
 import { redactFix } from '../../../src/shared/rules/runs/redact-event.ts';
 import { describeFix, fixLines } from '../../../src/shared/words/fixes.ts';
 import { restartStep } from '../../../src/shared/words/limit.ts';
@@ -12,27 +12,27 @@ const cases: readonly [step: FixStep, cli: string, app: string][] = [
   [
     { action: 'resume', target: 'edge' },
     'To continue, run `muster resume edge`.',
-    'To continue, select "Resume…" on the run screen.',
+    'To continue, select "Resume…" on the Run screen.',
   ],
   [
     { action: 'rollback' },
     'To roll back the run, run `muster rollback`.',
-    'To roll back the run, select "Roll back…" on the run screen.',
+    'To roll back the run, select "Roll back…" on the Run screen.',
   ],
   [
     { action: 'rollback', target: 'run-1', args: ['--only-failed'], purpose: 'To remove s3' },
     'To remove s3, run `muster rollback run-1 --only-failed`.',
-    'To remove s3, select "Roll back…" on the run screen (command line: `muster rollback run-1 --only-failed`).',
+    'To remove s3, select "Roll back…" on the Run screen, then "Only failed hosts".',
   ],
   [
     { action: 'resume-rollback', target: 'run-1' },
-    'To resume the rollback, run `muster rollback run-1`. If you used `--only-failed` or `--to`, add it again; without it, the whole run is rolled back.',
-    'To resume the rollback, select "Resume rollback…" on the run screen and choose the same scope as before.',
+    'To resume the rollback, run `muster rollback run-1`. If you used `--only-failed` or `--to`, use the same option again. Otherwise, the whole run is rolled back.',
+    'To resume the rollback, select "Resume rollback…" on the Run screen. Choose the same scope as before.',
   ],
   [
     restartStep({ operation: 'uninstall', clusterName: 'edge' }),
     'To start a new run (it deletes the cluster and its data), run `muster down edge`.',
-    'To start a new run (it deletes the cluster and its data), close Muster and run `muster down edge` in a terminal.',
+    'To start a new run (it deletes the cluster and its data), open the Plan screen of edge and select "Uninstall".',
   ],
   [
     { action: 'unlock-vault' },
@@ -47,7 +47,67 @@ const cases: readonly [step: FixStep, cli: string, app: string][] = [
   [
     commandStep('To remove the cluster', 'down', 'edge'),
     'To remove the cluster, run `muster down edge`.',
-    'To remove the cluster, close Muster and run `muster down edge` in a terminal.',
+    'To remove the cluster, open the Plan screen of edge and select "Uninstall".',
+  ],
+  [
+    commandStep('To remove it', 'down', 'edge', '--without', 's1'),
+    'To remove it, run `muster down edge --without s1`.',
+    'To remove it, close Muster and run `muster down edge --without s1` in a terminal.',
+  ],
+  [
+    restartStep({ operation: 'install', clusterName: 'edge' }),
+    'To start a new run, run `muster up site.yaml`.',
+    'To start a new run, open the Plan screen and select "Install".',
+  ],
+  [
+    restartStep({ operation: 'install', clusterName: 'edge', limit: ['a1', 'a2'] }),
+    'To start a new run, run `muster up site.yaml --limit a1,a2`.',
+    'To start a new run, open the Plan screen and select "Install", then "Change only selected hosts" (a1, a2).',
+  ],
+  [
+    commandStep('If it is new', 'up', 'site.yaml', '--new-cluster', 'edge'),
+    'If it is new, run `muster up site.yaml --new-cluster edge`.',
+    'If it is new, close Muster and run `muster up site.yaml --new-cluster edge` in a terminal.',
+  ],
+  [
+    commandStep('To import it', 'plan', 'site.yaml'),
+    'To import it, run `muster plan site.yaml`.',
+    'To import it, select "Import site file…" on the Fleet screen.',
+  ],
+  [
+    commandStep('To enter it', 'secret set', 'KIND', 'NAME'),
+    'To enter it, run `muster secret set KIND NAME`.',
+    'To enter it, select "Secrets…" next to the site on the Fleet screen.',
+  ],
+  [
+    { action: 'resume', args: ['--accept', 'version'] },
+    'To continue, run `muster resume --accept version`.',
+    'To continue, select "Resume…" on the Run screen, then "Resume with the old plan anyway".',
+  ],
+  [
+    { action: 'resume', args: ['--new-cluster', 'edge'] },
+    'To continue, run `muster resume --new-cluster edge`.',
+    'To continue, select "Confirm a new cluster…" on the Run screen.',
+  ],
+  [
+    { action: 'resume', args: ['--without', 's3'] },
+    'To continue, run `muster resume --without s3`.',
+    'To continue, select "Resume…" on the Run screen. When the run fails to connect to s3, select "Continue without this host…".',
+  ],
+  [
+    { action: 'resume-rollback', target: 'run-1', args: [] },
+    'To resume the rollback, run `muster rollback run-1`.',
+    'To resume the rollback, select "Resume rollback…" on the Run screen.',
+  ],
+  [
+    { action: 'resume-rollback', target: 'run-1', args: ['--to', 'stage-bundle'] },
+    'To resume the rollback, run `muster rollback run-1 --to stage-bundle`.',
+    'To resume the rollback, close Muster and run `muster rollback run-1 --to stage-bundle` in a terminal.',
+  ],
+  [
+    withCliHint('Continue without s3', 'add `--without s3`'),
+    'Continue without s3 (add `--without s3`).',
+    'Continue without s3.',
   ],
   [
     commandStep('To find the damage', 'db verify'),
@@ -105,6 +165,8 @@ describe('the fix of an error', () => {
         { action: 'resume', target: 'b', args: ['c'], purpose: 'd' },
         commandStep('e', 'down', 'f'),
         { action: 'unlock-vault' },
+        { action: 'resume-rollback', target: 'g', args: ['h'] },
+        withCliHint('i', 'j'),
       ],
       () => '*',
     );
@@ -113,6 +175,8 @@ describe('the fix of an error', () => {
       { action: 'resume', target: '*', args: ['*'], purpose: '*' },
       commandStep('*', 'down', '*'),
       { action: 'unlock-vault' },
+      { action: 'resume-rollback', target: '*', args: ['*'] },
+      withCliHint('*', '*'),
     ]);
   });
 });

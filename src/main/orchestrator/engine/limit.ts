@@ -32,7 +32,7 @@ export function resolveLimit(
       'bad-input',
       `${operation.title} ${operation.deletesCluster ? 'deletes' : 'applies to'} the whole cluster and cannot be limited to some hosts.`,
       {
-        fix: 'Only if you want that, start it without a limit.',
+        fix: 'If you want to include every host, start it without a limit.',
       },
     );
   }

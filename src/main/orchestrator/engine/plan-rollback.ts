@@ -192,8 +192,8 @@ function checkInitialServer(phases: readonly RollbackPhase[], request: RollbackR
     `The initial server failed, but cannot be rolled back alone: other nodes of ${past.run.plan.clusterName} have joined it (${left.length} in total).`,
     {
       fix: [
-        'Roll back the whole run, without --only-failed.',
-        { action: 'resume', purpose: 'To resume instead, after you fix the server' },
+        { action: 'rollback', target: past.run.id, purpose: 'To roll back the whole run' },
+        { action: 'resume', purpose: 'Or fix the server. Then, to resume' },
       ],
     },
   );

@@ -148,7 +148,7 @@ function withFix(result: CheckResult, server: Node, desired: Desired): CheckResu
         action: 'resume',
         target: desired.cluster.name,
         args: ['--without', hostname],
-        purpose: 'After you have removed it, to continue without it',
+        purpose: `Then, to continue without ${hostname}`,
       },
     ],
   };

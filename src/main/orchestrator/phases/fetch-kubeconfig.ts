@@ -13,7 +13,8 @@ export const fetchKubeconfig: ChangingPhase = {
   title: 'Fetch kubeconfig',
   purpose: 'Save the admin kubeconfig encrypted, with an address that works from other machines.',
   undo: 'Deletes the saved kubeconfig.',
-  skipWarning: 'Can the kubeconfig wait? The next run of the same command fetches it.',
+  skipWarning:
+    'If you skip this phase, this run does not save the kubeconfig. The next install run fetches it.',
   plan: () => clusterStep('fetch-kubeconfig', 'Fetch and save the kubeconfig'),
   verify: kubeconfigIsSaved,
   run: async (ctx, batch, tools) => {

@@ -9,7 +9,7 @@ export const report: ChangingPhase = {
   title: 'Write report',
   purpose: 'Write a report of the run and its result.',
   undo: 'The report is kept.',
-  skipWarning: 'Can the report wait? It is still written when the run ends.',
+  skipWarning: 'If you skip this phase, the report is still written when the run ends.',
   alwaysRuns: true,
   plan: () => clusterStep('report', 'Write the report'),
   verify: async (_ctx, _step, tools) =>

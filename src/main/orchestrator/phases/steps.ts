@@ -4,6 +4,7 @@ import { commandStep } from '../../../shared/model/fix.ts';
 import { type StepId, stepIdSchema } from '../../../shared/model/ids.ts';
 import type { Node } from '../../../shared/model/node.ts';
 import type { PlannedStep } from '../../../shared/model/plan.ts';
+import { settingFixes } from '../../../shared/words/fixes.ts';
 import { mapLimited } from '../../platform/concurrency.ts';
 import { isSelected } from '../engine/limit.ts';
 import type { ApplyResult, Batches, Desired, Step } from '../engine/phase.ts';
@@ -51,10 +52,7 @@ export function initialServerOf(desired: Pick<Desired, 'cluster' | 'nodes'>): No
   const initial = desired.nodes.find((node) => node.isInitial);
   if (initial !== undefined) return initial;
   throw new MusterError('bad-input', `Cluster ${desired.cluster.name} has no initial server.`, {
-    fix: [
-      'Set "initial: true" for one of its servers in the site file.',
-      commandStep('To apply the change', 'up', 'site.yaml'),
-    ],
+    fix: [settingFixes.initialServer, commandStep('To start a new run', 'up', 'site.yaml')],
   });
 }
 
@@ -108,6 +106,6 @@ export async function applyEach(
 export function bundleOf(desired: Desired): Bundle {
   if (desired.bundle !== null) return desired.bundle;
   throw new MusterError('bundle-incomplete', `Cluster ${desired.cluster.name} has no bundle.`, {
-    fix: 'Set "bundle" in the site file to the bundle directory.',
+    fix: settingFixes.bundle,
   });
 }

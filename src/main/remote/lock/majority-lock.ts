@@ -323,7 +323,11 @@ export function lockedError(clusterName: string, found: FoundLease): MusterError
       ]
     : [
         'Wait for that run to finish.',
-        commandStep('Only if you are sure that it will never finish', 'unlock', clusterName),
+        commandStep(
+          'To release the lock (only if you are sure that the run will never finish)',
+          'unlock',
+          clusterName,
+        ),
       ];
   return new MusterError('cluster-locked', message, { fix, retryable: !found.stale });
 }

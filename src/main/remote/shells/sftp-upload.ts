@@ -151,7 +151,7 @@ function requireFileName({ name, target }: SftpUploadRequest): string {
 
 function existsError(target: HostTarget, path: string): MusterError {
   return new MusterError('bad-input', `${path} already exists on ${describeTarget(target)}.`, {
-    fix: 'Replace the file, or choose another directory.',
+    fix: 'Overwrite the file, or choose another directory.',
   });
 }
 

@@ -27,13 +27,12 @@ interface Reason {
   readonly fix: string;
 }
 
-const checkHostFix =
-  'Check that the host is powered on and connected, and that its address in the site file is correct.';
+const checkHostFix = 'Check that the host is powered on and connected, and that its address is correct.';
 
 const dialReasons: Readonly<Record<string, Reason>> = {
   ECONNREFUSED: {
     text: 'refused the connection: nothing is listening on that port',
-    fix: 'Check the SSH port in the site file, and that sshd is running on the host.',
+    fix: 'Check that the SSH port is correct, and that sshd is running on the host.',
   },
   ECONNRESET: {
     text: 'closed the connection before the SSH handshake',
@@ -42,7 +41,7 @@ const dialReasons: Readonly<Record<string, Reason>> = {
   EHOSTUNREACH: { text: 'cannot be reached: no host responds at that address', fix: checkHostFix },
   ENETUNREACH: {
     text: 'cannot be reached: this laptop has no route to that network',
-    fix: "Check this laptop's network settings (including any VPN) and the address in the site file.",
+    fix: "Check this laptop's network settings (including any VPN) and the host's address.",
   },
   ETIMEDOUT: { text: 'did not respond', fix: checkHostFix },
   ENOTFOUND: {

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { Algorithms, ServerHostKeyAlgorithm } from 'ssh2';
 import { MusterError } from '../../../shared/model/error.ts';
+import { withCliHint } from '../../../shared/model/fix.ts';
 import { endpointOf, type HostKey } from '../../../shared/model/host-key.ts';
 import { maskFingerprint } from '../../../shared/rules/hosts/fingerprint.ts';
 import type { CallContext } from '../../platform/call-context.ts';
@@ -55,9 +56,14 @@ export function keyChanged(target: HostTarget, pinned: readonly HostKey[], offer
   const message = `The host key of ${describeTarget(target)} has changed: expected ${known}, got ${maskedFingerprint(offered)}.`;
   return new MusterError('host-key-changed', message, {
     host: target.name,
-    fix:
+    fix: [
       'The host was reinstalled, or the connection is being intercepted. Before you replace the saved key, run `ssh-keygen -lf` ' +
-      `on the public host key file at the host's console, and compare the fingerprints. If another machine now has this address, add \`--without ${target.name}\`.`,
+        "on the public host key file at the host's console, and compare the fingerprints.",
+      withCliHint(
+        `If another machine now has this address, continue without ${target.name}`,
+        `add \`--without ${target.name}\``,
+      ),
+    ],
     detail: `endpoint ${endpointOf(target)}, algorithm ${offered.algorithm}`,
   });
 }

@@ -62,9 +62,9 @@ export async function requireCurrentDatabase(deps: FileDeps, runId: RunId): Prom
 function describeMismatch({ inFiles, inDatabase }: Mismatch): string {
   const difference =
     inFiles > inDatabase
-      ? `the files end at event ${inFiles}, but the database ends at event ${inDatabase}`
-      : `event ${inFiles} differs between the files and the database`;
-  return `${difference}, so the database is older than the files`;
+      ? `its log files end at event ${inFiles}, but the database ends at event ${inDatabase}`
+      : `event ${inFiles} differs between its log files and the database`;
+  return `${difference}, so the database is older than the log files`;
 }
 
 /** Null if the database is up to date. The file is read first, because a live run writes to the database before the file. */

@@ -270,7 +270,7 @@ async function readWithout(
     const { clusterName } = plan;
     throw new MusterError(
       'bad-input',
-      `This run created cluster ${clusterName} on ${initial.hostname}, so it cannot be rolled back without this host.`,
+      `This run created cluster ${clusterName} on ${initial.hostname}, so the run cannot be rolled back without that host.`,
       { fix: [commandStep('To remove the cluster', 'down', clusterName, '--without', initial.hostname)] },
     );
   }

@@ -83,9 +83,9 @@ export function checkTypedName(clusterName: string, typed: string): void {
 /** The phases that can be skipped, each with the warning that the user must confirm. */
 export function skippablePhases(
   operation: OperationId,
-): readonly { readonly phaseId: string; readonly question: string }[] {
+): readonly { readonly phaseId: string; readonly warning: string }[] {
   return operations[operation].phases.flatMap(({ id, skipWarning }) =>
-    skipWarning === undefined ? [] : [{ phaseId: id, question: skipWarning }],
+    skipWarning === undefined ? [] : [{ phaseId: id, warning: skipWarning }],
   );
 }
 

@@ -1,6 +1,6 @@
 import type { Cluster } from '../../../shared/model/cluster.ts';
 import { MusterError } from '../../../shared/model/error.ts';
-import { commandStep } from '../../../shared/model/fix.ts';
+import { commandStep, withCliHint } from '../../../shared/model/fix.ts';
 import type { NodeId, RunId } from '../../../shared/model/ids.ts';
 import type { Node } from '../../../shared/model/node.ts';
 import { quorumOf } from '../../../shared/rules/cluster/quorum.ts';
@@ -105,15 +105,19 @@ async function requireUnreachable(
       'bad-input',
       `${hostname} cannot be skipped, because it may still be running. ${error.message}`,
       {
-        fix: `Fix this first. Then remove \`--without ${hostname}\` and try again.`,
+        fix: ['Fix this problem first.', doNotSkip(hostname)],
       },
     );
     if (hasChangedKey(error, hostname)) return refusal;
     throw refusal;
   }
   throw new MusterError('bad-input', `${hostname} is reachable, so it cannot be skipped.`, {
-    fix: `Remove \`--without ${hostname}\` and try again.`,
+    fix: [doNotSkip(hostname)],
   });
+}
+
+function doNotSkip(hostname: string) {
+  return withCliHint(`Try again, and do not skip ${hostname}`, `remove \`--without ${hostname}\``);
 }
 
 /** A host that only this laptop cannot reach is still running, and the cluster still reports it as Ready. */
@@ -145,7 +149,7 @@ function requireInitialServer({ cluster, nodes, skippedHosts }: Desired, reason:
     'bad-input',
     `Cannot skip the initial server ${initial.hostname}, because no other server of cluster ${cluster.name} answers: ${reason}`,
     {
-      fix: `Start ${initial.hostname} again. If it was never installed, you can choose another initial server in the site file.`,
+      fix: `Start ${initial.hostname} again. If it was never installed, you can make another server the initial server.`,
     },
   );
 }

@@ -62,7 +62,7 @@ export function removeCluster(deps: EditDeps, clusterId: ClusterId): void {
       'bad-input',
       `${cluster.name} cannot be removed, because its run history is saved with it.`,
       {
-        fix: 'Keep the cluster. Without hosts it has no effect.',
+        fix: 'Keep the cluster. A cluster without hosts does no harm.',
       },
     );
   }

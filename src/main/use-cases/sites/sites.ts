@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import type { SiteFileText } from '../../../shared/contract/sites.ts';
 import type { Cluster } from '../../../shared/model/cluster.ts';
 import { MusterError } from '../../../shared/model/error.ts';
-import { commandStep } from '../../../shared/model/fix.ts';
+import { commandStep, withCliHint } from '../../../shared/model/fix.ts';
 import type { ClusterId, SiteId } from '../../../shared/model/ids.ts';
 import { isOccupied } from '../../../shared/rules/cluster/lifecycle.ts';
 import type { SiteFileProblem } from '../../ports/site-file.ts';
@@ -69,7 +69,11 @@ export function requireInstalledNodes(deps: Pick<AppDeps, 'siteFile' | 'stores'>
     `Installed nodes are missing from ${file.fileName}: ${missing.join(', ')}. Muster cannot remove nodes yet. Nothing was changed.`,
     {
       fix: [
-        'Add them to the file again. To skip a dead host, keep it in the file and use `--without HOST`.',
+        'Add them to the file again.',
+        withCliHint(
+          'If a host is dead, keep it in the file and continue the run without it',
+          'add `--without HOST`',
+        ),
         { action: 'rollback', args: ['--only-failed'], purpose: 'To remove a node whose install failed' },
       ],
     },

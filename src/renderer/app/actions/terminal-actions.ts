@@ -61,7 +61,7 @@ function paneActions(request: TerminalActionsRequest): readonly Action[] {
       ...act('record'),
     },
     { id: 'terminal.find', title: labels.find, keywords: 'search', keys: keys.find, ...act('search') },
-    { id: 'terminal.send', title: labels.sendFile, keywords: 'upload copy', ...on(request.onSend) },
+    { id: 'terminal.send', title: labels.sendFile, keywords: 'send copy', ...on(request.onSend) },
     ...(active?.state.kind === 'lost'
       ? [{ id: 'terminal.retry', title: labels.retryNow, ...on(({ id }) => request.onReconnect(id)) }]
       : []),

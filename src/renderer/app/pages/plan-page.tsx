@@ -81,7 +81,7 @@ export function PlanPage({
   const request: PlanRequest = { clusterId, operation, options: { ...options, skip } };
   const { plan, updating, error, reload } = usePlan(client, request);
   const planKey = useMemo(() => (plan === null ? null : JSON.stringify(outlineOf(plan))), [plan]);
-  const { durations, questions } = usePlanHints(client, clusterId, operation);
+  const { durations, skipWarnings } = usePlanHints(client, clusterId, operation);
   const { dryRun, start: startDryRun, stop, discard } = useDryRun(client, request);
   const requestKey = JSON.stringify(request);
   // biome-ignore lint/correctness/useExhaustiveDependencies: the error belongs to the previous request.
@@ -141,7 +141,7 @@ export function PlanPage({
       error={error ?? startError}
       durations={durations}
       votes={votes}
-      questions={questions}
+      skipWarnings={skipWarnings}
       options={options}
       onOptions={onOptions}
       hosts={canLimit ? hosts : []}
@@ -232,7 +232,7 @@ export function usePlan(client: Client | null, request: PlanRequest) {
 /** Loads the durations of earlier runs and the phases that can be skipped. The plan is usable without them. */
 export function usePlanHints(client: Client | null, clusterId: ClusterId, operation: OperationId) {
   const [durations, setDurations] = useState<RunDurations | null>(null);
-  const [questions, setQuestions] = useState<ReadonlyMap<string, string>>(new Map());
+  const [skipWarnings, setSkipWarnings] = useState<ReadonlyMap<string, string>>(new Map());
   useEffect(() => {
     let isStale = false;
     const unknown = () => undefined;
@@ -244,14 +244,14 @@ export function usePlanHints(client: Client | null, clusterId: ClusterId, operat
       ?.call('runs.skippable', { operation })
       .then(
         (result) =>
-          isStale || setQuestions(new Map(result.map(({ phaseId, question }) => [phaseId, question]))),
+          isStale || setSkipWarnings(new Map(result.map(({ phaseId, warning }) => [phaseId, warning]))),
         unknown,
       );
     return () => {
       isStale = true;
     };
   }, [client, clusterId, operation]);
-  return { durations, questions };
+  return { durations, skipWarnings };
 }
 
 /** Starts, follows and stops a dry run. It stops when the user leaves the screen. */

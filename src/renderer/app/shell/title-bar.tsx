@@ -85,8 +85,8 @@ function TouchSwitch({ view }: Pick<TitleBarProps, 'view'>) {
   const touch = useStore(view, (state) => state.touch);
   if (!touch) return null;
   return (
-    <button type="button" className="bar-button" aria-pressed onClick={() => view.setState({ touch: false })}>
-      {text.touch.on}
+    <button type="button" className="bar-button" onClick={() => view.setState({ touch: false })}>
+      {text.touch.exit}
     </button>
   );
 }

@@ -8,8 +8,8 @@ import { type PlanRow, stepLines } from './plan-rows.ts';
 export interface PlanPhasesProps {
   readonly rows: readonly PlanRow[];
   readonly hostOf: (id: NodeId) => string;
-  /** The question to show when a phase is skipped, by phase id. Other phases cannot be skipped. */
-  readonly questions: ReadonlyMap<string, string>;
+  /** The warning for each phase that can be skipped, by phase id. Other phases cannot be skipped. */
+  readonly skipWarnings: ReadonlyMap<string, string>;
   readonly options: RunOptionsInput;
   readonly onOptions: (options: RunOptionsInput) => void;
 }
@@ -93,10 +93,10 @@ function PhaseDetails(props: PhaseRowProps) {
   );
 }
 
-function PhaseOptions({ row, options, onOptions, questions }: PhaseRowProps) {
+function PhaseOptions({ row, options, onOptions, skipWarnings }: PhaseRowProps) {
   const { id } = row.phase;
   const words = text.plan;
-  const question = questions.get(id);
+  const warning = skipWarnings.get(id);
   const skip = options.skip.find(({ phaseId }) => phaseId === id);
   const without = options.skip.filter(({ phaseId }) => phaseId !== id);
   const pauses = options.pauseBefore.includes(id);
@@ -111,7 +111,7 @@ function PhaseOptions({ row, options, onOptions, questions }: PhaseRowProps) {
         />
         {words.pauseBefore}
       </label>
-      {question === undefined ? null : (
+      {warning === undefined ? null : (
         <>
           <label className="checkbox">
             <input
@@ -126,7 +126,7 @@ function PhaseOptions({ row, options, onOptions, questions }: PhaseRowProps) {
             />
             {words.skip}
           </label>
-          <span className="small muted">{question}</span>
+          <span className="small muted">{warning}</span>
         </>
       )}
       {skip === undefined ? null : (

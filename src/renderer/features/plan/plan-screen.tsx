@@ -28,7 +28,7 @@ export interface PlanScreenProps {
   readonly error: WireError | null;
   readonly durations: RunDurations | null;
   readonly votes: readonly VotersRow[];
-  readonly questions: ReadonlyMap<string, string>;
+  readonly skipWarnings: ReadonlyMap<string, string>;
   /** Hosts that the run can be limited to. */
   readonly hosts: HostSelectionProps['hosts'];
   readonly options: RunOptionsInput;
@@ -69,7 +69,7 @@ export function PlanScreen(props: PlanScreenProps) {
             <PlanPhases
               rows={rows}
               hostOf={hostOf}
-              questions={props.questions}
+              skipWarnings={props.skipWarnings}
               options={options}
               onOptions={onOptions}
             />

@@ -48,7 +48,7 @@ export function hostRefusal(cluster: PlacementCluster, host: PlacedHost): Refusa
   return {
     message: `${node.hostname} is ${saved.role === null ? 'a host' : article(saved.role)} of ${cluster.name} (status: ${node.status}).`,
     why: `Muster cannot ${move} yet.`,
-    fix: 'Keep its current role, or remove the whole cluster first: select "Uninstall" on its plan.',
+    fix: 'Keep its current role, or remove the whole cluster first: select "Uninstall" on its Plan screen.',
   };
 }
 
@@ -65,7 +65,7 @@ export function quorumRefusal(cluster: PlacementCluster, hosts: readonly PlacedH
   return {
     message: `This would leave ${cluster.name} with ${staying} of its ${voters.length} voters.`,
     why: `etcd needs ${needed} of ${voters.length} voters for quorum.`,
-    fix: 'Remove servers one at a time, and keep at least that many.',
+    fix: 'Remove servers one at a time, and keep enough voters for quorum.',
   };
 }
 
@@ -82,7 +82,7 @@ export function addressRefusal(hosts: readonly PlacedHost[]): Refusal | null {
   return {
     message: `${names.join(' and ')} have the same address ${address}.`,
     why: 'Two nodes of a cluster cannot share an address.',
-    fix: 'Correct the address of one of them in the site file.',
+    fix: 'Correct the address of one of them.',
   };
 }
 

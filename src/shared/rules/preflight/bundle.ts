@@ -1,4 +1,5 @@
 import { commandStep } from '../../model/fix.ts';
+import { settingFixes } from '../../words/fixes.ts';
 import { bundleNeeds, unmetNeeds } from '../cluster/bundle-needs.ts';
 import { traitsOf } from '../cluster/distributions.ts';
 import type { PreflightInput, Rule, SubjectViolation, Violation } from './rule.ts';
@@ -13,10 +14,7 @@ const present: Rule = {
     if (input.bundle !== null) return [];
     const { bundlePath } = input.cluster;
     const fact = bundlePath === null ? 'no bundle is set' : `no usable bundle in ${bundlePath}`;
-    const fix = [
-      'Set "bundle" in the site file to the bundle directory.',
-      commandStep('To check the directory', 'bundle verify', 'DIRECTORY'),
-    ];
+    const fix = [settingFixes.bundle, commandStep('To check the directory', 'bundle verify', 'DIRECTORY')];
     return [{ ...block(fact, ...fix), subject: clusterSubject(input) }];
   },
 };
@@ -32,7 +30,7 @@ function bundleViolations(
 const rightVersion: Rule = {
   number: 'F351',
   title: 'The bundle has the right version',
-  why: 'The binary and the images must both have the version in the site file.',
+  why: 'The binary and the images must both have the version that is set for the cluster.',
   needs: 'bundle',
   check: (input) => {
     const { bundle, cluster } = input;
@@ -40,9 +38,7 @@ const rightVersion: Rule = {
     if (bundle.distribution === cluster.distribution && bundle.version === cluster.version) return [];
     const desired = `${traitsOf(cluster.distribution).title} ${cluster.version}`;
     const fact = `the bundle is ${traitsOf(bundle.distribution).title} ${bundle.version}, but the cluster needs ${desired}`;
-    return bundleViolations(input, [
-      block(fact, `Use a bundle for ${desired}, or correct the version in the site file.`),
-    ]);
+    return bundleViolations(input, [block(fact, `Use a bundle for ${desired}, or ${settingFixes.version}.`)]);
   },
 };
 

@@ -15,7 +15,7 @@ function reference(input: PreflightInput): InspectedNode | undefined {
 const amongHosts: Rule = {
   number: 'F136',
   title: 'Host clocks are in sync',
-  why: 'A node with a wrong clock rejects certificates, and servers do not start with data dated in the future.',
+  why: 'A node with a wrong clock rejects certificates, and a server does not start if its data is dated in the future.',
   needs: 'facts',
   check: (input) => {
     const first = reference(input);
@@ -37,7 +37,7 @@ const laptopSkewMs = 60_000;
 const laptop: Rule = {
   number: 'F137',
   title: "The laptop's clock is in sync with the hosts",
-  why: "Reports use the laptop's time, but the cluster's certificates are valid from the hosts' time.",
+  why: "Reports use the laptop's time, but the cluster's certificates use the hosts' time.",
   needs: 'facts',
   check: (input) => {
     const first = reference(input);

@@ -80,7 +80,7 @@ function versionFixes(installed: string, cluster: Cluster, running: string | nul
   const present = running ?? installed;
   const back = `To keep this version, set "version: ${present}" in the site file.`;
   if (present === installed) {
-    const purpose = 'Only if the install never finished';
+    const purpose = 'To change the version (only if the install never finished)';
     return [back, { action: 'rollback', purpose }, 'After that rollback, install the new version.'];
   }
   return [
@@ -135,7 +135,7 @@ function settingViolation(
     case 'extra':
       return block(
         `${setting} is ${actual} on the host, ${expected}`,
-        `${accept} Or move it to a file in ${dropIns}: Muster does not change those.`,
+        `${accept} Or move it to a file in ${dropIns}: Muster does not change the files there.`,
         change,
       );
     case 'overridden':

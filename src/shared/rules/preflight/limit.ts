@@ -1,4 +1,5 @@
 import type { Finding } from '../../model/finding.ts';
+import { withCliHint } from '../../model/fix.ts';
 import { clusterDataOf } from '../cluster/existing-cluster.ts';
 import { serverCountAdvice } from '../cluster/quorum.ts';
 import { isInstalled } from './installed.ts';
@@ -28,7 +29,8 @@ export function checkLimit(input: PreflightInput, limit: readonly string[] | und
     .map(({ name }) =>
       block(
         `${name} has lost its cluster data and is not selected`,
-        `Start a new run with ${name} among the selected hosts (--limit). Resuming keeps the old selection.`,
+        withCliHint(`Start a new run that includes ${name}`, 'add it to `--limit`'),
+        'Resuming keeps the old selection of hosts.',
       ),
     );
   const advice = empty.length === 0 ? null : serverCountAdvice(servers.length - empty.length);

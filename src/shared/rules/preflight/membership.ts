@@ -145,8 +145,8 @@ export function spareHostsFinding(input: PreflightInput, hosts: readonly SpareHo
   );
   if (servers.length > 0) {
     const violation = block(
-      `${name} would be created, but a cluster exists on hosts without a role: ${someNames(servers)}`,
-      `If that cluster is ${name}, add these hosts to its servers.`,
+      `${name} would be created, but a cluster exists on spare hosts: ${someNames(servers)}`,
+      `If that cluster is ${name}, add these hosts to it as servers.`,
       commandStep('If it is another cluster', 'up', 'site.yaml', '--new-cluster', name),
     );
     return findingOf(newCluster, { ...violation, subject });
@@ -154,8 +154,8 @@ export function spareHostsFinding(input: PreflightInput, hosts: readonly SpareHo
   const unknown = hosts.filter(({ answered }) => !answered);
   if (unknown.length === 0) return null;
   const violation = warn(
-    `${name} will be created, but these hosts without a role could not be checked for an existing cluster: ${someNames(unknown)}`,
-    `If ${name} exists on one of them, add that host to its servers.`,
+    `${name} will be created, but these spare hosts could not be checked for an existing cluster: ${someNames(unknown)}`,
+    `If ${name} exists on one of them, add that host to the cluster as a server.`,
   );
   return findingOf(newCluster, { ...violation, subject });
 }

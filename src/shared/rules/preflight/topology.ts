@@ -1,4 +1,6 @@
 import type { Cluster } from '../../model/cluster.ts';
+import { settingFixes } from '../../words/fixes.ts';
+import { capitalize } from '../../words/grammar.ts';
 import { traitsOf } from '../cluster/distributions.ts';
 import { serverCountAdvice } from '../cluster/quorum.ts';
 import {
@@ -45,8 +47,7 @@ const initialServer = clusterRule(
   },
   (input) => {
     const problem = initialServerProblem(nodesOf(input));
-    const fix = 'Set "initial: true" on exactly one server in the site file.';
-    return problem === null ? [] : [block(problem, fix)];
+    return problem === null ? [] : [block(problem, settingFixes.initialServer)];
   },
 );
 
@@ -74,10 +75,7 @@ const uniqueAddresses = clusterRule(
   { number: 'F204', title: 'Addresses are unique', why: 'Two nodes cannot share an address.' },
   (input) =>
     [...duplicateAddresses(nodesOf(input))].map(([address, names]) =>
-      block(
-        `${names.join(' and ')} have the same address ${address}`,
-        'Correct the address of one of them in the site file.',
-      ),
+      block(`${names.join(' and ')} have the same address ${address}`, 'Correct the address of one of them.'),
     ),
 );
 
@@ -140,7 +138,7 @@ const clusterDns = clusterRule(
       const address = parseAddress(text.trim());
       return address === null || !services.some((network) => contains(network, address));
     });
-    const fix = 'Set clusterDns to an address in serviceCidr, usually the tenth.';
+    const fix = 'Set clusterDns to an address in serviceCidr, usually the one that ends in .10.';
     return outside.map((text) =>
       block(`clusterDns ${text} is not in serviceCidr ${input.cluster.serviceCidr}`, fix),
     );
@@ -174,7 +172,7 @@ const product = clusterRule(
     const bad =
       problem === null
         ? []
-        : [block(`version ${version} is not valid: ${problem}`, 'Correct the version in the site file.')];
+        : [block(`version ${version} is not valid: ${problem}`, `${capitalize(settingFixes.version)}.`)];
     if (cnis.includes(cni)) return bad;
     return [
       ...bad,
@@ -192,7 +190,8 @@ const labels: Rule = {
     nodesOf(input).flatMap((node) => {
       const refused = Object.keys(node.labels).filter(isRefusedByKubelet);
       if (refused.length === 0) return [];
-      const fix = 'Remove them from the site file, and set them with `kubectl label` after the install.';
+      const fix =
+        "Remove them from the host's settings, and set them with `kubectl label` after the install.";
       return [
         { ...block(`these labels are reserved: ${refused.join(', ')}`, fix), subject: nodeSubject(node) },
       ];

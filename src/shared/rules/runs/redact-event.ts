@@ -48,10 +48,12 @@ export function redactFix(fix: Fix, redact: Redact): Fix {
   return fix.map((step): FixStep => {
     if (typeof step === 'string') return redact(step);
     if (step.action === 'unlock-vault') return step;
-    if (step.action === 'resume-rollback') return { ...step, target: redact(step.target) };
+    if (step.action === 'instruction')
+      return { ...step, text: redact(step.text), cliHint: redact(step.cliHint) };
     return {
       ...step,
-      ...(step.purpose !== undefined && { purpose: redact(step.purpose) }),
+      ...(step.action !== 'resume-rollback' &&
+        step.purpose !== undefined && { purpose: redact(step.purpose) }),
       ...(step.args !== undefined && { args: step.args.map((arg) => redact(arg)) }),
       ...(step.action !== 'command' && step.target !== undefined && { target: redact(step.target) }),
     };

@@ -25,7 +25,7 @@ describe('moveRefusal', () => {
     expect(moveRefusal(cluster(), { before, after })).toEqual({
       message: 'a1 is an agent of edge (status: active).',
       why: 'Muster cannot remove a node from a cluster yet.',
-      fix: 'Keep its current role, or remove the whole cluster first: select "Uninstall" on its plan.',
+      fix: 'Keep its current role, or remove the whole cluster first: select "Uninstall" on its Plan screen.',
     });
     const asServer = moveHosts(before, ids('a1'), 'server');
     expect(moveRefusal(cluster(), { before, after: asServer })?.why).toContain('change a node into a server');

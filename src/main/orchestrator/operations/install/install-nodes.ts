@@ -35,7 +35,7 @@ export const installInitialServer: ChangingPhase = {
   timeout: { seconds: 1200 },
   title: 'Install initial server',
   purpose:
-    'Create the cluster on the initial server, or join the server to the cluster if it already exists.',
+    'Create the cluster on the initial server, or join that server to the cluster if the cluster already exists.',
   undo: 'Uninstalls the initial server. If no other server has joined, this deletes the cluster.',
   nodeStatus: { during: 'installing', after: 'active' },
   installStage: 'joining-servers',
@@ -183,7 +183,8 @@ export const verifyCluster: ReadOnlyPhase = {
   title: 'Verify cluster',
   purpose: 'Check that every node is Ready and every server is an etcd voter.',
   undo: 'Nothing was changed.',
-  skipWarning: 'Is it enough to check each node separately? The cluster will not be marked as complete.',
+  skipWarning:
+    'If you skip this phase, the nodes are only checked one by one, and the install is not marked as complete.',
   installStage: 'completed',
   plan: (desired) => clusterStep('verify-cluster', `Verify ${desired.cluster.name}`),
   verify: async (ctx, _step, tools) => {
