@@ -39,7 +39,9 @@ export const desktop: Section = {
         baseline.push(await start(display, empty));
       }
       await display.importSite(largeSiteText(NODES));
-      const memory = [await memoryOfTopology(display)];
+      const memory: number[] = [];
+      for (let round = 0; round < options.shortRepeats; round += 1)
+        memory.push(await memoryOfTopology(display));
       const [times, emptyTimes] = [own.map(({ ms }) => ms), baseline.map(({ ms }) => ms)];
       return [
         {
@@ -109,7 +111,9 @@ async function memoryOfTopology(display: Desktop): Promise<number> {
   await page.getByRole('heading', { name: 'Topology of hall' }).waitFor();
   await disconnect();
   await sleep(SETTLE_MS);
-  return memoryOf(display);
+  const megabytes = await memoryOf(display);
+  await quit(display);
+  return megabytes;
 }
 
 /** The proportional set size of all its processes in MB: each shared page counts once. */
