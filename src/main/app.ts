@@ -1,5 +1,5 @@
 import { userInfo } from 'node:os';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import type { Run } from '../shared/model/run.ts';
 import { compareSettings } from './ansible/compare-settings.ts';
 import { exportInventory } from './ansible/inventory.ts';
@@ -13,7 +13,7 @@ import { type CrashHook, noCrash } from './orchestrator/engine/crash-points.ts';
 import type { CallContext } from './platform/call-context.ts';
 import { systemClock } from './platform/clock.ts';
 import { createLogger, type LogSink } from './platform/log.ts';
-import { defaultDataDirectory, shippedDirectory } from './platform/resource-paths.ts';
+import { defaultDataDirectory, installDirectory, shippedDirectory } from './platform/resource-paths.ts';
 import { appVersion } from './platform/version.ts';
 import type { HostKeyDecider } from './ports/hosts.ts';
 import type { SecretPrompt, SecretVault, VaultKeyControl } from './ports/secrets.ts';
@@ -154,7 +154,7 @@ function assemble(options: AppOptions, home: string, database: MusterDatabase): 
         ...(await missingEvents(deps)),
       ],
     },
-    rendererDirectory: join(dirname(shippedDirectory('playbooks', 'ansible.cfg')), 'out', 'renderer'),
+    rendererDirectory: join(installDirectory(), 'out', 'renderer'),
     close: async () => {
       await Promise.all([activeRuns.close(), terminals.closeAll()]);
       await deps.clusterAccess.close();

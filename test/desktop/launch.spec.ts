@@ -102,6 +102,13 @@ test.describe('muster open', () => {
     expect(existsSync(join(dist, 'other/muster.db'))).toBe(true);
   });
 
+  test('refuses a file that is not a site file', async ({ desktop }) => {
+    await expect(desktop.run(...(await cli(desktop)), 'open', 'notes.txt')).rejects.toMatchObject({
+      code: 2,
+      stderr: expect.stringContaining('Cannot open notes.txt: it is not a site file.'),
+    });
+  });
+
   for (const [reason, env] of [
     ['it does not run as root', { DISPLAY: ':0' }],
     ['there is no display', {}],

@@ -80,6 +80,19 @@ test.describe('closing the window', () => {
     expect(await status(desktop)).toContain('uninstall cancelled');
   });
 
+  test('a second Ctrl-C ends an app that does not finish quitting', async ({ desktop }) => {
+    const { electron } = await desktop.open();
+    const { pid } = await desktop.window(MAIN);
+    await electron.evaluate(({ app }) => {
+      app.removeAllListeners('will-quit').on('will-quit', (event) => event.preventDefault());
+    });
+    process.kill(pid, 'SIGINT');
+    await expect.poll(() => titles(desktop)).toEqual([]);
+    expect(await desktop.processes()).toContain(pid);
+    process.kill(pid, 'SIGINT');
+    await exited(desktop);
+  });
+
   test('starts again if Muster is started while it is still quitting', async ({ desktop, host }) => {
     const { electron, page } = await desktop.open([], stalledHostEnv);
     await startRun(page, host);

@@ -1,9 +1,9 @@
 import { interruptText } from '../../shared/words/cli.ts';
 import { cancelledError, ShutdownError } from '../platform/call-context.ts';
+import type { stopSignals } from '../platform/stop-signals.ts';
 import { exitCodes } from './exit-codes.ts';
 
-/** SIGHUP: the terminal was closed. */
-type Signal = 'SIGINT' | 'SIGTERM' | 'SIGHUP';
+type Signal = (typeof stopSignals)[number];
 
 type OutputListener = (error: NodeJS.ErrnoException) => void;
 

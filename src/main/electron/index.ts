@@ -1,12 +1,14 @@
 import '../platform/small-memory.ts';
 import { mkdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { setFlagsFromString } from 'node:v8';
 import { app, dialog, Menu, protocol, safeStorage, session } from 'electron';
 import { desktopText } from '../../shared/words/desktop.ts';
 import { createApp } from '../app.ts';
 import { createLogger, type LogRecord } from '../platform/log.ts';
 import { requireOwnDirectory } from '../platform/own-directory.ts';
 import { defaultDataDirectory } from '../platform/resource-paths.ts';
+import { stopSignals } from '../platform/stop-signals.ts';
 import { fatalErrorText } from './dialogs.ts';
 import { systemKeychain } from './keychain.ts';
 import { argumentsOf, type Launch, LINK_SCHEME, parseLaunch, routeOfLaunch } from './launch.ts';
@@ -39,6 +41,10 @@ if (process.platform === 'win32') app.setAppUserModelId('site.muster.desktop');
 app.enableSandbox();
 // The page uses no network, so a process for it would only cost memory.
 app.commandLine.appendSwitch('enable-features', 'NetworkServiceInProcess2');
+// Small heaps, and one optimizing compiler instead of two, here and in the page. Measured with `npm run bench -- desktop`.
+const V8_FLAGS = '--optimize-for-size --no-maglev';
+app.commandLine.appendSwitch('js-flags', V8_FLAGS);
+setFlagsFromString(V8_FLAGS);
 lockDown(app);
 
 /** A launch request that arrived before the window was open. */
@@ -118,8 +124,11 @@ async function start(): Promise<void> {
   window = openMainWindow({ muster, log, route: routeOfLaunch(pendingLaunch) });
   app.on('window-all-closed', () => app.quit());
   // Electron would ask the closing question, but the user may not be there to answer it.
-  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'])
-    process.on(signal, () => window?.closeWithoutAsking());
+  for (const signal of stopSignals) process.on(signal, () => window?.closeWithoutAsking());
+  process.once('SIGINT', () => {
+    process.stderr.write(`${desktopText.stopping}\n`);
+    process.once('SIGINT', () => app.exit(1));
+  });
   let isClosing = false;
   // Prevent every quit request, so that a second one cannot interrupt runs that are stopping.
   app.on('will-quit', (event) => {

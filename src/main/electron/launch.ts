@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
-import { siteFileExtensions } from '../../shared/contract/sites.ts';
 import { type RunId, runIdSchema } from '../../shared/model/ids.ts';
+import { isSiteFilePath } from '../../shared/model/site-file-extensions.ts';
 import { decodePercent } from '../../shared/rules/text/decode.ts';
 
 /** The scheme of links that open in Muster, such as `muster://run/run-1`. */
@@ -26,9 +26,7 @@ export function parseLaunch(args: readonly string[], directory: string): Launch 
 
 function parseArgument(arg: string, directory: string): Launch {
   if (arg.startsWith(`${LINK_SCHEME}:`)) return parseLink(arg);
-  const isSiteFile = siteFileExtensions.some((extension) => arg.toLowerCase().endsWith(extension));
-  // Flags and URLs of other schemes are not paths.
-  if (arg.startsWith('-') || arg.includes('://') || !isSiteFile) return { kind: 'nothing' };
+  if (arg.startsWith('-') || !isSiteFilePath(arg)) return { kind: 'nothing' };
   return { kind: 'site-file', path: resolve(directory, arg) };
 }
 

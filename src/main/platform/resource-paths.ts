@@ -17,6 +17,11 @@ export function shippedDirectory(name: string, markerFile: string): string {
   throw new Error(`This installation of Muster is missing the directory "${name}".`);
 }
 
+/** The checkout or package that Muster runs from. */
+export function installDirectory(): string {
+  return dirname(shippedDirectory('playbooks', 'ansible.cfg'));
+}
+
 /** The licenses of all third-party software that ships with Muster. */
 export function readLicenses(): Promise<string> {
   return readFile(join(shippedDirectory('resources', 'THIRD-PARTY.txt'), 'THIRD-PARTY.txt'), 'utf8');

@@ -1,8 +1,8 @@
 import { useEffect, useState } from 'react';
 import { useStore } from 'zustand';
-import { siteFileExtensions } from '../../shared/contract/sites.ts';
 import type { WireError } from '../../shared/model/error.ts';
 import type { ClusterId } from '../../shared/model/ids.ts';
+import { siteFileExtensions } from '../../shared/model/site-file-extensions.ts';
 import { text } from '../../shared/words/text.ts';
 import type { Connection } from '../api/connection.ts';
 import type { ReadableFile } from '../features/site-file/read-text.ts';

@@ -115,6 +115,3 @@ export const sitesEntries = {
   'sites.secrets': query(z.object({ siteId: siteIdSchema }), z.array(requiredSecretSchema)),
   'sites.setSecret': command(givenSecretSchema, z.object({})),
 } as const;
-
-/** Muster is the default app only for the first extension. The others are opened with "Open with". */
-export const siteFileExtensions = ['.muster', '.yaml', '.yml'] as const;

@@ -28,6 +28,7 @@ export const desktopText = {
     detail: 'Runs in progress continue. To see their status, reload the window.',
     buttons: ['Reload window', 'Close window'],
   },
+  stopping: 'Stopping. To quit at once, press Ctrl-C again. You can resume an interrupted run later.',
   fatalError: 'Muster has to close',
   root: 'The desktop app cannot run as root, because its sandbox would not work. Start it as a normal user, or run `muster serve`.',
 } as const;
@@ -38,6 +39,8 @@ export const openText = {
   downloaded: (megabytes: number) => `${megabytes} MB`,
   inBrowser: (reason: string) => `Cannot open the desktop app: ${reason} For now, use a browser.`,
   dropFile: (path: string) => `To import ${path}, drop it on the page.`,
+  notSiteFile: (path: string, extensions: readonly string[]) =>
+    `Cannot open ${path}: it is not a site file. Its name must end with one of ${extensions.join(', ')}.`,
   noData: 'no response',
   reasons: {
     root: 'it does not run as root. Start Muster as a normal user.',

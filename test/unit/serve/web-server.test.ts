@@ -149,6 +149,21 @@ describe('the web server', () => {
     expect(both.filter((page) => page === REFUSED_CODE)).toHaveLength(1);
   });
 
+  it('redirects /open to the link only within a minute', async () => {
+    await server.close();
+    const { handlers } = scriptedApp({ pace: 1 });
+    server = await createWebServer({
+      handlers,
+      rendererDirectory: join(directory, 'renderer'),
+      port: 0,
+      redirectsOnce: true,
+    });
+    vi.spyOn(Date, 'now').mockReturnValue(Date.now() + 61_000);
+    expect((await ask('/open')).status).toBe(404);
+    vi.restoreAllMocks();
+    expect((await ask('/open')).headers.location).toBe(server.url);
+  });
+
   it('refuses a link that was not opened within ten minutes', async () => {
     vi.spyOn(Date, 'now').mockReturnValue(Date.now() + 10 * 60_000 + 1000);
     expect(await authenticate(server.host, 'link', linkKey())).toBe(REFUSED_CODE);

@@ -3,11 +3,14 @@ import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import type { Command } from 'commander';
+import { isSiteFilePath, siteFileExtensions } from '../../../shared/model/site-file-extensions.ts';
 import { help } from '../../../shared/words/cli.ts';
 import { openText } from '../../../shared/words/desktop.ts';
 import { ensureElectron } from '../../platform/electron-binary.ts';
-import { shippedDirectory } from '../../platform/resource-paths.ts';
+import { installDirectory } from '../../platform/resource-paths.ts';
+import { stopSignals } from '../../platform/stop-signals.ts';
 import type { CommandRunner, CommonOptions } from '../command-context.ts';
+import { type ExitCode, exitCodes } from '../exit-codes.ts';
 import type { Terminal } from '../terminal.ts';
 import { serve } from './serve.ts';
 
@@ -15,12 +18,11 @@ import { serve } from './serve.ts';
 const START_MS = 15_000;
 /** Muster itself exits with 1 after it has shown an error. */
 const OWN_EXIT_CODES: readonly (number | null)[] = [0, 1];
-const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
 interface OpenDeps {
   readonly terminal: Terminal;
   readonly options: () => CommonOptions;
-  readonly setExitCode: (code: 0 | 1) => void;
+  readonly setExitCode: (code: ExitCode) => void;
 }
 
 export function addOpenCommand(program: Command, run: CommandRunner, deps: OpenDeps): void {
@@ -28,6 +30,11 @@ export function addOpenCommand(program: Command, run: CommandRunner, deps: OpenD
     .command('open [site.yaml]')
     .description(help.open)
     .action(async (file: string | undefined) => {
+      // The app would ignore the file without a message.
+      if (file !== undefined && !isSiteFilePath(file)) {
+        deps.terminal.err(`${openText.notSiteFile(file, siteFileExtensions)}\n`);
+        return deps.setExitCode(exitCodes.badInput);
+      }
       // The desktop app opens the database itself, so this process must not.
       const result = await runDesktopApp(deps.terminal, deps.options().home, file);
       if ('exitCode' in result) return deps.setExitCode(result.exitCode === 0 ? 0 : 1);
@@ -50,7 +57,7 @@ async function runDesktopApp(
 ): Promise<{ readonly exitCode: number } | { readonly reason: string }> {
   if (!hasDisplay()) return { reason: openText.reasons.noDisplay };
   if (process.getuid?.() === 0) return { reason: openText.reasons.root };
-  const root = dirname(shippedDirectory('playbooks', 'ansible.cfg'));
+  const root = installDirectory();
   const electron = await ensureElectron(root, {
     onStart: (text) => terminal.err(`${text}\n`),
     onProgress: (text) => terminal.status(text),
@@ -69,22 +76,25 @@ async function runDesktopApp(
 async function follow(child: ChildProcess): ReturnType<typeof runDesktopApp> {
   const startedAt = Date.now();
   // The app cancels its runs before it exits, so wait for it. On Windows, `kill` would end it at once.
-  const forward = () => process.platform === 'win32' || child.kill('SIGTERM');
-  for (const signal of SIGNALS) process.on(signal, forward);
+  let wasStopped = false;
+  const forward = () => {
+    wasStopped = true;
+    if (process.platform !== 'win32') child.kill('SIGTERM');
+  };
+  for (const signal of stopSignals) process.on(signal, forward);
   try {
     await once(child, 'exit');
   } catch (error) {
     return { reason: openText.reasons.start(error instanceof Error ? error.message : String(error)) };
   } finally {
-    for (const signal of SIGNALS) process.off(signal, forward);
+    for (const signal of stopSignals) process.off(signal, forward);
   }
-  return resultOf(child, Date.now() - startedAt);
+  return wasStopped ? { exitCode: child.exitCode ?? 1 } : resultOf(child, Date.now() - startedAt);
 }
 
 function resultOf(child: ChildProcess, durationMs: number): Awaited<ReturnType<typeof runDesktopApp>> {
   const { exitCode, signalCode } = child;
-  const wasStopped =
-    child.killed || SIGNALS.some((signal) => signal === signalCode) || signalCode === 'SIGKILL';
+  const wasStopped = stopSignals.some((signal) => signal === signalCode) || signalCode === 'SIGKILL';
   if (wasStopped || OWN_EXIT_CODES.includes(exitCode) || durationMs > START_MS)
     return { exitCode: exitCode ?? 1 };
   if (signalCode === 'SIGTRAP' && restrictsUserNamespaces())

@@ -1,7 +1,7 @@
 import type { About } from '../../../shared/contract/app.ts';
 import type { FleetSnapshot } from '../../../shared/contract/fleet.ts';
-import { siteFileExtensions } from '../../../shared/contract/sites.ts';
 import type { ClusterId } from '../../../shared/model/ids.ts';
+import { siteFileExtensions } from '../../../shared/model/site-file-extensions.ts';
 import { FleetScreen } from '../../features/fleet/fleet-screen.tsx';
 import { withJumpHosts } from '../../features/host-keys/jump-hosts.ts';
 import type { ReadableFile } from '../../features/site-file/read-text.ts';

@@ -1,8 +1,8 @@
 import { useEffect, useRef, useState } from 'react';
 import type { SitePreview } from '../../../shared/contract/sites.ts';
-import { siteFileExtensions } from '../../../shared/contract/sites.ts';
 import { toWireError, type WireError } from '../../../shared/model/error.ts';
 import type { SiteId } from '../../../shared/model/ids.ts';
+import { siteFileExtensions } from '../../../shared/model/site-file-extensions.ts';
 import { text } from '../../../shared/words/text.ts';
 import type { Client } from '../../api/client.ts';
 import type { Connection } from '../../api/connection.ts';
