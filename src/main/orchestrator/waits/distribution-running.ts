@@ -2,7 +2,7 @@ import type { Cluster } from '../../../shared/model/cluster.ts';
 import { MusterError } from '../../../shared/model/error.ts';
 import type { Node } from '../../../shared/model/node.ts';
 import { traitsOf } from '../../../shared/rules/cluster/distributions.ts';
-import { findFatal, lastRelevantLine } from '../../../shared/rules/runs/explain-journal.ts';
+import { describeWait, findFatal } from '../../../shared/rules/runs/explain-journal.ts';
 import type { CallContext } from '../../platform/call-context.ts';
 import { journalCommand, unitCommand, versionCommand } from '../../ports/commands.ts';
 import type { ReadRunner } from '../../ports/hosts.ts';
@@ -32,13 +32,24 @@ export async function unitActive(ctx: CallContext, request: UnitRequest): Promis
   const activity = `${state.get('ActiveState') ?? 'unknown'} (${state.get('SubState') ?? 'unknown'})`;
   if (state.get('LoadState') !== 'loaded') return { state: 'pending', waitingFor, reason: 'not installed' };
   if (since === null) return { state: 'pending', waitingFor, reason: activity };
-  return checkJournal(ctx, request, { waitingFor, activity, invocation: state.get('InvocationID') ?? '' });
+  const invocation = state.get('InvocationID') ?? '';
+  return checkJournal(ctx, request, {
+    waitingFor,
+    activity,
+    invocation,
+    restarts: Number(state.get('NRestarts') ?? 0),
+  });
 }
 
 async function checkJournal(
   ctx: CallContext,
   { runner, node, unit, since }: UnitRequest,
-  status: { readonly waitingFor: string; readonly activity: string; readonly invocation: string },
+  status: {
+    readonly waitingFor: string;
+    readonly activity: string;
+    readonly invocation: string;
+    readonly restarts: number;
+  },
 ): Promise<CheckResult> {
   const hostTime = (since ?? 0) + (node.facts?.clockSkewMs ?? 0);
   const sinceSeconds = `@${Math.floor(hostTime / 1000) - 1}`;
@@ -49,9 +60,9 @@ async function checkJournal(
     journalCommand({ unit, lines: JOURNAL_LINES, since: sinceSeconds, ...invocation }),
   );
   const lines = stdout.split('\n').filter((line) => line !== '');
-  const fatal = findFatal(lines);
+  const fatal = findFatal(lines, status.restarts);
   if (fatal === null) {
-    const reason = lastRelevantLine(lines) ?? status.activity;
+    const reason = describeWait(lines) ?? status.activity;
     return { state: 'pending', waitingFor: status.waitingFor, reason };
   }
   const error = new MusterError('node-failed', `${node.hostname}: ${fatal.meaning}`, {

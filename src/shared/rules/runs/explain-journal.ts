@@ -1,10 +1,11 @@
 /**
  * A known journal message. RKE2 and K3s share the supervisor code, so their messages are the same. `fatal` needs a change by the
- * user. `waiting` may resolve itself and is shown as the reason for a wait. `noise` appears in every healthy start.
+ * user, and so does `crash` if the unit keeps restarting. `waiting` may resolve itself and is shown as the reason for a wait.
+ * `noise` appears in every healthy start.
  */
 interface JournalMessage {
   readonly id: string;
-  readonly kind: 'fatal' | 'waiting' | 'noise';
+  readonly kind: 'fatal' | 'crash' | 'waiting' | 'noise';
   readonly pattern: RegExp;
   readonly meaning: string;
   readonly fix: string;
@@ -39,15 +40,27 @@ const tokens: readonly Row[] = [
   ],
   [
     'token-wrong',
-    /\/v1-(?:rke2|k3s)\/(?!readyz)\S*: 401 Unauthorized|not authorized to (?:join|access)/i,
+    /\/v1-(?:rke2|k3s)\/(?!readyz)\S*: 401 Unauthorized|not authorized to (?:join|access)|(?:configuration from server|bootstrap cluster data): not authorized/i,
     'The cluster rejected the join token: its password is wrong.',
     'Compare the token with the file server/token on the initial server, then run the install again.',
   ],
   [
     'token-differs-from-data',
-    /bootstrap data already found and encrypted with different token|no bootstrap data found in datastore/i,
+    /bootstrap data already found and encrypted with different token/i,
     'The token does not match the one this cluster was created with.',
     'Restore the original token. It also encrypts the certificate authorities in etcd, so you cannot replace it by editing the configuration.',
+  ],
+  [
+    'no-bootstrap-data',
+    /no bootstrap data found in datastore/i,
+    "The datastore has no certificates for this token: the server's first start was interrupted, or the token was changed.",
+    'If this server has never run, roll back and install again. Otherwise, restore the original token.',
+  ],
+  [
+    'api-port',
+    /failed to get CA certs: Unauthorized/i,
+    'The join address leads to the Kubernetes API (port 6443) instead of the RKE2 supervisor (port 9345).',
+    'Check that the load balancer forwards port 9345 to port 9345 of the servers, and that the node joins on that port.',
   ],
   [
     'scheme',
@@ -162,13 +175,30 @@ const certificates: readonly Row[] = [
   ],
   [
     'tls-in-between',
-    /doesn't contain any IP SANs|CA cert validation failed/i,
+    /doesn't contain any IP SANs|CA cert validation failed.*(?:x509|tls:)/i,
     'A proxy between the node and the server terminates TLS, or a different program answers at the join address.',
     'Set the load balancer to TCP passthrough (no TLS termination), and check that the address points to the supervisor port.',
   ],
 ];
 
+const crashes: readonly Row[] = [
+  [
+    'component-exits',
+    // The cloud controller can lose a race at startup several times, and then recovers (k3s-io/k3s#7328).
+    /Shutdown request received: (?!.*cloud-controller-manager).*exited/i,
+    'The service keeps restarting because a Kubernetes component exits.',
+    "Check the extra flags of the component named in the journal line. Its own error is earlier in the node's journal.",
+  ],
+];
+
 const waiting: readonly Row[] = [
+  [
+    // Agents connect through a load balancer on their own host, which hides the real error.
+    'no-answer',
+    /failed to get CA certs: .*127\.0\.0\.1:\d+\/cacerts.*(?:EOF|connection reset by peer)/i,
+    'The node gets no answer from the join address.',
+    'Check that its name resolves on the node, that the server is running, and that no firewall blocks the port.',
+  ],
   [
     'too-many-files',
     /too many open files|failed to create fsnotify watcher/i,
@@ -219,7 +249,20 @@ const waiting: readonly Row[] = [
   ],
 ];
 
+/** Warnings of every healthy start. Unlike other noise, they say nothing about what the node is waiting for. */
+const harmless = [
+  'not running in CIS mode',
+  'no cached certificate available for preload',
+  'Host resolv\\.conf includes loopback',
+  'Failed to load kernel module nft',
+  'Failed to set sysctl',
+  'runtime core not ready',
+  'Failed to check local etcd status for learner management',
+  'Failed to list nodes with etcd role',
+];
+
 const noise: readonly Row[] = [
+  ...harmless,
   'Waiting for etcd server to become available',
   'Waiting for API server to become available',
   'Failed to test etcd connection',
@@ -245,6 +288,7 @@ function rows(kind: JournalMessage['kind'], table: readonly Row[]): readonly Jou
  */
 export const journalMessages: readonly JournalMessage[] = [
   ...rows('fatal', [...tokens, ...identity, ...certificates, ...host]),
+  ...rows('crash', crashes),
   ...rows('waiting', waiting),
   ...rows('noise', noise),
 ];
@@ -264,6 +308,8 @@ export interface JournalExplanation {
 }
 
 const MAX_LINE_LENGTH = 500;
+/** A component may exit once or twice while etcd recovers. */
+const CRASH_LOOP_RESTARTS = 3;
 
 /** Logged when the unit becomes ready. Earlier errors no longer matter. */
 const upAndRunning = /\b(?:rke2|k3s)(?: agent)? is up and running\b/i;
@@ -284,9 +330,10 @@ export function matchMessage(line: string): JournalMessage | null {
 
 /**
  * Explains one unit's journal lines (oldest first). Ignores noise and everything before the last successful start.
+ * @param restarts how often systemd has restarted the unit since it was last started by hand.
  * @returns fatal explanations first, each group with the latest first.
  */
-export function explainJournal(lines: readonly string[]): readonly JournalExplanation[] {
+export function explainJournal(lines: readonly string[], restarts = 0): readonly JournalExplanation[] {
   const found = new Map<string, JournalExplanation>();
   for (const line of linesSinceUp(lines)) {
     const text = matchMessage(line);
@@ -294,25 +341,40 @@ export function explainJournal(lines: readonly string[]): readonly JournalExplan
     const count = (found.get(text.id)?.count ?? 0) + 1;
     found.delete(text.id);
     const { id, meaning, fix } = text;
-    found.set(id, { id, fatal: text.kind === 'fatal', meaning, fix, line: messageOf(line), count });
+    const fatal = text.kind === 'fatal' || (text.kind === 'crash' && restarts >= CRASH_LOOP_RESTARTS);
+    found.set(id, { id, fatal, meaning, fix, line: messageOf(line), count });
   }
   const latestFirst = [...found.values()].reverse();
   return latestFirst.toSorted((a, b) => Number(b.fatal) - Number(a.fatal));
 }
 
 /** The latest fatal explanation, or null. */
-export function findFatal(lines: readonly string[]): JournalExplanation | null {
-  return explainJournal(lines).find((explanation) => explanation.fatal) ?? null;
+export function findFatal(lines: readonly string[], restarts = 0): JournalExplanation | null {
+  return explainJournal(lines, restarts).find((explanation) => explanation.fatal) ?? null;
 }
 
-/** The last warning or error that is not noise, or else the last line. Null if there are no lines. */
+/** The last warning or error that is not noise, or else the last line that is not a harmless warning. Null if there is none. */
 export function lastRelevantLine(lines: readonly string[]): string | null {
-  const present = linesSinceUp(lines).filter((line) => line.trim() !== '');
+  const isHarmless = (line: string) =>
+    matchMessage(line)?.kind === 'noise' && new RegExp(harmless.join('|'), 'i').test(line);
+  const present = linesSinceUp(lines).filter((line) => line.trim() !== '' && !isHarmless(line));
   const severe = present.filter(
     (line) => /\blevel=(?:warning|error|fatal|panic)\b/.test(line) && matchMessage(line)?.kind !== 'noise',
   );
   const last = severe.at(-1) ?? present.at(-1);
   return last === undefined ? null : messageOf(last);
+}
+
+/** The other `waiting` messages also appear briefly in a healthy start, where their fixes would do harm. */
+const connectionProblems = ['no-answer', 'server-unreachable', 'name-unknown'];
+
+/** {@link lastRelevantLine}, with its meaning and fix if the node cannot reach the cluster. */
+export function describeWait(lines: readonly string[]): string | null {
+  const line = lastRelevantLine(lines);
+  const known = line === null ? null : matchMessage(line);
+  return known !== null && connectionProblems.includes(known.id)
+    ? `${line}. ${known.meaning} ${known.fix}`
+    : line;
 }
 
 function linesSinceUp(lines: readonly string[]): readonly string[] {

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import {
+  describeWait,
   explainJournal,
   findFatal,
   journalMessages,
@@ -26,6 +27,13 @@ describe('known journal messages', () => {
     ['token-malformed', 'invalid token format'],
     ['token-wrong', `failed to get bootstrap data: ${url}/v1-rke2/server-bootstrap: 401 Unauthorized`],
     ['token-wrong', `failed to retrieve configuration from server: ${url}/v1-k3s/config: 401 Unauthorized`],
+    [
+      'token-wrong',
+      'Waiting to retrieve agent configuration; server is not ready: failed to retrieve configuration from server: not authorized',
+    ],
+    ['token-wrong', 'Error: preparing server: failed to bootstrap cluster data: not authorized'],
+    ['api-port', `Failed to validate connection to cluster at ${url}: failed to get CA certs: Unauthorized`],
+    ['no-bootstrap-data', 'no bootstrap data found in datastore - check server token value'],
     ['token-forbidden', `${url}/v1-rke2/server-bootstrap: 403 Forbidden`],
     ['token-differs-from-data', 'bootstrap data already found and encrypted with different token'],
     ['scheme', 'only https:// URLs are supported, invalid scheme: http'],
@@ -81,6 +89,46 @@ describe('known journal messages', () => {
   });
 
   it.each([
+    'Shutdown request received: "cloud-controller-manager exited: unable to load configmap"',
+    'CA cert validation failed: Get "https://127.0.0.1:6444/cacerts": context deadline exceeded',
+  ])('keeps waiting after %s', (message) => {
+    expect(findFatal([logged('error', message)], 5)).toBeNull();
+  });
+
+  it('explains a wait for the join address, but suggests no restore during an etcd election', () => {
+    const election = 'Failed to test etcd connection: etcdserver: no leader';
+    expect(describeWait([logged('info', election)])).toBe(election);
+    const silence = 'failed to get CA certs: Get "https://127.0.0.1:6444/cacerts": EOF';
+    expect(describeWait([logged('error', silence)])).toContain('no firewall blocks the port');
+  });
+
+  it('gives up on a component that exits only after three restarts', () => {
+    const lines = [logged('fatal', 'Shutdown request received: apiserver exited')];
+    expect(findFatal(lines, 2)).toBeNull();
+    expect(findFatal(lines, 3)).toMatchObject({ id: 'component-exits' });
+  });
+
+  it.each([
+    'not running in CIS mode',
+    'no cached certificate available for preload',
+    'Host resolv.conf includes loopback or multicast nameservers',
+    'Failed to load kernel module nft-expr-counter with modprobe',
+    'Failed to set sysctl: permission denied',
+    'Sending HTTP 503 response: runtime core not ready',
+    'Failed to check local etcd status for learner management',
+    'Failed to list nodes with etcd role',
+  ])('never shows "%s" as the reason for a wait', (message) => {
+    expect(lastRelevantLine([logged('info', 'Starting rke2'), logged('warning', message)])).toBe(
+      'Starting rke2',
+    );
+  });
+
+  it.each([
+    ['no-answer', 'failed to get CA certs: Get "https://127.0.0.1:6444/cacerts": EOF'],
+    [
+      'no-answer',
+      'failed to get CA certs: Get "https://127.0.0.1:6444/cacerts": read: connection reset by peer',
+    ],
     [
       'server-unreachable',
       `failed to get CA certs: Get "${url}/cacerts": dial tcp 10.0.0.1:9345: connect: connection refused`,
