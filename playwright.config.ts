@@ -7,6 +7,11 @@ const chromium = '/usr/bin/chromium';
 export default defineConfig({
   testDir: 'test/e2e',
   testMatch: '*.spec.ts',
+  // `npm test` runs the first project while Kubernetes is being built for the second.
+  projects: [
+    { name: 'browser', testIgnore: 'story.spec.ts' },
+    { name: 'cluster', testMatch: 'story.spec.ts' },
+  ],
   outputDir: 'test-results',
   snapshotPathTemplate: 'test/e2e/pictures/{arg}{ext}',
   // Hosts and processors are shared, so one test runs at a time.

@@ -15,8 +15,10 @@ const patient = { poll: { timeout: 120_000 } };
 /** Slow tests on hosts that `npm test` leaves to `npm run test:extended`. */
 const extended = [
   'ansible-by-hand',
+  'ansible-playbooks',
   'ansible-pythons',
   'cancel',
+  'data-directory',
   'distribution-*',
   'limit',
   'rollback-continue',

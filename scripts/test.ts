@@ -1,6 +1,6 @@
-import { existsSync } from 'node:fs';
 import { rootContext } from '../src/main/platform/call-context.ts';
 import { prepareDesktop } from '../test/desktop/machine.ts';
+import { ensureKubernetes } from '../test/lab/kubernetes/build.ts';
 import { prepareMachine } from '../test/lab/machine.ts';
 import { checkSteps } from './check-steps.ts';
 import { ensureBrowser } from './ensure-browser.ts';
@@ -35,10 +35,19 @@ async function whyNoHosts(): Promise<string | undefined> {
 }
 
 const noHosts = await whyNoHosts();
+// The first build takes minutes, and uses the time that the tests before the clusters leave idle.
+const building = noHosts === undefined ? ensureKubernetes(ctx).then(() => null, String) : null;
 const noBrowser = await ensureBrowser(ctx);
 const noDesktop = await prepareDesktop(ctx).catch(
   (error: unknown) => `cannot prepare the desktop: ${String(error)}`,
 );
+const endToEnd = (project: string): StepDefinition => ({
+  name: `end to end: ${project}`,
+  argv: ['playwright', 'test', '--project', project],
+  report: 'playwright',
+  live: true,
+  skip: noBrowser ?? noHosts,
+});
 await runAll([{ name: 'Ansible packages', argv: ['node', 'scripts/pack-ansible.ts'] }], 1);
 await runAll(checkSteps(), PARALLEL_CHECKS);
 await runAll(
@@ -52,23 +61,28 @@ await runAll(
       report: 'playwright',
       skip: noDesktop,
     },
-    {
-      name: 'integration',
-      argv: ['vitest', 'run', '--project', 'integration'],
-      report: 'vitest',
-      live: true,
-      skip: noHosts,
-    },
-    {
-      name: 'end to end',
-      argv: ['playwright', 'test'],
-      report: 'playwright',
-      live: true,
-      skip: noBrowser ?? (existsSync('playwright.config.ts') ? noHosts : 'no end-to-end tests'),
-    },
+    endToEnd('browser'),
   ],
   1,
 );
+const buildError = await building;
+if (buildError === null) {
+  const argv = ['vitest', 'run', '--project', 'integration'];
+  await runAll(
+    [{ name: 'integration', argv, report: 'vitest', live: true, skip: noHosts }, endToEnd('cluster')],
+    1,
+  );
+} else {
+  console.log(`FAILED  building Kubernetes\n${buildError}`);
+  results.push({
+    name: 'building Kubernetes',
+    passed: 0,
+    failed: 1,
+    skipped: [],
+    seconds: 0,
+    output: buildError,
+  });
+}
 const { line, ok } = summary(results);
 console.log(line);
 process.exitCode = ok ? 0 : 1;

@@ -34,7 +34,7 @@ describe.skipIf(!isRoot)('a bundle on a real host (skipped without root: hosts n
   let files: readonly BundleFile[];
 
   beforeAll(async () => {
-    artifacts = await packDistribution(rootContext(), { distribution: 'rke2', version: 'v1.20.2+rke2r1' });
+    artifacts = await packDistribution(rootContext(), { distribution: 'rke2', version: 'v1.34.4+rke2r1' });
     lab = await createLab({ name, servers: 1, agents: 0, diskMib: 160 });
     harness = remoteHarness({ secrets: { 'credential-key/keyed': await readFile(lab.keyPath, 'utf8') } });
     const login = credentialOf({ id: 'keyed', user: 'keyed', auth: byKey });
@@ -61,7 +61,7 @@ describe.skipIf(!isRoot)('a bundle on a real host (skipped without root: hosts n
   test('is copied to the host complete, readable and owned by root', async () => {
     expect(bundle).toMatchObject({
       distribution: 'rke2',
-      version: 'v1.20.2+rke2r1',
+      version: 'v1.34.4+rke2r1',
       architectures: ['amd64'],
     });
     expect((await gaps()).map(({ reason }) => reason)).toEqual(files.map(() => 'missing'));
@@ -97,11 +97,14 @@ describe.skipIf(!isRoot)('a bundle on a real host (skipped without root: hosts n
   });
 
   test('is refused before the upload if the host has no space', async () => {
-    await lab.sh('server-1', `rm ${staged}/*; fallocate -l 100M /var/lib/full`);
+    await lab.sh(
+      'server-1',
+      `rm ${staged}/*; fallocate -l $(($(df -m --output=avail /var/lib | tail -1) - 20))M /var/lib/full`,
+    );
     await expect(stage()).rejects.toMatchObject({
       code: 'disk-full',
       message: expect.stringMatching(
-        /^server-1 has \d+ MiB free on \S+, but the bundle needs 81 MiB in \/var\/lib\/muster\/bundle\.$/,
+        /^server-1 has \d+ MiB free on \S+, but the bundle needs \d+ MiB in \/var\/lib\/muster\/bundle\.$/,
       ),
     });
     expect(await lab.sh('server-1', `ls ${staged}`)).toBe('');

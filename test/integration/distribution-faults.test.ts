@@ -1,10 +1,10 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { createLab, type Lab, removeLab } from '../lab/lab.ts';
-import { condition, ManualCluster, until } from './manual-cluster.ts';
+import { condition, ManualCluster, until } from '../lab/manual-cluster.ts';
 
 const name = `test-fault-${process.pid}`;
 const isRoot = process.getuid?.() === 0;
-const version = 'v1.20.2+rke2r1';
+const version = 'v1.34.4+rke2r1';
 
 describe.skipIf(!isRoot)('faults of the stand-in for RKE2 (skipped without root: hosts need it)', () => {
   let lab: Lab;
@@ -54,7 +54,7 @@ describe.skipIf(!isRoot)('faults of the stand-in for RKE2 (skipped without root:
     });
     expect(node.metadata.labels).toMatchObject({ a: '1', b: '2' });
     expect(await lab.sh('server-1', 'ls /var/lib/rancher 2>/dev/null; readlink /srv/cluster/bin')).toMatch(
-      /^(rke2\n)?\/srv\/cluster\/data\/v1\.20\.2-rke2r1-/,
+      /^(rke2\n)?\/srv\/cluster\/data\/v1\.34\.4-rke2r1-/,
     );
   });
 
@@ -109,9 +109,12 @@ describe.skipIf(!isRoot)('faults of the stand-in for RKE2 (skipped without root:
       expect(journal).toContain(`Error encountered while importing ${images}/broken.tar.zst`);
       expect(journal).toContain('failed to pull image docker.io/a/b:1');
     });
-    expect(await lab.sh('server-1', '/srv/cluster/bin/crictl images')).toContain(
-      'rancher/mirrored-calico-node',
-    );
+    expect(
+      await lab.sh(
+        'server-1',
+        'CRI_CONFIG_FILE=/srv/cluster/agent/etc/crictl.yaml /srv/cluster/bin/crictl images',
+      ),
+    ).toContain('rancher/mirrored-calico-node');
   });
 
   test('refuses a token or address that does not match its data', async () => {
@@ -133,7 +136,9 @@ describe.skipIf(!isRoot)('faults of the stand-in for RKE2 (skipped without root:
   test('removes a custom data directory on uninstall', async () => {
     const output = await lab.exec('server-1', ['sh', '-c', 'RKE2_DATA_DIR=/srv/cluster rke2-uninstall.sh']);
     expect(output.code).toBe(0);
-    expect((await lab.exec('server-1', ['pgrep', '-fl', 'cluster'])).stdout).toBe('');
+    expect((await lab.exec('server-1', ['pgrep', '-fl', 'cluster|containerd-shim|/workload'])).stdout).toBe(
+      '',
+    );
     expect((await lab.exec('server-1', ['ls', '/srv/cluster'])).code).not.toBe(0);
   });
 });

@@ -1,11 +1,11 @@
 import { createHash } from 'node:crypto';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { createLab, type Lab, removeLab } from '../lab/lab.ts';
-import { condition, ManualCluster, until } from './manual-cluster.ts';
+import { condition, ManualCluster, until } from '../lab/manual-cluster.ts';
 
 const name = `test-k3s-${process.pid}`;
 const isRoot = process.getuid?.() === 0;
-const version = 'v1.20.2+k3s1';
+const version = 'v1.34.4+k3s1';
 const data = '/var/lib/rancher/k3s';
 
 describe.skipIf(!isRoot)('the stand-in for K3s (skipped without root: hosts need it)', () => {
@@ -93,9 +93,9 @@ describe.skipIf(!isRoot)('the stand-in for K3s (skipped without root: hosts need
     expect(await manual.start('agent-1', 'agent')).toBe(0);
   });
 
-  test('stops all components with the service', async () => {
+  test('stops all components with the service, but not the containers', async () => {
     await lab.sh('server-2', 'systemctl stop k3s');
-    expect((await lab.exec('server-2', ['pgrep', '-f', '/var/lib/rancher/k3s/data/'])).stdout).toBe('');
+    expect((await lab.exec('server-2', ['pgrep', '-l', '^(kube|etcd|flannel|containerd$)'])).stdout).toBe('');
     // One of two voters is gone: without a quorum nothing can be written until it is back.
     const written = await lab.exec('server-1', [
       'k3s',
@@ -114,7 +114,7 @@ describe.skipIf(!isRoot)('the stand-in for K3s (skipped without root: hosts need
   });
 
   test('evicts and reschedules pods when a node is drained', async () => {
-    await manual.kubectl('server-1', 'create deployment web --image=rancher/pause:3.1 --replicas=4');
+    await manual.kubectl('server-1', 'create deployment web --image=rancher/mirrored-pause:3.6 --replicas=4');
     await until(async () =>
       expect((await manual.kubectl('server-1', 'get pods -o wide')).match(/Running/g)?.length).toBe(4),
     );
@@ -146,7 +146,9 @@ describe.skipIf(!isRoot)('the stand-in for K3s (skipped without root: hosts need
       'find /etc/rancher /var/lib/rancher /usr/local/bin /run/k3s -type f',
     ]);
     expect(left.stdout).toBe('/etc/rancher/node/password\n');
-    expect((await lab.exec('agent-1', ['pgrep', '-fl', 'rancher'])).stdout).toBe('');
+    expect((await lab.exec('agent-1', ['pgrep', '-fl', 'rancher|containerd-shim|/workload'])).stdout).toBe(
+      '',
+    );
     expect((await lab.exec('agent-1', ['k3s-agent-uninstall.sh'])).code).not.toBe(0);
   });
 });

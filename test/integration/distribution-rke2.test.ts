@@ -1,11 +1,11 @@
 import { createHash } from 'node:crypto';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { createLab, type Lab, removeLab } from '../lab/lab.ts';
-import { condition, ManualCluster, until } from './manual-cluster.ts';
+import { condition, ManualCluster, until } from '../lab/manual-cluster.ts';
 
 const name = `test-rke2-${process.pid}`;
 const isRoot = process.getuid?.() === 0;
-const version = 'v1.20.2+rke2r1';
+const version = 'v1.34.4+rke2r1';
 const data = '/var/lib/rancher/rke2';
 const password = 'correct horse battery';
 
@@ -38,7 +38,7 @@ describe.skipIf(!isRoot)('the stand-in for RKE2 (skipped without root: hosts nee
 
   test('installs without starting, and prints its version before the first start', async () => {
     expect(await lab.sh('server-1', 'rke2 --version')).toMatch(
-      /^rke2 version v1\.20\.2\+rke2r1 \([0-9a-f]+\)\ngo version go/,
+      /^rke2 version v1\.34\.4\+rke2r1 \([0-9a-f]+\)\ngo version go/,
     );
     expect(await manual.show('server-1', 'server')).toMatchObject({ ActiveState: 'inactive' });
     expect(await lab.sh('server-1', `ls ${data}/agent/images`)).toContain('rke2-images.linux-amd64.tar.zst');
@@ -94,7 +94,7 @@ describe.skipIf(!isRoot)('the stand-in for RKE2 (skipped without root: hosts nee
 
   test('restarts a server with a wrong token in a loop', async () => {
     for (const [wrong, text] of [
-      ['not the password', '/v1-rke2/server-bootstrap: 401 Unauthorized'],
+      ['not the password', 'failed to bootstrap cluster data: not authorized'],
       [
         `K10${'0'.repeat(64)}::server:${password}`,
         `token CA hash does not match the Cluster CA certificate hash: ${'0'.repeat(64)} != `,
@@ -106,7 +106,7 @@ describe.skipIf(!isRoot)('the stand-in for RKE2 (skipped without root: hosts nee
         expect(Number((await manual.show('server-2', 'server')).NRestarts)).toBeGreaterThan(0),
       );
       const journal = await manual.journal('server-2', 'server');
-      expect(journal).toContain('level=fatal msg="starting kubernetes: preparing server: ');
+      expect(journal).toContain('level=fatal msg="Error: preparing server: ');
       expect(journal).toContain(text);
       await manual.stop('server-2', 'server');
     }
@@ -122,7 +122,7 @@ describe.skipIf(!isRoot)('the stand-in for RKE2 (skipped without root: hosts nee
     });
     await until(async () => {
       const lines = (await manual.journal('agent-1', 'agent')).match(
-        /Failed to validate connection to cluster at https:.*401 Unauthorized/g,
+        /level=info .*failed to retrieve configuration from server: not authorized/g,
       );
       expect(lines?.length).toBeGreaterThanOrEqual(3);
     });
@@ -291,13 +291,13 @@ describe.skipIf(!isRoot)('the stand-in for RKE2 (skipped without root: hosts nee
 
   test('a newer version shows only after the restart', async () => {
     await lab.sh('agent-1', `rm ${data}/agent/images/*`);
-    await manual.install('agent-1', 'agent', 'v1.20.3+rke2r1');
-    expect(await lab.sh('agent-1', 'rke2 --version')).toContain('v1.20.3+rke2r1');
+    await manual.install('agent-1', 'agent', 'v1.34.4+rke2r2');
+    expect(await lab.sh('agent-1', 'rke2 --version')).toContain('v1.34.4+rke2r2');
     expect((await manual.node('server-1', 'agent-1')).status.nodeInfo.kubeletVersion).toBe(version);
     await lab.sh('agent-1', 'systemctl restart rke2-agent');
     await until(async () =>
       expect((await manual.node('server-1', 'agent-1')).status.nodeInfo.kubeletVersion).toBe(
-        'v1.20.3+rke2r1',
+        'v1.34.4+rke2r2',
       ),
     );
   });
@@ -316,7 +316,9 @@ describe.skipIf(!isRoot)('the stand-in for RKE2 (skipped without root: hosts nee
     expect(output.stdout).toContain('Cleanup completed successfully');
     await lab.sh('agent-1', 'rm -rf /var/lib/artifacts');
     expect(await files('agent-1')).toBe(before);
-    expect((await lab.exec('agent-1', ['pgrep', '-fl', 'rancher'])).stdout).toBe('');
+    expect((await lab.exec('agent-1', ['pgrep', '-fl', 'rancher|containerd-shim|/workload'])).stdout).toBe(
+      '',
+    );
     const left = 'ls -d /etc/rancher /var/lib/rancher /run/k3s; ss -Hltn | grep -v :22; exit 0';
     expect((await lab.exec('agent-1', ['sh', '-c', left])).stdout).toBe('');
   });

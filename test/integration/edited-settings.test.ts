@@ -9,7 +9,7 @@ import type { CliResult, MusterCli } from '../support/muster-cli.ts';
 
 const name = `test-edited-${process.pid}`;
 const isRoot = process.getuid?.() === 0;
-const newer = 'v1.21.3+k3s1';
+const newer = 'v1.34.5+k3s1';
 const version = ['clusters', 'edge', 'version'];
 const tlsSans = ['clusters', 'edge', 'tlsSans'];
 
@@ -94,7 +94,7 @@ describe.skipIf(!isRoot)('a site file edited after the install (skipped without 
         file.setIn(version, newer);
         file.setIn(['clusters', 'edge', 'bundle'], newerBundle);
       },
-      /F146 server-1: K3s v1\.20\.2\+k3s1 is installed and running; the site file says v1\.21\.3\+k3s1/,
+      /F146 server-1: K3s v1\.34\.4\+k3s1 is installed and running; the site file says v1\.34\.5\+k3s1/,
     ],
   ];
 
@@ -150,7 +150,7 @@ describe.skipIf(!isRoot)('a site file edited after the install (skipped without 
     const result = await cli.run(['check', await siteWith()]);
     await lab.sh('server-1', `mv /root/k3s ${program}`);
     expect(textOf(result)).toMatch(
-      /F146 server-1: K3s v1\.21\.3\+k3s1 is installed, but v1\.20\.2\+k3s1 is running/,
+      /F146 server-1: K3s v1\.34\.5\+k3s1 is installed, but v1\.34\.4\+k3s1 is running/,
     );
   });
 

@@ -1,12 +1,12 @@
-import { readFile } from 'node:fs/promises';
+import { readFile, symlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { parse } from 'yaml';
 import { z } from 'zod';
 import { rootContext } from '../../src/main/platform/call-context.ts';
 import type { RunEvent } from '../../src/shared/model/event.ts';
-import { ensureControlPlane } from '../lab/distribution/control-plane.ts';
 import { defaultVersions } from '../lab/distribution/pack.ts';
+import { ensureKubernetes } from '../lab/kubernetes/build.ts';
 import { createLab, type Lab, removeLab } from '../lab/lab.ts';
 import { run } from '../lab/run-command.ts';
 import { cliFor, leftoversOn, processesOf, siteFor, stackOf } from '../support/cli-lab.ts';
@@ -171,7 +171,8 @@ describe.skipIf(!isRoot)('an RKE2 cluster of five hosts (skipped without root: h
     expect((await cli.run(['kubeconfig', '--out', kubeconfig])).code).toBe(0);
     const [entry] = kubeconfigFile.parse(parse(await readFile(kubeconfig, 'utf8'))).clusters;
     expect(entry?.cluster.server).toBe(`https://${lab.host('server-1').address}:6443`);
-    const kubectl = join(await ensureControlPlane(rootContext()), 'kubectl');
+    const kubectl = join(cli.directory, 'kubectl');
+    await symlink(join(await ensureKubernetes(rootContext()), 'kubernetes'), kubectl);
     const names = await run(kubectl, ['--kubeconfig', kubeconfig, 'get', 'nodes', '-o', 'name']);
     expect(names.trim().split('\n').toSorted()).toEqual(hosts.map((host) => `node/${host}`).toSorted());
   });

@@ -8,6 +8,7 @@ import type { ClusterAccess } from '../../src/main/ports/cluster-api.ts';
 import type { HostTarget } from '../../src/main/ports/host-target.ts';
 import { packDistribution } from '../lab/distribution/pack.ts';
 import { createLab, type Lab, removeLab } from '../lab/lab.ts';
+import { ManualCluster, until } from '../lab/manual-cluster.ts';
 import { clusterRow } from '../support/descriptions.ts';
 import { memoryBundles, memorySettings } from '../support/make-bundle.ts';
 import {
@@ -18,11 +19,10 @@ import {
   type RemoteHarness,
   remoteHarness,
 } from '../support/remote-harness.ts';
-import { ManualCluster, until } from './manual-cluster.ts';
 
 const name = `kube-${process.pid}`;
 const isRoot = process.getuid?.() === 0;
-const version = 'v1.20.2+rke2r1';
+const version = 'v1.34.4+rke2r1';
 const cluster = clusterRow({ version });
 
 describe.skipIf(!isRoot)('a real API server through SSH (skipped without root: hosts need it)', () => {

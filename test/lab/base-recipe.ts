@@ -9,12 +9,20 @@ export function mirror(): string {
   return process.env.MUSTER_LAB_MIRROR ?? 'http://deb.debian.org/debian';
 }
 
+/** The stand-in's container runtime. Only the programs stay, outside the PATH, so that a host has no containerd of its own. */
+const runtimePackages = ['containerd', 'runc', 'containernetworking-plugins'];
+const runtimePrograms = [
+  ...['/usr/bin/containerd', '/usr/bin/containerd-shim-runc-v2', '/usr/bin/ctr', '/usr/sbin/runc'],
+  ...['bridge', 'host-local', 'loopback', 'portmap'].map((name) => `/usr/lib/cni/${name}`),
+];
+
 /** What a plain server installation would have, and no more. `python3-apt` is for Ansible's package facts. */
 export const basePackages = [
   ...['systemd', 'systemd-sysv', 'dbus', 'openssh-server', 'sudo', 'kmod', 'procps', 'psmisc', 'util-linux'],
   ...['python3', 'python3-apt', 'python3-yaml', 'ca-certificates', 'curl', 'openssl'],
   ...['iproute2', 'iptables', 'iputils-ping', 'netcat-openbsd'],
   ...['tar', 'gzip', 'zstd', 'less', 'e2fsprogs', 'bash'],
+  ...runtimePackages,
 ] as const;
 
 /** The users of a host. Their passwords and keys are added when a host is created. */
@@ -64,6 +72,10 @@ cp --parents ${machineWide.join(' ')} /run/lab-kernel
 for name in ${machineWide.join(' ')}; do
   mount --bind "/run/lab-kernel/$name" "$name"
 done
+# systemd-nspawn mounts the hierarchies of cgroup v1 read-only, but containers need their own groups.
+for hierarchy in /sys/fs/cgroup/*; do
+  if [ ! -L "$hierarchy" ] && mountpoint -q "$hierarchy"; then mount -o remount,rw,bind "$hierarchy"; fi
+done
 `;
 
 const kernelSettingsUnit = `[Unit]
@@ -83,9 +95,9 @@ export const baseFiles: readonly { readonly path: string; readonly text: string;
   [
     { path: 'etc/ssh/sshd_config.d/lab.conf', text: sshd },
     { path: 'etc/sudoers.d/lab', text: sudoers, mode: 0o440 },
-    // The container has no kernel log of its own; the kubelet refuses to start without the device.
     { path: 'usr/local/lib/lab-kernel-settings', text: kernelSettings, mode: 0o755 },
     { path: 'etc/systemd/system/lab-kernel-settings.service', text: kernelSettingsUnit },
+    // The container has no kernel log of its own; the kubelet refuses to start without the device.
     { path: 'etc/tmpfiles.d/lab.conf', text: 'L+ /dev/kmsg - - - - /dev/null\n' },
     {
       path: 'etc/systemd/journald.conf.d/lab.conf',
@@ -99,6 +111,8 @@ export const baseSetup: readonly string[] = [
   // "*" and not "!": no password, but the account is not locked.
   ...users.map((person) => `usermod --password '*' ${person.name}`),
   'passwd --lock root',
+  `install -D -t /usr/lib/standin ${runtimePrograms.join(' ')}`,
+  `dpkg --purge ${runtimePackages.join(' ')}`,
   'systemctl disable e2scrub_all.timer apt-daily.timer apt-daily-upgrade.timer dpkg-db-backup.timer e2scrub_reap.service',
   'systemctl enable lab-kernel-settings.service',
   'systemctl set-default multi-user.target',

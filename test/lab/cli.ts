@@ -1,6 +1,9 @@
-import { Command } from 'commander';
+import { Command, Option } from 'commander';
 import { rootContext } from '../../src/main/platform/call-context.ts';
+import { defaultVersions, packDistribution } from './distribution/pack.ts';
 import { createLab, type Lab, labNames, openLab, removeLab } from './lab.ts';
+import { prepareMachine } from './machine.ts';
+import { ManualCluster } from './manual-cluster.ts';
 
 const started = Date.now();
 const stop = new AbortController();
@@ -23,6 +26,7 @@ interface UpOptions {
   readonly bare: number;
   readonly jump?: boolean;
   readonly diskMib?: number;
+  readonly cluster?: 'rke2' | 'k3s';
 }
 
 command('up', 'boot a lab; building the base tree comes first, once')
@@ -31,10 +35,24 @@ command('up', 'boot a lab; building the base tree comes first, once')
   .option('--bare <count>', 'hosts without a role', count, 0)
   .option('--jump', 'put the hosts behind a jump host')
   .option('--disk-mib <size>', 'give each host a /var/lib of this size', count)
-  .action(async (options: UpOptions) => {
+  .addOption(
+    new Option('--cluster <distribution>', 'start a cluster on the hosts, without Muster')
+      .choices(['rke2', 'k3s'])
+      .conflicts('jump'),
+  )
+  .action(async ({ cluster, ...options }: UpOptions) => {
+    if (cluster !== undefined) {
+      await prepareMachine(ctx);
+      await packDistribution(ctx, { distribution: cluster, version: defaultVersions[cluster] });
+    }
     const lab = await createLab({ ...options, context: ctx });
     await printStatus(lab);
     ctx.progress({ text: `lab "${lab.name}" is up` });
+    if (cluster === undefined) return;
+    ctx.progress({ text: 'starting the cluster (about a minute)' });
+    await new ManualCluster(lab, cluster).startCluster(defaultVersions[cluster]);
+    ctx.progress({ text: 'all nodes are Ready' });
+    console.log(`try: npm run lab -- exec --name ${lab.name} server-1 -- ${cluster} kubectl get pods -A`);
   });
 
 command('exec', 'run a command as root inside a host; its exit code is ours')

@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process';
-import { closeSync, openSync, readFileSync } from 'node:fs';
+import { closeSync, existsSync, openSync, readFileSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { CallContext } from '../../src/main/platform/call-context.ts';
@@ -11,11 +11,13 @@ import type { HostPaths } from './paths.ts';
 import type { HostInLab, HostState } from './state.ts';
 
 const bootLimitMs = 60_000;
+/** Whether the machine uses only cgroup v2. */
+const isUnified = existsSync('/sys/fs/cgroup/cgroup.controllers');
 
 /** Switches a host on and waits until its sshd listens. The host must be off. */
 export async function bootHost(ctx: CallContext, at: HostInLab): Promise<void> {
   const { host, own } = at;
-  const groups = await createCgroup(own.cgroup);
+  const groups = await createCgroup(isUnified ? `${own.cgroup}/loop` : own.cgroup);
   await writeFile(own.networkScript, networkScript(at));
   await writeFile(own.superviseScript, superviseScript(host, own, groups));
   const log = openSync(own.console, 'a');
@@ -77,10 +79,18 @@ function superviseScript(host: HostState, own: HostPaths, groups: readonly strin
   const nspawn = [
     'systemd-nspawn --quiet --boot --register=no --keep-unit --settings=no --console=pipe',
     '--link-journal=no --resolv-conf=off --timezone=off --capability=all',
+    // runc gives each container a keyring, and on cgroup v2 a BPF program for its devices.
+    '--system-call-filter=@keyring --system-call-filter=bpf',
     `--network-namespace-path=/run/netns/${own.netns}`,
     `--machine=${own.machine} --hostname=${host.name} --directory=${own.root}`,
     ...moduleBinds(),
   ].join(' ');
+  // On cgroup v2, only a group without processes can pass controllers on, and it takes no process afterwards.
+  // Each boot therefore gets a new group, which the loop below is not in.
+  const group = `/sys/fs/cgroup/${own.cgroup}/boot-$$`;
+  const start = isUnified
+    ? `sh -c 'mkdir ${group} && echo $$ > ${group}/cgroup.procs && exec ${nspawn}'`
+    : nspawn;
   return `#!/bin/sh
 # Enter the host's own control groups before anything else.
 ${groups.map((file) => `echo $$ > ${file}`).join('\n')}
@@ -88,7 +98,7 @@ ${groups.map((file) => `echo $$ > ${file}`).join('\n')}
 export SYSTEMD_NSPAWN_API_VFS_WRITABLE=network
 while :; do
   sh ${own.networkScript} || exit 1
-  ${nspawn}
+  ${start}
   # 133 is how systemd-nspawn says that the system inside asked for a reboot.
   [ $? -eq 133 ] || exit 0
 done

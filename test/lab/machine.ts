@@ -18,6 +18,7 @@ const needs: readonly Requirement[] = [
   { package: 'iproute2', command: 'ip', why: 'builds their network' },
   { package: 'openssh-client', command: 'ssh-keygen', why: 'makes their keys, logs in' },
   { package: 'openssl', command: 'openssl', why: 'hashes their passwords' },
+  { package: 'zstd', command: 'zstd', why: 'packs container images' },
   { package: 'python3-pip', command: 'pip3', why: 'downloads the Ansible that ships with Muster' },
 ];
 const keyring = '/usr/share/keyrings/debian-archive-keyring.gpg';

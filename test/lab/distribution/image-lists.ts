@@ -1,38 +1,41 @@
-/** Names of the images in each archive of a release, as the release's lists have them. */
+/** Names of the images in each archive of a release. The stand-in uses some of them (`flavour.py`). */
 
-/** RKE2's images that every node needs; the runtime image comes first. */
+/** Holds the programs of an RKE2 node. */
+export function rke2Runtime(version: string): string {
+  return `rancher/rke2-runtime:${imageTag(version)}`;
+}
+
+/** The other images that every RKE2 node needs. */
 export function rke2Core(version: string): readonly string[] {
-  const tag = imageTag(version);
   return [
-    `rancher/rke2-runtime:${tag}`,
-    `rancher/hardened-kubernetes:${tag}`,
-    'rancher/hardened-etcd:v3.4.23-build20230101',
-    'rancher/hardened-coredns:v1.8.0-build20230101',
-    'rancher/hardened-k8s-metrics-server:v0.3.6-build20230101',
-    'rancher/klipper-helm:v0.4.3',
-    'rancher/pause:3.2',
+    `rancher/hardened-kubernetes:${imageTag(version)}`,
+    'rancher/hardened-etcd:v3.6.4',
+    'rancher/hardened-coredns:v1.13.2',
+    'rancher/hardened-k8s-metrics-server:v0.8.0',
+    'rancher/klipper-helm:v0.9.10',
+    'rancher/mirrored-pause:3.6',
   ];
 }
 
 /** RKE2's images per network; each is an archive of its own, and canal is in the combined one too. */
 export const rke2Networks = {
-  canal: ['rancher/hardened-calico:v3.13.3-build20230101', 'rancher/hardened-flannel:v0.13.0-build20230101'],
-  cilium: ['rancher/mirrored-cilium-cilium:v1.9.4', 'rancher/mirrored-cilium-operator-generic:v1.9.4'],
-  calico: ['rancher/mirrored-calico-node:v3.18.1', 'rancher/mirrored-calico-kube-controllers:v3.18.1'],
+  canal: ['rancher/hardened-calico:v3.31.2', 'rancher/hardened-flannel:v0.27.4'],
+  cilium: ['rancher/mirrored-cilium-cilium:v1.18.4', 'rancher/mirrored-cilium-operator-generic:v1.18.4'],
+  calico: ['rancher/mirrored-calico-node:v3.31.2', 'rancher/mirrored-calico-kube-controllers:v3.31.2'],
 } as const satisfies Readonly<Record<string, readonly string[]>>;
 
 /** K3s' images. The program carries its own binaries, so none of them is needed to start. */
 export const k3sImages: readonly string[] = [
-  'rancher/coredns-coredns:1.8.0',
-  'rancher/klipper-helm:v0.4.3',
-  'rancher/klipper-lb:v0.1.2',
-  'rancher/local-path-provisioner:v0.0.19',
-  'rancher/metrics-server:v0.3.6',
-  'rancher/pause:3.1',
+  'rancher/mirrored-coredns-coredns:1.13.2',
+  'rancher/klipper-helm:v0.9.10',
+  'rancher/klipper-lb:v0.4.13',
+  'rancher/local-path-provisioner:v0.0.32',
+  'rancher/mirrored-metrics-server:v0.8.0',
+  'rancher/mirrored-pause:3.6',
 ];
 
 /** A version as an image tag, which has no plus sign. */
-export function imageTag(version: string): string {
+function imageTag(version: string): string {
   return version.replaceAll('+', '-');
 }
 

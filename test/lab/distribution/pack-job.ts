@@ -4,7 +4,7 @@ export interface PackJob {
   /** Short hexadecimal name of this build, as a release has its commit. */
   readonly commit: string;
   /** Folder of the programs; nothing where dummies are packed. */
-  readonly controlPlane: string | undefined;
+  readonly programs: string | undefined;
   readonly output: string;
   readonly scratch: string;
 }

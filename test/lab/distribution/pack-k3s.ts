@@ -12,8 +12,7 @@ const installScript = new URL('k3s/install.sh', import.meta.url).pathname;
 
 /** Lays out K3s' release artifacts in `job.output`. */
 export async function packK3s(ctx: CallContext, job: PackJob): Promise<void> {
-  const layer = join(job.scratch, 'runtime.tar');
-  await packRuntimeLayer(ctx, { layer, scratch: job.scratch, controlPlane: job.controlPlane });
+  const layer = await packRuntimeLayer(ctx, job);
   await run('zstd', ['-q', '-3', '-T0', '--rm', '-f', layer], ctx);
   const name = job.architecture === 'amd64' ? 'k3s' : `k3s-${job.architecture}`;
   const program = {
@@ -25,8 +24,7 @@ export async function packK3s(ctx: CallContext, job: PackJob): Promise<void> {
   await packProgram(ctx, { ...program, payload: `${layer}.zst` });
   await rename(program.output, join(job.output, name));
   const archive = join(job.output, `k3s-airgap-images-${job.architecture}.tar.zst`);
-  const images = k3sImages.map((reference) => ({ reference }));
-  await packImages(ctx, images, { archive, scratch: job.scratch, architecture: job.architecture });
+  await packImages(ctx, job, { path: archive, references: k3sImages });
   await writeFile(join(job.output, 'k3s-images.txt'), listText(k3sImages));
   await writeChecksums(job.output, join(job.output, `sha256sum-${job.architecture}.txt`));
   await copyFile(installScript, join(job.output, 'install.sh'));

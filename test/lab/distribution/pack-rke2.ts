@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import type { CallContext } from '../../../src/main/platform/call-context.ts';
 import { run } from '../run-command.ts';
 import { writeChecksums } from './checksums.ts';
-import { listText, rke2Core, rke2Networks } from './image-lists.ts';
-import { type PackedImage, packImages, packRuntimeLayer } from './images.ts';
+import { listText, rke2Core, rke2Networks, rke2Runtime } from './image-lists.ts';
+import { type ImageArchive, packImages, packRuntimeLayer } from './images.ts';
 import type { PackJob } from './pack-job.ts';
 import { packProgram } from './program.ts';
 
@@ -14,37 +14,26 @@ const sources = new URL('rke2/', import.meta.url).pathname;
 export async function packRke2(ctx: CallContext, job: PackJob): Promise<void> {
   const suffix = `linux-${job.architecture}`;
   await packBundle(ctx, job, join(job.output, `rke2.${suffix}.tar.gz`));
-  const layer = join(job.scratch, 'runtime.tar');
-  await packRuntimeLayer(ctx, { layer, scratch: job.scratch, controlPlane: job.controlPlane });
+  const runtime = { reference: rke2Runtime(job.version), layer: await packRuntimeLayer(ctx, job) };
   const core = rke2Core(job.version);
-  const canal = rke2Networks.canal;
-  const sets: Readonly<Record<string, readonly string[]>> = {
-    '': [...core, ...canal],
-    ...named(rke2Networks),
-  };
-  for (const [set, images] of Object.entries(sets)) {
-    const base = join(job.output, `rke2-images${set}.${suffix}`);
-    const packed = images.map(
-      (reference): PackedImage => (reference === core[0] ? { reference, layer } : { reference }),
+  const pack = async (name: string, images: Omit<ImageArchive, 'path'>) => {
+    const base = join(job.output, `${name}.${suffix}`);
+    await packImages(ctx, job, { path: `${base}.tar.zst`, ...images });
+    await writeFile(
+      `${base}.txt`,
+      listText([...(images.runtime ? [runtime.reference] : []), ...images.references]),
     );
-    await packImages(ctx, packed, {
-      archive: `${base}.tar.zst`,
-      scratch: job.scratch,
-      architecture: job.architecture,
-    });
-    await writeFile(`${base}.txt`, listText(images));
-  }
+  };
+  await pack('rke2-images', { references: [...core, ...rke2Networks.canal], runtime });
+  for (const [name, references] of Object.entries(rke2Networks))
+    await pack(`rke2-images-${name}`, { references });
   await writeFile(
     join(job.output, `rke2-images-all.${suffix}.txt`),
-    listText([...core, ...Object.values(rke2Networks).flat()]),
+    listText([runtime.reference, ...core, ...Object.values(rke2Networks).flat()]),
   );
   await writeChecksums(job.output, join(job.output, `sha256sum-${job.architecture}.txt`));
   // As in a release the install script stands outside the checksums.
   await copyFile(join(sources, 'install.sh'), join(job.output, 'install.sh'));
-}
-
-function named(networks: typeof rke2Networks): Record<string, readonly string[]> {
-  return Object.fromEntries(Object.entries(networks).map(([name, images]) => [`-${name}`, images]));
 }
 
 async function packBundle(ctx: CallContext, job: PackJob, archive: string): Promise<void> {

@@ -4,9 +4,9 @@ import { mkdir, readdir, readFile, rename, rm, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { type CallContext, rootContext } from '../../../src/main/platform/call-context.ts';
+import { ensureKubernetes } from '../kubernetes/build.ts';
 import { withLock } from '../lock.ts';
 import { cacheRoot } from '../paths.ts';
-import { ensureControlPlane } from './control-plane.ts';
 import type { PackJob } from './pack-job.ts';
 import { packK3s } from './pack-k3s.ts';
 import { packRke2 } from './pack-rke2.ts';
@@ -14,7 +14,7 @@ import { packRke2 } from './pack-rke2.ts';
 /** Which product to pack, and as what. */
 export interface PackRequest {
   readonly distribution: 'rke2' | 'k3s';
-  /** For example v1.20.2+rke2r1. Every version contains the same programs. */
+  /** For example v1.34.4+rke2r1. Every version contains the same programs, which behave as that version. */
   readonly version: string;
   /** The lab's hosts are amd64; of other architectures only dummies are packed. Default amd64. */
   readonly architecture?: 'amd64' | 'arm64';
@@ -23,21 +23,21 @@ export interface PackRequest {
 const here = new URL('.', import.meta.url).pathname;
 
 /** Versions that labs and tests use when none is asked for. */
-export const defaultVersions = { rke2: 'v1.20.2+rke2r1', k3s: 'v1.20.2+k3s1' } as const;
+export const defaultVersions = { rke2: 'v1.34.4+rke2r1', k3s: 'v1.34.4+k3s1' } as const;
 
 /**
- * Packs one release of the stand-in into the cache and returns its folder. The first call on a machine builds the control plane,
+ * Packs one release of the stand-in into the cache and returns its folder. The first call on a machine builds Kubernetes,
  * which takes minutes.
- * @throws Error if the control plane cannot be built or a tool is missing.
+ * @throws Error if Kubernetes cannot be built or a tool is missing.
  */
 export async function packDistribution(ctx: CallContext, request: PackRequest): Promise<string> {
   const architecture = request.architecture ?? 'amd64';
-  const controlPlane = architecture === 'amd64' ? await ensureControlPlane(ctx) : undefined;
+  const programs = architecture === 'amd64' ? await ensureKubernetes(ctx) : undefined;
   const commit = await sourceDigest([
     request.distribution,
     request.version,
     architecture,
-    basename(controlPlane ?? ''),
+    basename(programs ?? ''),
   ]);
   const output = join(
     cacheRoot(),
@@ -47,7 +47,7 @@ export async function packDistribution(ctx: CallContext, request: PackRequest): 
   const what = `the artifacts of ${request.distribution} ${request.version}`;
   await withLock(ctx, { file: join(cacheRoot(), 'locks', `${basename(output)}.lock`), what }, async () => {
     if (existsSync(output)) return;
-    ctx.progress({ text: `packing ${what}, about 15 s` });
+    ctx.progress({ text: `packing ${what}, about 5 s` });
     const unfinished = `${output}.unfinished`;
     const scratch = `${output}.scratch`;
     for (const folder of [unfinished, scratch]) await rm(folder, { recursive: true, force: true });
@@ -56,7 +56,7 @@ export async function packDistribution(ctx: CallContext, request: PackRequest): 
       version: request.version,
       architecture,
       commit,
-      controlPlane,
+      programs,
       output: unfinished,
       scratch,
     };

@@ -111,13 +111,14 @@ K3S_DATA_DIR=${K3S_DATA_DIR:-/var/lib/rancher/k3s}
 for service in /etc/systemd/system/k3s*.service; do
   [ -s "$service" ] && systemctl stop "$(basename "$service")"
 done
-for exe in /proc/[0-9]*/exe; do
-  case $(readlink "$exe" 2>/dev/null) in
-    "$K3S_DATA_DIR"/data/*) pid=${exe#/proc/}; kill -9 "${pid%/exe}" 2>/dev/null ;;
-  esac
-done
+# Containers are the descendants of the shims that were started from the data directory.
+kill_tree() {
+  for child in $(pgrep -P "$1"); do (kill_tree "$child"); done
+  kill -9 "$1" 2>/dev/null
+}
+for shim in $(pgrep -f "^$K3S_DATA_DIR/data/[^/]*/bin/containerd-shim"); do kill_tree "$shim"; done
 for path in /run/k3s /var/lib/kubelet/pods /var/lib/kubelet/plugins /run/netns/cni-; do
-  awk -v path="$path" '$2 ~ ("^" path) { print $2 }' /proc/self/mounts | sort -r | while read -r mount; do umount -f "$mount"; done
+  awk -v path="$path" '$2 ~ ("^" path) { print $2 }' /proc/self/mounts | sort -r | while read -r mount; do umount -l "$mount" && rm -rf "$mount"; done
   rm -rf "$path"
 done
 for link in cni0 flannel.1 flannel-v6.1 kube-ipvs0 flannel-wg flannel-wg-v6; do

@@ -10,17 +10,17 @@ systemctl stop rke2-server.service
 systemctl stop rke2-agent.service
 
 { set +x; } 2>/dev/null
-# Components are the processes whose program lies below the data directory.
-for exe in /proc/[0-9]*/exe; do
-  case $(readlink "$exe" 2>/dev/null) in
-    "$RKE2_DATA_DIR"/*) pid=${exe#/proc/}; kill -9 "${pid%/exe}" 2>/dev/null ;;
-  esac
-done
+# Containers are the descendants of the shims that were started from the data directory.
+kill_tree() {
+  for child in $(pgrep -P "$1"); do (kill_tree "$child"); done
+  kill -9 "$1" 2>/dev/null
+}
+for shim in $(pgrep -f "^$RKE2_DATA_DIR/data/[^/]*/bin/containerd-shim"); do kill_tree "$shim"; done
 set -x
 
 unmount_and_remove() {
   { set +x; } 2>/dev/null
-  awk -v path="$1" '$2 ~ ("^" path) { print $2 }' /proc/self/mounts | sort -r | while read -r mount; do umount "$mount" && rm -rf "$mount"; done
+  awk -v path="$1" '$2 ~ ("^" path) { print $2 }' /proc/self/mounts | sort -r | while read -r mount; do umount -l "$mount" && rm -rf "$mount"; done
   rm -rf "$1"
   set -x
 }

@@ -4,9 +4,10 @@ import signal
 import threading
 import time
 
-from . import balancer, client, images, journal, kube, node, settings as configuration, system, tokens
+from . import balancer, client, containerd, images, journal, kube, node, settings as configuration, system, tokens
 
 _RETRY_SECONDS = 2
+_NOT_AUTHORIZED = "Waiting to retrieve agent configuration; server is not ready: failed to retrieve configuration from server: not authorized"
 
 
 class Agent:
@@ -32,20 +33,27 @@ class Agent:
             raise journal.Fatal(f"only https:// URLs are supported, invalid scheme: {url}")
         token = tokens.parse(self.settings.token, "node")
         journal.info(f"Starting {self.flavour.name} agent {self.flavour.version} ({self.flavour.commit[:8]})")
-        self.supervisor = self._connect(url, token)
-        self.images.import_new()
+        journal.startup_noise()
+        self.supervisor, cluster = self._connect(url, token)
         self.images.stage_runtime()
         self.node = node.Node(self.settings, self.runtime, f"https://127.0.0.1:{self.flavour.agent_balancer_port}")
         self._retry("Failed to retrieve agent configuration", lambda: self.node.request_identity(self.supervisor))
+        if not system.switch("HOLLOW"):
+            self.node.components.append(containerd.start(self.settings, self.runtime))
+        self._import_images()
         self.balancer.set_servers(url, self._servers())
         self.balancer.start()
-        self.node.start_kubelet()
-        self.node.write_static_pods(["kube-proxy"])
+        self.node.start_kubelet(cluster)
+        self.node.start_network(cluster)
         self.api = kube.Api(f"https://127.0.0.1:{self.flavour.agent_balancer_port}", self.supervisor.ca, f"{self.node.base}/client-kubelet")
         self._retry("Waiting for the API server", self._probe)
         system.notify("READY=1")
         journal.info(f"{self.flavour.name} agent is up and running")
         self._tend()
+
+    def _import_images(self):
+        if not system.switch("HOLLOW"):
+            self.images.import_new()
 
     def _retry(self, what, attempt):
         while True:
@@ -57,7 +65,7 @@ class Agent:
                 time.sleep(_RETRY_SECONDS)
 
     def _connect(self, url, token):
-        """The first contact. The servers an earlier start remembered stand in for a registration address that is gone."""
+        """The first contact; gives the supervisor and the cluster's settings. The servers an earlier start remembered stand in for a registration address that is gone."""
         remembered = self.balancer.saved()
         others = remembered.get("ServerAddresses", []) if remembered.get("ServerURL") == url else []
         urls = [url] + [f"https://{address.rsplit(':', 1)[0]}:{self.flavour.supervisor_port}" for address in others]
@@ -65,14 +73,15 @@ class Agent:
             first = None
             for candidate in dict.fromkeys(urls):
                 try:
-                    supervisor = client.Supervisor(self.flavour, candidate, token).trust()
-                    supervisor.call("/config")
-                    return supervisor
+                    supervisor = client.Supervisor(self.flavour, candidate, token, is_agent=True).trust()
+                    return supervisor, supervisor.json("/config")["cluster"]
                 except client.RequestFailed as problem:
+                    if problem.status == 401:
+                        first = first or _NOT_AUTHORIZED
                     first = first or f"Failed to validate connection to cluster at {candidate}: {problem}"
                 except journal.Fatal as problem:
                     first = first or str(problem)
-            journal.error(first)
+            (journal.info if first is _NOT_AUTHORIZED else journal.error)(first)
             time.sleep(_RETRY_SECONDS)
 
     def _servers(self):
@@ -98,13 +107,12 @@ class Agent:
         rounds = 0
         while not self.stopping.wait(1):
             rounds += 1
-            self.node.component.tend()
-            self.images.import_new()
+            for component in self.node.components:
+                component.tend()
+            self._import_images()
             try:
                 annotated = annotated or self.node.annotate(self.api)
                 if rounds % 10 == 0:
                     self._refresh_servers()
             except client.RequestFailed as problem:
                 journal.warning(f"Failed to reach the API server: {problem}")
-        if not self.flavour.components_survive:
-            self.node.component.stop()

@@ -3,6 +3,7 @@
 import json
 import socket
 import threading
+import time
 
 from . import system
 
@@ -43,16 +44,19 @@ class Balancer:
         for server in servers:
             host, _, port = server.rpartition(":")
             try:
-                return server, socket.create_connection((host.strip("[]"), int(port)), timeout=3)
+                return socket.create_connection((host.strip("[]"), int(port)), timeout=3)
             except OSError:
                 with self.lock:
                     # The next connection starts with a server that may be alive.
                     if self.servers[:1] == [server]:
                         self.servers = self.servers[1:] + [server]
-        return None, None
+        return None
 
     def _serve(self, connection):
-        _, upstream = self._dial()
+        # A kubelet that is refused retries later and later. Holding its connection lets it register as soon as the API is up.
+        deadline = time.monotonic() + 9
+        while (upstream := self._dial()) is None and time.monotonic() < deadline:
+            time.sleep(0.2)
         if upstream is None:
             connection.close()
             return

@@ -58,6 +58,7 @@ def _reason(problem, host, port):
 def context(ca_pem=None, certificate=None):
     """TLS settings: trusting nothing but `ca_pem`, or anything where it is None."""
     made = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    made.idle = {}
     if ca_pem is None:
         made.check_hostname = False
         made.verify_mode = ssl.CERT_NONE
@@ -68,20 +69,35 @@ def context(ca_pem=None, certificate=None):
     return made
 
 
+def exchange(url, tls, method, body, headers, timeout):
+    """The response and its body. Connections are kept with `tls`, because handshakes would be most of an idle server's work."""
+    parts = urllib.parse.urlsplit(url)
+    idle = tls.idle.setdefault((parts.netloc, timeout), [])
+    while True:
+        try:
+            connection, reused = idle.pop(), True
+        except IndexError:
+            connection, reused = http.client.HTTPSConnection(parts.hostname, parts.port, context=tls, timeout=timeout), False
+        try:
+            connection.request(method, parts.path + (f"?{parts.query}" if parts.query else ""), body, headers or {})
+            answer = connection.getresponse()
+            content = answer.read()
+        except (OSError, http.client.HTTPException) as problem:
+            connection.close()
+            if reused and not isinstance(problem, TimeoutError):
+                continue
+            raise
+        idle.append(connection)
+        return answer, content
+
+
 def request(url, tls, method="GET", body=None, headers=None, timeout=TIMEOUT_SECONDS):
     """Body of a successful answer as bytes. Raises RequestFailed otherwise."""
-    parts = urllib.parse.urlsplit(url)
-    host, port = parts.hostname or "", parts.port or 443
-    connection = http.client.HTTPSConnection(host, port, context=tls, timeout=timeout)
-    target = parts.path + (f"?{parts.query}" if parts.query else "")
     try:
-        connection.request(method, target, body, headers or {})
-        answer = connection.getresponse()
-        content = answer.read()
+        answer, content = exchange(url, tls, method, body, headers, timeout)
     except (OSError, http.client.HTTPException) as problem:
-        raise RequestFailed(f'{method.capitalize()} "{url}": {_reason(problem, host, port)}') from problem
-    finally:
-        connection.close()
+        parts = urllib.parse.urlsplit(url)
+        raise RequestFailed(f'{method.capitalize()} "{url}": {_reason(problem, parts.hostname, parts.port or 443)}') from problem
     if answer.status >= 300:
         raise RequestFailed(f"{url}: {answer.status} {answer.reason}", answer.status)
     return content
@@ -90,12 +106,13 @@ def request(url, tls, method="GET", body=None, headers=None, timeout=TIMEOUT_SEC
 class Supervisor:
     """A cluster's registration address together with the token to use there."""
 
-    def __init__(self, flavour, url, token):
+    def __init__(self, flavour, url, token, is_agent=False):
         if not url.startswith("https://"):
             raise journal.Fatal(f"only https:// URLs are supported, invalid scheme: {url}")
         self.flavour = flavour
         self.url = url.rstrip("/")
         self.token = token
+        self.is_agent = is_agent
         self.ca = ""
 
     def trust(self):
@@ -103,7 +120,7 @@ class Supervisor:
         try:
             bundle = request(f"{self.url}/cacerts", context())
         except RequestFailed as problem:
-            raise RequestFailed(f"failed to get CA certs: {problem}") from problem
+            raise RequestFailed(f"failed to get CA certs: {self._first_contact_reason(problem)}") from problem
         found = tokens.ca_hash(bundle)
         if self.token.ca_hash is None:
             journal.warning("Cluster CA certificate is not trusted by the host CA bundle, but the token does not include a CA hash. Use the full token from the server's node-token file to enable Cluster CA validation.")
@@ -116,6 +133,15 @@ class Supervisor:
         self.ca = bundle.decode()
         return self
 
+    def _first_contact_reason(self, problem):
+        if problem.status == 401:
+            # RKE2's API server answered instead of its supervisor.
+            return "Unauthorized"
+        if problem.status == 0 and self.is_agent:
+            # A real agent connects through its own load balancer, which hides the reason.
+            return 'Get "https://127.0.0.1:6444/cacerts": EOF'
+        return str(problem)
+
     def call(self, path, method="GET", body=None, headers=None, timeout=TIMEOUT_SECONDS):
         """One authenticated request below the product's prefix."""
         if self.token.user == "bootstrap":
@@ -123,7 +149,12 @@ class Supervisor:
         else:
             login = "Basic " + base64.b64encode(f"{self.token.user}:{self.token.password}".encode()).decode()
         merged = {"Authorization": login, **(headers or {})}
-        return request(f"{self.url}{self.flavour.api}{path}", context(self.ca), method, body, merged, timeout)
+        try:
+            return request(f"{self.url}{self.flavour.api}{path}", context(self.ca), method, body, merged, timeout)
+        except RequestFailed as problem:
+            if problem.status == 401:
+                raise RequestFailed("not authorized", 401) from problem
+            raise
 
     def json(self, path):
         return json.loads(self.call(path))

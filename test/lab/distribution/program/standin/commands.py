@@ -1,27 +1,35 @@
-"""The smaller commands: tokens, snapshots, certificates, kubectl and crictl."""
+"""The smaller commands: tokens, snapshots, certificates, kubectl, crictl and ctr."""
 
 import glob
 import json
 import os
 import secrets
-import sys
 import time
 
-from . import certificates, client, images, journal, kube, settings as configuration, snapshots, system, tokens
+from . import certificates, client, containerd, journal, kube, settings as configuration, snapshots, system, tokens
 
 
 def _settings(flavour):
     return configuration.load(flavour, "server", [])
 
 
-def kubectl(flavour, arguments):
-    """Replaces this process by kubectl with the admin kubeconfig."""
-    settings = _settings(flavour)
-    program = settings.path("bin", "kubectl")
+def _replace_with(flavour, name, arguments, **defaults):
+    program = _settings(flavour).path("bin", name)
     if not os.path.exists(program):
-        raise journal.Fatal(f"kubectl is not there before the service was started once: {program}")
-    os.environ.setdefault("KUBECONFIG", settings.text("write-kubeconfig", flavour.kubeconfig))
-    os.execv(program, ["kubectl", *arguments])
+        raise journal.Fatal(f"{name} is not there before the service was started once: {program}")
+    os.execve(program, [name, *arguments], {**defaults, **os.environ})
+
+
+def kubectl(flavour, arguments):
+    _replace_with(flavour, "kubectl", arguments, KUBECONFIG=_settings(flavour).text("write-kubeconfig", flavour.kubeconfig))
+
+
+def crictl(flavour, arguments):
+    _replace_with(flavour, "crictl", arguments, CRI_CONFIG_FILE=_settings(flavour).path("agent", "etc", "crictl.yaml"))
+
+
+def ctr(flavour, arguments):
+    _replace_with(flavour, "ctr", arguments, CONTAINERD_ADDRESS=containerd.SOCKET, CONTAINERD_NAMESPACE="k8s.io", CONTAINERD_SNAPSHOTTER="native")
 
 
 def token(flavour, arguments):
@@ -104,19 +112,3 @@ def certificate(flavour, arguments):
     print("\nFILENAME   SUBJECT   EXPIRES   STATUS\n--------   -------   -------   ------")
     for row in rows:
         print(f"{row['Filename']}   {row['Subject']}   {row['ExpiryTime']}   {row['Status']}")
-
-
-def crictl(flavour, arguments):
-    """`crictl images [-o json]`: what was imported from archives."""
-    if arguments[:1] not in (["images"], ["image"]):
-        sys.exit("only `crictl images` is known here")
-    settings = configuration.load(flavour, "agent", [])
-    records = images.Images(settings, images.Runtime(settings)).known().values()
-    names = sorted({tag for record in records for tag in record["images"]})
-    if "json" in " ".join(arguments):
-        print(json.dumps({"images": [{"id": f"sha256:{abs(hash(name)):064x}", "repoTags": [f"docker.io/{name}"], "repoDigests": []} for name in names]}, indent=2))
-        return
-    print(f"{'IMAGE':<60} TAG")
-    for name in names:
-        repository, _, tag = name.rpartition(":")
-        print(f"docker.io/{repository:<50} {tag}")

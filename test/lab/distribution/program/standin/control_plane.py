@@ -4,10 +4,7 @@ import json
 import os
 import socket
 
-from . import certificates, processes, system
-
-#: Small collections keep three servers and their tests inside a laptop's memory.
-_TUNING = {"GOGC": "50"}
+from . import certificates, system
 
 
 class ControlPlane:
@@ -19,7 +16,6 @@ class ControlPlane:
         self.runtime = runtime
         self.tls = settings.path("server", "tls")
         self.cred = settings.path("server", "cred")
-        self.logs = settings.path("server", "logs")
 
     def authority_files(self):
         """What a joining server fetches: every authority with its key, and the key that signs service account tokens."""
@@ -79,16 +75,14 @@ class ControlPlane:
         path = self.settings.text("write-kubeconfig", self.flavour.kubeconfig)
         system.write(path, self.kubeconfig("admin"), int(self.settings.text("write-kubeconfig-mode", "0600"), 8))
 
-    def _component(self, name, arguments, **environment):
-        command = [os.path.join(self.runtime.bin, name), *arguments, *(f"--{item}" for item in self.settings.items(f"{name}-arg"))]
-        shown = {"KUBE_PACKED_VERSION": self.flavour.version, **_TUNING, **environment}
-        return processes.Component(name, command, f"{self.logs}/{name}.log", shown, self.flavour.components_survive)
+    def _command(self, name, arguments):
+        return [os.path.join(self.runtime.bin, name), *arguments, *self.settings.flags(name)]
 
-    def api_server(self, supervisor_url):
+    def api_server(self, supervisor_address):
         tls = self.tls
         address = self.settings.text("advertise-address", self.settings.node_ip)
-        return self._component("kube-apiserver", [
-            f"--advertise-address={address}", "--secure-port=6443", "--insecure-port=0", "--bind-address=0.0.0.0", "--allow-privileged=true",
+        return self._command("kube-apiserver", [
+            f"--advertise-address={address}", "--secure-port=6443", "--bind-address=0.0.0.0", "--allow-privileged=true",
             "--anonymous-auth=false", "--authorization-mode=Node,RBAC", "--enable-admission-plugins=NodeRestriction", "--profiling=false",
             "--etcd-servers=https://127.0.0.1:2379", f"--etcd-cafile={tls}/etcd/server-ca.crt", f"--etcd-certfile={tls}/etcd/client.crt",
             f"--etcd-keyfile={tls}/etcd/client.key", f"--client-ca-file={tls}/client-ca.crt", f"--tls-cert-file={tls}/serving-kube-apiserver.crt",
@@ -99,22 +93,24 @@ class ControlPlane:
             "--requestheader-username-headers=X-Remote-User", f"--proxy-client-cert-file={tls}/client-auth-proxy.crt",
             f"--proxy-client-key-file={tls}/client-auth-proxy.key", f"--service-account-key-file={tls}/service.key",
             f"--service-account-signing-key-file={tls}/service.key", "--service-account-issuer=https://kubernetes.default.svc.cluster.local",
-            f"--service-cluster-ip-range={self.settings.text('service-cidr', '10.43.0.0/16')}", "--default-watch-cache-size=50",
+            f"--service-cluster-ip-range={self.settings.text('service-cidr', '10.43.0.0/16')}",
             f"--service-node-port-range={self.settings.text('service-node-port-range', '30000-32767')}",
-        ], **({"KUBE_SUPERVISOR_URL": supervisor_url} if supervisor_url else {}))
+            *([f"--supervisor-address={supervisor_address}"] if supervisor_address else []),
+        ])
 
     def others(self):
-        """The controller manager and the scheduler, which need an API server."""
-        manager = self._component("kube-controller-manager", [
+        """The commands of the controller manager and the scheduler, which need an API server."""
+        manager = self._command("kube-controller-manager", [
             f"--kubeconfig={self.cred}/controller.kubeconfig", f"--service-account-private-key-file={self.tls}/service.key",
             f"--root-ca-file={self.tls}/server-ca.crt", "--kube-api-qps=100", "--kube-api-burst=200",
             # Its own allocator of pod networks waits ten seconds at each start; the supervisor's controllers hand them out instead.
-            "--controllers=*,bootstrapsigner,tokencleaner,-nodeipam", "--use-service-account-credentials=true", "--port=0", "--bind-address=127.0.0.1", "--profiling=false",
+            "--controllers=*,bootstrapsigner,tokencleaner,-nodeipam", "--use-service-account-credentials=true", "--bind-address=127.0.0.1", "--profiling=false",
+            f"--flex-volume-plugin-dir={self.settings.path('server', 'volumeplugins')}",
             f"--cluster-signing-cert-file={self.tls}/client-ca.crt", f"--cluster-signing-key-file={self.tls}/client-ca.key",
         ])
-        scheduler = self._component("kube-scheduler", [f"--kubeconfig={self.cred}/scheduler.kubeconfig", "--port=0", "--bind-address=127.0.0.1", "--profiling=false"])
+        scheduler = self._command("kube-scheduler", [f"--kubeconfig={self.cred}/scheduler.kubeconfig", "--bind-address=127.0.0.1", "--profiling=false"])
         return [
-            component for component, key in ((manager, "disable-controller-manager"), (scheduler, "disable-scheduler")) if not self.settings.on(key)
+            command for command, key in ((manager, "disable-controller-manager"), (scheduler, "disable-scheduler")) if not self.settings.on(key)
         ]
 
 

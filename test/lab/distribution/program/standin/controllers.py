@@ -16,6 +16,11 @@ def _now():
     return datetime.now(timezone.utc).strftime("%Y-%m-%dT%H:%M:%SZ")
 
 
+def _age(timestamp):
+    """In seconds."""
+    return time.time() - datetime.strptime(timestamp, "%Y-%m-%dT%H:%M:%SZ").replace(tzinfo=timezone.utc).timestamp()
+
+
 class Controllers:
     """One background loop on every server."""
 
@@ -27,8 +32,6 @@ class Controllers:
         self.learners = {}
         self.known_nodes = None
         self.orphans = {}
-        #: Set when this member was removed from the cluster; the main loop ends the process then.
-        self.removed = threading.Event()
         prefix = f"etcd.{self.flavour.name}.cattle.io"
         self.name_key, self.address_key, self.remove_key = f"{prefix}/node-name", f"{prefix}/node-address", f"{prefix}/remove"
         self.removed_key = f"{prefix}/removed-node-name"
@@ -53,18 +56,16 @@ class Controllers:
             members = self.member.api().members()
             leads = status.get("leader") == status["header"]["member_id"]
             if not any(found["ID"] == status["header"]["member_id"] for found in members):
-                self.removed.set()
                 return
             self._promote(members, leads)
             nodes = self._label(self.api.nodes())
-            if leads:
-                self._give_networks(nodes)
+            self._give_networks(nodes, leads)
             self._conditions(nodes, members, leads)
             for node in nodes:
                 self._leave(node, members, status, leads)
         else:
             nodes = self._label(self.api.nodes())
-            self._give_networks(nodes)
+            self._give_networks(nodes, True)
         self._passwords(nodes)
 
     def _promote(self, members, leads):
@@ -92,13 +93,15 @@ class Controllers:
                 self.api.patch_node(node["metadata"]["name"], {"metadata": {"labels": {key: self.flavour.name}}})
         return nodes
 
-    def _give_networks(self, nodes):
+    def _give_networks(self, nodes, leads):
         """Gives each new node the first free /24 of the cluster's network."""
         used = {node["spec"].get("podCIDR") for node in nodes}
         whole = ipaddress.ip_network(self.settings.text("cluster-cidr", "10.42.0.0/16").split(",")[0])
         for node in nodes:
-            if not node["spec"].get("podCIDR"):
-                free = next(str(part) for part in whole.subnets(new_prefix=max(24, whole.prefixlen)) if str(part) not in used)
+            if not node["spec"].get("podCIDR") and (leads or _age(node["metadata"]["creationTimestamp"]) > _TAKEOVER_SECONDS):
+                free = next((str(part) for part in whole.subnets(new_prefix=max(24, whole.prefixlen)) if str(part) not in used), None)
+                if free is None:
+                    return
                 self.api.patch_node(node["metadata"]["name"], {"spec": {"podCIDR": free, "podCIDRs": [free]}})
                 used.add(free)
 
@@ -136,7 +139,7 @@ class Controllers:
         asked = annotations.get(self.remove_key) == "true" and not metadata.get("deletionTimestamp")
         if not deleted and not asked:
             return
-        waited = time.time() - datetime.strptime(metadata.get("deletionTimestamp", _now()), "%Y-%m-%dT%H:%M:%SZ").replace(tzinfo=timezone.utc).timestamp()
+        waited = _age(metadata.get("deletionTimestamp", _now()))
         if not leads and waited < _TAKEOVER_SECONDS:
             return
         name = annotations.get(self.name_key)

@@ -1,5 +1,7 @@
 """One etcd member: its files, its place in the cluster, and requests to it through etcd's JSON gateway."""
 
+import functools
+import http.client
 import json
 import os
 import time
@@ -31,19 +33,10 @@ class Api:
         raise EtcdError(f"failed to reach etcd at {', '.join(self.urls)}: {problem}")
 
     def _post(self, url, path, body, timeout):
-        import http.client
-        import urllib.parse
-
-        parts = urllib.parse.urlsplit(url)
-        connection = http.client.HTTPSConnection(parts.hostname, parts.port, context=self.tls, timeout=timeout)
         try:
-            connection.request("POST", path, json.dumps(body), {"Content-Type": "application/json"})
-            answer = connection.getresponse()
-            content = answer.read()
+            answer, content = client.exchange(url + path, self.tls, "POST", json.dumps(body), {"Content-Type": "application/json"}, timeout)
         except http.client.HTTPException as problem:
             raise OSError(str(problem)) from problem
-        finally:
-            connection.close()
         try:
             document = json.loads(content)
         except ValueError as problem:
@@ -123,11 +116,12 @@ class Etcd:
     def client_url(self):
         return f"https://{self.address}:2379"
 
+    @functools.cached_property
     def _tls(self):
         return client.context(system.read(os.path.join(self.tls_dir, "server-ca.crt")), os.path.join(self.tls_dir, "client"))
 
     def api(self, urls=None):
-        return Api(urls or ["https://127.0.0.1:2379"], self._tls())
+        return Api(urls or ["https://127.0.0.1:2379"], self._tls)
 
     def write_config(self, members, state):
         """The file etcd is started with; `members` is a list of name=peer-url."""

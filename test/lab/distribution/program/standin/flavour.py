@@ -20,7 +20,7 @@ class Flavour:
     server_unit: str
     agent_unit: str
     #: Components are static pods that survive the service (RKE2), or part of the process (K3s).
-    components_survive: bool
+    static_pods: bool
 
     @property
     def config_dir(self):
@@ -52,6 +52,12 @@ class Flavour:
     def runtime_image(self):
         return f"rancher/{self.name}-runtime:{self.image_version}"
 
+    def image_of(self, component):
+        """As `image-lists.ts` names it."""
+        coredns = "hardened-coredns:v1.13.2" if self.static_pods else "mirrored-coredns-coredns:1.13.2"
+        known = {"pause": "mirrored-pause:3.6", "coredns": coredns, "etcd": "hardened-etcd:v3.6.4"}
+        return f"docker.io/rancher/{known.get(component, f'hardened-kubernetes:{self.image_version}')}"
+
     @property
     def env_prefix(self):
         return self.name.upper()
@@ -70,5 +76,5 @@ def load():
         agent_balancer_port=6443 if rke2 else 6444,
         server_unit="rke2-server" if rke2 else "k3s",
         agent_unit="rke2-agent" if rke2 else "k3s-agent",
-        components_survive=rke2,
+        static_pods=rke2,
     )

@@ -24,7 +24,7 @@ def _service(flavour, role, arguments):
 
 
 def _version(flavour):
-    print(f"{flavour.name} version {flavour.version} ({flavour.commit[:8]})\ngo version go1.19.8")
+    print(f"{flavour.name} version {flavour.version} ({flavour.commit[:8]})\ngo version go1.26.8")
 
 
 def _usage(flavour):
@@ -56,7 +56,7 @@ def run():
         else:
             from . import commands
 
-            known = {"kubectl": commands.kubectl, "crictl": commands.crictl, "token": commands.token, "etcd-snapshot": commands.etcd_snapshot, "certificate": commands.certificate}
+            known = {"kubectl": commands.kubectl, "crictl": commands.crictl, "ctr": commands.ctr, "token": commands.token, "etcd-snapshot": commands.etcd_snapshot, "certificate": commands.certificate}
             if command not in known:
                 raise journal.Fatal(f"No help topic for '{command}'")
             known[command](flavour, arguments)

@@ -4,11 +4,13 @@ import hashlib
 import json
 import os
 import re
+import subprocess
 import sys
 
-from . import certificates, client, control_plane, journal, node_passwords, processes, system
+from . import certificates, client, containerd, control_plane, journal, node_passwords, processes, system
 
-_MANIFEST = {"apiVersion": "v1", "kind": "Pod"}
+#: Who gets a client certificate on every node.
+_SUBJECTS = {"kubelet": "/O=system:nodes/CN=system:node:{}", "kube-proxy": "/CN=system:kube-proxy"}
 
 
 def _without_secrets(words):
@@ -26,74 +28,100 @@ class Node:
         self.runtime = runtime
         self.api_url = api_url
         self.base = settings.path("agent")
-        self.component = None
+        #: The processes that the service must keep running.
+        self.components = []
 
     def request_identity(self, supervisor):
-        """Gets the kubelet's certificate signed. A 403 is the rejection of the node password."""
-        request = certificates.new_request(f"{self.base}/client-kubelet.key", f"/O=system:nodes/CN=system:node:{self.settings.node_name}")
+        """Gets the node's certificates signed. A 403 is the rejection of the node password."""
         headers = {f"{self.flavour.name}-Node-Name": self.settings.node_name, f"{self.flavour.name}-Node-Password": node_passwords.own()}
-        try:
-            signed = supervisor.call("/client-kubelet.crt", "POST", request, headers)
-        except client.RequestFailed as problem:
-            if problem.status == 403:
-                raise client.RequestFailed(node_passwords.REJECTED, 403) from problem
-            raise
-        system.write(f"{self.base}/client-kubelet.crt", signed)
-        system.write(f"{self.base}/server-ca.crt", supervisor.ca)
-        self._write_kubeconfig()
+        for user, subject in _SUBJECTS.items():
+            request = certificates.new_request(f"{self.base}/client-{user}.key", subject.format(self.settings.node_name))
+            try:
+                system.write(f"{self.base}/client-{user}.crt", supervisor.call(f"/client-{user}.crt", "POST", request, headers))
+            except client.RequestFailed as problem:
+                if problem.status == 403:
+                    raise client.RequestFailed(node_passwords.REJECTED, 403) from problem
+                raise
+        self._write_kubeconfigs(supervisor.ca, supervisor.call("/client-ca.crt"))
 
     def sign_identity(self, plane):
         """The same on a server that holds the authority itself."""
-        certificates.leaf(f"{self.base}/client-kubelet", f"{plane.tls}/client-ca", f"/O=system:nodes/CN=system:node:{self.settings.node_name}")
-        system.write(f"{self.base}/server-ca.crt", system.read(f"{plane.tls}/server-ca.crt") or "")
-        self._write_kubeconfig()
+        for user, subject in _SUBJECTS.items():
+            certificates.leaf(f"{self.base}/client-{user}", f"{plane.tls}/client-ca", subject.format(self.settings.node_name))
+        self._write_kubeconfigs(system.read(f"{plane.tls}/server-ca.crt"), system.read(f"{plane.tls}/client-ca.crt"))
 
-    def _write_kubeconfig(self):
-        document = {
-            "apiVersion": "v1", "kind": "Config", "current-context": "local",
-            "clusters": [{"name": "local", "cluster": {"server": self.api_url, "certificate-authority": f"{self.base}/server-ca.crt"}}],
-            "contexts": [{"name": "local", "context": {"cluster": "local", "user": "user"}}],
-            "users": [{"name": "user", "user": {"client-certificate": f"{self.base}/client-kubelet.crt", "client-key": f"{self.base}/client-kubelet.key"}}],
-        }
-        system.write(f"{self.base}/kubelet.kubeconfig", control_plane.json_to_yaml(document), 0o600)
+    def _write_kubeconfigs(self, server_ca, client_ca):
+        system.write(f"{self.base}/server-ca.crt", server_ca)
+        system.write(f"{self.base}/client-ca.crt", client_ca)
+        for user in _SUBJECTS:
+            document = {
+                "apiVersion": "v1", "kind": "Config", "current-context": "local",
+                "clusters": [{"name": "local", "cluster": {"server": self.api_url, "certificate-authority": f"{self.base}/server-ca.crt"}}],
+                "contexts": [{"name": "local", "context": {"cluster": "local", "user": "user"}}],
+                "users": [{"name": "user", "user": {"client-certificate": f"{self.base}/client-{user}.crt", "client-key": f"{self.base}/client-{user}.key"}}],
+            }
+            system.write(f"{self.base}/{user.replace('-', '')}.kubeconfig", control_plane.json_to_yaml(document), 0o600)
 
-    def start_kubelet(self):
-        """Starts the hollow kubelet: a real Node object, real leases, pods that only seem to run."""
-        if not os.path.lexists("/dev/kmsg"):
-            # The kubelet reads kernel messages there, and a container has none.
-            os.symlink("/dev/null", "/dev/kmsg")
-        os.makedirs("/var/lib/kubelet", exist_ok=True)
-        os.makedirs("/run/k3s/containerd", exist_ok=True)
+    def _start(self, component):
+        component.start()
+        self.components.append(component)
+
+    def _log(self, name):
+        """K3s writes everything to the journal."""
+        return f"{self.base}/logs/{name}.log" if self.flavour.static_pods else None
+
+    def start_kubelet(self, cluster):
+        """`cluster` is the `for_agents()` of a server."""
+        config = f"{self.base}/etc/kubelet.conf.d/00-{self.flavour.name}-defaults.conf"
+        system.write(config, control_plane.json_to_yaml(self._kubelet_config(cluster)))
         os.makedirs(f"{self.base}/pod-manifests", exist_ok=True)
-        self._write_crictl_config()
-        command = [f"{self.runtime.bin}/kubelet", "--morph=kubelet", f"--name={self.settings.node_name}", f"--kubeconfig={self.base}/kubelet.kubeconfig", "--kubelet-read-only-port=0"]
-        if self.settings.items("node-label"):
-            command.append(f"--node-labels={','.join(self.settings.items('node-label'))}")
-        if self.settings.items("node-taint"):
-            command.append(f"--register-with-taints={','.join(self.settings.items('node-taint'))}")
-        environment = {
-            "KUBE_PACKED_VERSION": self.flavour.version, "KUBE_NODE_IP": self.settings.node_ip, "KUBE_ROOT_DIR": "/var/lib/kubelet",
-            "KUBE_STATIC_PODS": f"{self.base}/pod-manifests", "KUBE_PROVIDER_ID": f"{self.flavour.name}://{self.settings.node_name}",
-            "KUBE_RUNTIME_ENDPOINT": "unix:///run/k3s/containerd/containerd.sock", "GOGC": "50",
-            # Without it the kubelet looks for a cloud's credentials at a link-local address, for six seconds.
-            "AWS_EC2_METADATA_DISABLED": "true",
+        common = [f"--kubeconfig={self.base}/kubelet.kubeconfig"]
+        for key, flag in (("node-label", "node-labels"), ("node-taint", "register-with-taints")):
+            if self.settings.items(key):
+                common.append(f"--{flag}={','.join(self.settings.items(key))}")
+        if system.switch("HOLLOW"):
+            command = [f"{self.runtime.bin}/kubemark", "--morph=kubelet", f"--name={self.settings.node_name}", "--use-host-image-service=false", *common]
+        else:
+            identity = [f"--hostname-override={self.settings.node_name}", f"--node-ip={self.settings.node_ip}"]
+            command = [f"{self.runtime.bin}/kubelet", f"--config={config}", *identity, *common, *self.settings.flags("kubelet")]
+        journal.info(f"Running kubelet {' '.join(command[1:])}")
+        self._start(processes.Process("kubelet", command, self._log("kubelet")))
+
+    def _kubelet_config(self, cluster):
+        return {
+            "apiVersion": "kubelet.config.k8s.io/v1beta1", "kind": "KubeletConfiguration",
+            "authentication": {"x509": {"clientCAFile": f"{self.base}/client-ca.crt"}},
+            "clusterDNS": [cluster["dns"]], "clusterDomain": cluster["domain"], "containerRuntimeEndpoint": f"unix://{containerd.SOCKET}",
+            "providerID": f"{self.flavour.name}://{self.settings.node_name}", "staticPodPath": f"{self.base}/pod-manifests",
+            "cgroupDriver": "cgroupfs", "failCgroupV1": False, "failSwapOn": False, "volumePluginDir": "/var/lib/kubelet/volumeplugins",
+            # The disk and the memory are the machine's. How full they are must not evict pods or delete images.
+            "evictionHard": {"nodefs.available": "10Mi"}, "imageGCHighThresholdPercent": 100,
+            # A control plane that crashed while etcd had no quorum would otherwise stay down for up to five minutes.
+            "featureGates": {"KubeletCrashLoopBackOffMax": True}, "crashLoopBackOff": {"maxContainerRestartPeriod": "3s"},
         }
-        self.component = processes.Component("kubelet", command, f"{self.base}/logs/kubelet.log", environment, self.flavour.components_survive)
-        journal.info(f"Running kubelet --hostname-override={self.settings.node_name}")
-        self.component.start()
 
-    def _write_crictl_config(self):
-        system.write(f"{self.base}/etc/crictl.yaml", "runtime-endpoint: unix:///run/k3s/containerd/containerd.sock\n")
-
-    def write_static_pods(self, names):
-        """RKE2's static pod manifests, so that the API shows the pods of the control plane. The programs run beside them."""
-        if not self.flavour.components_survive:
+    def start_network(self, cluster):
+        """Starts kube-proxy and the pod network, once the API answers. Every `cni` setting gives the same network."""
+        if system.switch("HOLLOW"):
             return
-        for name in names:
-            pod = {**_MANIFEST, "metadata": {"name": name, "namespace": "kube-system", "labels": {"component": name, "tier": "control-plane"}}}
-            image = f"index.docker.io/rancher/hardened-{'etcd' if name == 'etcd' else 'kubernetes'}:{self.flavour.image_version}"
-            pod["spec"] = {"hostNetwork": True, "priorityClassName": "system-cluster-critical", "containers": [{"name": name, "image": image}]}
-            system.write(f"{self.base}/pod-manifests/{name}.yaml", control_plane.json_to_yaml(pod), 0o600)
+        for name in ("ipv4/ip_forward", "bridge/bridge-nf-call-iptables", "ipv4/conf/all/route_localnet"):
+            try:
+                with open(f"/proc/sys/net/{name}", "w", encoding="ascii") as setting:
+                    setting.write("1")
+            except OSError as problem:
+                journal.error(f"Failed to set sysctl: {problem}")
+        pods = cluster["pods"]
+        masquerade = ["POSTROUTING", "-s", pods, "!", "-d", pods, "-m", "comment", "--comment", "flanneld masq", "-j", "MASQUERADE"]
+        if subprocess.run(["iptables", "-t", "nat", "-C", *masquerade], capture_output=True, check=False).returncode != 0:
+            subprocess.run(["iptables", "-t", "nat", "-A", *masquerade], check=False)
+        login = f"--kubeconfig={self.base}/kubeproxy.kubeconfig"
+        flannel = [f"{self.runtime.bin}/flannel", login, f"--node-name={self.settings.node_name}", f"--cni-config={containerd.cni_directory(self.settings)}/10-flannel.conflist"]
+        self._start(processes.Process("flannel", flannel, self._log("flannel")))
+        self._start(processes.component(self.settings, [
+            f"{self.runtime.bin}/kube-proxy", login, f"--hostname-override={self.settings.node_name}", f"--cluster-cidr={pods}",
+            "--healthz-bind-address=127.0.0.1", "--conntrack-max-per-core=0", "--conntrack-tcp-timeout-established=0",
+            "--conntrack-tcp-timeout-close-wait=0", *self.settings.flags("kube-proxy"),
+        ]))
 
     def annotations(self):
         """What the product writes on its own Node."""

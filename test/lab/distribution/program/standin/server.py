@@ -1,5 +1,6 @@
 """The life of a server, from its configuration to READY and on."""
 
+import hashlib
 import json
 import os
 import signal
@@ -7,8 +8,8 @@ import threading
 import time
 
 from . import (
-    balancer, client, control_plane, controllers, etcd, images, journal, kube, node, node_passwords, processes, settings as configuration,
-    supervisor, system, tokens,
+    balancer, client, containerd, control_plane, controllers, dns, etcd, images, journal, kube, node, node_passwords, processes,
+    settings as configuration, supervisor, system, tokens,
 )
 
 #: Loopback port of K3s' supervisor; callers reach it through the API server's port.
@@ -29,17 +30,22 @@ class Server:
         self.components = []
         self.stopping = threading.Event()
         self.joined_from = None
+        self.node = None
+        self.api_server = None
 
     def run(self):
         """Returns when the service is stopped. Fatal where the product exits."""
         journal.info(f"Starting {self.flavour.name} {self.flavour.version} ({self.flavour.commit[:8]})")
+        journal.startup_noise()
+        journal.warning("no cached certificate available for preload - deferring certificate load until storage initialization or first client request")
         self._refuse_conflicts()
         self.member = etcd.Etcd(self.settings)
         self.member.choose_datastore()
         etcd_urls = self._prepare()
-        self.images.import_new()
         self.images.stage_runtime()
         self._start_supervisor()
+        self.components.append(containerd.start(self.settings, self.runtime))
+        self.images.import_new()
         self._start_etcd(etcd_urls)
         self._start_api()
         self._write_results()
@@ -54,7 +60,7 @@ class Server:
         if profile == "cis":
             self._refuse_unprepared_profile()
         if self.settings.text("server") and not self.settings.token and not os.path.exists(self._token_file):
-            raise journal.Fatal("starting kubernetes: preparing server: token must not be empty")
+            raise journal.Fatal("Error: preparing server: token must not be empty")
 
     def _refuse_unprepared_profile(self):
         import grp
@@ -82,12 +88,15 @@ class Server:
         url = self.settings.text("server")
         tombstone = os.path.exists(self.member.tombstone)
         if tombstone and not url:
-            raise journal.Fatal(f"starting kubernetes: preparing server: tombstone file has been detected but --server is empty; to rejoin the cluster set --server, or remove {self.member.tombstone} to start a new cluster")
+            raise journal.Fatal(f"Error: preparing server: tombstone file has been detected but --server is empty; to rejoin the cluster set --server, or remove {self.member.tombstone} to start a new cluster")
         if tombstone:
             journal.info("etcd tombstone file has been detected, backing up the old data and rejoining the cluster")
             self.member.set_aside()
         joins = bool(url) and not self.member.initialised
         answer = self._fetch_bootstrap(url) if joins else None
+        if self.member.initialised and not os.path.exists(f"{self.plane.tls}/server-ca.crt"):
+            # The real K3s ends up here if its first start is interrupted before it has saved its certificates.
+            raise journal.Fatal("Error: preparing server: no bootstrap data found in datastore - check server token value and verify datastore integrity")
         self.plane.make_authorities()
         self._settle_tokens()
         self.plane.make_leafs()
@@ -106,7 +115,7 @@ class Server:
             if different:
                 raise journal.Fatal("failed to validate server configuration: critical configuration value mismatch between servers")
         except (client.RequestFailed, journal.Fatal) as problem:
-            raise journal.Fatal(f"starting kubernetes: preparing server: {problem}") from problem
+            raise journal.Fatal(f"Error: preparing server: failed to bootstrap cluster data: {problem}") from problem
         for name, content in answer["files"].items():
             system.write(os.path.join(self.plane.tls, name), content, 0o600 if name.endswith("key") else 0o644)
         self.joined_from = peer
@@ -121,7 +130,7 @@ class Server:
         given = self.settings.token
         password = tokens.parse(given, "server").password if given else (tokens.parse(stored, "server").password if stored else os.urandom(16).hex())
         if stored and self.member.initialised and tokens.parse(stored, "server").password != password:
-            raise journal.Fatal("starting kubernetes: preparing server: bootstrap data already found and encrypted with different token")
+            raise journal.Fatal("Error: preparing server: bootstrap data already found and encrypted with different token")
         bundle = (system.read(f"{self.plane.tls}/server-ca.crt") or "").encode()
         system.write(self._token_file, tokens.full(bundle, "server", password) + "\n", 0o600)
         system.link(self._token_file, self.settings.path("server", "node-token"))
@@ -156,11 +165,18 @@ class Server:
             self.member.write_config([f"{self.member.name}={self.member.peer_url}"], "new")
         elif self.member.embedded:
             self.member.refuse_strange_address()
-        command = self.member.command(self.runtime)
-        self.etcd_component = self._add(processes.Component("etcd", command, self.settings.path("server", "logs", "etcd.log"), {"GOGC": "50"}, self.flavour.components_survive))
+        if self.flavour.static_pods and self.node is None:
+            self._start_node(["127.0.0.1:6443"])
+        config = self._digest(f"{self.member.directory}/config")
+        self.etcd_component = self._add(processes.component(self.settings, self.member.command(self.runtime), port=2381, changes=config))
+        journal.warning("Failed to check local etcd status for learner management: context deadline exceeded")
+        journal.warning("Failed to list nodes with etcd role: runtime core not ready")
         journal.info("Waiting for etcd server to become available")
         self._wait_for_etcd()
         journal.info("ETCD server is now running")
+
+    def _digest(self, path):
+        return hashlib.sha256(system.read(path).encode()).hexdigest()
 
     def _api_of(self, url):
         return f"{url.split('//', 1)[1].split('/')[0].rsplit(':', 1)[0]}:6443"
@@ -198,13 +214,11 @@ class Server:
         node_passwords.own()
         self.node.sign_identity(self.plane)
         if not self.settings.on("disable-agent"):
-            self.node.start_kubelet()
-            self.components.append(self.node.component)
-            self.node.write_static_pods(["etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler", "kube-proxy"])
+            self.node.start_kubelet(self.settings.for_agents())
 
     def _start_api(self):
-        url = f"http://127.0.0.1:{_SHARED_SUPERVISOR_PORT}" if self.flavour.shares_api_port else None
-        self._add(self.plane.api_server(url))
+        address = f"127.0.0.1:{_SHARED_SUPERVISOR_PORT}" if self.flavour.shares_api_port else None
+        self.api_server = self._add(processes.component(self.settings, self.plane.api_server(address), changes=self._digest(f"{self.plane.tls}/etcd/server-ca.crt")))
         self.api = kube.Api("https://127.0.0.1:6443", system.read(f"{self.plane.tls}/server-ca.crt") or "", f"{self.plane.tls}/client-supervisor")
         journal.info("Waiting for API server to become available")
         deadline = time.monotonic() + _API_WAIT_SECONDS
@@ -214,12 +228,14 @@ class Server:
             self._restart_dead()
             time.sleep(0.2)
         journal.info("Kube API server is now running")
-        for component in self.plane.others():
-            self._add(component)
-        if hasattr(self, "balancer"):
-            self.balancer.set_servers(self.settings.text("server"), ["127.0.0.1:6443", *self.balancer.servers[:1]])
+        for command in self.plane.others():
+            self._add(processes.component(self.settings, command))
+        if self.node is not None:
+            self.balancer.set_servers(self.settings.text("server"), list(dict.fromkeys(["127.0.0.1:6443", *self.balancer.servers])))
         else:
             self._start_node(["127.0.0.1:6443"])
+        if not self.settings.on("disable-agent"):
+            self.node.start_network(self.settings.for_agents())
         self.context.api = self.api
         self.context.ready.set()
         self.controllers = controllers.Controllers(self.settings, self.member, self.api)
@@ -236,7 +252,9 @@ class Server:
             journal.info(f"Run: {self.flavour.name} kubectl")
 
     def _restart_dead(self):
-        for component in self.components:
+        if self.api_server is not None and not self.flavour.static_pods and not self.api_server.alive:
+            raise journal.Fatal(f"Shutdown request received: apiserver exited: exit status {self.api_server.process.returncode}")
+        for component in [*self.components, *(self.node.components if self.node else [])]:
             component.tend()
 
     def _other_urls(self):
@@ -259,7 +277,7 @@ class Server:
         if all(self.member.peer_url not in found["peerURLs"] for found in members):
             system.write(self.member.tombstone, "")
             # The product ends at once here; its components have no cluster that they could leave in order.
-            self._stop_components(patience_seconds=0.5)
+            self._stop_components()
             raise journal.Fatal(f"this node has been removed from the cluster - please restart {self.flavour.name} to rejoin the cluster")
 
     def _remember_members(self):
@@ -273,7 +291,7 @@ class Server:
 
     def _tend(self):
         signal.signal(signal.SIGTERM, lambda *_: self.stopping.set())
-        claimed = annotated = False
+        claimed = annotated = has_dns = False
         rounds = 0
         while not self.stopping.wait(1):
             self._stop_if_removed()
@@ -281,6 +299,9 @@ class Server:
             try:
                 claimed = claimed or self.controllers.claim_node(self.settings.node_ip)
                 annotated = annotated or self.node.annotate(self.api)
+                if not has_dns:
+                    dns.deploy(self.settings, self.api)
+                    has_dns = True
                 if claimed and rounds == 0:
                     node_passwords.ensure(self.api, self.flavour, self.settings.node_name, node_passwords.own())
                     rounds = 1
@@ -291,9 +312,9 @@ class Server:
             if self.member.embedded:
                 self._remember_members()
             self.images.import_new()
-        if not self.flavour.components_survive:
+        if not self.flavour.static_pods:
             self._stop_components()
 
-    def _stop_components(self, patience_seconds=10):
+    def _stop_components(self):
         for component in reversed(self.components):
-            component.stop(patience_seconds)
+            component.stop()

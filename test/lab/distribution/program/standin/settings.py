@@ -1,6 +1,7 @@
 """Reads config.yaml and its drop-ins, flags and environment, and knows which keys exist."""
 
 import glob
+import ipaddress
 import os
 import socket
 
@@ -69,6 +70,20 @@ class Settings:
         value = self.values.get(key, [])
         parts = value if isinstance(value, list) else [value]
         return [part.strip() for item in parts for part in str(item).split(",") if part.strip()]
+
+    def flags(self, component):
+        """The extra flags of a component. Their values may contain commas."""
+        value = self.values.get(f"{component}-arg", [])
+        return [f"--{str(item).lstrip('-')}" for item in (value if isinstance(value, list) else [value])]
+
+    @property
+    def cluster_dns(self):
+        services = ipaddress.ip_network(self.text("service-cidr", "10.43.0.0/16").split(",")[0])
+        return (self.items("cluster-dns") or [str(services[10])])[0]
+
+    def for_agents(self):
+        """What every node needs to know about the cluster."""
+        return {"dns": self.cluster_dns, "domain": self.text("cluster-domain", "cluster.local"), "pods": self.text("cluster-cidr", "10.42.0.0/16").split(",")[0]}
 
     def on(self, key):
         return str(self.values.get(key, "false")).lower() in ("true", "1", "yes")

@@ -28,7 +28,7 @@ def save(settings, etcd, request):
         tls = etcd.tls_dir
         journal.info(f"Saving etcd snapshot to {path}")
         command = [settings.path("bin", "etcdctl"), "--endpoints=https://127.0.0.1:2379", f"--cacert={tls}/server-ca.crt", f"--cert={tls}/client.crt", f"--key={tls}/client.key", "snapshot", "save", path]
-        result = subprocess.run(command, capture_output=True, text=True, timeout=110, check=False, env=system.child_environment(ETCDCTL_API="3"))
+        result = subprocess.run(command, capture_output=True, text=True, timeout=110, check=False, env=system.child_environment())
         if result.returncode != 0:
             raise RuntimeError(f"failed to take etcd snapshot: {result.stderr.strip()}")
         os.chmod(path, 0o600)

@@ -107,6 +107,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
             ("GET", "readyz"): lambda: b"ok", ("GET", "config"): self._config, ("GET", "apiservers"): self._api_servers,
             ("GET", "client-ca.crt"): lambda: (system.read(f"{context.plane.tls}/client-ca.crt") or "").encode(),
             ("GET", "server-bootstrap"): self._bootstrap, ("POST", "client-kubelet.crt"): lambda: self._sign(body),
+            ("POST", "client-kube-proxy.crt"): lambda: self._sign(body),
             ("POST", "snapshot"): lambda: snapshots.save(context.settings, context.etcd, json.loads(body)),
         }
         if (method, name) not in routes:
@@ -114,7 +115,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
         return routes[(method, name)]()
 
     def _config(self):
-        return json.dumps({"critical": self.context.settings.critical()}).encode()
+        return json.dumps({"critical": self.context.settings.critical(), "cluster": self.context.settings.for_agents()}).encode()
 
     def _api_servers(self):
         found = self.context.api.get("/api/v1/namespaces/default/endpoints/kubernetes") or {}

@@ -7,7 +7,7 @@ import subprocess
 import tempfile
 
 #: Lab-only switches (seconds unless said otherwise), read from /etc/default/standin. They speed up waits or slow down parts.
-_SWITCHES = {"PROMOTE_SECONDS": 3.0, "IMPORT_DELAY": 0.0, "LEARNER_STALL": 0.0, "ORPHAN_SECONDS": 600.0}
+_SWITCHES = {"PROMOTE_SECONDS": 3.0, "IMPORT_DELAY": 0.0, "LEARNER_STALL": 0.0, "ORPHAN_SECONDS": 600.0, "HOLLOW": 0.0}
 
 
 def switch(name):

@@ -1,8 +1,8 @@
 import { stringify } from 'yaml';
 import { rootContext } from '../../src/main/platform/call-context.ts';
-import { copyBundle } from '../lab/copy-bundle.ts';
-import { packDistribution } from '../lab/distribution/pack.ts';
-import type { Lab } from '../lab/lab.ts';
+import { copyBundle } from './copy-bundle.ts';
+import { packDistribution } from './distribution/pack.ts';
+import type { Lab } from './lab.ts';
 
 type Distribution = 'rke2' | 'k3s';
 
@@ -37,6 +37,36 @@ export class ManualCluster {
     this.distribution = distribution;
   }
 
+  /** Starts a cluster on the lab's servers and agents, and waits until they are Ready. `settings` are for the servers. */
+  async startCluster(version: string, settings: Readonly<Record<string, unknown>> = {}): Promise<void> {
+    const nodes = this.lab.hosts.flatMap(({ name, role }) =>
+      role === 'server' || role === 'agent' ? [{ name, role }] : [],
+    );
+    await Promise.all(nodes.map(({ name, role }) => this.install(name, role, version)));
+    const start = async ({ name, role }: (typeof nodes)[number]) => {
+      const join = this.joinSettings();
+      const first = { token: join.token, ...(this.distribution === 'k3s' && { 'cluster-init': true }) };
+      await this.configure(name, {
+        ...(name === 'server-1' ? first : join),
+        ...(role === 'server' && settings),
+      });
+      await this.lab.sh(name, `systemctl enable ${this.unit(role)}`);
+      if ((await this.start(name, role)) !== 0)
+        throw new Error(`${name} did not start:\n${await this.journal(name, role)}`);
+    };
+    await start({ name: 'server-1', role: 'server' });
+    await Promise.all(nodes.filter(({ name }) => name !== 'server-1').map(start));
+    const names = nodes.map(({ name }) => name).join(' ');
+    await until(() => this.kubectl('server-1', `wait --for condition=Ready --timeout 60s node ${names}`));
+  }
+
+  /** The configuration that joins a host to the cluster of {@link startCluster}. */
+  joinSettings(): { readonly server: string; readonly token: string } {
+    const { address, innerAddress } = this.lab.host('server-1');
+    const port = this.distribution === 'rke2' ? 9345 : 6443;
+    return { server: `https://${innerAddress ?? address}:${port}`, token: this.lab.passwords.key };
+  }
+
   /** Puts the artifacts of a version on a host and runs its install script, which starts nothing. */
   async install(host: string, role: 'server' | 'agent', version: string): Promise<void> {
     const ctx = rootContext();
@@ -47,6 +77,8 @@ export class ManualCluster {
     } else {
       const skip = 'INSTALL_K3S_SKIP_DOWNLOAD=true INSTALL_K3S_SKIP_START=true INSTALL_K3S_SKIP_ENABLE=true';
       await this.lab.sh(host, `install -m 755 ${artifacts}/k3s /usr/local/bin/k3s`);
+      const images = '/var/lib/rancher/k3s/agent/images';
+      await this.lab.sh(host, `install -D -m 644 -t ${images} ${artifacts}/*.tar.zst`);
       await this.lab.sh(host, `${skip} INSTALL_K3S_EXEC=${role} sh ${artifacts}/install.sh`);
     }
   }
@@ -114,7 +146,7 @@ export class ManualCluster {
     const certificates = `--cacert=${tls}/server-ca.crt --cert=${tls}/client.crt --key=${tls}/client.key`;
     const text = await this.lab.sh(
       host,
-      `ETCDCTL_API=3 /var/lib/rancher/${this.distribution}/bin/etcdctl ${certificates} member list`,
+      `/var/lib/rancher/${this.distribution}/bin/etcdctl ${certificates} member list`,
     );
     return text
       .trim()
