@@ -1,19 +1,29 @@
 import { execFileSync, type SpawnOptions, spawn, spawnSync } from 'node:child_process';
-import { copyFile, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { existsSync, readFileSync } from 'node:fs';
+import { copyFile, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { parseArgs } from 'node:util';
 import { type CallContext, rootContext } from '../src/main/platform/call-context.ts';
 import { ensureElectron } from '../src/main/platform/electron-binary.ts';
 import { defaultVersions, packDistribution } from '../test/lab/distribution/pack.ts';
+import { downloadK3s, k3sRelease } from '../test/lab/k3s-release.ts';
+import { kubernetesPath } from '../test/lab/kubernetes/build.ts';
 import { createLab, type Lab, removeLab } from '../test/lab/lab.ts';
 import { prepareMachine } from '../test/lab/machine.ts';
+import { cacheRoot } from '../test/lab/paths.ts';
 import { acceptOptions } from '../test/support/accepted-site.ts';
 import { labSiteFile } from '../test/support/lab-site.ts';
 
 /** The demo has its own lab, so that other labs are not touched. */
 const LAB = 'demo';
+const VERSION = defaultVersions.k3s;
 const root = join(import.meta.dirname, '..');
 const cli = join(root, 'out', 'main', 'cli.js');
+const { values: options } = parseArgs({
+  options: { ha: { type: 'boolean' }, 'stand-in': { type: 'boolean' } },
+});
 const startedAt = Date.now();
 const interactive = process.stdout.isTTY === true;
 
@@ -46,7 +56,7 @@ function show(argv: readonly string[], user: SpawnOptions = {}): Promise<number>
 }
 
 function build(): void {
-  log('building Muster (about 10 s)');
+  log('building Muster');
   const { status, stdout, stderr } = spawnSync(
     process.execPath,
     ['node_modules/electron-vite/bin/electron-vite.js', 'build'],
@@ -73,26 +83,30 @@ async function main(): Promise<number> {
 }
 
 async function demo(ctx: CallContext, home: string): Promise<number> {
-  log(
-    'The demo builds five test hosts from Debian packages and boots them on a private network of this machine.',
-  );
-  log('Muster then installs a cluster on them. The first time takes up to 10 minutes, later about 3.');
-  const version = defaultVersions.rke2;
-  const bundle = await packDistribution(ctx, { distribution: 'rke2', version });
-  log('booting 3 servers and 2 agents (about 15 s)');
-  const lab = await createLab({ name: LAB, servers: 3, agents: 2, context: ctx });
+  log('The demo boots test hosts on a private network of this machine, and installs K3s on them.');
+  const real = options['stand-in'] ? null : await realK3s(ctx);
+  if (real === null) log("Using the lab's stand-in for K3s, which runs the real Kubernetes.");
+  const pack = (within: CallContext) => packDistribution(within, { distribution: 'k3s', version: VERSION });
+  const servers = options.ha ? 3 : 1;
+  log(`booting ${options.ha ? '3 servers' : '1 server (for 3, add --ha)'} and 2 agents`);
   try {
-    const site = join(home, 'site.yaml');
-    // Only root can read the lab's key, and the app does not run as root.
-    const key = join(home, 'id_ed25519');
-    await copyFile(lab.keyPath, key);
-    const options = { distribution: 'rke2', version, bundle, clusterName: 'demo' } as const;
-    const text = labSiteFile(lab, options).replace(lab.keyPath, key);
-    await writeFile(site, text, { mode: 0o600 });
-    log(`installing the cluster: muster up ${site} (about 2 minutes)`);
-    const code = await show(['node', cli, '--home', home, 'up', site, ...acceptOptions(text)]);
+    const lab = await createLab({ name: LAB, servers, agents: 2, context: ctx });
+    const site = await writeSiteFile(lab, home);
+    if (real === null && interactive && !existsSync(await kubernetesPath())) {
+      log('Kubernetes must be compiled first. Meanwhile, import the site in the app and look around.');
+      return await openAppDuring(ctx, { home, file: site.path }, async (within) => {
+        await symlink(await pack(within), site.bundle);
+        log('The bundle is ready. In the app, open the Plan screen and start the install.');
+        await deployWorkload(within, lab);
+      });
+    }
+    await symlink(real ?? (await pack(ctx)), site.bundle);
+    log(`installing the cluster: muster up ${site.path}`);
+    const code = await show(['node', cli, '--home', home, 'up', site.path, ...acceptOptions(site.text)]);
+    if (code !== 0 && real !== null && !ctx.signal.aborted)
+      log('To try the stand-in instead, run: npm run demo -- --stand-in');
     if (code !== 0) return code;
-    await showCluster(lab);
+    await deployWorkload(ctx, lab);
     return interactive ? await openApp(home) : 0;
   } finally {
     log('removing the hosts and everything else the demo created');
@@ -101,30 +115,114 @@ async function demo(ctx: CallContext, home: string): Promise<number> {
   }
 }
 
-async function showCluster(lab: Lab): Promise<void> {
-  log('kubectl get nodes, on the first server:');
-  const kubectl = '/var/lib/rancher/rke2/bin/kubectl --kubeconfig /etc/rancher/rke2/rke2.yaml';
-  console.log(await lab.sh('server-1', `${kubectl} get nodes -o wide`));
-  log('etcd voters:');
-  const columns = 'NAME:.metadata.name,VOTER:.status.conditions[?(@.type=="EtcdIsVoter")].status';
-  console.log(
-    await lab.sh(
-      'server-1',
-      `${kubectl} get nodes -l node-role.kubernetes.io/etcd=true -o custom-columns='${columns}'`,
-    ),
-  );
+/** The bundle of the real K3s, or null if it cannot be downloaded or cannot run here. */
+async function realK3s(ctx: CallContext): Promise<string | null> {
+  const directory = join(cacheRoot(), `k3s-${VERSION}`);
+  if (!mayLowerOomScore()) {
+    log('The real K3s cannot start pods here, because root lacks CAP_SYS_RESOURCE.');
+    return null;
+  }
+  try {
+    if (await downloadK3s(ctx, k3sRelease(VERSION), directory)) return directory;
+    log(`Cannot reach github.com to download K3s ${VERSION}.`);
+  } catch (error) {
+    ctx.signal.throwIfAborted();
+    log(`Cannot download K3s ${VERSION}: ${error instanceof Error ? error.message : String(error)}`);
+  }
+  return null;
 }
 
-async function openApp(home: string): Promise<number> {
+function mayLowerOomScore(): boolean {
+  const CAP_SYS_RESOURCE = 24n;
+  const [, allowed = '0'] = /^CapBnd:\s*(\w+)/m.exec(readFileSync('/proc/self/status', 'utf8')) ?? [];
+  return ((BigInt(`0x${allowed}`) >> CAP_SYS_RESOURCE) & 1n) === 1n;
+}
+
+/** The bundle does not exist yet. */
+async function writeSiteFile(lab: Lab, home: string) {
+  const [path, bundle, key] = [
+    join(home, 'site.yaml'),
+    join(home, `k3s-${VERSION}`),
+    join(home, 'id_ed25519'),
+  ];
+  // Only root can read the lab's key, and the app does not run as root.
+  await copyFile(lab.keyPath, key);
+  // A host's root is an overlay, which cannot hold containerd's overlays.
+  const variables = { snapshotter: 'native' };
+  const cluster = { distribution: 'k3s', version: VERSION, bundle, clusterName: 'demo', variables } as const;
+  const text = labSiteFile(lab, cluster).replace(lab.keyPath, key);
+  await writeFile(path, text, { mode: 0o600 });
+  return { path, bundle, text };
+}
+
+/** Runs `work` while the app is open. Closing the app cancels it. */
+async function openAppDuring(
+  ctx: CallContext,
+  { home, file }: { readonly home: string; readonly file: string },
+  work: (ctx: CallContext) => Promise<void>,
+): Promise<number> {
+  const closed = new AbortController();
+  const signal = AbortSignal.any([ctx.signal, closed.signal]);
+  const working = work({ ...ctx, signal }).catch((error: unknown) => {
+    if (!signal.aborted)
+      log(`The demo cannot continue: ${error instanceof Error ? error.message : String(error)}`);
+  });
+  try {
+    return await openApp(home, file);
+  } finally {
+    closed.abort();
+    await working;
+  }
+}
+
+/** The pause image is in every K3s bundle. The pods leave a dead node after 5 s instead of five minutes. */
+const workload = `
+apiVersion: apps/v1
+kind: Deployment
+metadata: {name: demo}
+spec:
+  replicas: 3
+  selector: {matchLabels: {app: demo}}
+  template:
+    metadata: {labels: {app: demo}}
+    spec:
+      tolerations: [{key: node.kubernetes.io/unreachable, effect: NoExecute, operator: Exists, tolerationSeconds: 5}]
+      topologySpreadConstraints:
+        - {maxSkew: 1, topologyKey: kubernetes.io/hostname, whenUnsatisfiable: ScheduleAnyway, labelSelector: {matchLabels: {app: demo}}}
+      containers: [{name: demo, image: "rancher/mirrored-pause:3.6"}]
+`;
+
+/** Waits for the cluster for as long as it takes, because the user may start the install. */
+async function deployWorkload(ctx: CallContext, lab: Lab): Promise<void> {
+  const kubectl = (words: string, input = '') =>
+    lab.exec('server-1', ['sh', '-c', `k3s kubectl ${words}`], { input, signal: ctx.signal });
+  const ready = `wait --for condition=Ready node ${lab.hosts.map(({ name }) => name).join(' ')}`;
+  while ((await kubectl(`${ready} && k3s kubectl apply -f -`, workload)).code !== 0)
+    await sleep(2000, undefined, { signal: ctx.signal });
+  const { code } = await kubectl('rollout status deployment demo --timeout 120s');
+  log(
+    code === 0
+      ? 'The cluster is ready, and a workload runs in it:'
+      : 'The cluster is ready, but its workload has not started:',
+  );
+  console.log((await kubectl('get pods -o wide')).stdout);
+  log('To watch it in the app, open a terminal on server-1 and run: sudo kubectl get pods -o wide --watch');
+  log(
+    'To see its pods move, run this in a second terminal: sudo kubectl drain agent-1 --ignore-daemonsets --delete-emptydir-data',
+  );
+  log(`Or cut the power of a host: sudo npm run lab -- kill agent-2 --name ${LAB}`);
+}
+
+async function openApp(home: string, ...files: readonly string[]): Promise<number> {
   log('opening the app; closing it, or Ctrl-C, ends the demo and removes everything');
   const user = sudoUser();
   if (user !== null) {
     // If root installed the packages, the user cannot add Electron to them. `muster open` reports a failure.
     const onProgress = (text: string) => process.stdout.write(`        ${text}\r`);
     if ((process.env.DISPLAY ?? '') !== '') await ensureElectron(root, { onStart: log, onProgress });
-    execFileSync('chown', ['-R', `${user.uid}:${user.gid}`, home]);
+    execFileSync('chown', ['-Rh', `${user.uid}:${user.gid}`, home]);
   }
-  const code = await show([process.execPath, cli, '--home', home, 'open'], user ?? {});
+  const code = await show([process.execPath, cli, '--home', home, 'open', ...files], user ?? {});
   return stop.signal.aborted ? 0 : code;
 }
 

@@ -12,6 +12,8 @@ export interface LabSiteOptions {
   /** Hosts that take part; all with a role when absent. */
   readonly hosts?: readonly string[];
   readonly agentBatchSize?: number;
+  /** Extra settings for the config.yaml of every node. */
+  readonly variables?: Readonly<Record<string, string>>;
 }
 
 /** A site file for a lab. It has the fingerprints, so there are no prompts. */
@@ -43,6 +45,7 @@ export function labSiteFile(lab: Lab, options: LabSiteOptions): string {
         bundle,
         credential: 'engineer',
         ...(options.agentBatchSize !== undefined && { agentBatchSize: options.agentBatchSize }),
+        ...(options.variables !== undefined && { variables: options.variables }),
         servers: Object.fromEntries(
           hostsWith('server').map((host, index) => [host.name, index === 0 ? { initial: true } : {}]),
         ),
