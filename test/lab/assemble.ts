@@ -106,7 +106,8 @@ async function removeEmpty(folder: string): Promise<boolean> {
   } catch (error) {
     const code = error instanceof Error && 'code' in error ? error.code : undefined;
     if (code === 'ENOENT') return true;
-    if (code === 'ENOTEMPTY') return false;
+    // EBUSY: the folder is a mount point, such as a disk for the hosts' data.
+    if (code === 'ENOTEMPTY' || code === 'EBUSY') return false;
     throw error;
   }
 }

@@ -121,7 +121,7 @@ for path in /run/k3s /var/lib/kubelet/pods /var/lib/kubelet/plugins /run/netns/c
   awk -v path="$path" '$2 ~ ("^" path) { print $2 }' /proc/self/mounts | sort -r | while read -r mount; do umount -l "$mount" && rm -rf "$mount"; done
   rm -rf "$path"
 done
-for link in cni0 flannel.1 flannel-v6.1 kube-ipvs0 flannel-wg flannel-wg-v6; do
+for link in $(ls /sys/class/net/cni0/brif 2>/dev/null) cni0 flannel.1 flannel-v6.1 kube-ipvs0 flannel-wg flannel-wg-v6; do
   ip link show "$link" >/dev/null 2>&1 && ip link delete "$link"
 done
 rm -rf /var/lib/cni/

@@ -29,7 +29,7 @@ unmount_and_remove /run/k3s
 unmount_and_remove /var/lib/kubelet/pods
 unmount_and_remove /run/netns/cni-
 
-for link in cni0 flannel.1 flannel.4096 flannel-v6.1 flannel-wg flannel-wg-v6 vxlan.calico cilium_vxlan cilium_net cilium_wg0 kube-ipvs0 nodelocaldns; do
+for link in $(ls /sys/class/net/cni0/brif 2>/dev/null) cni0 flannel.1 flannel.4096 flannel-v6.1 flannel-wg flannel-wg-v6 vxlan.calico cilium_vxlan cilium_net cilium_wg0 kube-ipvs0 nodelocaldns; do
   ip link show "$link" >/dev/null 2>&1 && ip link delete "$link"
 done
 
