@@ -1,4 +1,4 @@
-"""What keeps the nodes of a cluster from being as wanted, from the output of `kubectl get nodes -o json`."""
+"""Lists why nodes are not in the desired state, based on `kubectl get nodes -o json`."""
 import json
 
 
@@ -25,9 +25,9 @@ def _reasons(node, name, version, voter):
 
 
 def unready_nodes(kubectl, wanted, version):
-    """Reasons, empty when all is well.
+    """Returns one message per problem, or an empty list if all nodes are ready.
 
-    kubectl: registered result of the kubectl command; wanted: list of {name, voter}; version: wanted kubelet version.
+    kubectl: the registered result of the kubectl command; wanted: a list of {name, voter}; version: the desired kubelet version.
     """
     if kubectl.get('rc') != 0:
         return ['the API does not answer: %s' % (kubectl.get('stderr') or kubectl.get('msg') or 'no output').strip()]

@@ -1,6 +1,6 @@
 #!/usr/bin/python
 # -*- coding: utf-8 -*-
-"""Removes files and directories, several at once."""
+"""Removes several files and directories in one call."""
 from __future__ import absolute_import, division, print_function
 
 __metaclass__ = type
@@ -9,15 +9,15 @@ DOCUMENTATION = r"""
 module: absent_paths
 short_description: Remove paths
 description:
-  - One call for a list, where M(ansible.builtin.file) takes one each and lists every file below in its diff.
-  - Nothing is deleted through a mount. A path that has something mounted below it is refused, because that may be data of others. A mount
-    point that is itself named is emptied and stays, with its C(lost+found).
+  - Removes a list of paths in one call. M(ansible.builtin.file) needs one call per path and lists every nested file in its diff.
+  - Never deletes across a mount point. The module fails if a path contains a mount, because its data may belong to other software.
+  - If a listed path is itself a mount point, it is emptied. The directory and its C(lost+found) are kept.
 options:
-  paths: {type: list, elements: path, default: [], description: What must not be there.}
-  empty: {type: list, elements: path, default: [], description: Directories that go only when nothing is in them.}
-  keep: {type: list, elements: path, default: [], description: 'What stays as it is, with the directories above it.'}
-  stay: {type: list, elements: path, default: [], description: Directories that stay themselves. What is in them goes.}
-  unmounted: {type: list, elements: path, default: [], description: 'Mount points that check mode takes for gone, because an earlier task would have taken them away.'}
+  paths: {type: list, elements: path, default: [], description: Paths to remove.}
+  empty: {type: list, elements: path, default: [], description: Directories to remove only if they are empty.}
+  keep: {type: list, elements: path, default: [], description: Paths to keep unchanged. Their parent directories are kept too.}
+  stay: {type: list, elements: path, default: [], description: Directories to empty but not remove.}
+  unmounted: {type: list, elements: path, default: [], description: 'Mount points to ignore in check mode, because an earlier task would have unmounted them.'}
 """
 
 EXAMPLES = r"""
@@ -46,7 +46,7 @@ def below(path):
 
 
 def removable(path, keep, stay):
-    """The outermost paths that can be removed whole."""
+    """Returns the outermost paths that can be removed recursively."""
     if path in keep or not os.path.lexists(path):
         return []
     if path not in stay and not any(each.startswith(path + '/') for each in keep + stay):
@@ -56,7 +56,7 @@ def removable(path, keep, stay):
 
 
 def emptied(paths, removed):
-    """Directories with nothing in them, or nothing that is not removed too; innermost first."""
+    """Returns the directories that are empty after the removal, innermost first."""
     found = []
     for path in sorted(paths, reverse=True):
         if os.path.isdir(path) and not os.path.islink(path) and path not in removed:

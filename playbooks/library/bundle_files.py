@@ -1,6 +1,6 @@
 #!/usr/bin/python
 # -*- coding: utf-8 -*-
-"""Puts files of the staged bundle where a distribution reads them, without sending or doubling them."""
+"""Links or copies staged bundle files to where the distribution reads them, without another upload."""
 from __future__ import absolute_import, division, print_function
 
 __metaclass__ = type
@@ -9,17 +9,17 @@ DOCUMENTATION = r"""
 module: bundle_files
 short_description: Place staged artifacts
 description:
-  - Hard links where both places are on one file system, else copies under a temporary name and renames, so that a reader that watches
-    the directory never sees half a file.
-  - In check mode a source that is not staged yet is taken as one that will be.
+  - Creates hard links if the source and the destination are on the same file system. Otherwise, copies each file to a temporary name and
+    renames it, so that a process that watches the directory never reads a partial file.
+  - Check mode assumes that missing source files will be staged.
 options:
   source: {type: path, required: true, description: Directory of the staged bundle.}
-  destination: {type: path, required: true, description: Directory to place the files in; made where missing.}
-  names: {type: list, elements: str, required: true, description: File names within the bundle.}
-  rename: {type: dict, default: {}, description: 'Name within the bundle to name at the destination, where they differ.'}
-  mode: {type: str, default: '0644', description: File mode, octal.}
-  prune: {type: list, elements: str, default: [], description: Patterns of files in the destination that go when not in O(names).}
-  keep: {type: list, elements: path, default: [], description: Files that O(prune) leaves.}
+  destination: {type: path, required: true, description: Destination directory. Created if missing.}
+  names: {type: list, elements: str, required: true, description: File names in the bundle.}
+  rename: {type: dict, default: {}, description: Maps file names in the bundle to different names at the destination.}
+  mode: {type: str, default: '0644', description: 'File mode, octal.'}
+  prune: {type: list, elements: str, default: [], description: Patterns of files to remove from the destination unless they are in O(names).}
+  keep: {type: list, elements: path, default: [], description: Files to exclude from O(prune).}
 """
 
 EXAMPLES = r"""
@@ -46,7 +46,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 
 def is_placed(source, target, mode):
-    """Same file, or a copy that kept size and time. A source that is gone cannot be newer than what is there."""
+    """True if the target is the same file, or a copy with the same size and mtime. If the source is missing, the target counts as current."""
     if not os.path.isfile(target) or os.path.islink(target):
         return False
     there = os.stat(target)

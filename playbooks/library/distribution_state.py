@@ -1,16 +1,16 @@
 #!/usr/bin/python
 # -*- coding: utf-8 -*-
-"""Tells what of a Kubernetes distribution is installed on a host. Reads only."""
+"""Reports which parts of a Kubernetes distribution are installed on a host. Read-only."""
 from __future__ import absolute_import, division, print_function
 
 __metaclass__ = type
 
 DOCUMENTATION = r"""
 module: distribution_state
-short_description: What of RKE2 or K3s is installed
+short_description: Detect an RKE2 or K3s installation
 description:
-  - Asks the program itself for its version, wherever it was installed (RKE2 and K3s docs, installation - the prefix depends on the
-    system and on the method), instead of taking the presence of one path for an answer.
+  - Finds the binary and runs it to read its version. One fixed path is not enough, because the install prefix depends on the system and
+    the install method (RKE2 and K3s docs, installation).
 options:
   distribution: {type: str, choices: [rke2, k3s], required: true, description: The distribution.}
 """
@@ -21,14 +21,14 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
-version: {type: str, returned: always, description: Version the program reports; empty where there is none.}
-binary: {type: str, returned: always, description: Path of the program; empty where there is none.}
-units: {type: dict, returned: always, description: Active state by name, of the units that systemd knows.}
-started: {type: bool, returned: always, description: Whether a unit of it runs or starts at boot, so that other nodes may count on it.}
-killall: {type: str, returned: always, description: Path of the program that stops everything; empty where there is none.}
-files: {type: list, returned: always, description: Programs, links to them, scripts and units that no package brought.}
-registries: {type: bool, returned: always, description: Whether it has a file of registry settings.}
-architecture: {type: str, returned: always, description: As the artifacts name it.}
+version: {type: str, returned: always, description: Version that the binary reports. Empty if unknown.}
+binary: {type: str, returned: always, description: Path of the binary. Empty if not found.}
+units: {type: dict, returned: always, description: 'Active state of each loaded systemd unit, by name.'}
+started: {type: bool, returned: always, description: 'Whether a unit is running or enabled. If it is, other nodes may depend on this one.'}
+killall: {type: str, returned: always, description: Path of the killall script. Empty if not found.}
+files: {type: list, returned: always, description: 'Binaries, symlinks, scripts and units that do not belong to a package.'}
+registries: {type: bool, returned: always, description: Whether registries.yaml exists.}
+architecture: {type: str, returned: always, description: 'CPU architecture, as named in the release artifacts.'}
 """
 
 import os
@@ -54,7 +54,7 @@ def first_executable(directories, names):
 
 
 def version_of(module, binary):
-    """Third word of the first line: `rke2 version v1.36.4+rke2r1 (commit)`. A program that does not run has none."""
+    """Parses `rke2 version v1.36.4+rke2r1 (commit)`. Returns an empty string if the binary is missing or fails."""
     if not binary:
         return ''
     code, out, _ = module.run_command([binary, '--version'])
@@ -63,7 +63,7 @@ def version_of(module, binary):
 
 
 def units_of(module, names):
-    """ActiveState and UnitFileState by name, of the units that systemd knows."""
+    """Returns ActiveState and UnitFileState for each loaded unit, by name."""
     states = {}
     for name in names:
         _, out, _ = module.run_command(['systemctl', 'show', '--property', 'LoadState,ActiveState,UnitFileState', name + '.service'])
@@ -78,7 +78,7 @@ def is_started(active, enabled):
 
 
 def files_of(name):
-    """What an install script puts into place, whether or not it came to its end. What lies in /usr/bin is a package's."""
+    """Returns the files from the install script, even after a partial install. Files in /usr/bin belong to a package and are excluded."""
     found = []
     for directory in PREFIXES[name]:
         if directory != '/usr/bin':

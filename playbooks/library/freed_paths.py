@@ -1,20 +1,20 @@
 #!/usr/bin/python
 # -*- coding: utf-8 -*-
-"""Ends processes whose program lies below given paths and unmounts what is mounted there."""
+"""Kills processes whose executable is under the given paths, and unmounts the file systems there."""
 from __future__ import absolute_import, division, print_function
 
 __metaclass__ = type
 
 DOCUMENTATION = r"""
 module: freed_paths
-short_description: Nothing runs from, or is mounted at, given paths
+short_description: Kill processes and unmount file systems under the given paths
 description:
-  - Stopping the service leaves containers running, and an uninstall program that broke off leaves more (RKE2 and K3s docs, stopping).
-  - Processes are ended by SIGKILL, as the distributions' own programs do. A mount that is busy is taken away lazily.
+  - Stopping the service leaves containers running, and an interrupted uninstall script leaves more behind (RKE2 and K3s docs, stopping).
+  - Processes are killed with SIGKILL, as in the distributions' own scripts. Busy mounts are unmounted lazily.
 options:
-  programs: {type: list, elements: path, default: [], description: A program, or a directory with programs.}
-  mounts: {type: list, elements: path, default: [], description: Directories with nothing mounted at or below them.}
-  keep: {type: list, elements: path, default: [], description: Mount points that stay.}
+  programs: {type: list, elements: path, default: [], description: 'Executables, or directories of executables, whose processes are killed.'}
+  mounts: {type: list, elements: path, default: [], description: 'Directories to unmount, including nested mounts.'}
+  keep: {type: list, elements: path, default: [], description: Mount points to keep.}
 """
 
 EXAMPLES = r"""
@@ -23,8 +23,8 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
-ended: {type: list, returned: always, description: Programs that were (or would be) ended.}
-unmounted: {type: list, returned: always, description: Mount points that were (or would be) taken away.}
+ended: {type: list, returned: always, description: Executables whose processes were (or would be) killed.}
+unmounted: {type: list, returned: always, description: Mount points that were (or would be) unmounted.}
 """
 
 import os
@@ -38,13 +38,13 @@ DELETED = ' (deleted)'
 
 
 def running_from(paths):
-    """Process ids with their programs; a program that was deleted still runs under its name."""
+    """Maps process IDs to their executables, including executables that were deleted."""
     found = {}
     for pid in [name for name in os.listdir('/proc') if name.isdigit()]:
         try:
             program = os.readlink('/proc/%s/exe' % pid)
         except OSError:
-            # The process has ended, or is a kernel thread.
+            # The process has exited, or is a kernel thread.
             continue
         program = program[:-len(DELETED)] if program.endswith(DELETED) else program
         if any(program == path or program.startswith(path + '/') for path in paths):
@@ -53,7 +53,7 @@ def running_from(paths):
 
 
 def end_processes(module, paths):
-    """Twice as often as needed: a supervisor may have started another one between look and kill."""
+    """Repeats until no process is left, because a supervisor may start a new one between the scan and the kill."""
     ended = set()
     for _ in range(20):
         found = running_from(paths)
@@ -73,7 +73,7 @@ def end_processes(module, paths):
 
 
 def unmount(module, points):
-    """More than once where mounts lie on top of each other: what is below the last one may be data of others."""
+    """Repeats for stacked mounts. A mount that is left may contain data of other software."""
     umount = module.get_bin_path('umount', required=True)
     for point in points:
         for _ in range(20):

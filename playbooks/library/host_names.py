@@ -1,20 +1,20 @@
 #!/usr/bin/python
 # -*- coding: utf-8 -*-
-"""Names hosts in the hosts file between two marks, keeps the file as it was found, and puts exactly that back."""
+"""Manages a marked block in the hosts file, and keeps a backup for an exact rollback."""
 from __future__ import absolute_import, division, print_function
 
 __metaclass__ = type
 
 DOCUMENTATION = r"""
 module: host_names
-short_description: Names in the hosts file, with a copy of what was there
+short_description: Add host names to the hosts file, with a backup
 description:
-  - Taking back removes the marked lines. Where nobody else changed the file meanwhile it is then the kept copy, byte by byte.
+  - A rollback removes the marked block. If there were no other edits, the file then matches the backup byte for byte.
 options:
-  state: {type: str, choices: [present, restored], default: present, description: Whether to name them, or to take it back.}
-  kept: {type: path, required: true, description: Copy on the host of the file as it was found; written once.}
+  state: {type: str, choices: [present, restored], default: present, description: Whether to add the names or roll back.}
+  kept: {type: path, required: true, description: Backup of the original file on the host. Written once.}
   names: {type: list, elements: dict, default: [], description: Hosts with C(name) and C(address).}
-  path: {type: path, default: /etc/hosts, description: The file.}
+  path: {type: path, default: /etc/hosts, description: Path of the hosts file.}
 """
 
 EXAMPLES = r"""
@@ -25,7 +25,7 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
-changed: {type: bool, returned: always, description: Whether the file differed.}
+changed: {type: bool, returned: always, description: Whether the file or its backup changed.}
 """
 
 import os
@@ -39,7 +39,7 @@ END = '# END Muster: nodes of the cluster\n'
 
 
 def read(path):
-    """Bytes of a file as text that can be written back unchanged; None where there is none."""
+    """Reads a file as Latin-1, so that every byte can be written back unchanged. Returns None if the file is missing."""
     if not os.path.exists(path):
         return None
     with open(path, 'rb') as handle:
@@ -47,7 +47,7 @@ def read(path):
 
 
 def around_block(text):
-    """The text before and after the marked lines; None where there are none. A begin without an end is left alone: somebody has edited it."""
+    """Returns the text before and after the block, or None if there is no block. A block without an end marker was edited by hand and is ignored."""
     lines = text.splitlines(True)
     marks = [line.rstrip('\r\n') + '\n' for line in lines]
     if BEGIN not in marks or END not in marks[marks.index(BEGIN):]:
@@ -73,7 +73,7 @@ def with_block(text, names):
 
 
 def write(module, path, text):
-    """Through a copy with the same owner and mode; in place where the file cannot be replaced (a bind mount)."""
+    """Replaces the file atomically, keeping its owner and mode. Writes in place if the file cannot be replaced (a bind mount)."""
     temporary = path + '.muster-part'
     with open(temporary, 'wb') as handle:
         handle.write(text.encode('latin-1'))

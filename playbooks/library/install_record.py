@@ -1,26 +1,27 @@
 #!/usr/bin/python
 # -*- coding: utf-8 -*-
-"""Records what directories held before an install, so that a removal deletes only what came with it."""
+"""Saves the contents of directories before an install, so that an uninstall deletes only the installed files."""
 from __future__ import absolute_import, division, print_function
 
 __metaclass__ = type
 
 DOCUMENTATION = r"""
 module: install_record
-short_description: Tell the files of an install from those of others
+short_description: Track which files belong to an install
 description:
-  - A path says nothing about who owns it. Before anything is installed, O(state=written) records what is there, and refuses a data directory
-    that holds files of others or that other users can change. C(lost+found), directories without files, and images that wait for the install are no obstacle.
-  - O(state=read) tells what belongs to the install. Without a record nothing does.
-  - Links are followed first, so the record holds the real places.
+  - A path alone does not show who owns a file. Before the install, O(state=written) saves a list of the existing files.
+  - The module rejects a data directory that contains foreign files or that other users can change. C(lost+found), directories without
+    files, and preloaded images are allowed.
+  - O(state=read) returns the paths that belong to the install. Without a record, it returns none.
+  - Symlinks are resolved first, so the record contains real paths.
 options:
-  state: {type: str, choices: [written, read], default: read, description: Whether to record the host before an install, or to read the record.}
-  record: {type: path, required: true, description: JSON file on the host; removed with the install.}
+  state: {type: str, choices: [written, read], default: read, description: Whether to save the state before an install or read the record.}
+  record: {type: path, required: true, description: JSON file on the host. Removed on uninstall.}
   distribution: {type: str, choices: [rke2, k3s], required: true, description: The distribution.}
-  cluster: {type: str, default: '', description: Name of the cluster. A host that was installed for another one is refused.}
+  cluster: {type: str, default: '', description: Name of the cluster. The module fails if the host belongs to another cluster.}
   site: {type: str, default: '', description: Name of the site. Two sites may have a cluster of the same name.}
   data_directory: {type: path, required: true, description: Data directory of the distribution.}
-  paths: {type: list, elements: path, default: [], description: Other places that it writes to. What was there before stays.}
+  paths: {type: list, elements: path, default: [], description: Other paths that the distribution writes to. Existing files there are kept.}
 """
 
 EXAMPLES = r"""
@@ -36,13 +37,13 @@ EXAMPLES = r"""
 
 RETURN = r"""
 owned: {type: bool, returned: always, description: Whether these playbooks installed the distribution on this host.}
-data_directories: {type: list, returned: always, description: Real paths of its data directories.}
-programs: {type: list, returned: always, description: Where its programs lie in the data directories.}
-paths: {type: list, returned: always, description: Where the install wrote to.}
-keep: {type: list, returned: always, description: 'What was in these places before, and stays.'}
-stay: {type: list, returned: always, description: Directories that were there before. What is new in them belongs to the install.}
-empty: {type: list, returned: always, description: Directories that were not there before. They go when nothing is left in them.}
-mounts: {type: list, returned: always, description: File systems of the site in these places.}
+data_directories: {type: list, returned: always, description: Real paths of the data directories.}
+programs: {type: list, returned: always, description: Paths in the data directories that may contain executables.}
+paths: {type: list, returned: always, description: Paths that the install wrote to.}
+keep: {type: list, returned: always, description: Paths that existed before the install and must be kept.}
+stay: {type: list, returned: always, description: Directories that existed before the install. New files in them belong to the install.}
+empty: {type: list, returned: always, description: Directories that did not exist before the install. They are removed if empty.}
+mounts: {type: list, returned: always, description: Mount points in these paths that existed before the install.}
 """
 
 import json
@@ -61,7 +62,7 @@ SHARED = ['/etc/cni/net.d', '/opt/cni/bin', '/var/lib/cni']
 INSTALLED = ['/etc/rancher/%s/config.yaml', '/usr/local/bin/%s', '/usr/bin/%s', '/opt/rke2/bin/%s', '/opt/bin/%s']
 IMAGES = os.path.join('agent', 'images')
 OURS = '# Written by Muster.'
-# The same as in src/shared/rules/site/data-dir.ts, for the place where a link leads.
+# The same as in src/shared/rules/site/data-dir.ts, applied to the target of a symlink.
 SYSTEM = re.compile(
     r'^/[^/]*$'
     r'|^/(boot|dev|etc|proc|run|sys|tmp|var/run|var/tmp|var/lib/(dpkg|kubelet|muster|rpm|systemd))(/|$)'
@@ -72,7 +73,7 @@ SYSTEM = re.compile(
 
 
 def file_of_others(directory):
-    """A file that keeps a directory from being the data directory."""
+    """Returns a foreign file that prevents using the directory as the data directory, or None."""
     for parent, directories, files in os.walk(directory):
         links = [name for name in directories if os.path.islink(os.path.join(parent, name))]
         if files + links:
@@ -83,7 +84,7 @@ def file_of_others(directory):
 
 
 def open_to_others(path):
-    """A path at, above or below the data directory that another user than root can change. Preflight checks the upper levels."""
+    """Returns a path at, above or below the data directory that a non-root user can change, or None. Preflight checks the parents."""
     real = os.path.realpath(path)
     inside = [os.path.join(parent, name) for parent, directories, files in os.walk(real) for name in directories + files]
     for each in filter(os.path.exists, with_parents(path) + with_parents(real) + inside):
@@ -102,7 +103,7 @@ def below(directory):
 
 
 def missing(path):
-    """A path that is not there, with the directories above it that are not there either."""
+    """Returns the path and its missing parent directories, or an empty list if the path exists."""
     return [] if os.path.lexists(path) else [path] + missing(os.path.dirname(path))
 
 
@@ -116,7 +117,7 @@ def check_data_directory(module, path):
     other = file_of_others(real)
     if other is not None:
         module.fail_json(msg='%s already holds other files, such as %s. Choose another data directory, or move them away.' % (shown, other))
-    # Whoever can write there can add manifests and replace programs that run as root.
+    # A user with write access can add manifests and replace programs that run as root.
     writable = open_to_others(os.path.abspath(path))
     if writable is not None:
         module.fail_json(msg='%s cannot be the data directory: other users can change %s. Give write access to root only.' % (shown, writable))
@@ -134,7 +135,7 @@ def check_cluster(module, record):
 
 
 def with_places(record, places, is_data):
-    """Adds places that the install will write to, as they are now."""
+    """Returns a copy of the record with the current state of the paths that the install will write to."""
     added = dict((name, list(value) if isinstance(value, list) else value) for name, value in record.items())
     for place in places:
         real = os.path.realpath(place)
@@ -148,7 +149,7 @@ def with_places(record, places, is_data):
 
 
 def earlier_install(module, distribution, paths):
-    """An install from before there was a record: its configuration is ours, and names the data directory."""
+    """Builds a record for an install that predates install records, from the config.yaml that Muster wrote."""
     try:
         with open('/etc/rancher/%s/config.yaml' % distribution) as handle:
             text = handle.read()

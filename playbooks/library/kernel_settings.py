@@ -1,25 +1,25 @@
 #!/usr/bin/python
 # -*- coding: utf-8 -*-
-"""Loads kernel modules and sets kernel parameters now, after writing down what was there before."""
+"""Saves the current kernel state, then loads kernel modules and sets kernel parameters."""
 from __future__ import absolute_import, division, print_function
 
 __metaclass__ = type
 
 DOCUMENTATION = r"""
 module: kernel_settings
-short_description: Kernel modules and parameters, with a record of what was there
+short_description: Load kernel modules and set kernel parameters, with rollback
 description:
-  - A module that is built into the kernel counts as loaded. A parameter that this kernel does not have is left out.
-  - A parameter that cannot be written here (a container with a read-only /proc/sys) gives a warning, not a failure.
-  - Files that make it last over a reboot are not this module's business.
-  - Taking back puts recorded parameters to their values again and unloads recorded modules, with what they brought along, where nothing
-    uses them. A module in use stays loaded, with a warning.
+  - Built-in modules count as loaded. Parameters that this kernel does not have are skipped.
+  - A read-only parameter (for example, in a container with a read-only /proc/sys) does not cause a failure.
+  - This module does not make the settings persistent across reboots.
+  - A rollback restores the saved parameters, and unloads the modules that were loaded and their dependencies. A module that is in use
+    stays loaded, with a warning.
 options:
-  state: {type: str, choices: [present, restored], default: present, description: Whether to set, or to take back.}
-  record: {type: path, required: true, description: JSON file on the host; written once, read to take back.}
+  state: {type: str, choices: [present, restored], default: present, description: Whether to apply the settings or roll back.}
+  record: {type: path, required: true, description: JSON file on the host. Written once and read on rollback.}
   modules: {type: list, elements: str, default: [], description: Kernel modules.}
-  parameters: {type: dict, default: {}, description: Kernel parameters, dotted names.}
-  watched: {type: list, elements: str, default: [], description: Parameters that are recorded only, because the distribution sets them.}
+  parameters: {type: dict, default: {}, description: 'Kernel parameters, by dotted name.'}
+  watched: {type: list, elements: str, default: [], description: 'Parameters to save but not set, because the distribution sets them.'}
 """
 
 EXAMPLES = r"""
@@ -44,12 +44,12 @@ from ansible.module_utils.muster_records import read_record, write_record
 
 
 def path_of(name):
-    """Names with slashes are for interfaces that have a dot in theirs (sysctl(8))."""
+    """Names with slashes are used for interfaces whose name contains a dot (sysctl(8))."""
     return '/proc/sys/' + (name if '/' in name else name.replace('.', '/'))
 
 
 def read_parameter(name):
-    """Its value as one line, or None where this kernel does not have it."""
+    """Returns the value as one line, or None if this kernel does not have the parameter."""
     try:
         with open(path_of(name)) as handle:
             return ' '.join(handle.read().split())
@@ -58,7 +58,7 @@ def read_parameter(name):
 
 
 def write_parameter(module, name, value):
-    """True when it was set; a read-only place is a warning because nothing on this host can change it."""
+    """Returns True if the parameter was set. A read-only parameter is only a warning, because it cannot be changed from this host."""
     try:
         with open(path_of(name), 'w') as handle:
             handle.write(value)
@@ -75,7 +75,7 @@ def is_writable(name):
 
 
 def is_loaded(name):
-    """Loaded, built in, or a file system the kernel knows (a container cannot see the modules of its machine)."""
+    """True if the module is loaded, built in, or a known file system (a container cannot see its host's modules)."""
     if os.path.isdir('/sys/module/' + name):
         return True
     builtin = '/lib/modules/%s/modules.builtin' % os.uname()[2]
@@ -88,7 +88,7 @@ def is_loaded(name):
 
 
 def load_modules(module, names):
-    """Loads what is missing. One that will not load is a warning: it may be built in under another name."""
+    """Returns the modules that were loaded. A failure is only a warning, because the module may be built in under another name."""
     loaded = []
     modprobe = module.get_bin_path('modprobe')
     for name in names:
@@ -101,7 +101,7 @@ def load_modules(module, names):
 
 
 def modules_now():
-    """Names of modules in use by how many, without those that are built in."""
+    """Maps each loaded module to its use count. Built-in modules are not included."""
     if not os.path.exists('/proc/modules'):
         return {}
     with open('/proc/modules') as handle:
@@ -109,12 +109,12 @@ def modules_now():
 
 
 def forwarding_of_interfaces():
-    """Switching net.ipv4.ip_forward sets them all, so the one switch back would not bring these back."""
+    """Setting net.ipv4.ip_forward overwrites the value of every interface, so these must be saved and restored separately."""
     return [path[len('/proc/sys/'):] for path in sorted(glob.glob('/proc/sys/net/ipv4/conf/*/forwarding'))]
 
 
 def order_of(name):
-    """Forwarding first, the widest switch leading: switching it changes other parameters of the network."""
+    """Sorts forwarding parameters first, from global to specific, because setting them changes other network parameters."""
     dotted = name.replace('/', '.')
     rank = ['net.ipv4.ip_forward', 'net.ipv6.conf.all.forwarding', 'net.ipv4.conf.all.forwarding', 'net.ipv4.conf.default.forwarding']
     return (rank.index(dotted) if dotted in rank else len(rank) + int(not dotted.endswith('.forwarding')), dotted)
@@ -154,7 +154,7 @@ def set_present(module):
 
 
 def brought_along(module, name):
-    """The module and what it needed, in the order in which they can go (modprobe(8), --show-depends, the other way round)."""
+    """Returns the module and its dependencies in unload order (the reverse of `modprobe --show-depends`)."""
     modprobe = module.get_bin_path('modprobe')
     code, out, _ = module.run_command([modprobe, '--show-depends', name]) if modprobe else (1, '', '')
     paths = [line.split()[1] for line in out.splitlines() if line.startswith('insmod ')] if code == 0 else []
@@ -163,7 +163,7 @@ def brought_along(module, name):
 
 
 def unload_modules(module, record):
-    """Unloads what preparing loaded; never what was there before, never what something uses. One that stays is a warning."""
+    """Unloads the modules that host preparation loaded. Keeps those that were loaded before, and warns about those in use."""
     gone = []
     for name in record.get('unloaded', []):
         for each in brought_along(module, name):

@@ -1,20 +1,20 @@
 #!/usr/bin/python
 # -*- coding: utf-8 -*-
-"""Writes down which directories a host does not have, so that empty ones an install left behind can go again."""
+"""Saves which directories are missing, so that a rollback can remove the empty ones that an install left behind."""
 from __future__ import absolute_import, division, print_function
 
 __metaclass__ = type
 
 DOCUMENTATION = r"""
 module: missing_directories
-short_description: Remember directories that are not there
+short_description: Track missing directories for rollback
 description:
-  - Install scripts make directories that their uninstall programs leave behind empty. Removing every empty one would take away those that
-    the site made, so what was missing is written down first.
+  - Install scripts create directories that their uninstall scripts leave empty. Removing every empty directory would also remove the
+    site's own, so the missing directories are saved first.
 options:
-  state: {type: str, choices: [noted, restored], default: noted, description: Whether to write down, or to take back.}
-  record: {type: path, required: true, description: JSON file on the host; written once.}
-  paths: {type: list, elements: path, default: [], description: Directories to look for.}
+  state: {type: str, choices: [noted, restored], default: noted, description: Whether to save the list or roll back.}
+  record: {type: path, required: true, description: JSON file on the host. Written once.}
+  paths: {type: list, elements: path, default: [], description: Directories to check.}
 """
 
 EXAMPLES = r"""
@@ -35,7 +35,7 @@ from ansible.module_utils.muster_records import read_record, write_record
 
 
 def emptied(missing):
-    """Those of the missing ones that are there now with nothing but such directories in them, innermost first."""
+    """Returns the previously missing directories that now exist and are empty or contain only each other, innermost first."""
     found = []
     for path in sorted(missing, reverse=True):
         if os.path.isdir(path) and not os.path.islink(path) and not os.path.ismount(path):

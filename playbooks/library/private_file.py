@@ -1,6 +1,6 @@
 #!/usr/bin/python
 # -*- coding: utf-8 -*-
-"""Writes one file whole, atomically and by default for root alone, from data that never lies in a file on the controller."""
+"""Writes a file atomically, by default readable only by root. The content is never saved to disk on the controller."""
 from __future__ import absolute_import, division, print_function
 
 __metaclass__ = type
@@ -9,19 +9,19 @@ DOCUMENTATION = r"""
 module: private_file
 short_description: Write a file that only root may read
 description:
-  - Directories that are missing are made with mode 0755.
-  - The content travels inside the module's own arguments over the pipelined connection, unlike M(ansible.builtin.copy) and
-    M(ansible.builtin.template), which put it into a temporary file on the controller first.
-  - With O(values) the file is YAML; strings are always quoted, so that no reader takes a token such as C(12e5) for a number.
-  - What O(state=absent) takes away is a file that this module wrote from O(values); one that somebody else put there stays.
+  - Missing parent directories are created with mode 0755.
+  - The content is sent in the module arguments over the pipelined connection. M(ansible.builtin.copy) and M(ansible.builtin.template)
+    would first write it to a temporary file on the controller.
+  - With O(values), the file is YAML. Strings are always quoted, so that a token such as C(12e5) is not parsed as a number.
+  - O(state=absent) removes the file only if this module wrote it from O(values). Other files are kept.
 options:
-  state: {type: str, choices: [present, absent], default: present, description: Whether it is to be there.}
-  path: {type: path, required: true, description: The file.}
-  content: {type: str, description: Text of the file.}
-  values: {type: dict, description: Settings of the file; null ones are left out.}
+  state: {type: str, choices: [present, absent], default: present, description: Whether the file should exist.}
+  path: {type: path, required: true, description: Path of the file.}
+  content: {type: str, description: Content of the file.}
+  values: {type: dict, description: Settings to write as YAML. Null values are omitted.}
   secrets: {type: dict, description: Settings that are merged into the values and never shown.}
-  mode: {type: str, default: '0600', description: File mode, octal.}
-  requires: {type: path, description: Nothing is written where this path does not exist.}
+  mode: {type: str, default: '0600', description: 'File mode, octal.'}
+  requires: {type: path, description: The task is skipped if this path does not exist.}
 """
 
 EXAMPLES = r"""
@@ -33,7 +33,7 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
-changed: {type: bool, returned: always, description: Whether content, mode or owner differed.}
+changed: {type: bool, returned: always, description: 'Whether the content, mode or owner changed.'}
 """
 
 import json
@@ -48,7 +48,7 @@ HEADER = '# Written by Muster. Changes made here are overwritten.\n'
 
 
 def without_nulls(value):
-    """Drops null settings at every depth: an empty key means something else than an absent one to its readers."""
+    """Removes null settings recursively, because readers treat an empty key differently from a missing key."""
     if isinstance(value, dict):
         return dict((k, without_nulls(v)) for k, v in value.items() if v is not None)
     if isinstance(value, list):
@@ -57,7 +57,7 @@ def without_nulls(value):
 
 
 def yaml_lines(value, depth=0):
-    """Block YAML with JSON scalars, which every YAML reader understands the same way."""
+    """Yields block YAML with JSON scalars, which all YAML parsers read the same way."""
     pad = '  ' * depth
     for key in sorted(value):
         item = value[key]
@@ -75,14 +75,14 @@ def yaml_lines(value, depth=0):
 
 
 def show_settings(settings, secrets):
-    """Settings as lines without secrets; a digest is not shown either, it would confirm a guess."""
+    """Formats the settings with secrets masked. No digest is shown, because it could confirm a guessed secret."""
     named = dict((key, HIDDEN) for key in secrets or () if key in settings)
     lines = yaml_lines(mask_settings(dict(settings, **named)))
     return ''.join(line + '\n' for line in lines).replace(json.dumps(HIDDEN), HIDDEN)
 
 
 def show_actual(text, params):
-    """What is there now, which somebody else may have written: where it cannot be parsed, nothing of it is shown."""
+    """Formats the existing file with secrets masked. It may have been edited by hand, so settings that cannot be parsed are not shown."""
     if params['content'] is not None:
         return mask_text(text)
     try:
@@ -91,7 +91,7 @@ def show_actual(text, params):
         return show_settings(yaml.safe_load(text) or {}, params['secrets'])
     except ImportError:
         return '# (not shown: python3-yaml is not installed on this host)\n'
-    except Exception:  # Odd dates, anchors that contain themselves, a list: each has an error of its own.
+    except Exception:  # Invalid dates, recursive anchors and top-level lists each raise a different error.
         return '# (not shown: this is not valid YAML)\n'
 
 
@@ -108,14 +108,14 @@ def show_desired(params):
 
 
 def render(params):
-    """The wanted text."""
+    """Returns the desired file content."""
     if params['content'] is not None:
         return params['content']
     return HEADER + ''.join(line + '\n' for line in yaml_lines(desired_settings(params)))
 
 
 def read_present(path):
-    """Text, mode and owner of what is there; None for nothing."""
+    """Returns the text, mode and owner of the file, or None if it is not a readable regular file."""
     try:
         info = os.lstat(path)
         if not stat.S_ISREG(info.st_mode):
@@ -128,7 +128,7 @@ def read_present(path):
 
 
 def write(module, path, text, mode):
-    """Temporary name in the same directory, right mode from the first byte, on disk before it takes the name."""
+    """Writes a private temporary file in the same directory, sets its mode, syncs it to disk, then renames it."""
     directory = os.path.dirname(path)
     if not os.path.isdir(directory):
         os.makedirs(directory, 0o755)
@@ -147,7 +147,7 @@ def write(module, path, text, mode):
 
 
 def set_absent(module, path, present):
-    """Only what begins as this module begins its files is its own."""
+    """Removes the file only if it starts with this module's header."""
     ours = present is not None and present['text'].startswith(HEADER)
     if ours and not module.check_mode:
         os.unlink(path)

@@ -1,5 +1,5 @@
 # -*- coding: utf-8 -*-
-"""Hides secrets in settings before they are shown. Somebody else may have written them, in any style that YAML allows."""
+"""Masks secrets in settings before they are shown. The settings may have been written by hand, in any YAML style."""
 from __future__ import absolute_import, division, print_function
 
 __metaclass__ = type
@@ -21,21 +21,21 @@ BARE_ACCOUNT = re.compile(r'''(?<![^\s="'])[\w.-]+:[^\s/="']+@(?!sha256:)''')
 
 
 def mask_text(text):
-    """Hides `name=value`, `--name value` and the account in a URL; what follows a secret in the same line is hidden too."""
+    """Masks `name=value`, `--name value` and credentials in URLs. The rest of the line after a named secret is masked too."""
     return ASSIGNED.sub(r'\1' + HIDDEN, BARE_ACCOUNT.sub(HIDDEN + '@', ACCOUNT.sub('://%s@' % HIDDEN, text)))
 
 
 def mask_settings(value):
-    """A copy of parsed YAML in which each secret is hidden, whatever its depth."""
+    """Returns a copy of parsed YAML with secrets masked at every depth."""
     if isinstance(value, dict):
-        # A list of variables has entries such as `{name: PASSWORD, value: …}`.
+        # A list of variables has entries such as `{name: PASSWORD, value: ...}`.
         names = dict((key, '%s %s' % (key, value.get('name')) if key == 'value' else str(key)) for key in value)
         return dict((mask_text(str(key)), hide(item) if NAMED.search(names[key]) else mask_settings(item)) for key, item in value.items())
     if isinstance(value, list):
         flags = [False] + [isinstance(item, str) and FLAG.match(item) for item in value]
         return [hide(item) if flag else mask_settings(item) for flag, item in zip(flags, value)]
     if isinstance(value, str):
-        # More than one line is a file of its own: a certificate with its key, a kubeconfig.
+        # A multi-line value is an embedded file, such as a certificate with its key or a kubeconfig.
         return HIDDEN if '\n' in value.strip() else mask_text(value)
     return value if is_plain(value) or isinstance(value, (int, float)) else HIDDEN
 
@@ -45,5 +45,5 @@ def hide(value):
 
 
 def is_plain(value):
-    """A switch is no secret."""
+    """Booleans and null are never secrets."""
     return value is None or isinstance(value, bool)

@@ -1,5 +1,5 @@
 # -*- coding: utf-8 -*-
-"""Records of what a host was like before, so that it can be put back. They lie on the host, because any laptop may take it back."""
+"""Saves a host's previous state for rollback. Records are stored on the host, so that any laptop can roll it back."""
 from __future__ import absolute_import, division, print_function
 
 __metaclass__ = type
@@ -10,7 +10,7 @@ import re
 
 
 def write_whole(path, content):
-    """Bytes under a name that is taken once they are on disk. Directories that are missing are made."""
+    """Writes bytes atomically: syncs a temporary file, then renames it. Creates missing parent directories."""
     directory = os.path.dirname(path)
     if not os.path.isdir(directory):
         os.makedirs(directory, 0o755)
@@ -26,7 +26,7 @@ def write_record(path, record):
 
 
 def read_record(module, path):
-    """The record, or None where there is none. One that cannot be read is never overwritten."""
+    """Returns the record, or None if it is missing. Fails on an invalid record, so that it is never overwritten."""
     if not os.path.exists(path):
         return None
     try:
@@ -37,7 +37,7 @@ def read_record(module, path):
 
 
 def mount_points():
-    """All mount points, innermost first (proc_mounts(5): blanks and the like are octal)."""
+    """Returns all mount points, innermost first. Decodes the octal escapes for spaces and similar characters (proc_mounts(5))."""
     with open('/proc/self/mounts') as handle:
         names = [line.split()[1] for line in handle]
     return sorted(set(re.sub(r'\\([0-7]{3})', lambda found: chr(int(found.group(1), 8)), name) for name in names), reverse=True)

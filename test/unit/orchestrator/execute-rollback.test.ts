@@ -59,7 +59,7 @@ const stage = () => harness.stores.clusters.byId(harness.desired.cluster.id)?.in
 const reverse = ['undo agents: a2 a1', 'undo servers: s2', 'undo servers: s1', 'undo prepare: a2 a1 s2 s1'];
 
 describe('a rollback', () => {
-  it('undoes and verifies the batches in reverse order, and leaves nothing behind', async () => {
+  it('rolls back and verifies the batches in reverse order, and leaves nothing behind', async () => {
     const phases = phasesWith({ checksUntilMet: 2 });
     const id = await installed(phases);
     const result = await rollback(harness, id, operationOf(phases));
@@ -117,7 +117,7 @@ describe('a rollback', () => {
     expect(seen).toEqual(['rolling-back', new Set(['rolled-back'])]);
   });
 
-  it('does not undo a step that is already undone', async () => {
+  it('does not roll back a step that is already rolled back', async () => {
     const phases = phasesWith();
     const id = await installed(phases);
     toys.done.delete('agents/a1');
@@ -173,7 +173,7 @@ describe('a step that cannot be rolled back', () => {
     expect(stage()).toBe('none');
   });
 
-  it('is not undone while its host is unreachable', async () => {
+  it('is not rolled back while its host is unreachable', async () => {
     const lost = new Set(['a2']);
     const phases = phasesWith({ lost });
     const id = await installed(phases);
@@ -355,7 +355,7 @@ describe('the prerequisites of a rollback', () => {
   });
 });
 
-describe('a run that another run has partly undone', () => {
+describe('a run that another run has partly rolled back', () => {
   it('is rolled back completely, with no phase left pending', async () => {
     const phases = [withRollback(toyPhase(toys, { id: 'one', size: 1 }), toys)];
     const first = await installed(phases);
