@@ -30,7 +30,7 @@ export function menuTemplate(
     {
       label: '&View',
       submenu: [
-        { role: 'reload', accelerator: 'CmdOrCtrl+Shift+R' },
+        { role: 'reload', accelerator: 'CmdOrCtrl+F5' },
         { type: 'separator' },
         { role: 'resetZoom' },
         { role: 'zoomIn' },

@@ -218,6 +218,10 @@ describe('the menu', () => {
       expect(keys(platform)).not.toMatch(/editMenu|windowMenu|close/);
   });
 
+  it('leaves Ctrl Shift R to the terminal, which records with it', () => {
+    expect(keys('linux')).not.toContain('Shift+R');
+  });
+
   it('navigates to routes of the page', () => {
     const places: string[] = [];
     const [own] = menuTemplate({ onNavigate: (place) => places.push(place) }, 'linux');
