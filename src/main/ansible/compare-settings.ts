@@ -133,7 +133,8 @@ function differenceOf(
   { actual, desired, kind }: Compared & Pick<SettingDifference, 'kind'>,
 ): SettingDifference {
   const texts = { actual: formatValues(listOf(actual)), desired: formatValues(listOf(desired)) };
-  return { setting, ...texts, kind: texts.actual === texts.desired ? 'secret' : kind };
+  const isMasked = kind !== 'secret' && texts.actual === texts.desired;
+  return { setting, ...texts, kind: isMasked ? 'masked' : kind };
 }
 
 interface Compared {

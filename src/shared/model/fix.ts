@@ -19,6 +19,9 @@ const fixCommandSchema = z.enum([
 ]);
 export type FixCommand = z.infer<typeof fixCommandSchema>;
 
+/** The target of a fix when the user chooses the run. */
+export const RUN_PLACEHOLDER = 'RUN';
+
 /** The words after the command, such as `['edge', '--without', 's3']`. */
 const argsSchema = z.array(z.string()).readonly().optional();
 

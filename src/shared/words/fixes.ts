@@ -1,6 +1,7 @@
-import type { Fix, FixAction, FixCommand, FixStep } from '../model/fix.ts';
+import { type Fix, type FixAction, type FixCommand, type FixStep, RUN_PLACEHOLDER } from '../model/fix.ts';
 import { operationInfo } from '../operations/index.ts';
 import { fleetText } from './fleet.ts';
+import { historyText } from './history.ts';
 import { planText } from './plan.ts';
 import { fixText, resumeText, rollbackText, runText } from './run.ts';
 import { secretsText } from './secrets.ts';
@@ -13,11 +14,14 @@ export type FrontEnd = 'cli' | 'app';
 
 /** An action that has a command line. */
 export type CommandAction = Exclude<FixAction, { action: 'unlock-vault' | 'instruction' }>;
+type RunAction = Exclude<CommandAction, { action: 'command' }>;
 
 const screenNamed = (title: string) => `the ${title} screen`;
 const FLEET_SCREEN = screenNamed(fleetText.title);
 const PLAN_SCREEN = screenNamed(planText.title);
 const RUN_SCREEN = screenNamed(runText.nav);
+const HISTORY_SCREEN = `${screenNamed(historyText.title)} ("${historyText.open}" on ${RUN_SCREEN})`;
+const CONFIRM_NEW_CLUSTER = `select "${fixText.labels['new-cluster']}" on ${RUN_SCREEN}`;
 const SECRETS_BUTTON = `"${shellText.statusBar.vault}" at the bottom of the window`;
 const CLUSTER_SETTINGS = `"${topologyText.cluster.open}" on ${screenNamed(topologyText.title)}`;
 
@@ -108,17 +112,18 @@ function purposeOf(step: CommandAction): string {
 /** An option that has no control needs the command line. The button alone would do something else, such as roll back the whole run. */
 function instructionInApp(step: CommandAction): string {
   if (step.action === 'command') return commandsInApp[step.command](step);
-  const select = `select "${runActions[step.action].button}" on ${RUN_SCREEN}`;
+  const select = selectRunButton(step);
   const [option, value] = step.args ?? [];
   switch (option) {
     case undefined:
-      return select;
+      // The dialog preselects the failed hosts, and offers no choice if there are none.
+      return isWholeRollback(step) ? `${select}, then "${rollbackText.scopes.all}" if asked` : select;
     case '--only-failed':
       return `${select}, then "${rollbackText.scopes.onlyFailedName}"`;
     case '--accept':
       return `${select}, then "${resumeText.accept}"`;
     case '--new-cluster':
-      return `select "${fixText.labels['new-cluster']}" on ${RUN_SCREEN}`;
+      return CONFIRM_NEW_CLUSTER;
     case '--without':
       return `${select}. When the run fails to connect to ${value}, select "${fixText.labels.without}"`;
     default:
@@ -126,10 +131,24 @@ function instructionInApp(step: CommandAction): string {
   }
 }
 
+/** The Run screen opens the latest run, which may not be the one to roll back. History has no id column, but its filter matches ids. */
+function selectRunButton({ action, target }: RunAction): string {
+  const button = `"${runActions[action].button}"`;
+  if (action !== 'rollback' || target === undefined) return `select ${button} on ${RUN_SCREEN}`;
+  const find = target === RUN_PLACEHOLDER ? '' : `, filter by ${target}`;
+  return `go to ${HISTORY_SCREEN}${find} and open the run. Select ${button}`;
+}
+
+/** For a step without options. A resumed rollback without `args` has an unknown scope. */
+function isWholeRollback({ action, args }: RunAction): boolean {
+  return action === 'rollback' || (action === 'resume-rollback' && args !== undefined);
+}
+
 function installInApp(step: CommandAction): string {
   const [, option, hosts] = step.args ?? [];
   const select = `open ${PLAN_SCREEN} and select "${operationInfo('install').title}"`;
   if (option === undefined) return select;
+  if (option === '--new-cluster') return CONFIRM_NEW_CLUSTER;
   if (option !== '--limit') return afterClosing(step);
   return `${select}, then "${planText.limit.enable}" (${hosts?.replaceAll(',', ', ')})`;
 }

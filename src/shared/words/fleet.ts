@@ -25,6 +25,7 @@ export const fleetText = {
   neverSeen: 'never',
   justNow: 'just now',
   noRun: 'none',
+  runsInProgress: (n: number) => `${count(n, 'run', 'runs')} in progress`,
   spareTitle: 'Spare hosts',
   spareCount: (n: number) => `${count(n, 'host', 'hosts')} not in a cluster`,
   problemsTitle: 'Needs attention',
@@ -107,7 +108,7 @@ export const healthText = {
   attention: runStatusText['needs-attention'],
   partial: 'partly installed',
   degraded: 'degraded',
-  running: 'running',
+  running: 'run in progress',
   planned: 'not installed',
   healthy: 'healthy',
 } as const;

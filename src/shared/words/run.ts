@@ -115,7 +115,7 @@ export const resumeText = {
   uninstalls: (cluster: string) => `This uninstalls cluster ${cluster} and deletes its data`,
   uninstallsBody: 'It cannot be undone. Hosts left to uninstall:',
   changes: {
-    'site-file': 'The site file has changed',
+    'site-file': "The site's settings have changed",
     version: 'The Muster version has changed',
     laptop: 'The run was started on another laptop',
   },

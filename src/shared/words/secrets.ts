@@ -38,7 +38,7 @@ export const vaultText = {
   },
   noKeychain:
     'No system keychain is used here. Only the desktop app can use one; on Linux it needs GNOME Keyring or KWallet.',
-  moveToKeychain: 'To use the system keychain instead of the key file, set a passphrase.',
+  moveToKeychain: 'Set a passphrase first. Muster then replaces the key file with the system keychain.',
   oldKeyFile:
     'The old key file could not be deleted. Delete it manually: it can unlock older copies of the database.',
   unlock: { field: 'Passphrase', button: 'Unlock', busy: 'Unlocking' },

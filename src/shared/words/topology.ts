@@ -204,7 +204,8 @@ export const topologyText = {
   saving: 'Saving…',
   discard: 'Discard',
   plan: 'Review plan',
-  siteFileOutdated: 'If you use a site file, it is now out of date. To update it, select "Save site file".',
+  siteFileOutdated:
+    'If you use a site file, it is now out of date. Select "Save site file" before you import it or run `muster up` again.',
   square: (name: string) => `grid ${name}`,
   groups: {
     groupedBy: 'Group by',
@@ -229,7 +230,7 @@ export const topologyText = {
   joiners: { agents: 'agents', all: 'servers and agents' },
   dragFlag: 'Drag to another server, or select one and press I',
   flagTo: (host: string) => `${host} will bootstrap the cluster.`,
-  flagHint: 'The other nodes join through it.',
+  flagHint: 'The other nodes join through it, unless an API address is set.',
   flagNowhere: 'Drop the flag on a server to make it the initial server.',
   menuOf: (hosts: string) => `Move ${hosts}`,
   joinAddress: 'Join address',

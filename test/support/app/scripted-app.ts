@@ -203,7 +203,7 @@ export function scriptedApp(options: ScriptedAppOptions): ScriptedApp {
           ? [
               {
                 name: 'site-file',
-                what: 'The site file has changed.',
+                what: "The site's settings have changed.",
                 details: ['cluster.cni: canal -> cilium'],
               },
             ]

@@ -193,7 +193,7 @@ describe('an installed node differs if the site file was edited', () => {
         before: { registry: { ...registry, mirrors: { 'docker.io': { endpoints: ['https://me:one@r'] } } } },
         after: { registry: { ...registry, mirrors: { 'docker.io': { endpoints: ['https://me:two@r'] } } } },
       },
-      ['secret registry.mirrors.docker.io.endpoint: https://(hidden)@r -> https://(hidden)@r'],
+      ['masked registry.mirrors.docker.io.endpoint: https://(hidden)@r -> https://(hidden)@r'],
     ],
     [
       'all mirrors removed',

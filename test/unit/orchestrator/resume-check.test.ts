@@ -92,7 +92,7 @@ describe('the resume check', () => {
     expect(resumeChanges({ ...context, desired })).toEqual([
       {
         name: 'site-file',
-        what: 'The site file has changed.',
+        what: "The site's settings have changed.",
         details: [
           'cluster.cni: was canal, now calico',
           `cluster.version: was ${cluster.version}, now v9`,
@@ -188,7 +188,7 @@ describe('resuming is always refused', () => {
 describe('the acceptance check', () => {
   const plan = { clusterName: 'edge', operation: 'install' as const };
   const changes = [
-    { name: 'site-file' as const, what: 'The site file has changed.', details: ['cluster.cni: a'] },
+    { name: 'site-file' as const, what: "The site's settings have changed.", details: ['cluster.cni: a'] },
     { name: 'laptop' as const, what: 'Another laptop.', details: [] },
   ];
 
@@ -201,10 +201,10 @@ describe('the acceptance check', () => {
     expect(() => checkAccepted(plan, changes, ['laptop'])).toThrow(
       expect.objectContaining({
         code: 'run-mismatch',
-        message: 'This run cannot be resumed as planned. The site file has changed.',
+        message: "This run cannot be resumed as planned. The site's settings have changed.",
         detail: 'cluster.cni: a',
         fix: [
-          'Revert your changes to the site file.',
+          'Revert your changes, in the app or in the site file.',
           importStep,
           ...restartSteps,
           {

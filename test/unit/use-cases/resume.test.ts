@@ -302,7 +302,7 @@ describe('changes since the plan was made', () => {
     const logs = database.journal
       .events(id, 0, 1000)
       .flatMap(({ body }) => (body.type === 'log' ? [body.text] : []));
-    expect(logs).toContain('Run resumed. Accepted changes: site-file: The site file has changed.');
+    expect(logs).toContain("Run resumed. Accepted changes: site-file: The site's settings have changed.");
   });
 
   it('include a site file that was edited but not imported', async () => {

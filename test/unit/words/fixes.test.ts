@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { MusterError, toWireError, wireErrorSchema } from '../../../src/shared/model/error.ts';
-import { commandStep, type FixStep, withCliHint } from '../../../src/shared/model/fix.ts';
+import { commandStep, type FixStep, RUN_PLACEHOLDER, withCliHint } from '../../../src/shared/model/fix.ts';
 import { redactFix } from '../../../src/shared/rules/runs/redact-event.ts';
 import { describeFix, fixLines } from '../../../src/shared/words/fixes.ts';
 import { restartStep } from '../../../src/shared/words/limit.ts';
@@ -17,12 +17,27 @@ const cases: readonly [step: FixStep, cli: string, app: string][] = [
   [
     { action: 'rollback' },
     'To roll back the run, run `muster rollback`.',
-    'To roll back the run, select "Roll back…" on the Run screen.',
+    'To roll back the run, select "Roll back…" on the Run screen, then "The whole run" if asked.',
+  ],
+  [
+    { action: 'rollback', target: 'run-1', args: [] },
+    'To roll back the run, run `muster rollback run-1`.',
+    'To roll back the run, go to the History screen ("Show all runs" on the Run screen), filter by run-1 and open the run. Select "Roll back…", then "The whole run" if asked.',
+  ],
+  [
+    { action: 'rollback', target: RUN_PLACEHOLDER, purpose: 'To roll back one of them' },
+    'To roll back one of them, run `muster rollback RUN`.',
+    'To roll back one of them, go to the History screen ("Show all runs" on the Run screen) and open the run. Select "Roll back…", then "The whole run" if asked.',
+  ],
+  [
+    { action: 'rollback', args: ['--only-failed'] },
+    'To roll back the run, run `muster rollback --only-failed`.',
+    'To roll back the run, select "Roll back…" on the Run screen, then "Only failed hosts".',
   ],
   [
     { action: 'rollback', target: 'run-1', args: ['--only-failed'], purpose: 'To remove s3' },
     'To remove s3, run `muster rollback run-1 --only-failed`.',
-    'To remove s3, select "Roll back…" on the Run screen, then "Only failed hosts".',
+    'To remove s3, go to the History screen ("Show all runs" on the Run screen), filter by run-1 and open the run. Select "Roll back…", then "Only failed hosts".',
   ],
   [
     { action: 'resume-rollback', target: 'run-1' },
@@ -67,7 +82,7 @@ const cases: readonly [step: FixStep, cli: string, app: string][] = [
   [
     commandStep('If it is new', 'up', 'site.yaml', '--new-cluster', 'edge'),
     'If it is new, run `muster up site.yaml --new-cluster edge`.',
-    'If it is new, close Muster and run `muster up site.yaml --new-cluster edge` in a terminal.',
+    'If it is new, select "Confirm a new cluster…" on the Run screen.',
   ],
   [
     commandStep('To import it', 'plan', 'site.yaml'),
@@ -97,7 +112,7 @@ const cases: readonly [step: FixStep, cli: string, app: string][] = [
   [
     { action: 'resume-rollback', target: 'run-1', args: [] },
     'To resume the rollback, run `muster rollback run-1`.',
-    'To resume the rollback, select "Resume rollback…" on the Run screen.',
+    'To resume the rollback, select "Resume rollback…" on the Run screen, then "The whole run" if asked.',
   ],
   [
     { action: 'resume-rollback', target: 'run-1', args: ['--to', 'stage-bundle'] },

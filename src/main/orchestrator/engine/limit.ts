@@ -32,7 +32,9 @@ export function resolveLimit(
       'bad-input',
       `${operation.title} ${operation.deletesCluster ? 'deletes' : 'applies to'} the whole cluster and cannot be limited to some hosts.`,
       {
-        fix: 'If you want to include every host, start it without a limit.',
+        fix: operation.deletesCluster
+          ? 'Start it without a limit only if you want to delete the whole cluster.'
+          : 'If you want to include every host, start it without a limit.',
       },
     );
   }

@@ -93,7 +93,7 @@ export function checkAccepted(
 }
 
 const importSiteFile = commandStep('To import the site file', 'plan', 'site.yaml');
-const revertSiteFile: Fix = ['Revert your changes to the site file.', importSiteFile];
+const revertSiteFile: Fix = ['Revert your changes, in the app or in the site file.', importSiteFile];
 
 /** Offers a new run, after the steps that would allow resuming this one. */
 function restartOr(plan: Pick<Plan, 'clusterName' | 'operation' | 'limit'>, steps: Fix): Fix {
@@ -167,7 +167,7 @@ function siteFileChange({ run, desired, removedNodes, here }: ResumeContext): re
   const details = changeLines(changes, run.plan.desired, now);
   if (edited !== null)
     details.push(`${edited} was edited after the last import; resuming uses the imported version`);
-  return [{ name: 'site-file', what: 'The site file has changed.', details }];
+  return [{ name: 'site-file', what: "The site's settings have changed.", details }];
 }
 
 function versionChange({ run, here }: ResumeContext): readonly ResumeChange[] {

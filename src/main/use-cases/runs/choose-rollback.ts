@@ -1,5 +1,5 @@
 import { MusterError } from '../../../shared/model/error.ts';
-import { commandStep } from '../../../shared/model/fix.ts';
+import { commandStep, RUN_PLACEHOLDER } from '../../../shared/model/fix.ts';
 import { type NodeId, runIdSchema } from '../../../shared/model/ids.ts';
 import type { RollbackLimit, RollbackPlan } from '../../../shared/model/rollback.ts';
 import type { Run } from '../../../shared/model/run.ts';
@@ -35,7 +35,7 @@ export function chooseRollback(
     throw new MusterError('run-mismatch', `Run ${run.id} is already rolled back. Nothing was changed.`, {
       fix: [
         commandStep('To list earlier runs', 'runs'),
-        { action: 'rollback', target: 'RUN', purpose: 'To roll back one of them' },
+        { action: 'rollback', target: RUN_PLACEHOLDER, purpose: 'To roll back one of them' },
         commandStep('To remove the cluster', 'down', run.plan.clusterName),
       ],
     });

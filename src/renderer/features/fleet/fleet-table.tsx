@@ -161,7 +161,8 @@ function SiteHead({ rows, onSecrets }: { rows: SiteRows } & Pick<FleetTableProps
       <span className="site-health">
         {healthCounts(rows).map(([health, count]) => (
           <span key={health} className="row">
-            <Mark name={healthMarks[health]} size={16} label="" /> {count} {text.health[health]}
+            <Mark name={healthMarks[health]} size={16} label="" />{' '}
+            {health === 'running' ? text.fleet.runsInProgress(count) : `${count} ${text.health[health]}`}
           </span>
         ))}
       </span>

@@ -174,6 +174,7 @@ function fixesOfStep(
 ): readonly QuickFix[] {
   const quickFix = error === null ? null : quickFixForError(error, nodeId === null ? null : host);
   if (quickFix === null) return [];
+  if (quickFix.kind === 'new-cluster') return isResumable(status) ? [quickFix] : [];
   // Another machine may have taken the address of a dead host.
   const mayBeDead = quickFix.kind === 'contact' && error?.code === 'host-key-changed';
   const fixes: readonly QuickFix[] = mayBeDead

@@ -26,9 +26,10 @@ export interface SettingDifference {
   readonly desired: string;
   /**
    * `api`: kubectl can change it immediately. `overridden`: Muster's file is correct, but a drop-in file overrides it. `extra`: the
-   * site file does not set it. `secret`: the values are not shown. `unreadable`: it cannot be compared, and `actual` says why.
+   * site file does not set it. `secret`: it differs from a secret in the vault. `masked`: it differs from the site file in a part that
+   * is not shown. `unreadable`: it cannot be compared, and `actual` says why.
    */
-  readonly kind: 'file' | 'api' | 'overridden' | 'extra' | 'secret' | 'unreadable';
+  readonly kind: 'file' | 'api' | 'overridden' | 'extra' | 'secret' | 'masked' | 'unreadable';
 }
 
 /** Value of a setting that one side does not have. */
@@ -145,6 +146,12 @@ function settingViolation(
         `${setting} is ${actual} on the node, ${expected}`,
         accept,
         'To change it, use kubectl label or kubectl taint.',
+      );
+    case 'masked':
+      return block(
+        `${setting} on the host differs from the site file (values are not shown)`,
+        accept,
+        change,
       );
     case 'secret':
       return block(

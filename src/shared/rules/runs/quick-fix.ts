@@ -1,5 +1,6 @@
 import type { ErrorCode, WireError } from '../../model/error.ts';
 import type { Finding } from '../../model/finding.ts';
+import type { FixStep } from '../../model/fix.ts';
 
 /** A fix that the app offers for a problem. Each opens a form, and nothing changes until the user confirms it. */
 export type QuickFix =
@@ -46,11 +47,17 @@ const contact: ReadonlySet<ErrorCode> = new Set(['host-key-unknown', 'host-key-c
 
 /** Returns the form that fixes a step's error, or null. @param stepHost null for a cluster step. */
 export function quickFixForError(
-  error: Pick<WireError, 'code' | 'host'>,
+  error: Pick<WireError, 'code' | 'host' | 'fix'>,
   stepHost: string | null,
 ): QuickFix | null {
   const { code, host = stepHost } = error;
   if (host !== null && contact.has(code)) return { kind: 'contact', hosts: [host] };
   if (host !== null && code === 'host-unreachable') return { kind: 'without', hosts: [host] };
+  if (error.fix?.some(confirmsNewCluster)) return { kind: 'new-cluster' };
   return code === 'sudo' ? { kind: 'secrets' } : null;
+}
+
+/** The app's text for this step names the quick fix button, so the button must be there. */
+function confirmsNewCluster(step: FixStep): boolean {
+  return typeof step !== 'string' && 'args' in step && step.args?.includes('--new-cluster') === true;
 }

@@ -4,6 +4,7 @@ import { connectionLost } from '../../../../src/main/remote/ssh/errors.ts';
 import { errorCodeSchema, toWireError } from '../../../../src/shared/model/error.ts';
 import type { Finding } from '../../../../src/shared/model/finding.ts';
 import { unreachableHosts } from '../../../../src/shared/rules/hosts/unreachable.ts';
+import { mayExist } from '../../../../src/shared/rules/preflight/membership.ts';
 import { quickFixForError, quickFixForFinding } from '../../../../src/shared/rules/runs/quick-fix.ts';
 import { nodeRow } from '../../../support/descriptions.ts';
 
@@ -53,6 +54,13 @@ describe('quick fixes', () => {
     ]);
     expect(quickFixForError({ code: 'host-login' }, null)).toBeNull();
   });
+});
+
+it('offers to confirm a new cluster only if the fix of the error has that step', () => {
+  const code = 'preflight-blocked';
+  const { fix } = mayExist('edge', ['s2']);
+  expect(quickFixForError({ code, fix }, 's1')).toEqual({ kind: 'new-cluster' });
+  expect(quickFixForError({ code, fix: ['Start s2.', { action: 'resume' }] }, 's1')).toBeNull();
 });
 
 it('offers to skip the unreachable host, not the host whose step contacted it', () => {
