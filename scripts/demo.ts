@@ -101,10 +101,7 @@ async function demo(ctx: CallContext, home: string): Promise<number> {
       });
     }
     await symlink(real ?? (await pack(ctx)), site.bundle);
-    log(`installing the cluster: muster up ${site.path}`);
-    const code = await show(['node', cli, '--home', home, 'up', site.path, ...acceptOptions(site.text)]);
-    if (code !== 0 && real !== null && !ctx.signal.aborted)
-      log('To try the stand-in instead, run: npm run demo -- --stand-in');
+    const code = await install(home, site, real !== null);
     if (code !== 0) return code;
     await deployWorkload(ctx, lab);
     return interactive ? await openApp(home) : 0;
@@ -113,6 +110,14 @@ async function demo(ctx: CallContext, home: string): Promise<number> {
     // Cleanup needs its own context, because the other one may be aborted.
     await removeLab(LAB);
   }
+}
+
+async function install(home: string, site: { path: string; text: string }, isReal: boolean): Promise<number> {
+  log(`installing the cluster: muster up ${site.path}`);
+  const code = await show(['node', cli, '--home', home, 'up', site.path, ...acceptOptions(site.text)]);
+  if (code !== 0 && isReal && !stop.signal.aborted)
+    log('To try the stand-in instead, run: npm run demo -- --stand-in');
+  return code;
 }
 
 /** The bundle of the real K3s, or null if it cannot be downloaded or cannot run here. */

@@ -205,7 +205,7 @@ export const topologyText = {
   discard: 'Discard',
   plan: 'Review plan',
   siteFileOutdated:
-    'If you use a site file, it is now out of date. Select "Save site file" before you import it or run `muster up` again.',
+    'If you use a site file, it is now out of date. Select "Save site file" before you import or apply the file again.',
   square: (name: string) => `grid ${name}`,
   groups: {
     groupedBy: 'Group by',
