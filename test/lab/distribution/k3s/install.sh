@@ -117,6 +117,8 @@ kill_tree() {
   kill -9 "$1" 2>/dev/null
 }
 for shim in $(pgrep -f "^$K3S_DATA_DIR/data/[^/]*/bin/containerd-shim"); do kill_tree "$shim"; done
+# A container that was just being created is not a descendant of its shim yet.
+for pid in $(grep -ls /kubepods/ /proc/[0-9]*/cgroup | cut -d/ -f3); do kill -9 "$pid" 2>/dev/null; done
 for path in /run/k3s /var/lib/kubelet/pods /var/lib/kubelet/plugins /run/netns/cni-; do
   awk -v path="$path" '$2 ~ ("^" path) { print $2 }' /proc/self/mounts | sort -r | while read -r mount; do umount -l "$mount" && rm -rf "$mount"; done
   rm -rf "$path"

@@ -16,6 +16,8 @@ kill_tree() {
   kill -9 "$1" 2>/dev/null
 }
 for shim in $(pgrep -f "^$RKE2_DATA_DIR/data/[^/]*/bin/containerd-shim"); do kill_tree "$shim"; done
+# A container that was just being created is not a descendant of its shim yet.
+for pid in $(grep -ls /kubepods/ /proc/[0-9]*/cgroup | cut -d/ -f3); do kill -9 "$pid" 2>/dev/null; done
 set -x
 
 unmount_and_remove() {
