@@ -76,9 +76,9 @@ async function runDesktopApp(
 async function follow(child: ChildProcess): ReturnType<typeof runDesktopApp> {
   const startedAt = Date.now();
   // The app cancels its runs before it exits, so wait for it. On Windows, `kill` would end it at once.
-  let wasStopped = false;
+  let wasStopRequested = false;
   const forward = () => {
-    wasStopped = true;
+    wasStopRequested = true;
     if (process.platform !== 'win32') child.kill('SIGTERM');
   };
   for (const signal of stopSignals) process.on(signal, forward);
@@ -89,13 +89,13 @@ async function follow(child: ChildProcess): ReturnType<typeof runDesktopApp> {
   } finally {
     for (const signal of stopSignals) process.off(signal, forward);
   }
-  return wasStopped ? { exitCode: child.exitCode ?? 1 } : resultOf(child, Date.now() - startedAt);
+  return wasStopRequested ? { exitCode: child.exitCode ?? 1 } : resultOf(child, Date.now() - startedAt);
 }
 
 function resultOf(child: ChildProcess, durationMs: number): Awaited<ReturnType<typeof runDesktopApp>> {
   const { exitCode, signalCode } = child;
-  const wasStopped = stopSignals.some((signal) => signal === signalCode) || signalCode === 'SIGKILL';
-  if (wasStopped || OWN_EXIT_CODES.includes(exitCode) || durationMs > START_MS)
+  const wasKilled = stopSignals.some((signal) => signal === signalCode) || signalCode === 'SIGKILL';
+  if (wasKilled || OWN_EXIT_CODES.includes(exitCode) || durationMs > START_MS)
     return { exitCode: exitCode ?? 1 };
   if (signalCode === 'SIGTRAP' && restrictsUserNamespaces())
     return { reason: openText.reasons.sandbox(join(dirname(child.spawnfile), 'chrome-sandbox')) };
