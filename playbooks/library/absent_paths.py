@@ -21,7 +21,7 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Remove what is left
+- name: Remove the remaining files
   absent_paths:
     paths: [/etc/rancher/rke2, /etc/rancher/node]
 """
@@ -80,7 +80,7 @@ def main():
     empty = [os.path.normpath(path) for path in module.params['empty']]
     for path in paths:
         if not os.path.isabs(path) or path.count('/') < 2:
-            module.fail_json(msg='%s is not removed: only absolute paths below a top directory are.' % path)
+            module.fail_json(msg='Cannot remove %s: it is a relative path or a top-level directory. Use an absolute path such as /srv/rke2.' % path)
     mounts = [point for point in mount_points() if not module.check_mode or point not in module.params['unmounted']]
     keep = [path for path in module.params['keep'] if os.path.lexists(path)]
     stay = [path for path in module.params['stay'] if os.path.isdir(path)] + [path for path in paths if path in mounts]
@@ -88,7 +88,7 @@ def main():
     for path in found:
         mounted = [point for point in mounts if (point + '/').startswith(path + '/')]
         if mounted:
-            module.fail_json(msg='%s is not removed: %s is mounted. Unmount it, then start again.' % (path, mounted[0]))
+            module.fail_json(msg='Cannot remove %s: a file system is mounted at %s. Unmount it, then try again.' % (path, mounted[0]))
     directories = emptied([path for path in empty if path not in mounts + stay], found)
     if not module.check_mode:
         try:
@@ -97,7 +97,7 @@ def main():
             for path in directories:
                 os.rmdir(path)
         except (IOError, OSError) as error:
-            module.fail_json(msg='Cannot remove %s: %s' % (error.filename, error.strerror))
+            module.fail_json(msg='Cannot remove %s: %s. Remove it manually, then try again.' % (error.filename, error.strerror))
     found += directories
     module.exit_json(
         changed=bool(found),

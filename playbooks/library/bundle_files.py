@@ -79,7 +79,8 @@ def place(module, source, target, mode):
     except (IOError, OSError) as error:
         if os.path.lexists(temporary):
             os.unlink(temporary)
-        module.fail_json(msg='Cannot place %s as %s: %s' % (source, target, error.strerror))
+        message = 'Cannot copy %s to %s: %s. Check the free space and permissions of the destination, then try again.'
+        module.fail_json(msg=message % (source, target, error.strerror))
 
 
 def main():
@@ -100,11 +101,11 @@ def main():
     pairs = [(name, module.params['rename'].get(name, name)) for name in module.params['names']]
     for name in [n for pair in pairs for n in pair]:
         if os.path.basename(name) != name or name in ('', '.', '..'):
-            module.fail_json(msg='%r is not a plain file name.' % name)
+            module.fail_json(msg='%r is not a valid name for a bundle file. Use a file name without a directory.' % name)
     due = [(n, t) for n, t in pairs if not is_placed(os.path.join(source, n), os.path.join(destination, t), mode)]
     missing = [n for n, _ in due if not os.path.isfile(os.path.join(source, n))]
     if missing and not module.check_mode:
-        module.fail_json(msg='Not staged in %s: %s. Stage the bundle first.' % (source, ', '.join(missing)))
+        module.fail_json(msg='Bundle files are missing from %s: %s. Stage the bundle, then try again.' % (source, ', '.join(missing)))
     wanted = set(t for _, t in pairs)
     present = os.listdir(destination) if os.path.isdir(destination) else []
     kept = [os.path.basename(path) for path in module.params['keep'] if os.path.dirname(path) == os.path.realpath(destination)]

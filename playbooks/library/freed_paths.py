@@ -68,7 +68,7 @@ def end_processes(module, paths):
         time.sleep(0.25)
     left = sorted('%s (%d)' % (program, pid) for pid, program in running_from(paths).items())
     if left:
-        module.fail_json(msg='Still running after being killed: %s.' % ', '.join(left))
+        module.fail_json(msg='These processes are still running after SIGKILL: %s. Stop them or reboot the host, then try again.' % ', '.join(left))
     return sorted(ended)
 
 
@@ -83,7 +83,8 @@ def unmount(module, points):
             if code != 0:
                 code, _, problem = module.run_command([umount, '--lazy', '--force', point])
         else:
-            module.fail_json(msg='Cannot unmount %s: %s' % (point, problem.strip() or 'it is mounted again'))
+            reason = problem.strip().rstrip('.') or 'another process keeps mounting it'
+            module.fail_json(msg='Cannot unmount %s: %s. Unmount it manually, then try again.' % (point, reason))
 
 
 def main():
@@ -99,7 +100,8 @@ def main():
     directories = [path.rstrip('/') for path in module.params['mounts']]
     for path in programs + directories:
         if path.count('/') < 2:
-            module.fail_json(msg='%s is not freed: only paths below a top directory are.' % (path or '/'))
+            message = 'Cannot kill processes or unmount file systems in %s: it is a top-level directory. Use a path such as /srv/rke2.'
+            module.fail_json(msg=message % (path or '/'))
     ended = end_processes(module, programs)
     below = [point for point in mount_points() if any((point + '/').startswith(path + '/') for path in directories)]
     points = [point for point in below if point not in module.params['keep']]

@@ -111,12 +111,13 @@ def check_data_directory(module, path):
     real = os.path.realpath(path)
     shown = path if path == real else '%s (a link to %s)' % (path, real)
     if SYSTEM.search(real):
-        module.fail_json(msg='%s cannot be the data directory: it belongs to the system. Choose another one.' % shown)
+        module.fail_json(msg='%s cannot be the data directory: it is a system directory. Choose another directory.' % shown)
     if os.path.lexists(real) and not os.path.isdir(real):
-        module.fail_json(msg='%s cannot be the data directory: it is a file. Choose another one.' % shown)
+        module.fail_json(msg='%s cannot be the data directory: it is a file. Choose a directory.' % shown)
     other = file_of_others(real)
     if other is not None:
-        module.fail_json(msg='%s already holds other files, such as %s. Choose another data directory, or move them away.' % (shown, other))
+        message = '%s cannot be the data directory: it contains other files, such as %s. Move them, or choose another directory.'
+        module.fail_json(msg=message % (shown, other))
     # A user with write access can add manifests and replace programs that run as root.
     writable = open_to_others(os.path.abspath(path))
     if writable is not None:
@@ -127,10 +128,10 @@ def check_cluster(module, record):
     """A copied site file may still have the addresses of the cluster that it was copied from."""
     wanted, found = [(each.get('cluster', ''), each.get('distribution', '')) for each in (module.params, record)]
     if any(one and other and one != other for one, other in zip(wanted, found)):
-        message = 'This host belongs to cluster %s (%s), not to %s (%s). Nothing was changed. Check its address in the site file.'
+        message = 'This host belongs to cluster %s (%s), not to %s (%s). Nothing was changed. Check the address of the host in the site file.'
         module.fail_json(msg=message % (found + wanted))
     if module.params['site'] and record.get('site') not in (None, '', module.params['site']):
-        message = 'This host belongs to site %s, not to %s. Nothing was changed. Check its address and site.name in the site file.'
+        message = 'This host belongs to site %s, not to %s. Nothing was changed. Check site.name and the address of the host in the site file.'
         module.fail_json(msg=message % (record['site'], module.params['site']))
 
 
@@ -163,7 +164,7 @@ def earlier_install(module, distribution, paths):
     others = [path for path in below(data) if os.path.basename(path) not in ENTRIES + ['lost+found']]
     others += [path for path in below(os.path.join(data, 'data')) if not RELEASE.match(os.path.basename(path))]
     if SYSTEM.search(data) or others and data != '/var/lib/rancher/' + distribution:
-        message = 'This install has no record of its files, and %s may belong to other software. Move it away, or uninstall this node by hand.'
+        message = 'This host has no install record, and %s may belong to other software. Move it elsewhere, or uninstall this node manually.'
         module.fail_json(msg=message % (others + [data])[0])
     real = [os.path.realpath(path) for path in paths if path not in SHARED]
     mounts = [point for point in mount_points() if point in real + [data]]
@@ -225,7 +226,7 @@ def main():
     changed = record != recorded
     if changed and not module.check_mode:
         write_record(path, record)
-    after = 'record what was there before the install in %s\n' % path if changed else ''
+    after = 'save the list of existing files to %s\n' % path if changed else ''
     module.exit_json(changed=changed, diff={'before': '', 'after': after}, **result_of(record))
 
 

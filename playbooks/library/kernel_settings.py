@@ -65,8 +65,10 @@ def write_parameter(module, name, value):
         return True
     except (IOError, OSError) as error:
         if error.errno not in (errno.EROFS, errno.EACCES, errno.EPERM):
-            module.fail_json(msg='Cannot set %s to %s: %s' % (name, value, error.strerror))
-        module.warn('%s stays %s: it is read-only on this host.' % (name, read_parameter(name)))
+            message = 'Cannot set kernel parameter %s to %s: %s. Check that this kernel supports the value.'
+            module.fail_json(msg=message % (name, value, error.strerror))
+        message = 'Cannot set kernel parameter %s to %s: it is read-only on this host (actual: %s). In a container, set it on the container host.'
+        module.warn(message % (name, value, read_parameter(name)))
         return False
 
 
@@ -96,7 +98,7 @@ def load_modules(module, names):
         if modprobe and module.run_command([modprobe] + options + [name])[0] == 0:
             loaded.append(name)
         else:
-            module.warn('Kernel module %s could not be loaded; it may be built in.' % name)
+            module.warn('Cannot load kernel module %s. If it is not built into the kernel, install it on this host.' % name)
     return loaded
 
 
@@ -145,7 +147,7 @@ def set_present(module):
     differing = [k for k in sorted(wanted) if now[k] is not None and now[k] != wanted[k] and is_writable(k)]
     if not module.check_mode:
         differing = [k for k in differing if write_parameter(module, k, wanted[k])]
-    record = ['record what is there in %s\n' % path] if unrecorded else []
+    record = ['save the kernel state to %s\n' % path] if unrecorded else []
     diff = {
         'before': ''.join('%s = %s\n' % (k, now[k]) for k in differing),
         'after': ''.join(record + ['%s = %s\n' % (k, wanted[k]) for k in differing] + ['load %s\n' % m for m in loaded]),
@@ -173,7 +175,7 @@ def unload_modules(module, record):
             # `modprobe -r` would also unload unused modules that were loaded before.
             rmmod = module.get_bin_path('rmmod')
             if not module.check_mode and (now[each] != '0' or not rmmod or module.run_command([rmmod, each])[0] != 0):
-                module.warn('Kernel module %s stays loaded: something uses it.' % each)
+                module.warn('Cannot unload kernel module %s: it may be in use. To unload it, reboot the host.' % each)
             else:
                 gone.append(each)
     return gone
@@ -195,7 +197,7 @@ def set_restored(module):
         unloaded = unload_modules(module, record)
         if not module.check_mode:
             os.unlink(module.params['record'])
-    removed = [] if record is None else ['remove the record in %s\n' % module.params['record']]
+    removed = [] if record is None else ['delete %s\n' % module.params['record']]
     diff = {
         'before': ''.join('%s = %s\n' % (k, now[k]) for k in differing),
         'after': ''.join(['%s = %s\n' % (k, before[k]) for k in differing] + ['unload %s\n' % m for m in unloaded] + removed),

@@ -59,14 +59,14 @@ def main():
         missing = [each for each in module.params['paths'] if not os.path.lexists(each)]
         if record is None and not module.check_mode:
             write_record(path, {'version': 1, 'missing': missing})
-        after = 'record the %d that are missing in %s\n' % (len(missing), path) if record is None else ''
+        after = 'save the list of missing directories (%d) to %s\n' % (len(missing), path) if record is None else ''
         module.exit_json(changed=record is None, removed=[], diff={'before': '', 'after': after})
     removed = emptied((record or {}).get('missing', []))
     if record is not None and not module.check_mode:
         for each in removed:
             os.rmdir(each)
         os.unlink(path)
-    after = '' if record is None else 'remove the record in %s\n' % path
+    after = '' if record is None else 'delete %s\n' % path
     diff = {'before': ''.join('%s\n' % each for each in removed), 'after': after}
     module.exit_json(changed=record is not None, removed=removed, diff=diff)
 

@@ -143,7 +143,7 @@ def write(module, path, text, mode):
     except (IOError, OSError) as error:
         if os.path.exists(temporary):
             os.unlink(temporary)
-        module.fail_json(msg='Cannot write %s: %s' % (path, error.strerror))
+        module.fail_json(msg='Cannot write %s: %s. Check the free space and permissions of its directory, then try again.' % (path, error.strerror))
 
 
 def set_absent(module, path, present):
@@ -174,7 +174,7 @@ def main():
         module.exit_json(changed=False, skipped=True)
     path, mode = module.params['path'], int(module.params['mode'], 8)
     if os.path.isdir(path):
-        module.fail_json(msg='Cannot write %s: it is a directory.' % path)
+        module.fail_json(msg='Cannot write %s: it is a directory. Move the directory, then try again.' % path)
     present = read_present(path)
     if module.params['state'] == 'absent':
         set_absent(module, path, present)

@@ -33,7 +33,8 @@ def read_record(module, path):
         with open(path) as handle:
             return json.load(handle)
     except ValueError as error:
-        module.fail_json(msg='%s is not a readable record (%s). Move it away, then try again.' % (path, error))
+        message = 'Cannot read the saved state in %s: it is not valid JSON (%s). Fix or move the file, then try again.'
+        module.fail_json(msg=message % (path, error))
 
 
 def mount_points():

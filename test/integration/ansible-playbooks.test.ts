@@ -62,7 +62,7 @@ describe.skipIf(!isRoot)('the playbooks (skipped without root: lab hosts need it
     const planned = await play('prepare_hosts', names, { check: true });
     expect(planned.diffs).toContain('+net.ipv4.ip_forward = 1');
     for (const record of ['before', 'directories'])
-      expect(planned.diffs).toMatch(new RegExp(`^\\+record .* in /var/lib/muster/${record}\\.json$`, 'm'));
+      expect(planned.diffs).toMatch(new RegExp(`^\\+save .* to /var/lib/muster/${record}\\.json$`, 'm'));
     expect(await lab.sh('server-1', 'cat /etc/hosts; sysctl -n net.ipv4.ip_forward')).toBe(before);
 
     const first = await play('prepare_hosts', names);
@@ -270,7 +270,7 @@ describe.skipIf(!isRoot)('the playbooks (skipped without root: lab hosts need it
       const { results } = await play('install_agents', ['agent-1']);
       expect(results[0]?.error).toMatchObject({
         code: 'node-failed',
-        message: expect.stringContaining(`Not staged in ${bundleDirectory}`),
+        message: expect.stringContaining(`Bundle files are missing from ${bundleDirectory}`),
       });
     });
 

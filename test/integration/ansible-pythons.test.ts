@@ -78,7 +78,7 @@ describe.skipIf(process.getuid?.() !== 0 || !canInstallPythons())(
       expect(await lab.sh(host, 'cat /etc/modules-load.d/90-muster.conf')).toBe('overlay\nbr_netfilter\n');
       expect(await play('install_initial_server')).toMatchObject({
         code: 'node-failed',
-        message: expect.stringContaining('Not staged'),
+        message: expect.stringContaining('Bundle files are missing'),
       });
 
       await stageFakeBundle(lab, host, cluster.version);

@@ -197,7 +197,7 @@ describe.skipIf(!isRoot)('the data directory (skipped without root: lab hosts ne
       'rm -r /srv/cluster /etc/rancher /usr/local/bin/rke2* /usr/local/lib/systemd/system/rke2*; systemctl daemon-reload',
       'mkdir -p /srv/cluster/data; echo paid > /srv/cluster/data/orders.db',
     );
-    expect((await play('install_agents', '/srv/cluster')).error).toContain('already holds other files');
+    expect((await play('install_agents', '/srv/cluster')).error).toContain('it contains other files');
     expect((await play('uninstall_distribution', '/srv/cluster')).error).toBeNull();
     expect(await onHost('cat /srv/cluster/data/orders.db')).toBe('paid\n');
     await onHost('cp /root/install.json /var/lib/muster');
