@@ -1,4 +1,5 @@
 import { type Fix, type FixAction, type FixCommand, type FixStep, RUN_PLACEHOLDER } from '../model/fix.ts';
+import type { RunId } from '../model/ids.ts';
 import { operationInfo } from '../operations/index.ts';
 import { fleetText } from './fleet.ts';
 import { historyText } from './history.ts';
@@ -21,7 +22,6 @@ const FLEET_SCREEN = screenNamed(fleetText.title);
 const PLAN_SCREEN = screenNamed(planText.title);
 const RUN_SCREEN = screenNamed(runText.nav);
 const HISTORY_SCREEN = `${screenNamed(historyText.title)} ("${historyText.open}" on ${RUN_SCREEN})`;
-const CONFIRM_NEW_CLUSTER = `select "${fixText.labels['new-cluster']}" on ${RUN_SCREEN}`;
 const SECRETS_BUTTON = `"${shellText.statusBar.vault}" at the bottom of the window`;
 const CLUSTER_SETTINGS = `"${topologyText.cluster.open}" on ${screenNamed(topologyText.title)}`;
 
@@ -74,14 +74,17 @@ const commandsInApp: Readonly<Record<FixCommand, (step: CommandAction) => string
   'vault passphrase set': () => `select ${SECRETS_BUTTON}`,
 };
 
-/** One text for each step. It can contain output from hosts, so escape it before showing it. */
-export function fixLines(fix: Fix | undefined, frontEnd: FrontEnd): readonly string[] {
-  return (fix ?? []).map((step) => describeStep(step, frontEnd));
+/**
+ * One text for each step. It can contain output from hosts, so escape it before showing it.
+ * @param shownRun the run that the app shows with this text, if any.
+ */
+export function fixLines(fix: Fix | undefined, frontEnd: FrontEnd, shownRun?: RunId): readonly string[] {
+  return (fix ?? []).map((step) => describeStep(step, frontEnd, shownRun));
 }
 
 /** All steps as one paragraph; empty if there is no fix. */
-export function describeFix(fix: Fix | undefined, frontEnd: FrontEnd): string {
-  return fixLines(fix, frontEnd).join(' ');
+export function describeFix(fix: Fix | undefined, frontEnd: FrontEnd, shownRun?: RunId): string {
+  return fixLines(fix, frontEnd, shownRun).join(' ');
 }
 
 /** For example `muster resume edge --without s3`. */
@@ -93,12 +96,12 @@ export function commandLine(step: CommandAction): string {
   return ['muster', ...command, ...(step.args ?? [])].filter((word) => word !== undefined).join(' ');
 }
 
-function describeStep(step: FixStep, frontEnd: FrontEnd): string {
+function describeStep(step: FixStep, frontEnd: FrontEnd, shownRun: RunId | undefined): string {
   if (typeof step === 'string') return step;
   if (step.action === 'unlock-vault') return unlockVault[frontEnd];
   if (step.action === 'instruction')
     return frontEnd === 'cli' ? `${step.text} (${step.cliHint}).` : `${step.text}.`;
-  const text = `${purposeOf(step)}, ${frontEnd === 'cli' ? `run \`${commandLine(step)}\`` : instructionInApp(step)}.`;
+  const text = `${purposeOf(step)}, ${frontEnd === 'cli' ? `run \`${commandLine(step)}\`` : instructionInApp(step, shownRun)}.`;
   return step.action === 'resume-rollback' && step.args === undefined
     ? `${text} ${sameScope[frontEnd]}`
     : text;
@@ -110,9 +113,10 @@ function purposeOf(step: CommandAction): string {
 }
 
 /** An option that has no control needs the command line. The button alone would do something else, such as roll back the whole run. */
-function instructionInApp(step: CommandAction): string {
+function instructionInApp(step: CommandAction, shownRun: RunId | undefined): string {
+  if (step.args?.includes('--new-cluster')) return confirmNewCluster(shownRun);
   if (step.action === 'command') return commandsInApp[step.command](step);
-  const select = selectRunButton(step);
+  const select = selectRunButton(step, shownRun);
   const [option, value] = step.args ?? [];
   switch (option) {
     case undefined:
@@ -122,8 +126,6 @@ function instructionInApp(step: CommandAction): string {
       return `${select}, then "${rollbackText.scopes.onlyFailedName}"`;
     case '--accept':
       return `${select}, then "${resumeText.accept}"`;
-    case '--new-cluster':
-      return CONFIRM_NEW_CLUSTER;
     case '--without':
       return `${select}. When the run fails to connect to ${value}, select "${fixText.labels.without}"`;
     default:
@@ -131,10 +133,19 @@ function instructionInApp(step: CommandAction): string {
   }
 }
 
+/** Only a blocked run has this button. After a dry run, there is no run yet. */
+function confirmNewCluster(shownRun: RunId | undefined): string {
+  const select = `select "${fixText.labels['new-cluster']}" on ${RUN_SCREEN}`;
+  return shownRun === undefined
+    ? `start the install on ${PLAN_SCREEN}. When preflight blocks the run, ${select}`
+    : select;
+}
+
 /** The Run screen opens the latest run, which may not be the one to roll back. History has no id column, but its filter matches ids. */
-function selectRunButton({ action, target }: RunAction): string {
+function selectRunButton({ action, target }: RunAction, shownRun: RunId | undefined): string {
   const button = `"${runActions[action].button}"`;
-  if (action !== 'rollback' || target === undefined) return `select ${button} on ${RUN_SCREEN}`;
+  if (action === 'resume' || target === undefined || target === shownRun)
+    return `select ${button} on ${RUN_SCREEN}`;
   const find = target === RUN_PLACEHOLDER ? '' : `, filter by ${target}`;
   return `go to ${HISTORY_SCREEN}${find} and open the run. Select ${button}`;
 }
@@ -148,7 +159,6 @@ function installInApp(step: CommandAction): string {
   const [, option, hosts] = step.args ?? [];
   const select = `open ${PLAN_SCREEN} and select "${operationInfo('install').title}"`;
   if (option === undefined) return select;
-  if (option === '--new-cluster') return CONFIRM_NEW_CLUSTER;
   if (option !== '--limit') return afterClosing(step);
   return `${select}, then "${planText.limit.enable}" (${hosts?.replaceAll(',', ', ')})`;
 }

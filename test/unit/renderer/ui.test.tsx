@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { hashOf, routeOf } from '../../../src/renderer/app/route.ts';
 import { hostSize } from '../../../src/renderer/ui/hosts/host-size.ts';
 import { Mark, markNames } from '../../../src/renderer/ui/mark.tsx';
-import { Note } from '../../../src/renderer/ui/notes/note.tsx';
+import { FixSteps, Note, ShownRunContext } from '../../../src/renderer/ui/notes/note.tsx';
 import { clockDuration, formatTime } from '../../../src/renderer/ui/time.ts';
 import { runIdSchema } from '../../../src/shared/model/ids.ts';
 import { capitalizeFact } from '../../../src/shared/words/grammar.ts';
@@ -55,6 +55,19 @@ describe('a collapsible note', () => {
     expect(head(true)?.[0]).toContain('aria-expanded="false"');
     expect(head(false)?.[0]).toContain('aria-expanded="true"');
     expect([head(true)?.[1], head(false)?.[1]]).toEqual(['button', 'button']);
+  });
+});
+
+describe('the fix in a note', () => {
+  it('leads to the History screen only if its run is not shown', () => {
+    const render = (shown: string) =>
+      renderToStaticMarkup(
+        <ShownRunContext value={runIdSchema.parse(shown)}>
+          <FixSteps steps={[{ action: 'rollback', target: 'run-1' }]} />
+        </ShownRunContext>,
+      );
+    expect(render('run-1')).not.toContain('History');
+    expect(render('run-2')).toContain('History');
   });
 });
 

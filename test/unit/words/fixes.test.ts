@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { MusterError, toWireError, wireErrorSchema } from '../../../src/shared/model/error.ts';
 import { commandStep, type FixStep, RUN_PLACEHOLDER, withCliHint } from '../../../src/shared/model/fix.ts';
+import { runIdSchema } from '../../../src/shared/model/ids.ts';
 import { redactFix } from '../../../src/shared/rules/runs/redact-event.ts';
 import { describeFix, fixLines } from '../../../src/shared/words/fixes.ts';
 import { restartStep } from '../../../src/shared/words/limit.ts';
@@ -42,7 +43,7 @@ const cases: readonly [step: FixStep, cli: string, app: string][] = [
   [
     { action: 'resume-rollback', target: 'run-1' },
     'To resume the rollback, run `muster rollback run-1`. If you used `--only-failed` or `--to`, use the same option again. Otherwise, the whole run is rolled back.',
-    'To resume the rollback, select "Resume rollback…" on the Run screen. Choose the same scope as before.',
+    'To resume the rollback, go to the History screen ("Show all runs" on the Run screen), filter by run-1 and open the run. Select "Resume rollback…". Choose the same scope as before.',
   ],
   [
     restartStep({ operation: 'uninstall', clusterName: 'edge' }),
@@ -82,7 +83,7 @@ const cases: readonly [step: FixStep, cli: string, app: string][] = [
   [
     commandStep('If it is new', 'up', 'site.yaml', '--new-cluster', 'edge'),
     'If it is new, run `muster up site.yaml --new-cluster edge`.',
-    'If it is new, select "Confirm a new cluster…" on the Run screen.',
+    'If it is new, start the install on the Plan screen. When preflight blocks the run, select "Confirm a new cluster…" on the Run screen.',
   ],
   [
     commandStep('To import it', 'plan', 'site.yaml'),
@@ -102,7 +103,7 @@ const cases: readonly [step: FixStep, cli: string, app: string][] = [
   [
     { action: 'resume', args: ['--new-cluster', 'edge'] },
     'To continue, run `muster resume --new-cluster edge`.',
-    'To continue, select "Confirm a new cluster…" on the Run screen.',
+    'To continue, start the install on the Plan screen. When preflight blocks the run, select "Confirm a new cluster…" on the Run screen.',
   ],
   [
     { action: 'resume', args: ['--without', 's3'] },
@@ -112,7 +113,7 @@ const cases: readonly [step: FixStep, cli: string, app: string][] = [
   [
     { action: 'resume-rollback', target: 'run-1', args: [] },
     'To resume the rollback, run `muster rollback run-1`.',
-    'To resume the rollback, select "Resume rollback…" on the Run screen, then "The whole run" if asked.',
+    'To resume the rollback, go to the History screen ("Show all runs" on the Run screen), filter by run-1 and open the run. Select "Resume rollback…", then "The whole run" if asked.',
   ],
   [
     { action: 'resume-rollback', target: 'run-1', args: ['--to', 'stage-bundle'] },
@@ -141,6 +142,38 @@ describe('the text of a fix', () => {
     },
   );
 
+  const shownRun = runIdSchema.parse('run-1');
+
+  it.each<[FixStep, string]>([
+    [
+      { action: 'rollback', target: 'run-1', args: ['--only-failed'] },
+      'To roll back the run, select "Roll back…" on the Run screen, then "Only failed hosts".',
+    ],
+    [
+      { action: 'resume-rollback', target: 'run-1' },
+      'To resume the rollback, select "Resume rollback…" on the Run screen. Choose the same scope as before.',
+    ],
+    [
+      commandStep('If it is new', 'up', 'site.yaml', '--new-cluster', 'edge'),
+      'If it is new, select "Confirm a new cluster…" on the Run screen.',
+    ],
+    [
+      { action: 'resume', args: ['--new-cluster', 'edge'] },
+      'To continue, select "Confirm a new cluster…" on the Run screen.',
+    ],
+  ])('names only the button when its run is shown: %j', (step, app) => {
+    expect(describeFix([step], 'app', shownRun)).toBe(app);
+  });
+
+  it.each(['rollback', 'resume-rollback'] as const)(
+    'says how to find the run to %s when another run is shown',
+    (action) => {
+      expect(describeFix([{ action, target: 'run-2' }], 'app', shownRun)).toContain(
+        'filter by run-2 and open the run',
+      );
+    },
+  );
+
   it('joins the steps in order, and is empty without a fix', () => {
     expect(describeFix(['Start s1.', { action: 'resume' }], 'cli')).toBe(
       'Start s1. To continue, run `muster resume`.',
@@ -154,7 +187,7 @@ describe('the text of a fix', () => {
       path.endsWith('.tsx'),
     );
     expect(screens.length).toBeGreaterThan(20);
-    // Passing it as a prop is fine: `DoThis` in ui/parts.tsx renders it.
+    // Passing it as a prop is fine: `FixSteps` in ui/notes/note.tsx renders it.
     const raw = screens.filter((path) =>
       /(?<!=)\{(error|live\.error|failure)\??\.fix\b/.test(readFileSync(join(renderer, path), 'utf8')),
     );

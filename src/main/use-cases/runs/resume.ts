@@ -315,10 +315,10 @@ function findOnlyResumable(deps: ChooseDeps): Run {
   });
 }
 
-function nextStep({ status, plan }: Run): FixStep {
+function nextStep({ id, status, plan }: Run): FixStep {
   const target = plan.clusterName;
   if (status === 'running' || status === 'rolling-back') return 'Wait for it to finish, or cancel it.';
-  if (status === 'needs-attention') return { action: 'resume-rollback', target };
+  if (status === 'needs-attention') return { action: 'resume-rollback', target: id };
   if (resumableStatuses.includes(status))
     return { action: 'resume', target, purpose: 'To resume the newest run' };
   return restartStep(plan);

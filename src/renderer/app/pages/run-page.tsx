@@ -16,6 +16,7 @@ import { followLog } from '../../stores/projections/log-store.ts';
 import type { RunView } from '../../stores/projections/run-projection.ts';
 import type { FollowedRun } from '../../stores/projections/run-store.ts';
 import type { SelectedCell, ViewStore } from '../../stores/view/view-store.ts';
+import { ShownRunContext } from '../../ui/notes/note.tsx';
 import { useActions } from '../actions/action.ts';
 import { goToNextProblem, runActions } from '../actions/run-actions.ts';
 import { saveBlob, saveReport } from '../download.ts';
@@ -119,7 +120,7 @@ function FollowedPage({
     }),
   );
   return (
-    <>
+    <ShownRunContext value={runId}>
       <RunScreen
         live={shown}
         view={view}
@@ -150,7 +151,7 @@ function FollowedPage({
         onClose={close}
         onFailed={setFailure}
       />
-    </>
+    </ShownRunContext>
   );
 }
 

@@ -8,7 +8,7 @@ import { cleanupMessage } from '../../../shared/rules/runs/cleanup.ts';
 import { visible } from '../../../shared/rules/text/plain-text.ts';
 import { text } from '../../../shared/words/text.ts';
 import { Mark, type MarkName } from '../../ui/mark.tsx';
-import { FixSteps, Note } from '../../ui/notes/note.tsx';
+import { FixSteps, Note, ShownRunContext } from '../../ui/notes/note.tsx';
 import type { ClusterRow, FleetRows } from './fleet-rows.ts';
 import './problem-list.css';
 
@@ -167,7 +167,9 @@ function ProblemNote({
   return (
     <Note tone={tone} mark={mark} title={titleOf(problem)}>
       <p className="prose">{hint[kind] ?? visible(error?.message ?? '')}</p>
-      <FixSteps steps={error?.fix} />
+      <ShownRunContext value={runId ?? undefined}>
+        <FixSteps steps={error?.fix} />
+      </ShownRunContext>
       {nodes.length === 0 ? null : (
         <button type="button" className="btn" onClick={() => onVerifyKeys(nodes)}>
           {text.fleetTools.compare}

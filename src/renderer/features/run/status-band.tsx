@@ -161,7 +161,7 @@ function SuccessBand({ run, appNow }: { run: RunView; appNow: number }) {
 }
 
 function EndedBand({ run, appNow }: { run: RunView; appNow: number }) {
-  const { status, error } = run.snapshot.run;
+  const { id, status, error } = run.snapshot.run;
   if (status === 'done' || status === 'unchanged') return <SuccessBand run={run} appNow={appNow} />;
   if (status === 'cancelled') return <Band tone="ink" mark="removed" sentence={text.run.cancelled} />;
   if (status === 'paused') return <Band tone="ochre" mark="waiting" sentence={text.run.paused} />;
@@ -180,7 +180,7 @@ function EndedBand({ run, appNow }: { run: RunView; appNow: number }) {
           <b>{status === 'needs-attention' ? text.run.needsAttention : outcome}</b> {messageOf(error)}
         </>
       }
-      foot={error?.fix === undefined ? undefined : visible(describeFix(error.fix, 'app'))}
+      foot={error?.fix === undefined ? undefined : visible(describeFix(error.fix, 'app', id))}
     />
   );
 }

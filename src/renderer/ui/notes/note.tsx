@@ -1,10 +1,14 @@
-import type { ReactNode } from 'react';
+import { createContext, type ReactNode, useContext } from 'react';
 import type { WireError } from '../../../shared/model/error.ts';
 import type { FixStep } from '../../../shared/model/fix.ts';
+import type { RunId } from '../../../shared/model/ids.ts';
 import { visible } from '../../../shared/rules/text/plain-text.ts';
 import { describeFix, fixLines } from '../../../shared/words/fixes.ts';
 import { text } from '../../../shared/words/text.ts';
 import { Mark, type MarkName, type Tone } from '../mark.tsx';
+
+/** The run that the notes below belong to. Their fixes name its buttons instead of explaining how to find it. */
+export const ShownRunContext = createContext<RunId | undefined>(undefined);
 
 export interface NoteProps {
   readonly tone: Tone;
@@ -47,12 +51,13 @@ function escapeTitle(title: ReactNode): ReactNode {
 }
 
 export function FixSteps({ steps = [] }: { steps: readonly FixStep[] | undefined }) {
+  const shownRun = useContext(ShownRunContext);
   if (steps.length === 0) return null;
   return (
     <>
       <div className="caption">{text.toFix}</div>
       <ol className="prose">
-        {fixLines(steps, 'app').map((step) => (
+        {fixLines(steps, 'app', shownRun).map((step) => (
           <li key={step}>{visible(step)}</li>
         ))}
       </ol>
@@ -62,7 +67,10 @@ export function FixSteps({ steps = [] }: { steps: readonly FixStep[] | undefined
 
 /** An error's fix as one paragraph. Renders nothing if there is none. */
 export function Fix({ of }: { of: { readonly fix?: readonly FixStep[] | undefined } }) {
-  return of.fix === undefined ? null : <p className="prose">{visible(describeFix(of.fix, 'app'))}</p>;
+  const shownRun = useContext(ShownRunContext);
+  return of.fix === undefined ? null : (
+    <p className="prose">{visible(describeFix(of.fix, 'app', shownRun))}</p>
+  );
 }
 
 /** An error and its fix. Renders nothing for null. */
