@@ -5,7 +5,8 @@ import { describe, expect, it } from 'vitest';
 import { hashOf, routeOf } from '../../../src/renderer/app/route.ts';
 import { hostSize } from '../../../src/renderer/ui/hosts/host-size.ts';
 import { Mark, markNames } from '../../../src/renderer/ui/mark.tsx';
-import { FixSteps, Note, ShownRunContext } from '../../../src/renderer/ui/notes/note.tsx';
+import { Message } from '../../../src/renderer/ui/notes/message.tsx';
+import { ErrorNote, FixSteps, Note, ShownRunContext } from '../../../src/renderer/ui/notes/note.tsx';
 import { clockDuration, formatTime } from '../../../src/renderer/ui/time.ts';
 import { runIdSchema } from '../../../src/shared/model/ids.ts';
 import { capitalizeFact } from '../../../src/shared/words/grammar.ts';
@@ -55,6 +56,26 @@ describe('a collapsible note', () => {
     expect(head(true)?.[0]).toContain('aria-expanded="false"');
     expect(head(false)?.[0]).toContain('aria-expanded="true"');
     expect([head(true)?.[1], head(false)?.[1]]).toEqual(['button', 'button']);
+  });
+});
+
+describe('a message', () => {
+  const code = (text: string) => `<code class="inline-code">${text}</code>`;
+
+  it.each([
+    ['shows commands as code', 'Run `a --b` (or `c`).', `Run ${code('a --b')} (or ${code('c')}).`],
+    ['escapes HTML', '<b> `<img src=x>`', `&lt;b&gt; ${code('&lt;img src=x&gt;')}`],
+    ['makes control characters in code visible', '`a\u202eb`', code('a[U+202E]b')],
+    ['keeps a backtick without a pair', 'near `a\nb` here', 'near `a\nb` here'],
+    ['keeps backticks inside a name', 'a`b`c is invalid', 'a`b`c is invalid'],
+  ])('%s', (_what, text, html) => {
+    expect(renderToStaticMarkup(<Message text={text} />)).toBe(html);
+  });
+
+  it('shows code in the title and the fix of an error', () => {
+    const html = renderToStaticMarkup(<ErrorNote error={{ message: '`a` failed.', fix: ['Run `b`.'] }} />);
+    expect(html).toContain(`${code('a')} failed.`);
+    expect(html).toContain(`Run ${code('b')}.`);
   });
 });
 

@@ -5,9 +5,9 @@ import type { RunId } from '../../../shared/model/ids.ts';
 import type { Cleanup } from '../../../shared/model/run.ts';
 import { needsAttention } from '../../../shared/model/run.ts';
 import { cleanupMessage } from '../../../shared/rules/runs/cleanup.ts';
-import { visible } from '../../../shared/rules/text/plain-text.ts';
 import { text } from '../../../shared/words/text.ts';
 import { Mark, type MarkName } from '../../ui/mark.tsx';
+import { Message } from '../../ui/notes/message.tsx';
 import { FixSteps, Note, ShownRunContext } from '../../ui/notes/note.tsx';
 import type { ClusterRow, FleetRows } from './fleet-rows.ts';
 import './problem-list.css';
@@ -166,7 +166,9 @@ function ProblemNote({
   const [tone, mark] = appearance[kind];
   return (
     <Note tone={tone} mark={mark} title={titleOf(problem)}>
-      <p className="prose">{hint[kind] ?? visible(error?.message ?? '')}</p>
+      <p className="prose">
+        <Message text={hint[kind] ?? error?.message ?? ''} />
+      </p>
       <ShownRunContext value={runId ?? undefined}>
         <FixSteps steps={error?.fix} />
       </ShownRunContext>

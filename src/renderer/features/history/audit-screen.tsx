@@ -4,6 +4,7 @@ import type { WireError } from '../../../shared/model/error.ts';
 import { visible } from '../../../shared/rules/text/plain-text.ts';
 import { text } from '../../../shared/words/text.ts';
 import { Mark, type MarkName } from '../../ui/mark.tsx';
+import { Message } from '../../ui/notes/message.tsx';
 import { ErrorNote } from '../../ui/notes/note.tsx';
 import { formatTime } from '../../ui/time.ts';
 import './history.css';
@@ -46,7 +47,11 @@ export function AuditScreen({ audit, error, nowMs, search, onSearch }: AuditScre
         <section className="history-list" data-region="audit" aria-label={labels.list}>
           <ErrorNote error={error} />
           {entries.length === 0 ? null : <Entries entries={entries} nowMs={nowMs} />}
-          {audit?.more === true ? <p className="prose muted">{labels.newest(entries.length)}</p> : null}
+          {audit?.more === true ? (
+            <p className="prose muted">
+              <Message text={labels.newest(entries.length)} />
+            </p>
+          ) : null}
           {audit !== null && entries.length === 0 ? <p className="prose muted">{labels.none}</p> : null}
         </section>
       </main>

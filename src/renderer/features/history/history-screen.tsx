@@ -4,11 +4,11 @@ import type { WireError } from '../../../shared/model/error.ts';
 import type { RunId } from '../../../shared/model/ids.ts';
 import { isBusy } from '../../../shared/model/run.ts';
 import { operationInfo } from '../../../shared/operations/index.ts';
-import { visible } from '../../../shared/rules/text/plain-text.ts';
 import { describeRunStatus } from '../../../shared/words/status.ts';
 import { text } from '../../../shared/words/text.ts';
 import { formatDuration } from '../../../shared/words/units.ts';
 import { Mark, runMark } from '../../ui/mark.tsx';
+import { Message } from '../../ui/notes/message.tsx';
 import { ErrorNote } from '../../ui/notes/note.tsx';
 import { formatTime } from '../../ui/time.ts';
 import type { Comparison } from './run-comparison.tsx';
@@ -66,7 +66,11 @@ export function HistoryScreen(props: HistoryScreenProps) {
         <section className="history-list" data-region="runs" aria-label={labels.list}>
           <ErrorNote error={error} />
           {shown.length === 0 ? null : <Runs {...props} shown={shown} />}
-          {runs !== null && more ? <p className="prose muted">{labels.newest(runs.length)}</p> : null}
+          {runs !== null && more ? (
+            <p className="prose muted">
+              <Message text={labels.newest(runs.length)} />
+            </p>
+          ) : null}
           <p className="prose muted">{listHint(props, shown.length)}</p>
         </section>
         {comparison === null ? null : <ComparisonView comparison={comparison} nowMs={props.nowMs} />}
@@ -126,7 +130,9 @@ function Runs({
             </td>
             <td className="mono">{formatTime(run.startedAt, nowMs)}</td>
             <td className="mono">{durationText(run, nowMs)}</td>
-            <td className="muted detail">{visible(run.error?.message ?? '')}</td>
+            <td className="muted detail">
+              <Message text={run.error?.message ?? ''} />
+            </td>
           </tr>
         ))}
       </tbody>

@@ -4,6 +4,7 @@ import { text } from '../../../shared/words/text.ts';
 import { formatDuration } from '../../../shared/words/units.ts';
 import { HostName } from '../../ui/hosts/host-name.tsx';
 import { Mark, type MarkName, Stamp } from '../../ui/mark.tsx';
+import { Message } from '../../ui/notes/message.tsx';
 import { ErrorNote } from '../../ui/notes/note.tsx';
 import { timeOfDay } from '../../ui/time.ts';
 import { type DryRunState, dryRunVerdict } from './dry-run-verdict.ts';
@@ -87,7 +88,9 @@ function StepLine({ line }: { readonly line: Extract<DryRunLine, { type: 'step' 
         <HostName name={host ?? text.plan.dryRun.cluster} />
         <span title={title}>{title}</span>
         <b>{text.plan.dryRun.statuses[status]}</b>
-        <span className="muted dry-run-detail">{visible(detail)}</span>
+        <span className="muted dry-run-detail">
+          <Message text={detail} />
+        </span>
       </p>
       {diff === null ? null : <Diff text={diff} />}
     </div>

@@ -8,6 +8,7 @@ import type { RunView } from '../../stores/projections/run-projection.ts';
 import { Mark } from '../../ui/mark.tsx';
 import { FindingNote, groupFindings } from '../../ui/notes/finding-note.tsx';
 import { FixButton } from '../../ui/notes/fix-button.tsx';
+import { Message } from '../../ui/notes/message.tsx';
 import { ErrorBody, Note, type NoteProps } from '../../ui/notes/note.tsx';
 import { isResumable } from './run-header.tsx';
 
@@ -142,7 +143,7 @@ function StepNote({ step, run, collapse, onFix }: StepNoteProps) {
       <Note tone="ochre" mark="waiting" title={text.run.waitingTitle(host)} {...collapse}>
         <p className="prose">
           <b>{text.run.waitsFor(visible(step.waitingFor ?? ''))}</b>{' '}
-          {sentence(text.run.lastStatusSentence(visible(step.lastReason ?? '')))}
+          <Message text={sentence(text.run.lastStatusSentence(step.lastReason ?? ''))} />
         </p>
       </Note>
     );

@@ -1,6 +1,5 @@
 import type { ReactNode } from 'react';
 import type { RunDurations } from '../../../shared/contract/runs.ts';
-import type { WireError } from '../../../shared/model/error.ts';
 import type { NodeId } from '../../../shared/model/ids.ts';
 import { isPartlyRolledBack, type RunStep } from '../../../shared/model/run.ts';
 import { visible } from '../../../shared/rules/text/plain-text.ts';
@@ -12,6 +11,7 @@ import { text } from '../../../shared/words/text.ts';
 import { formatDuration } from '../../../shared/words/units.ts';
 import type { RunView } from '../../stores/projections/run-projection.ts';
 import { Mark, type MarkName, runMark, type Tone } from '../../ui/mark.tsx';
+import { Message } from '../../ui/notes/message.tsx';
 import { clockDuration } from '../../ui/time.ts';
 import type { Column } from './matrix/matrix.ts';
 import { readRunState, runDurationMs } from './run-state.ts';
@@ -67,7 +67,7 @@ function Reason({ of: { lastReason } }: { readonly of: Pick<RunStep, 'lastReason
   const reason = visible(lastReason ?? '');
   return (
     <span className="band-reason" title={reason}>
-      {reason === '' ? '' : text.run.lastStatus(reason)}
+      {reason === '' ? '' : <Message text={text.run.lastStatus(reason)} />}
     </span>
   );
 }
@@ -146,7 +146,14 @@ function RollbackBand({
       </>
     );
   const [reason] = steps.flatMap(({ lastReason }) => lastReason ?? []);
-  const foot = reason === undefined ? column?.phase.undo : text.run.lastStatus(visible(reason));
+  const foot =
+    reason === undefined ? (
+      column?.phase.undo
+    ) : (
+      <span>
+        <Message text={text.run.lastStatus(reason)} />
+      </span>
+    );
   return <Band tone="blue" mark="rolling-back" sentence={sentence} foot={foot} />;
 }
 
@@ -161,13 +168,18 @@ function SuccessBand({ run, appNow }: { run: RunView; appNow: number }) {
 }
 
 function EndedBand({ run, appNow }: { run: RunView; appNow: number }) {
-  const { id, status, error } = run.snapshot.run;
+  const { status } = run.snapshot.run;
   if (status === 'done' || status === 'unchanged') return <SuccessBand run={run} appNow={appNow} />;
   if (status === 'cancelled') return <Band tone="ink" mark="removed" sentence={text.run.cancelled} />;
   if (status === 'paused') return <Band tone="ochre" mark="waiting" sentence={text.run.paused} />;
   if (status === 'rolled-back') return <Band tone="ink" mark="rolled-back" sentence={text.run.rolledBack} />;
   if (status === 'interrupted')
     return <Band tone="ochre" mark="interrupted" sentence={text.run.interrupted} />;
+  return <StoppedBand run={run} />;
+}
+
+function StoppedBand({ run }: { run: RunView }) {
+  const { id, status, error } = run.snapshot.run;
   const outcome = `${capitalize(describeRunStatus({ status, error }))}.`;
   if (isPartlyRolledBack({ status, error }))
     return <Band tone="ochre" mark="rolled-back" sentence={outcome} />;
@@ -177,10 +189,17 @@ function EndedBand({ run, appNow }: { run: RunView; appNow: number }) {
       mark={runMark({ status, error })}
       sentence={
         <>
-          <b>{status === 'needs-attention' ? text.run.needsAttention : outcome}</b> {messageOf(error)}
+          <b>{status === 'needs-attention' ? text.run.needsAttention : outcome}</b>{' '}
+          <Message text={error?.message ?? ''} />
         </>
       }
-      foot={error?.fix === undefined ? undefined : visible(describeFix(error.fix, 'app', id))}
+      foot={
+        error?.fix === undefined ? undefined : (
+          <span>
+            <Message text={describeFix(error.fix, 'app', id)} />
+          </span>
+        )
+      }
     />
   );
 }
@@ -192,10 +211,6 @@ function hostOf({ snapshot }: RunView, nodeId: NodeId | null): string {
 function listHosts(hosts: readonly string[]): string {
   const shown = hosts.slice(0, 4).join(', ');
   return hosts.length > 4 ? `${shown} ${text.run.andMore(hosts.length - 4)}` : shown;
-}
-
-function messageOf(error: WireError | null): string {
-  return visible(error?.message ?? '');
 }
 
 /** In milliseconds since the phase started. */

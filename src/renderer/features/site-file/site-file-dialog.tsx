@@ -6,6 +6,7 @@ import { visible } from '../../../shared/rules/text/plain-text.ts';
 import { text } from '../../../shared/words/text.ts';
 import { Dialog } from '../../ui/dialog.tsx';
 import { Mark, type MarkName } from '../../ui/mark.tsx';
+import { Message } from '../../ui/notes/message.tsx';
 import { ErrorNote, Note } from '../../ui/notes/note.tsx';
 import './site-file.css';
 
@@ -215,7 +216,10 @@ function ProblemList({ problems }: { problems: readonly SiteProblem[] }) {
         <li key={`${line}:${column}:${message}`}>
           <span className="mono">{text.siteFile.line(line)}</span>
           <span className="prose">
-            <b>{visible(message)}</b> {visible(fix)}
+            <b>
+              <Message text={message} />
+            </b>{' '}
+            <Message text={fix} />
           </span>
         </li>
       ))}

@@ -8,6 +8,7 @@ import type { Box } from '../../stores/view/terminal-layout.ts';
 import { HostName } from '../../ui/hosts/host-name.tsx';
 import { isDialogOpen } from '../../ui/keyboard.ts';
 import { Mark } from '../../ui/mark.tsx';
+import { Message } from '../../ui/notes/message.tsx';
 import { useNow } from '../../ui/time.ts';
 import type { TerminalManager } from './terminal-manager.ts';
 
@@ -179,7 +180,9 @@ function Lost({ terminal: { id, hostname, state }, manager }: PaneNoticeProps) {
         <span className="push" />
         {inSeconds === null ? null : <span className="mono">{words.retryIn(attempt, inSeconds)}</span>}
       </div>
-      <p className="prose">{visible(`${error.message} ${describeFix(error.fix, 'app')}`)}</p>
+      <p className="prose">
+        <Message text={`${error.message} ${describeFix(error.fix, 'app')}`} />
+      </p>
       {error.retryable ? <p className="small muted">{words.shellGone}</p> : null}
       <div className="row">
         <button type="button" className="btn slim" onClick={() => manager.reconnect(id)}>

@@ -5,6 +5,7 @@ import { visible } from '../../../shared/rules/text/plain-text.ts';
 import { describeFix } from '../../../shared/words/fixes.ts';
 import { text } from '../../../shared/words/text.ts';
 import { Mark } from '../../ui/mark.tsx';
+import { Message } from '../../ui/notes/message.tsx';
 import type { Transfer, Transfers } from './transfers.ts';
 import { sizeText } from './transfers.ts';
 
@@ -105,7 +106,9 @@ function TransferRow({ transfer, transfers }: RowProps) {
       {status === 'sending' ? (
         <progress value={transfer.done} max={Math.max(1, file.size)} aria-label={visible(file.name)} />
       ) : null}
-      <span className="small muted">{error === null ? progressText(transfer) : errorText(error)}</span>
+      <span className="small muted">
+        {error === null ? progressText(transfer) : <Message text={errorText(error)} />}
+      </span>
       <span className="push" />
       {status === 'sending' ? (
         <button type="button" className="btn slim" onClick={() => transfers.cancel(transfer.key)}>
@@ -121,7 +124,7 @@ function TransferRow({ transfer, transfers }: RowProps) {
 }
 
 function errorText({ message, fix }: WireError): string {
-  return visible(`${message} ${describeFix(fix, 'app')}`);
+  return `${message} ${describeFix(fix, 'app')}`;
 }
 
 function progressText({ status, done, file, startedMs, nowMs }: Transfer): string {

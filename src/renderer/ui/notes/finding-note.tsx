@@ -1,8 +1,8 @@
 import type { ReactNode } from 'react';
 import type { Finding } from '../../../shared/model/finding.ts';
-import { visible } from '../../../shared/rules/text/plain-text.ts';
 import { capitalizeFact, sentence } from '../../../shared/words/grammar.ts';
 import { text } from '../../../shared/words/text.ts';
+import { Message } from './message.tsx';
 import { FixSteps, Note, type NoteProps } from './note.tsx';
 
 /** Further names in a note's title are only counted. */
@@ -29,7 +29,12 @@ export function FindingNote({ finding, subjects, children, ...note }: FindingNot
       {...note}
     >
       <p className="prose">
-        {subjects === null ? null : <b>{sentence(visible(fact))}</b>} {visible(why)}
+        {subjects === null ? null : (
+          <b>
+            <Message text={sentence(fact)} />
+          </b>
+        )}{' '}
+        <Message text={why} />
       </p>
       <FixSteps steps={fix} />
       {children}

@@ -6,6 +6,7 @@ import { visible } from '../../../shared/rules/text/plain-text.ts';
 import { describeFix, fixLines } from '../../../shared/words/fixes.ts';
 import { text } from '../../../shared/words/text.ts';
 import { Mark, type MarkName, type Tone } from '../mark.tsx';
+import { Message } from './message.tsx';
 
 /** The run that the notes below belong to. Their fixes name its buttons instead of explaining how to find it. */
 export const ShownRunContext = createContext<RunId | undefined>(undefined);
@@ -26,7 +27,7 @@ export function Note({ tone, mark, title, tag, collapsed = false, onToggle, chil
   const head = (
     <>
       <Mark name={mark} label="" />
-      <span>{escapeTitle(title)}</span>
+      <span>{typeof title === 'string' ? <Message text={title} /> : title}</span>
       <span className="push" />
       {tag === undefined ? null : <span className="tag">{tag}</span>}
     </>
@@ -45,11 +46,6 @@ export function Note({ tone, mark, title, tag, collapsed = false, onToggle, chil
   );
 }
 
-/** Titles can contain text from hosts, so control and bidi characters are made visible. */
-function escapeTitle(title: ReactNode): ReactNode {
-  return typeof title === 'string' ? visible(title) : title;
-}
-
 export function FixSteps({ steps = [] }: { steps: readonly FixStep[] | undefined }) {
   const shownRun = useContext(ShownRunContext);
   if (steps.length === 0) return null;
@@ -58,7 +54,9 @@ export function FixSteps({ steps = [] }: { steps: readonly FixStep[] | undefined
       <div className="caption">{text.toFix}</div>
       <ol className="prose">
         {fixLines(steps, 'app', shownRun).map((step) => (
-          <li key={step}>{visible(step)}</li>
+          <li key={step}>
+            <Message text={step} />
+          </li>
         ))}
       </ol>
     </>
@@ -69,7 +67,9 @@ export function FixSteps({ steps = [] }: { steps: readonly FixStep[] | undefined
 export function Fix({ of }: { of: { readonly fix?: readonly FixStep[] | undefined } }) {
   const shownRun = useContext(ShownRunContext);
   return of.fix === undefined ? null : (
-    <p className="prose">{visible(describeFix(of.fix, 'app', shownRun))}</p>
+    <p className="prose">
+      <Message text={describeFix(of.fix, 'app', shownRun)} />
+    </p>
   );
 }
 
@@ -81,7 +81,7 @@ export function ErrorNote({
 }) {
   if (error === null) return null;
   return (
-    <Note tone="red" mark="blocks" title={visible(error.message)} tag={error.code}>
+    <Note tone="red" mark="blocks" title={error.message} tag={error.code}>
       <FixSteps steps={error.fix} />
     </Note>
   );
@@ -93,7 +93,9 @@ export function ErrorBody({ error }: { readonly error: WireError | null }) {
   return (
     <>
       <p className="prose">
-        <b>{visible(error.message)}</b>
+        <b>
+          <Message text={error.message} />
+        </b>
       </p>
       <FixSteps steps={error.fix} />
       {error.detail === undefined ? null : (

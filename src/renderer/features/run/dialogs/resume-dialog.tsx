@@ -8,6 +8,7 @@ import { text } from '../../../../shared/words/text.ts';
 import { Dialog } from '../../../ui/dialog.tsx';
 import { ConfirmName, isNameTyped } from '../../../ui/forms/confirm-name.tsx';
 import { useKeyedState } from '../../../ui/forms/use-keyed-state.ts';
+import { Message } from '../../../ui/notes/message.tsx';
 import { ErrorNote, Note } from '../../../ui/notes/note.tsx';
 import { WithoutNote } from './without-note.tsx';
 
@@ -169,7 +170,9 @@ interface ChangeProps {
 function Change({ change, accepted, onToggle }: ChangeProps) {
   return (
     <Note tone="ochre" mark="warns" title={text.resume.changes[change.name]}>
-      <p className="prose">{visible(change.what)}</p>
+      <p className="prose">
+        <Message text={change.what} />
+      </p>
       {change.details.length === 0 ? null : (
         <pre className="mono evidence">{visible(change.details.join('\n'))}</pre>
       )}

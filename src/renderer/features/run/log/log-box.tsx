@@ -1,9 +1,9 @@
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'react';
 import type { RunEvent } from '../../../../shared/model/event.ts';
-import { visible } from '../../../../shared/rules/text/plain-text.ts';
 import { text } from '../../../../shared/words/text.ts';
 import type { FollowedLog, LogState } from '../../../stores/projections/log-store.ts';
 import type { ViewStore } from '../../../stores/view/view-store.ts';
+import { Message } from '../../../ui/notes/message.tsx';
 import { timeOfDay } from '../../../ui/time.ts';
 import { type LogNames, logLine, piecesOf } from './log-line.ts';
 import { useLines } from './use-log.ts';
@@ -96,7 +96,12 @@ function toEnd(box: HTMLDivElement): number {
 
 function EmptyLog({ state, isFiltered }: Pick<LogBoxProps, 'state' | 'isFiltered'>) {
   const { count, lastSequence, scannedTo, error } = state;
-  if (error !== null) return <p className="tone-red">{visible(error.message)}</p>;
+  if (error !== null)
+    return (
+      <p className="tone-red">
+        <Message text={error.message} />
+      </p>
+    );
   if (count > 0 || lastSequence === null) return null;
   const { searching, noMatches, empty } = text.log;
   const words = isFiltered ? noMatches : empty;

@@ -15,6 +15,7 @@ import type { RunView } from '../../../stores/projections/run-projection.ts';
 import type { SelectedCell, ViewStore } from '../../../stores/view/view-store.ts';
 import { useSearchKey } from '../../../ui/keyboard.ts';
 import { Mark } from '../../../ui/mark.tsx';
+import { Message } from '../../../ui/notes/message.tsx';
 import { ErrorBody, Fix, Note } from '../../../ui/notes/note.tsx';
 import { timeOfDay, useNow } from '../../../ui/time.ts';
 import { stepDurationMs, stepMark } from '../matrix/matrix.ts';
@@ -204,7 +205,10 @@ export function StepDetails({ snapshot, step, phase, appNow }: StepDetailsProps)
           {found.map((finding) => (
             <p className="prose" key={finding.rule}>
               <Mark name={finding.severity === 'block' ? 'blocks' : 'warns'} size={16} label="" />{' '}
-              <b>{visible(capitalizeFact(finding.fact))}</b> {visible(finding.why)}
+              <b>
+                <Message text={capitalizeFact(finding.fact)} />
+              </b>{' '}
+              <Message text={finding.why} />
             </p>
           ))}
         </section>
@@ -232,8 +236,16 @@ function StepResult({ step }: Pick<StepDetailsProps, 'step'>) {
   const waits = waitingFor === null ? null : words.waits(waitingFor, lastReason ?? '');
   return (
     <>
-      {output === null ? null : <p className="prose">{visible(output)}</p>}
-      {waits === null ? null : <p className="prose">{visible(waits)}</p>}
+      {output === null ? null : (
+        <p className="prose">
+          <Message text={output} />
+        </p>
+      )}
+      {waits === null ? null : (
+        <p className="prose">
+          <Message text={waits} />
+        </p>
+      )}
       <ErrorBody error={error} />
       {startedAt === null && output === null && error === null ? (
         <p className="muted">{words.notStarted}</p>

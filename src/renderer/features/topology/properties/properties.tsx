@@ -5,6 +5,7 @@ import { text } from '../../../../shared/words/text.ts';
 import type { TopologyStore } from '../../../stores/view/topology-store.ts';
 import { ConfirmDialog } from '../../../ui/dialog.tsx';
 import { Mark } from '../../../ui/mark.tsx';
+import { Message } from '../../../ui/notes/message.tsx';
 import { Note } from '../../../ui/notes/note.tsx';
 import { areRemovable, type Canvas, type Card, type Host } from '../canvas/canvas.ts';
 import { clearPreview, hostActions } from '../editing/host-actions.ts';
@@ -228,7 +229,9 @@ export function SquarePanel({ group, store }: { group: Group; store: TopologySto
       {common === null ? null : (
         <div className="prop-part">
           <Note tone="red" mark="failed" title={words.commonError(common.count)}>
-            <p className="prose">{visible(common.reason)}</p>
+            <p className="prose">
+              <Message text={common.reason} />
+            </p>
           </Note>
         </div>
       )}
@@ -252,7 +255,7 @@ function Exception({ card, store }: { card: Card; store: TopologyStore }) {
           {node.hostname}
         </span>
         <span className="small" title={error}>
-          {error === '' ? (card.statements[0]?.message ?? card.caption) : error}
+          {error === '' ? (card.statements[0]?.message ?? card.caption) : <Message text={error} />}
         </span>
       </button>
     </li>
