@@ -10,7 +10,7 @@
     - name: Require exactly one initial server
       ansible.builtin.assert:
         that: groups['initial_server'] | length == 1
-        fail_msg: "A cluster has exactly one initial server; the group initial_server holds {{ groups['initial_server'] | length }}."
+        fail_msg: "The group initial_server has {{ groups['initial_server'] | length }} hosts. Put exactly one server in it."
         quiet: true
   roles:
     - cluster

@@ -18,9 +18,9 @@ def _reasons(node, name, version, voter):
     if ready.get('status') != 'True':
         reasons.append('%s is not Ready: %s' % (name, ready.get('reason') or ready.get('message')))
     if kubelet != version:
-        reasons.append('%s runs %s, wanted %s' % (name, kubelet, version))
+        reasons.append('%s runs %s (desired: %s)' % (name, kubelet, version))
     if voter and _condition(node, 'EtcdIsVoter').get('status') != 'True':
-        reasons.append('%s does not vote in etcd yet: %s' % (name, _condition(node, 'EtcdIsVoter').get('reason')))
+        reasons.append('%s is not an etcd voter yet: %s' % (name, _condition(node, 'EtcdIsVoter').get('reason')))
     return reasons
 
 
@@ -30,7 +30,7 @@ def unready_nodes(kubectl, wanted, version):
     kubectl: the registered result of the kubectl command; wanted: a list of {name, voter}; version: the desired kubelet version.
     """
     if kubectl.get('rc') != 0:
-        return ['the API does not answer: %s' % (kubectl.get('stderr') or kubectl.get('msg') or 'no output').strip()]
+        return ['the Kubernetes API is not responding: %s' % (kubectl.get('stderr') or kubectl.get('msg') or 'no output').strip()]
     found = dict((item['metadata']['name'], item) for item in json.loads(kubectl['stdout'])['items'])
     return [r for w in wanted for r in _reasons(found.get(w['name']), w['name'], version, w.get('voter', False))]
 

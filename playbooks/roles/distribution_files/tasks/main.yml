@@ -9,8 +9,8 @@
   ansible.builtin.assert:
     that: distribution_files_state.version in ['', cluster_version] or not distribution_files_state.started
     fail_msg: >-
-      {{ distribution_files_state.binary }} is {{ distribution_files_state.version }} and its service was started; cluster_version is
-      {{ cluster_version }}. These playbooks do not upgrade. Set cluster_version back, or uninstall the node first.
+      {{ distribution_files_state.binary }} has version {{ distribution_files_state.version }} and has been started, but cluster_version is
+      {{ cluster_version }}. These playbooks do not upgrade. Set cluster_version to the installed version, or uninstall the node first.
     quiet: true
 
 # This comes before any write: existing files are not Muster's, and an uninstall keeps them.

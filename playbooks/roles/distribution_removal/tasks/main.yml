@@ -22,7 +22,7 @@
     fail_msg: >-
       Muster did not install {{ cluster_distribution }} on this host
       ({{ distribution_removal_found.binary | default(distribution_removal_found.units | join(', '), true) }}), so nothing was removed.
-      If its address is wrong, correct it or delete the host from the site file, then run muster check and muster down again.
+      If the host's address is wrong, correct it or delete the host from the site file. Then run `muster check` and `muster down` again.
     quiet: true
 
 - name: Remove the distribution

@@ -4,7 +4,7 @@
     record: "{{ host_preparation_directory }}/directories.json"
     paths: "{{ host_preparation_missing_directories }}"
 
-- name: Save and set kernel modules and parameters
+- name: Load kernel modules and set kernel parameters
   kernel_settings:
     record: "{{ host_preparation_directory }}/before.json"
     modules: "{{ host_preparation_modules }}"
