@@ -227,7 +227,7 @@ function mayBeBackup(cause: unknown): MusterError {
   const { message, fix = [] } = toWireError(cause);
   return new MusterError('secret-sealed', message, {
     fix: [
-      'This database may be a backup from before you set a passphrase. If it is, enter the passphrase that you set later, and skip the next step.',
+      'If this database is a backup from before you set a passphrase, enter the passphrase that you set later. Otherwise, follow the next step.',
       ...fix,
     ],
     cause,
@@ -243,7 +243,7 @@ const storageNames: Readonly<Record<KeyStorageKind, string>> = {
 function lockedElsewhere(kinds: readonly KeyStorageKind[]): MusterError {
   const names = kinds.map((kind) => storageNames[kind]).join(' or ');
   return new MusterError('secret-sealed', `The stored secrets can only be unlocked with ${names}.`, {
-    fix: 'Unlock the keychain and restart the desktop app. To unlock the secrets without the keychain in future, set a passphrase there.',
+    fix: 'Unlock the keychain and restart the desktop app. To unlock the secrets without the keychain next time, set a passphrase in the desktop app.',
   });
 }
 

@@ -58,7 +58,7 @@ export async function createWebServer(options: ServeOptions): Promise<WebServer>
     if (user === null || refusedUsers.has(user)) return;
     refusedUsers.add(user);
     log.warn(
-      `Refused a browser of another user (uid ${user}). Run muster as the user whose browser opens it.`,
+      `Refused a connection from another user's browser (uid ${user}). Run Muster and the browser as the same user.`,
     );
   });
   const isOtherUser = ({ socket }: IncomingMessage) => users.get(socket) !== null;

@@ -50,7 +50,7 @@ export function checkVersion(
     {
       fix: [
         commandStep('To back up the database and update it', 'serve'),
-        'The desktop app and every command that writes to the database also back it up and update it.',
+        'Or start the desktop app, or run any command that writes to the database.',
       ],
     },
   );

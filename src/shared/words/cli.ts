@@ -46,7 +46,7 @@ For the options of a command, run \`muster COMMAND --help\`.`,
   resume: {
     command: 'resume a run (default: the latest run of the cluster); first shows why it stopped',
     accept: (changes: readonly string[]) =>
-      `resume with the old plan although the site file, the Muster version or the laptop has changed; one of: ${changes.join(', ')} (repeatable)`,
+      `resume with the old plan even if the site file, the Muster version or the laptop has changed; one of: ${changes.join(', ')} (repeatable)`,
     yes: "the cluster's name, to resume an uninstall without a prompt",
   },
   rollback: {
@@ -72,7 +72,7 @@ For the options of a command, run \`muster COMMAND --help\`.`,
     follow: 'keep printing until the run ends, even if another process started it',
     node: 'show only lines for this node',
     phase: 'show only lines for this phase',
-    level: 'lowest log level to show',
+    level: 'lowest log level to show, in this order: debug, progress, info, warn, error',
   },
   report: {
     command: 'write the report of a run (default: the latest run)',
@@ -165,7 +165,7 @@ export const resumeText = {
   paused: 'The pause was requested.',
   interrupted: (pid: number, host: string) => `Process ${pid} on ${host} exited before the run finished.`,
   partlyRolledBack: 'Some of its steps were rolled back.',
-  allDone: 'All steps are done. Only the result of the run was not saved.',
+  allDone: 'All steps are done. Resuming only saves the result of the run.',
   progress: (done: number, total: number) =>
     `${done} of ${total} steps are done and will not be repeated. Hosts are checked again.`,
   position: (phase: string, step: string) => `Resuming at ${phase}: ${step}.`,

@@ -111,7 +111,7 @@ export const resumeText = {
   step: (step: string) => `First step: ${step}.`,
   progress: (done: number, total: number) =>
     `${done} of ${total} steps are done and will not be repeated. Hosts are checked again.`,
-  onlyEnd: 'All steps are done. Only the result of the run still has to be saved.',
+  onlyEnd: 'All steps are done. Resuming only saves the result of the run.',
   uninstalls: (cluster: string) => `This uninstalls cluster ${cluster} and deletes its data`,
   uninstallsBody: 'It cannot be undone. Hosts left to uninstall:',
   changes: {

@@ -58,7 +58,7 @@ function secretPath(path: string, resolve: ResolvePath): string {
     : file === join(realpathSync(base), relative(base, resolved));
   if (isOwn) return resolved;
   throw new MusterError('bad-input', `${resolved} is a link to ${file}.`, {
-    fix: `To use that file, write its own path into the site file: ${file}`,
+    fix: `To use that file, put its real path in the site file: ${file}`,
   });
 }
 

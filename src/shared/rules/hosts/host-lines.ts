@@ -218,7 +218,7 @@ function parseHostAddress(typed: string): Address | string {
 
 function namesProblem({ hostname, jump }: ParsedHost, typed: string): string | null {
   const own = hostnameProblem(hostname);
-  if (own !== null) return `${quote(typed)} is not a valid hostname: ${own}.`;
+  if (own !== null) return `${quote(typed)} is not a valid host name: ${own}.`;
   const other = jump === null ? null : hostnameProblem(jump);
   return other === null ? null : `${quote(jump ?? '')} is not a valid jump host name: ${other}.`;
 }

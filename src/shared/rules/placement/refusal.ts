@@ -17,7 +17,7 @@ export function clusterRefusal(cluster: PlacementCluster): Refusal | null {
   if (cluster.busy) {
     return {
       message: `A run is in progress on ${cluster.name}.`,
-      why: 'Roles cannot change during a run, because its plan is already fixed.',
+      why: 'Roles cannot change during a run, because its plan depends on them.',
       fix: 'Wait for the run to finish, or cancel it.',
     };
   }

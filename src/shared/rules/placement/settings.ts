@@ -61,7 +61,7 @@ export function settingRefusal(
   if (!moves || !isOccupied(node.status)) return null;
   return {
     message: `The address of ${node.hostname} must stay ${node.internalIp} (status: ${node.status}).`,
-    why: 'At another address, etcd and the nodes that joined through this host would not recognize it.',
+    why: 'etcd and the nodes that joined through this host know it only by this address.',
     fix: 'Keep this address. To connect to a different one over SSH, set an external address.',
   };
 }

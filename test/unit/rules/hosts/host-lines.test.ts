@@ -72,7 +72,7 @@ describe('problems in host lines', () => {
     ],
     [
       '10.0.0.1 a_b',
-      '1: "a_b" is not a valid hostname: it contains "_"; only a to z, 0 to 9, "-" and "." are allowed.',
+      '1: "a_b" is not a valid host name: it contains "_"; only a to z, 0 to 9, "-" and "." are allowed.',
     ],
     ['10.0.0.1 a jump=-', '1: "-" is not a valid jump host name: it starts or ends with "-".'],
     [
@@ -100,7 +100,7 @@ describe('problems in host lines', () => {
     const [output = ''] = problems(`10.0.0.1 ${long}`);
     expect(output).toContain('it is longer than 64 characters');
     expect(output.length).toBeLessThan(160);
-    expect(problems('10.0.0.1 <img/src=x>')[0]).toContain('"<img/src=x>" is not a valid hostname');
+    expect(problems('10.0.0.1 <img/src=x>')[0]).toContain('"<img/src=x>" is not a valid host name');
     expect(problems('10.0.0.1 a\u202eb')[0]).not.toContain('\u202e');
   });
 });
