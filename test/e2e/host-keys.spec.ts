@@ -66,7 +66,7 @@ test.describe('verifying the keys of real hosts', () => {
         await verifyButton.click();
         await expect(keysDialog).toContainText('The fingerprint does not match the host key');
         await shot('wrong-letters');
-        expect(fresh.written().join()).not.toContain('confirm host key');
+        expect(fresh.written().join()).not.toContain('verify host key');
       }
       await letters.fill(read);
       await verifyButton.click();

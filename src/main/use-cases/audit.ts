@@ -29,7 +29,7 @@ export function auditedShells(deps: Pick<AppDeps, 'clock' | 'stores'>, hosts: Ho
     shell: (ctx, target, size) =>
       audited(ctx, deps, { what: 'open terminal', ...target }, () => hosts.shell(ctx, target, size)),
     startUpload: (ctx, target, request) =>
-      audited(ctx, deps, { what: `send file ${request.name}`, ...target }, () =>
+      audited(ctx, deps, { what: `upload file ${request.name}`, ...target }, () =>
         hosts.startUpload(ctx, target, request),
       ),
   };

@@ -112,7 +112,7 @@ describe('host key verification', () => {
       keyOf('A').fingerprint,
     );
     expect(pinned()).toEqual([`10.0.0.1:22 ${keyOf('A').fingerprint}`]);
-    expect(written()).toEqual([`confirm host key ${keyOf('A').fingerprint} (node1)`]);
+    expect(written()).toEqual([`verify host key ${keyOf('A').fingerprint} (node1)`]);
     expect(await fetchKeys('node1')).toMatchObject([{ state: 'known' }]);
     expect(
       thrownBy(() => verifier.confirm({ nodeId, masked: masked('A'), typed: readOf('A') })),

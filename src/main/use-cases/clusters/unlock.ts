@@ -63,7 +63,7 @@ export async function unlockCluster(
   );
   const done = unlocked.flat();
   for (const holder of new Set(done.map(({ found }) => describeLockOwner(found)))) {
-    addAuditEntry(deps, { what: `remove the lock of ${holder}`, subject: cluster.name });
+    addAuditEntry(deps, { what: `release the lock of ${holder}`, subject: cluster.name });
   }
   return done.map(({ server }) => server.name);
 }

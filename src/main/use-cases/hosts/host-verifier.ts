@@ -110,7 +110,7 @@ export function auditedDecider(
       const { target, key } = offer;
       if (isConfirmed)
         addAuditEntry(deps, {
-          what: `confirm host key ${key.fingerprint}`,
+          what: `verify host key ${key.fingerprint}`,
           subject: target.name,
           names: clustersOf(deps, target.nodeId),
         });
@@ -175,7 +175,7 @@ class PendingKeys {
         },
       );
     }
-    return this.#pin(read.nodeId, one, `confirm host key ${one.key.fingerprint}`);
+    return this.#pin(read.nodeId, one, `verify host key ${one.key.fingerprint}`);
   }
 
   replace(replacement: KeyReplacement): string {
@@ -206,7 +206,7 @@ class PendingKeys {
     const fingerprints = [name, address].flatMap((hostName) => [...(list.get(hostName) ?? [])]);
     if (fingerprints.length === 0) return 'not-listed';
     if (!fingerprints.includes(one.key.fingerprint)) return 'differs';
-    this.#pin(nodeId, one, `confirm host key ${one.key.fingerprint} from a list`);
+    this.#pin(nodeId, one, `verify host key ${one.key.fingerprint} from a list`);
     return 'confirmed';
   }
 
