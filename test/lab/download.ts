@@ -4,6 +4,7 @@ import { mkdir, rename, rm } from 'node:fs/promises';
 import { basename, dirname } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import type { CallContext } from '../../src/main/platform/call-context.ts';
+import { throttleProgress } from './throttle-progress.ts';
 
 const PROGRESS_MS = 2000;
 const NO_DATA_MS = 60_000;
@@ -52,13 +53,9 @@ export async function download(ctx: CallContext, { url, sha256, path }: Download
 function createReporter(ctx: CallContext, name: string, total: number): (bytes: number) => void {
   const megabytes = (bytes: number) => Math.round(bytes / 1e6);
   let done = 0;
-  let reportedAt = 0;
+  const report = throttleProgress(ctx, PROGRESS_MS);
   return (bytes) => {
     done += bytes;
-    if (Date.now() - reportedAt < PROGRESS_MS) return;
-    reportedAt = Date.now();
-    ctx.progress({
-      text: `downloading ${name}: ${megabytes(done)}${total > 0 ? ` of ${megabytes(total)}` : ''} MB`,
-    });
+    report(`downloading ${name}: ${megabytes(done)}${total > 0 ? ` of ${megabytes(total)}` : ''} MB`);
   };
 }

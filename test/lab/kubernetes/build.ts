@@ -8,6 +8,7 @@ import { download } from '../download.ts';
 import { withLock } from '../lock.ts';
 import { cacheRoot } from '../paths.ts';
 import { run } from '../run-command.ts';
+import { throttleProgress } from '../throttle-progress.ts';
 
 const GO_VERSION = '1.26.8';
 /** The Go project publishes its toolchains as modules, so the proxy that has Kubernetes has them too. */
@@ -77,7 +78,7 @@ async function build(ctx: CallContext, path: string, scratch: string): Promise<v
     });
 
   let modules = 0;
-  const report = throttle(ctx);
+  const report = throttleProgress(ctx, PROGRESS_MS);
   const stale = await go(
     ['list', ...flags, '-deps', '-f', '{{if .Stale}}{{.ImportPath}}{{end}}', ...packages],
     (line) => {
@@ -103,15 +104,6 @@ async function build(ctx: CallContext, path: string, scratch: string): Promise<v
   });
   await rename(unfinished, path);
   ctx.progress({ text: `Kubernetes: built in ${Math.round((Date.now() - startedAt) / 1000)} s` });
-}
-
-function throttle(ctx: CallContext): (text: string) => void {
-  let reportedAt = 0;
-  return (text) => {
-    if (Date.now() - reportedAt < PROGRESS_MS) return;
-    reportedAt = Date.now();
-    ctx.progress({ text });
-  };
 }
 
 /** @returns the path of the `go` program. An installed Go is not used, because its version would change the result. */
