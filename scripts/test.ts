@@ -1,6 +1,5 @@
 import { rootContext } from '../src/main/platform/call-context.ts';
 import { prepareDesktop } from '../test/desktop/machine.ts';
-import { ensureKubernetes } from '../test/lab/kubernetes/build.ts';
 import { prepareMachine } from '../test/lab/machine.ts';
 import { checkSteps } from './check-steps.ts';
 import { ensureBrowser } from './ensure-browser.ts';
@@ -36,7 +35,13 @@ async function whyNoHosts(): Promise<string | undefined> {
 
 const noHosts = await whyNoHosts();
 // The first build takes minutes, and uses the time that the tests before the clusters leave idle.
-const building = noHosts === undefined ? ensureKubernetes(ctx).then(() => null, String) : null;
+const kubernetes: StepDefinition = {
+  name: 'building Kubernetes',
+  argv: ['node', 'test/lab/kubernetes/build.ts'],
+  live: true,
+  skip: noHosts,
+};
+const building = runAll([kubernetes], 1);
 const noBrowser = await ensureBrowser(ctx);
 const noDesktop = await prepareDesktop(ctx).catch(
   (error: unknown) => `cannot prepare the desktop: ${String(error)}`,
@@ -65,23 +70,13 @@ await runAll(
   ],
   1,
 );
-const buildError = await building;
-if (buildError === null) {
+await building;
+if (!results.some(({ name, failed }) => name === kubernetes.name && failed > 0)) {
   const argv = ['vitest', 'run', '--project', 'integration'];
   await runAll(
     [{ name: 'integration', argv, report: 'vitest', live: true, skip: noHosts }, endToEnd('cluster')],
     1,
   );
-} else {
-  console.log(`FAILED  building Kubernetes\n${buildError}`);
-  results.push({
-    name: 'building Kubernetes',
-    passed: 0,
-    failed: 1,
-    skipped: [],
-    seconds: 0,
-    output: buildError,
-  });
 }
 const { line, ok } = summary(results);
 console.log(line);
