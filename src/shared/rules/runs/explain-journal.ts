@@ -1,11 +1,14 @@
 /**
- * A known journal message. RKE2 and K3s share the supervisor code, so their messages are the same. `fatal` needs a change by the
- * user, and so does `crash` if the unit keeps restarting. `waiting` may resolve itself and is shown as the reason for a wait.
- * `noise` appears in every healthy start.
+ * A known journal message. RKE2 and K3s share the supervisor code, so their messages are the same.
+ * - `fatal` needs a change by the user, and so does `crash` if the unit keeps restarting.
+ * - `unreachable` may resolve itself. It is shown as the reason for a wait, with its fix.
+ * - `waiting` is shown without its fix, because it also appears briefly in a healthy start, where the fix would do harm.
+ * - `noise` appears in every healthy start. It is shown if there is nothing better.
+ * - `harmless` also appears in every healthy start, but says nothing about the wait. It is never shown.
  */
 interface JournalMessage {
   readonly id: string;
-  readonly kind: 'fatal' | 'crash' | 'waiting' | 'noise';
+  readonly kind: 'fatal' | 'crash' | 'unreachable' | 'waiting' | 'noise' | 'harmless';
   readonly pattern: RegExp;
   readonly meaning: string;
   readonly fix: string;
@@ -191,19 +194,13 @@ const crashes: readonly Row[] = [
   ],
 ];
 
-const waiting: readonly Row[] = [
+const unreachable: readonly Row[] = [
   [
     // Agents connect through a load balancer on their own host, which hides the real error.
     'no-answer',
     /failed to get CA certs: .*127\.0\.0\.1:\d+\/cacerts.*(?:EOF|connection reset by peer)/i,
     'The node gets no answer from the join address.',
     'Check that its name resolves on the node, that the server is running, and that no firewall blocks the port.',
-  ],
-  [
-    'too-many-files',
-    /too many open files|failed to create fsnotify watcher/i,
-    "The host's limit on file watches is too low.",
-    'Raise fs.inotify.max_user_instances to 8192.',
   ],
   [
     'server-unreachable',
@@ -216,6 +213,15 @@ const waiting: readonly Row[] = [
     /(?:CA certs|connection to cluster).*no such host/i,
     'The node cannot resolve the name of the join address.',
     'Add the name to DNS or to /etc/hosts on the node, or use an IP address.',
+  ],
+];
+
+const waiting: readonly Row[] = [
+  [
+    'too-many-files',
+    /too many open files|failed to create fsnotify watcher/i,
+    "The host's limit on file watches is too low.",
+    'Raise fs.inotify.max_user_instances to 8192.',
   ],
   [
     'learner-first',
@@ -249,7 +255,6 @@ const waiting: readonly Row[] = [
   ],
 ];
 
-/** Warnings of every healthy start. Unlike other noise, they say nothing about what the node is waiting for. */
 const harmless = [
   'not running in CIS mode',
   'no cached certificate available for preload',
@@ -261,8 +266,7 @@ const harmless = [
   'Failed to list nodes with etcd role',
 ];
 
-const noise: readonly Row[] = [
-  ...harmless,
+const noise = [
   'Waiting for etcd server to become available',
   'Waiting for API server to become available',
   'Failed to test etcd connection',
@@ -276,10 +280,22 @@ const noise: readonly Row[] = [
   'Unknown flag --\\S+ found in config\\.yaml, skipping',
   'Error encountered while importing \\S+-image\\.txt',
   'Cluster CA certificate is not trusted by the host CA bundle, but the token does not include a CA hash',
-].map((text, index) => [`noise-${index + 1}`, new RegExp(text, 'i'), 'Normal during startup.', ''] as const);
+];
 
 function rows(kind: JournalMessage['kind'], table: readonly Row[]): readonly JournalMessage[] {
   return table.map(([id, pattern, meaning, fix]) => ({ id, kind, pattern, meaning, fix }));
+}
+
+function normalRows(kind: 'harmless' | 'noise', patterns: readonly string[]): readonly JournalMessage[] {
+  return rows(
+    kind,
+    patterns.map((text, index) => [
+      `${kind}-${index + 1}`,
+      new RegExp(text, 'i'),
+      'Normal during startup.',
+      '',
+    ]),
+  );
 }
 
 /**
@@ -289,8 +305,10 @@ function rows(kind: JournalMessage['kind'], table: readonly Row[]): readonly Jou
 export const journalMessages: readonly JournalMessage[] = [
   ...rows('fatal', [...tokens, ...identity, ...certificates, ...host]),
   ...rows('crash', crashes),
+  ...rows('unreachable', unreachable),
   ...rows('waiting', waiting),
-  ...rows('noise', noise),
+  ...normalRows('harmless', harmless),
+  ...normalRows('noise', noise),
 ];
 
 /** Why a unit is not running, according to its journal. */
@@ -337,7 +355,7 @@ export function explainJournal(lines: readonly string[], restarts = 0): readonly
   const found = new Map<string, JournalExplanation>();
   for (const line of linesSinceUp(lines)) {
     const text = matchMessage(line);
-    if (text === null || text.kind === 'noise') continue;
+    if (text === null || text.kind === 'noise' || text.kind === 'harmless') continue;
     const count = (found.get(text.id)?.count ?? 0) + 1;
     found.delete(text.id);
     const { id, meaning, fix } = text;
@@ -355,9 +373,9 @@ export function findFatal(lines: readonly string[], restarts = 0): JournalExplan
 
 /** The last warning or error that is not noise, or else the last line that is not a harmless warning. Null if there is none. */
 export function lastRelevantLine(lines: readonly string[]): string | null {
-  const isHarmless = (line: string) =>
-    matchMessage(line)?.kind === 'noise' && new RegExp(harmless.join('|'), 'i').test(line);
-  const present = linesSinceUp(lines).filter((line) => line.trim() !== '' && !isHarmless(line));
+  const present = linesSinceUp(lines).filter(
+    (line) => line.trim() !== '' && matchMessage(line)?.kind !== 'harmless',
+  );
   const severe = present.filter(
     (line) => /\blevel=(?:warning|error|fatal|panic)\b/.test(line) && matchMessage(line)?.kind !== 'noise',
   );
@@ -365,16 +383,11 @@ export function lastRelevantLine(lines: readonly string[]): string | null {
   return last === undefined ? null : messageOf(last);
 }
 
-/** The other `waiting` messages also appear briefly in a healthy start, where their fixes would do harm. */
-const connectionProblems = ['no-answer', 'server-unreachable', 'name-unknown'];
-
 /** {@link lastRelevantLine}, with its meaning and fix if the node cannot reach the cluster. */
 export function describeWait(lines: readonly string[]): string | null {
   const line = lastRelevantLine(lines);
   const known = line === null ? null : matchMessage(line);
-  return known !== null && connectionProblems.includes(known.id)
-    ? `${line}. ${known.meaning} ${known.fix}`
-    : line;
+  return known?.kind === 'unreachable' ? `${line}. ${known.meaning} ${known.fix}` : line;
 }
 
 function linesSinceUp(lines: readonly string[]): readonly string[] {

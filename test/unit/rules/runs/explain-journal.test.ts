@@ -121,6 +121,7 @@ describe('known journal messages', () => {
     expect(lastRelevantLine([logged('info', 'Starting rke2'), logged('warning', message)])).toBe(
       'Starting rke2',
     );
+    expect(explainJournal([logged('warning', message)])).toEqual([]);
   });
 
   it.each([
@@ -141,6 +142,14 @@ describe('known journal messages', () => {
       'name-unknown',
       'failed to get CA certs: Get "https://k8s.site:9345/cacerts": dial tcp: lookup k8s.site: no such host',
     ],
+  ])('%s is shown with its fix', (id, message) => {
+    const known = matchMessage(message);
+    expect(known).toMatchObject({ id, kind: 'unreachable' });
+    expect(describeWait([message])).toBe(`${message}. ${known?.meaning} ${known?.fix}`);
+    expect(findFatal([message])).toBeNull();
+  });
+
+  it.each([
     ['learner-first', 'etcdserver: too many learner members in cluster'],
     [
       'learner-first',
@@ -153,6 +162,7 @@ describe('known journal messages', () => {
     ['no-quorum', 'etcdserver: no leader'],
   ])('%s may resolve itself', (id, message) => {
     expect(matchMessage(message)).toMatchObject({ id, kind: 'waiting' });
+    expect(describeWait([message])).not.toContain(matchMessage(message)?.fix);
   });
 
   it.each([
@@ -177,7 +187,7 @@ describe('known journal messages', () => {
     expect(new Set(journalMessages.map(({ id }) => id)).size).toBe(journalMessages.length);
     for (const text of journalMessages) {
       expect(text.meaning).toMatch(/^[A-Za-z].*\.$/);
-      if (text.kind !== 'noise') expect(text.fix).toMatch(/^[A-Z].*\.$/);
+      if (text.kind !== 'noise' && text.kind !== 'harmless') expect(text.fix).toMatch(/^[A-Z].*\.$/);
       expect(text.pattern.flags).not.toContain('g');
     }
   });
