@@ -4,7 +4,7 @@ import { copyFile, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { parseArgs } from 'node:util';
+import { Command } from 'commander';
 import { type CallContext, rootContext } from '../src/main/platform/call-context.ts';
 import { ensureElectron } from '../src/main/platform/electron-binary.ts';
 import { defaultVersions, packDistribution } from '../test/lab/distribution/pack.ts';
@@ -21,9 +21,13 @@ const LAB = 'demo';
 const VERSION = defaultVersions.k3s;
 const root = join(import.meta.dirname, '..');
 const cli = join(root, 'out', 'main', 'cli.js');
-const { values: options } = parseArgs({
-  options: { ha: { type: 'boolean' }, 'stand-in': { type: 'boolean' } },
-});
+const options = new Command('npm run demo --')
+  .description('Boots test hosts on this machine, installs K3s on them, and opens the app. Needs root.')
+  .option('--ha', 'install 3 servers instead of 1')
+  .option('--stand-in', "use the lab's stand-in for K3s instead of downloading the real one")
+  .showHelpAfterError('For usage, run: npm run demo -- --help')
+  .parse()
+  .opts<{ ha?: true; standIn?: true }>();
 const startedAt = Date.now();
 const interactive = process.stdout.isTTY === true;
 
@@ -84,7 +88,7 @@ async function main(): Promise<number> {
 
 async function demo(ctx: CallContext, home: string): Promise<number> {
   log('The demo boots test hosts on a private network of this machine, and installs K3s on them.');
-  const real = options['stand-in'] ? null : await realK3s(ctx);
+  const real = options.standIn ? null : await realK3s(ctx);
   if (real === null) log("Using the lab's stand-in for K3s, which runs the real Kubernetes.");
   const pack = (within: CallContext) => packDistribution(within, { distribution: 'k3s', version: VERSION });
   const servers = options.ha ? 3 : 1;
