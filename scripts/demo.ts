@@ -3,7 +3,6 @@ import { existsSync, readFileSync } from 'node:fs';
 import { copyFile, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { Command } from 'commander';
 import { type CallContext, rootContext } from '../src/main/platform/call-context.ts';
 import { ensureElectron } from '../src/main/platform/electron-binary.ts';
@@ -15,10 +14,13 @@ import { prepareMachine } from '../test/lab/machine.ts';
 import { cacheRoot } from '../test/lab/paths.ts';
 import { acceptOptions } from '../test/support/accepted-site.ts';
 import { labSiteFile } from '../test/support/lab-site.ts';
+import { deployWorkload } from './demo-workload.ts';
 
 /** The demo has its own lab, so that other labs are not touched. */
 const LAB = 'demo';
 const VERSION = defaultVersions.k3s;
+/** How long to wait for Ready nodes. In the app, the user has to start the install first. */
+const READY_MINUTES = { afterInstall: 2, inApp: 60 };
 const root = join(import.meta.dirname, '..');
 const cli = join(root, 'out', 'main', 'cli.js');
 const options = new Command('npm run demo --')
@@ -101,13 +103,13 @@ async function demo(ctx: CallContext, home: string): Promise<number> {
       return await openAppDuring(ctx, { home, file: site.path }, async (within) => {
         await symlink(await pack(within), site.bundle);
         log('The bundle is ready. In the app, open the Plan screen and start the install.');
-        await deployWorkload(within, lab);
+        await showWorkload(within, lab, READY_MINUTES.inApp);
       });
     }
     await symlink(real ?? (await pack(ctx)), site.bundle);
     const code = await install(home, site, real !== null);
     if (code !== 0) return code;
-    await deployWorkload(ctx, lab);
+    await showWorkload(ctx, lab, READY_MINUTES.afterInstall);
     return interactive ? await openApp(home) : 0;
   } finally {
     log('removing the hosts and everything else the demo created');
@@ -184,37 +186,15 @@ async function openAppDuring(
   }
 }
 
-/** The pause image is in every K3s bundle. The pods leave a dead node after 5 s instead of five minutes. */
-const workload = `
-apiVersion: apps/v1
-kind: Deployment
-metadata: {name: demo}
-spec:
-  replicas: 3
-  selector: {matchLabels: {app: demo}}
-  template:
-    metadata: {labels: {app: demo}}
-    spec:
-      tolerations: [{key: node.kubernetes.io/unreachable, effect: NoExecute, operator: Exists, tolerationSeconds: 5}]
-      topologySpreadConstraints:
-        - {maxSkew: 1, topologyKey: kubernetes.io/hostname, whenUnsatisfiable: ScheduleAnyway, labelSelector: {matchLabels: {app: demo}}}
-      containers: [{name: demo, image: "rancher/mirrored-pause:3.6"}]
-`;
-
-/** Waits for the cluster for as long as it takes, because the user may start the install. */
-async function deployWorkload(ctx: CallContext, lab: Lab): Promise<void> {
-  const kubectl = (words: string, input = '') =>
-    lab.exec('server-1', ['sh', '-c', `k3s kubectl ${words}`], { input, signal: ctx.signal });
-  const ready = `wait --for condition=Ready node ${lab.hosts.map(({ name }) => name).join(' ')}`;
-  while ((await kubectl(`${ready} && k3s kubectl apply -f -`, workload)).code !== 0)
-    await sleep(2000, undefined, { signal: ctx.signal });
-  const { code } = await kubectl('rollout status deployment demo --timeout 120s');
-  log(
-    code === 0
-      ? 'The cluster is ready, and a workload runs in it:'
-      : 'The cluster is ready, but its workload has not started:',
-  );
-  console.log((await kubectl('get pods -o wide')).stdout);
+async function showWorkload(ctx: CallContext, lab: Lab, timeoutMinutes: number): Promise<void> {
+  const pods = await deployWorkload(ctx, {
+    nodes: lab.hosts.map(({ name }) => name),
+    kubectl: (args, input = '') =>
+      lab.exec('server-1', ['k3s', 'kubectl', ...args], { input, signal: ctx.signal }),
+    timeoutMinutes,
+  });
+  log('The cluster is ready, and a workload runs in it:');
+  console.log(pods);
   log('To watch it in the app, open a terminal on server-1 and run: sudo kubectl get pods -o wide --watch');
   log(
     'To see its pods move, run this in a second terminal: sudo kubectl drain agent-1 --ignore-daemonsets --delete-emptydir-data',
