@@ -16,8 +16,6 @@ import { acceptOptions } from '../test/support/accepted-site.ts';
 import { labSiteFile } from '../test/support/lab-site.ts';
 import { deployWorkload } from './demo-workload.ts';
 
-/** The demo has its own lab, so that other labs are not touched. */
-const LAB = 'demo';
 const VERSION = defaultVersions.k3s;
 /** How long to wait for Ready nodes. In the app, the user has to start the install first. */
 const READY_MINUTES = { afterInstall: 2, inApp: 60 };
@@ -27,9 +25,11 @@ const options = new Command('npm run demo --')
   .description('Boots test hosts on this machine, installs K3s on them, and opens the app. Needs root.')
   .option('--ha', 'install 3 servers instead of 1')
   .option('--stand-in', "use the lab's stand-in for K3s instead of downloading the real one")
+  .option('--name <lab>', 'the name of the lab, to run several demos at once', 'demo')
+  .option('--no-build', 'use the existing build of Muster')
   .showHelpAfterError('For usage, run: npm run demo -- --help')
   .parse()
-  .opts<{ ha?: true; standIn?: true }>();
+  .opts<{ ha?: true; standIn?: true; name: string; build: boolean }>();
 const startedAt = Date.now();
 const interactive = process.stdout.isTTY === true;
 
@@ -79,7 +79,7 @@ async function main(): Promise<number> {
       () => null,
       (error: unknown) => (error instanceof Error ? error.message : String(error)),
     );
-    build();
+    if (options.build) build();
     if (problem === null) return await demo(ctx, home);
     log(`${problem} The demo cannot boot hosts, so it opens the app without any.`);
     return interactive ? await openApp(home) : 0;
@@ -96,7 +96,7 @@ async function demo(ctx: CallContext, home: string): Promise<number> {
   const servers = options.ha ? 3 : 1;
   log(`booting ${options.ha ? '3 servers' : '1 server (for 3, add --ha)'} and 2 agents`);
   try {
-    const lab = await createLab({ name: LAB, servers, agents: 2, context: ctx });
+    const lab = await createLab({ name: options.name, servers, agents: 2, context: ctx });
     const site = await writeSiteFile(lab, home);
     if (real === null && interactive && !existsSync(await kubernetesPath())) {
       log('Kubernetes must be compiled first. Meanwhile, import the site in the app and look around.');
@@ -114,7 +114,7 @@ async function demo(ctx: CallContext, home: string): Promise<number> {
   } finally {
     log('removing the hosts and everything else the demo created');
     // Cleanup needs its own context, because the other one may be aborted.
-    await removeLab(LAB);
+    await removeLab(options.name);
   }
 }
 
@@ -199,7 +199,7 @@ async function showWorkload(ctx: CallContext, lab: Lab, timeoutMinutes: number):
   log(
     'To see its pods move, run this in a second terminal: sudo kubectl drain agent-1 --ignore-daemonsets --delete-emptydir-data',
   );
-  log(`Or cut the power of a host: sudo npm run lab -- kill agent-2 --name ${LAB}`);
+  log(`Or cut the power of a host: sudo npm run lab -- kill agent-2 --name ${lab.name}`);
 }
 
 async function openApp(home: string, ...files: readonly string[]): Promise<number> {

@@ -53,7 +53,7 @@ export async function leftoversOn(lab: Lab, host: string): Promise<string> {
 }
 
 /** Processes that the CLI started and left running. They are recognized by its temporary directory. */
-export async function processesOf(cli: MusterCli): Promise<readonly string[]> {
+export async function processesOf(cli: Pick<MusterCli, 'temporary'>): Promise<readonly string[]> {
   const pids = (await readdir('/proc')).filter((name) => /^\d+$/.test(name));
   const found = await Promise.all(
     pids.map(async (pid) => {
