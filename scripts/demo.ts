@@ -10,8 +10,9 @@ import { defaultVersions, packDistribution } from '../test/lab/distribution/pack
 import { downloadK3s, k3sRelease } from '../test/lab/k3s-release.ts';
 import { kubernetesPath } from '../test/lab/kubernetes/build.ts';
 import { createLab, type Lab, removeLab } from '../test/lab/lab.ts';
+import { withLock } from '../test/lab/lock.ts';
 import { prepareMachine } from '../test/lab/machine.ts';
-import { cacheRoot } from '../test/lab/paths.ts';
+import { cacheRoot, labPaths } from '../test/lab/paths.ts';
 import { acceptOptions } from '../test/support/accepted-site.ts';
 import { labSiteFile } from '../test/support/lab-site.ts';
 import { deployWorkload } from './demo-workload.ts';
@@ -62,6 +63,7 @@ function show(argv: readonly string[], user: SpawnOptions = {}): Promise<number>
 }
 
 function build(): void {
+  if (!options.build) return;
   log('building Muster');
   const { status, stdout, stderr } = spawnSync(
     process.execPath,
@@ -79,8 +81,14 @@ async function main(): Promise<number> {
       () => null,
       (error: unknown) => (error instanceof Error ? error.message : String(error)),
     );
-    if (options.build) build();
-    if (problem === null) return await demo(ctx, home);
+    ctx.signal.throwIfAborted();
+    if (problem === null) {
+      // A second demo would use the hosts of the first, and remove them when it ends.
+      const file = `${labPaths(options.name).lockFile}.held`;
+      const what = `lab "${options.name}" (for a second demo, add --name)`;
+      return await withLock(ctx, { file, what }, () => demo(ctx, home));
+    }
+    build();
     log(`${problem} The demo cannot boot hosts, so it opens the app without any.`);
     return interactive ? await openApp(home) : 0;
   } finally {
@@ -89,6 +97,7 @@ async function main(): Promise<number> {
 }
 
 async function demo(ctx: CallContext, home: string): Promise<number> {
+  build();
   log('The demo boots test hosts on a private network of this machine, and installs K3s on them.');
   const real = options.standIn ? null : await realK3s(ctx);
   if (real === null) log("Using the lab's stand-in for K3s, which runs the real Kubernetes.");
@@ -96,6 +105,8 @@ async function demo(ctx: CallContext, home: string): Promise<number> {
   const servers = options.ha ? 3 : 1;
   log(`booting ${options.ha ? '3 servers' : '1 server (for 3, add --ha)'} and 2 agents`);
   try {
+    // A demo that was killed has left its hosts, with a cluster on them.
+    await removeLab(options.name, ctx);
     const lab = await createLab({ name: options.name, servers, agents: 2, context: ctx });
     const site = await writeSiteFile(lab, home);
     if (real === null && interactive && !existsSync(await kubernetesPath())) {
