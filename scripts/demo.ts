@@ -44,6 +44,8 @@ process.on('SIGINT', onSignal);
 process.on('SIGTERM', onSignal);
 // A terminal that is closed must not leave hosts behind either.
 process.on('SIGHUP', onSignal);
+// Writing to a closed terminal or pipe fails. Unhandled, that error would end the demo before its cleanup.
+process.stdout.on('error', () => stop.abort(new Error('stopped')));
 
 function log(text: string): void {
   console.log(`${((Date.now() - startedAt) / 1000).toFixed(0).padStart(4)} s  ${text}`);
