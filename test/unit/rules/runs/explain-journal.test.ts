@@ -102,7 +102,12 @@ describe('known journal messages', () => {
     expect(describeWait([logged('error', silence)])).toContain('no firewall blocks the port');
   });
 
+  it('keeps waiting after many restarts if no component has exited', () => {
+    expect(findFatal([logged('error', 'failed to wait for API server to become ready')], 10)).toBeNull();
+  });
+
   it('gives up on a component that exits only after three restarts', () => {
+    // A wait reads the journal of the current start only, so it never sees more than one exit.
     const lines = [logged('fatal', 'Shutdown request received: apiserver exited')];
     expect(findFatal(lines, 2)).toBeNull();
     expect(findFatal(lines, 3)).toMatchObject({ id: 'component-exits' });
