@@ -216,6 +216,20 @@ describe('a unit', () => {
     expect(result.state === 'failed' ? result.error.fix : []).toHaveLength(1);
   });
 
+  it.each([
+    [1, 'pending'],
+    [2, 'pending'],
+    [3, 'failed'],
+  ])('with three restarts and %i exits in this attempt is %s', async (exits, state) => {
+    const exit = 'level=fatal msg="Shutdown request received: apiserver exited"\n';
+    const status = `${unit('activating')}NRestarts=3\nInvocationID=${'a'.repeat(32)}\n`;
+    const current = runnerThat({ unit: status, journal: exit });
+    const all = runnerThat({ unit: status, journal: exit.repeat(exits) });
+    const read: ReadRunner['read'] = (ctx, command) =>
+      (command.argv.at(-1)?.startsWith('_SYSTEMD_INVOCATION_ID') ? current : all).read(ctx, command);
+    expect((await check({ ...current, read }, 1)).state).toBe(state);
+  });
+
   it('reads only the journal of its current invocation', async () => {
     const asked: string[] = [];
     const invocation = '0123456789abcdef0123456789abcdef';

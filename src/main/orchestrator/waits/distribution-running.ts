@@ -2,7 +2,7 @@ import type { Cluster } from '../../../shared/model/cluster.ts';
 import { MusterError } from '../../../shared/model/error.ts';
 import type { Node } from '../../../shared/model/node.ts';
 import { traitsOf } from '../../../shared/rules/cluster/distributions.ts';
-import { describeWait, findFatal } from '../../../shared/rules/runs/explain-journal.ts';
+import { countExits, describeWait, findFatal } from '../../../shared/rules/runs/explain-journal.ts';
 import type { CallContext } from '../../platform/call-context.ts';
 import { journalCommand, unitCommand, versionCommand } from '../../ports/commands.ts';
 import type { ReadRunner } from '../../ports/hosts.ts';
@@ -10,6 +10,8 @@ import type { CheckResult } from '../engine/phase.ts';
 
 /** A restart loop writes about ten lines per attempt. */
 const JOURNAL_LINES = 60;
+/** Enough for several starts, each with the logs of its components. */
+const ATTEMPT_LINES = 5000;
 
 export interface UnitRequest {
   readonly runner: ReadRunner;
@@ -37,7 +39,6 @@ export async function unitActive(ctx: CallContext, request: UnitRequest): Promis
     waitingFor,
     activity,
     invocation,
-    restarts: Number(state.get('NRestarts') ?? 0),
   });
 }
 
@@ -48,7 +49,6 @@ async function checkJournal(
     readonly waitingFor: string;
     readonly activity: string;
     readonly invocation: string;
-    readonly restarts: number;
   },
 ): Promise<CheckResult> {
   const hostTime = (since ?? 0) + (node.facts?.clockSkewMs ?? 0);
@@ -60,7 +60,12 @@ async function checkJournal(
     journalCommand({ unit, lines: JOURNAL_LINES, since: sinceSeconds, ...invocation }),
   );
   const lines = stdout.split('\n').filter((line) => line !== '');
-  const fatal = findFatal(lines, status.restarts);
+  // The lines above show one exit at most, and NRestarts also counts other causes and earlier attempts.
+  const attempt =
+    countExits(lines) === 0
+      ? null
+      : await runner.read(ctx, journalCommand({ unit, lines: ATTEMPT_LINES, since: sinceSeconds }));
+  const fatal = findFatal(lines, countExits(attempt?.stdout.split('\n') ?? []));
   if (fatal === null) {
     const reason = describeWait(lines) ?? status.activity;
     return { state: 'pending', waitingFor: status.waitingFor, reason };

@@ -327,7 +327,7 @@ export interface JournalExplanation {
 
 const MAX_LINE_LENGTH = 500;
 /** A component may exit once or twice while etcd recovers. */
-const CRASH_LOOP_RESTARTS = 3;
+const CRASH_LOOP_EXITS = 3;
 
 /** Logged when the unit becomes ready. Earlier errors no longer matter. */
 const upAndRunning = /\b(?:rke2|k3s)(?: agent)? is up and running\b/i;
@@ -348,10 +348,10 @@ export function matchMessage(line: string): JournalMessage | null {
 
 /**
  * Explains one unit's journal lines (oldest first). Ignores noise and everything before the last successful start.
- * @param restarts how often systemd has restarted the unit since it was last started by hand.
+ * @param exits the result of {@link countExits} for all starts of this attempt.
  * @returns fatal explanations first, each group with the latest first.
  */
-export function explainJournal(lines: readonly string[], restarts = 0): readonly JournalExplanation[] {
+export function explainJournal(lines: readonly string[], exits = 0): readonly JournalExplanation[] {
   const found = new Map<string, JournalExplanation>();
   for (const line of linesSinceUp(lines)) {
     const text = matchMessage(line);
@@ -359,16 +359,21 @@ export function explainJournal(lines: readonly string[], restarts = 0): readonly
     const count = (found.get(text.id)?.count ?? 0) + 1;
     found.delete(text.id);
     const { id, meaning, fix } = text;
-    const fatal = text.kind === 'fatal' || (text.kind === 'crash' && restarts >= CRASH_LOOP_RESTARTS);
+    const fatal = text.kind === 'fatal' || (text.kind === 'crash' && exits >= CRASH_LOOP_EXITS);
     found.set(id, { id, fatal, meaning, fix, line: messageOf(line), count });
   }
   const latestFirst = [...found.values()].reverse();
   return latestFirst.toSorted((a, b) => Number(b.fatal) - Number(a.fatal));
 }
 
+/** How many lines say that a component has exited, since the last successful start. */
+export function countExits(lines: readonly string[]): number {
+  return linesSinceUp(lines).filter((line) => matchMessage(line)?.kind === 'crash').length;
+}
+
 /** The latest fatal explanation, or null. */
-export function findFatal(lines: readonly string[], restarts = 0): JournalExplanation | null {
-  return explainJournal(lines, restarts).find((explanation) => explanation.fatal) ?? null;
+export function findFatal(lines: readonly string[], exits = 0): JournalExplanation | null {
+  return explainJournal(lines, exits).find((explanation) => explanation.fatal) ?? null;
 }
 
 /** The last warning or error that is not noise, or else the last line that is not a harmless warning. Null if there is none. */

@@ -106,7 +106,7 @@ describe('known journal messages', () => {
     expect(findFatal([logged('error', 'failed to wait for API server to become ready')], 10)).toBeNull();
   });
 
-  it('gives up on a component that exits only after three restarts', () => {
+  it('gives up on a component that exits only after three exits', () => {
     // A wait reads the journal of the current start only, so it never sees more than one exit.
     const lines = [logged('fatal', 'Shutdown request received: apiserver exited')];
     expect(findFatal(lines, 2)).toBeNull();
