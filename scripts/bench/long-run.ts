@@ -1,7 +1,7 @@
 import { hostname } from 'node:os';
 import { makePlan } from '../../src/main/orchestrator/engine/make-plan.ts';
 import type { Desired } from '../../src/main/orchestrator/engine/phase.ts';
-import { install } from '../../src/main/orchestrator/operations/install/index.ts';
+import { install } from '../../src/main/orchestrator/operations/converge/index.ts';
 import { systemClock } from '../../src/main/platform/clock.ts';
 import { newId } from '../../src/main/platform/ids.ts';
 import { createStores } from '../../src/main/store/create-stores.ts';

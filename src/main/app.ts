@@ -1,9 +1,9 @@
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
 import type { Run } from '../shared/model/run.ts';
-import { compareSettings } from './ansible/compare-settings.ts';
 import { exportInventory } from './ansible/inventory.ts';
 import { createPlaybookRunner } from './ansible/playbook-runner.ts';
+import { installedSettings } from './ansible/rewrite-settings.ts';
 import { createHandlers } from './api/handlers.ts';
 import type { Handlers } from './api/router.ts';
 import { createBundleLibrary } from './bundles/bundle-library.ts';
@@ -206,7 +206,7 @@ function createDeps(request: DepsRequest): AppDeps {
     runsDirectory,
     logSink: options.logSink,
     crash: options.crash ?? noCrash,
-    compareSettings,
+    installedSettings,
     portableKubeconfig: (text, cluster, address) => rewriteKubeconfig(text, { address, name: cluster.name }),
     inventory: (cluster, nodes) => {
       const targets = targetsOf({ stores }, cluster);

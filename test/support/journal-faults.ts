@@ -1,5 +1,5 @@
 import { repeats } from '../../src/main/orchestrator/engine/phase.ts';
-import { install } from '../../src/main/orchestrator/operations/install/index.ts';
+import { install } from '../../src/main/orchestrator/operations/converge/index.ts';
 import { systemClock } from '../../src/main/platform/clock.ts';
 import { createJournal } from '../../src/main/store/journal/create-journal.ts';
 import { openDatabase } from '../../src/main/store/open-database.ts';

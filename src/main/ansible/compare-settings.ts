@@ -1,16 +1,17 @@
 import { parse } from 'yaml';
 import type { Cluster } from '../../shared/model/cluster.ts';
-import type { Node } from '../../shared/model/node.ts';
+import { type Node, stayingNodes } from '../../shared/model/node.ts';
 import { imageKey, traitsOf } from '../../shared/rules/cluster/distributions.ts';
+import { type Labelled, parseTaint } from '../../shared/rules/cluster/labels.ts';
 import { NOT_SET, type SettingDifference } from '../../shared/rules/preflight/installed.ts';
 import { protectedVariables } from '../../shared/rules/site/protected-variables.ts';
 import { HIDDEN, maskSetting, maskText } from '../../shared/rules/text/mask-settings.ts';
-import type { CompareSettings, DesiredSettings, InstalledNode } from '../ports/installed-settings.ts';
+import type { Comparison, DesiredSettings } from '../ports/installed-settings.ts';
 import type { JsonValue, Settings } from './variables.ts';
 import { buildClusterConfig, buildNodeConfig, buildRegistries } from './variables.ts';
 
 /** First line of each configuration file that the playbooks write (`private_file`). */
-const HEADER = '# Written by Muster.';
+export const HEADER = '# Written by Muster.';
 
 /** Keys that are compared separately, or depend on how the node joined. */
 const specialKeys: ReadonlySet<string> = new Set([
@@ -21,34 +22,54 @@ const specialKeys: ReadonlySet<string> = new Set([
   'cluster-init',
 ]);
 
+/** Changing one of these on a running cluster breaks it or loses its data (RKE2 and K3s docs: server configuration). */
+const immutableKeys: ReadonlySet<string> = new Set([
+  'agent-token-file',
+  'cluster-cidr',
+  'cluster-dns',
+  'cluster-domain',
+  'cni',
+  'data-dir',
+  'datastore-endpoint',
+  'disable-apiserver',
+  'disable-etcd',
+  'flannel-backend',
+  'node-name',
+  'secrets-encryption',
+  'service-cidr',
+  'token-file',
+  'with-node-id',
+]);
+
 interface Files {
   /** `config.yaml`, which may have been edited by hand. */
   readonly main: Settings;
   /** Later files take precedence (RKE2 docs, configuration file). */
   readonly dropIns: readonly Settings[];
   readonly registries: Settings;
-  /** Whether Muster wrote `registries.yaml`. If not, extra entries are ignored. */
-  readonly ownsRegistries: boolean;
+  /** Whether `registries.yaml` is from another source. Its extra entries are then ignored. */
+  readonly hasForeignRegistries: boolean;
 }
 
 /**
  * Compares an installed node's configuration with the site file. Settings that change whenever a server joins or leaves, such as
  * certificate names, are ignored. So are extra keys in drop-in files, which Muster never touches.
  */
-export const compareSettings: CompareSettings = (installed, desired) => {
-  const files = readFiles(installed.configuration, desired.cluster);
+export function compareSettings(configuration: string, desired: DesiredSettings): Comparison {
+  const files = readFiles(configuration, desired.cluster);
   if (typeof files === 'string') {
-    return [{ setting: 'configuration', actual: files, desired: '', kind: 'unreadable' }];
+    const unreadable = { setting: 'configuration', actual: files, desired: '', kind: 'unreadable' } as const;
+    return { differences: [unreadable], managed: desired.node };
   }
-  return [
-    ...compareConfig(files, installed.node, desired),
-    ...compareTlsNames(files, installed.node, desired),
-    ...compareApiAddress(files, installed.node, desired),
-    ...compareRegistries(files, installed, desired),
-    ...compareLabels(files, installed),
-    ...compareTaints(files, installed),
+  const differences = [
+    ...compareConfig(files, desired),
+    ...compareTlsNames(files, desired),
+    ...compareApiAddress(files, desired),
+    ...compareJoinAddress(files, desired),
+    ...compareRegistries(files, desired),
   ];
-};
+  return { differences, managed: managedLabels(files) };
+}
 
 /** @returns the files, or why they cannot be read. The YAML error is not used, because it quotes the file and its secrets. */
 function readFiles(text: string, { distribution }: Cluster): Files | string {
@@ -70,11 +91,11 @@ function readFiles(text: string, { distribution }: Cluster): Files | string {
     main: parsed.get(configFile) ?? {},
     dropIns: paths.map((path) => parsed.get(path) ?? {}),
     registries: parsed.get(registriesFile) ?? {},
-    ownsRegistries: texts.get(registriesFile)?.startsWith(HEADER) ?? false,
+    hasForeignRegistries: texts.get(registriesFile)?.startsWith(HEADER) === false,
   };
 }
 
-function parseSettings(text: string): Settings | null {
+export function parseSettings(text: string): Settings | null {
   try {
     // Checking for duplicate keys takes quadratic time, and the host chooses the text.
     const value: unknown = parse(text, { logLevel: 'error', uniqueKeys: false });
@@ -84,13 +105,13 @@ function parseSettings(text: string): Settings | null {
   }
 }
 
-function asSettings(value: unknown): Settings | null {
+export function asSettings(value: unknown): Settings | null {
   // YAML without custom tags contains only JSON values.
   return typeof value === 'object' && value !== null && !Array.isArray(value) ? (value as Settings) : null;
 }
 
-function compareConfig(files: Files, node: Node, desired: DesiredSettings): readonly SettingDifference[] {
-  const expected = configOf(node, desired);
+function compareConfig(files: Files, desired: DesiredSettings): readonly SettingDifference[] {
+  const expected = configOf(desired);
   const keys = Object.keys(expected).filter((key) => !specialKeys.has(key));
   const extra = Object.keys(files.main).filter((key) => !(key in expected) && !specialKeys.has(key));
   return [...keys, ...extra].flatMap((key) => {
@@ -98,19 +119,18 @@ function compareConfig(files: Files, node: Node, desired: DesiredSettings): read
     const actual = (override ?? files.main)[key];
     if (sameValue(actual, expected[key])) return [];
     const found = actual === undefined ? undefined : maskSetting(key, actual);
-    const kind = kindOf(key, files, expected);
+    const kind = override === undefined ? kindOf(key, desired.node) : 'overridden';
     return [differenceOf(settingName(key, desired.cluster), { actual: found, desired: expected[key], kind })];
   });
 }
 
-function kindOf(key: string, { main }: Files, expected: Settings): SettingDifference['kind'] {
-  if (!(key in expected)) return 'extra';
-  return sameValue(main[key], expected[key]) ? 'overridden' : 'file';
+function kindOf(key: string, { role }: Node): SettingDifference['kind'] {
+  return immutableKeys.has(key) || (key === 'node-ip' && role === 'server') ? 'immutable' : 'file';
 }
 
 /** The keys of `config.yaml` that follow from the site file, as the playbooks merge them. */
-function configOf(node: Node, { cluster, nodes }: DesiredSettings): Settings {
-  const { common, servers } = buildClusterConfig(cluster, nodes);
+export function configOf({ cluster, node, nodes }: DesiredSettings): Settings {
+  const { common, servers } = buildClusterConfig(cluster, stayingNodes(nodes));
   const own = node.role === 'server' ? servers : {};
   return { 'data-dir': cluster.dataDir, ...common, ...own, ...buildNodeConfig(node) };
 }
@@ -133,7 +153,7 @@ function differenceOf(
   { actual, desired, kind }: Compared & Pick<SettingDifference, 'kind'>,
 ): SettingDifference {
   const texts = { actual: formatValues(listOf(actual)), desired: formatValues(listOf(desired)) };
-  const isMasked = kind !== 'secret' && texts.actual === texts.desired;
+  const isMasked = kind === 'file' && texts.actual === texts.desired;
   return { setting, ...texts, kind: isMasked ? 'masked' : kind };
 }
 
@@ -155,14 +175,14 @@ function settingName(key: string, { distribution }: Cluster): string {
 }
 
 /** Compares only the names from the site file; the servers' own names change whenever one joins. */
-function compareTlsNames(files: Files, node: Node, desired: DesiredSettings): readonly SettingDifference[] {
-  if (node.role !== 'server') return [];
+function compareTlsNames(files: Files, desired: DesiredSettings): readonly SettingDifference[] {
+  if (desired.node.role !== 'server') return [];
   const expected = desired.cluster.tlsSans;
   const present = tlsNames(files);
   const former = desired
     .earlier()
     .flatMap((settings) => listOf(parseSettings(`names: ${settings['cluster.tlsSans']}`)?.names));
-  const removed = [...new Set(former)].filter((name) => isLeftOver(name, files, node, desired));
+  const removed = [...new Set(former)].filter((name) => isLeftOver(name, files, desired));
   const actual = [...expected.filter((name) => present.has(name)), ...removed];
   if (removed.length === 0 && actual.length === expected.length) return [];
   return [
@@ -171,33 +191,50 @@ function compareTlsNames(files: Files, node: Node, desired: DesiredSettings): re
 }
 
 /** Nodes join through this address, and servers have it in their certificate. Without one, nodes join through any server. */
-function compareApiAddress(files: Files, node: Node, desired: DesiredSettings): readonly SettingDifference[] {
+function compareApiAddress(files: Files, desired: DesiredSettings): readonly SettingDifference[] {
   const { apiAddress } = desired.cluster;
   const actual =
-    node.role === 'server' ? addressOnServer(files, node, desired) : addressOnAgent(files, desired);
+    desired.node.role === 'server' ? addressOnServer(files, desired) : addressOnAgent(files, desired);
   if (actual === apiAddress) return [];
   return [differenceOf('apiAddress', { actual, desired: apiAddress, kind: 'file' })];
 }
 
-function addressOnServer(files: Files, node: Node, desired: DesiredSettings): string | null {
-  const joined = joinAddress(files);
+function addressOnServer(files: Files, desired: DesiredSettings): string | null {
+  const joined = joinAddress(files.main);
   if (joined !== null && !serverAddresses(desired).has(joined)) return joined;
   const former = desired
     .earlier()
     .flatMap((settings) => settings['cluster.apiAddress'] ?? [])
-    .find((name) => isLeftOver(name, files, node, desired));
+    .find((name) => isLeftOver(name, files, desired));
   const { apiAddress } = desired.cluster;
   return former ?? (apiAddress !== null && tlsNames(files).has(apiAddress) ? apiAddress : null);
 }
 
 function addressOnAgent(files: Files, desired: DesiredSettings): string | null {
-  const joined = joinAddress(files);
+  const joined = joinAddress(files.main);
   const isAnyServer = joined !== null && serverAddresses(desired).has(joined);
   return desired.cluster.apiAddress === null && isAnyServer ? null : joined;
 }
 
+/** A node that joined through a server must not keep its address once that server leaves. */
+function compareJoinAddress({ main }: Files, desired: DesiredSettings): readonly SettingDifference[] {
+  const actual = joinAddress(main);
+  if (actual === null || actual === desired.cluster.apiAddress || !serverAddresses(desired).has(actual))
+    return [];
+  if (stayingServers(desired).some((server) => addressesOf(server).includes(actual))) return [];
+  return [{ setting: 'join address', actual, desired: 'a remaining server', kind: 'file' }];
+}
+
+export function stayingServers({ nodes }: DesiredSettings): readonly Node[] {
+  return stayingNodes(nodes).filter(({ role }) => role === 'server');
+}
+
+function addressesOf({ internalIp, externalIp, hostname }: Node): readonly string[] {
+  return [internalIp, externalIp ?? [], hostname].flat();
+}
+
 /** Does not use a URL parser, which would normalize the spelling. */
-function joinAddress({ main }: Files): string | null {
+export function joinAddress(main: Settings): string | null {
   return /^https:\/\/\[?(.+?)\]?:\d+$/.exec(listOf(main.server).join())?.[1] ?? null;
 }
 
@@ -207,15 +244,13 @@ function tlsNames({ main, dropIns }: Files): ReadonlySet<string> {
 }
 
 /** Whether a name is in a server's certificate but no longer in the site file. */
-function isLeftOver(name: string, files: Files, node: Node, desired: DesiredSettings): boolean {
-  return tlsNames(files).has(name) && !listOf(configOf(node, desired)['tls-san']).includes(name);
+function isLeftOver(name: string, files: Files, desired: DesiredSettings): boolean {
+  return tlsNames(files).has(name) && !listOf(configOf(desired)['tls-san']).includes(name);
 }
 
 /** Addresses and names of all servers, those that have left the site file included. */
 function serverAddresses({ nodes, earlier }: DesiredSettings): ReadonlySet<string> {
-  const present = nodes.flatMap(({ internalIp, externalIp, hostname }) =>
-    [internalIp, externalIp ?? [], hostname].flat(),
-  );
+  const present = nodes.flatMap(addressesOf);
   const former = earlier().flatMap((settings) =>
     Object.entries(settings).flatMap(([name, value]) =>
       /^nodes\..*\.(internal|external)Ip$/.test(name) ? [value] : [],
@@ -225,20 +260,23 @@ function serverAddresses({ nodes, earlier }: DesiredSettings): ReadonlySet<strin
 }
 
 function compareRegistries(
-  { registries, ownsRegistries }: Files,
-  { registryPasswords }: InstalledNode,
-  desired: DesiredSettings,
+  { registries, hasForeignRegistries }: Files,
+  { cluster, registryPasswords }: DesiredSettings,
 ): readonly SettingDifference[] {
-  const expected = flatten(buildRegistries(desired.cluster.registry, registryPasswords));
+  const expected = flatten(buildRegistries(cluster.registry, registryPasswords));
   const present = flatten(registries);
   // A password that this laptop does not have is ignored.
   const removed = [...present.keys()].filter(
-    (name) => ownsRegistries && !expected.has(name) && !isRegistrySecret(name),
+    (name) => !hasForeignRegistries && !expected.has(name) && !isRegistrySecret(name),
   );
   return [...expected.keys(), ...removed].flatMap((name): SettingDifference[] => {
     const [actual, desiredValue] = [present.get(name), expected.get(name)];
     if (sameValue(actual, desiredValue)) return [];
     const setting = `registry.${name.replace(/\.(auth|tls)\./, '.')}`;
+    if (hasForeignRegistries)
+      return [
+        { setting, actual: traitsOf(cluster.distribution).registriesFile, desired: '', kind: 'foreign' },
+      ];
     const kind = isRegistrySecret(name) ? 'secret' : 'file';
     const values =
       kind === 'secret' ? { actual: HIDDEN, desired: HIDDEN } : { actual, desired: desiredValue };
@@ -259,42 +297,11 @@ function flatten(settings: Settings, path = ''): ReadonlyMap<string, JsonValue> 
   return new Map(entries);
 }
 
-/** Labels in the file apply only at registration, so the API is used. Labels that Muster did not set are ignored. */
-function compareLabels({ main }: Files, { node, live }: InstalledNode): readonly SettingDifference[] {
-  if (live === null) return [];
-  const registered = new Map(listOf(main['node-label']).map((text) => splitOnce(text, '=')));
-  const removed = [...registered].filter(
-    ([key, value]) => !(key in node.labels) && live.labels[key] === value,
-  );
-  const changed = Object.entries(node.labels).filter(([key, value]) => live.labels[key] !== value);
-  return [...changed, ...removed].map(([key]) => ({
-    setting: `labels.${key}`,
-    actual: quoted(live.labels[key]),
-    desired: quoted(node.labels[key]),
-    kind: 'api',
-  }));
-}
-
-function compareTaints({ main }: Files, { node, live }: InstalledNode): readonly SettingDifference[] {
-  if (live === null) return [];
-  const textOf = ({ key, value, effect }: { key: string; value: string; effect: string }) =>
-    `${key}${value === '' ? '' : `=${value}`}:${effect}`;
-  const present = new Set(live.taints.map(textOf));
-  const expected = new Set(node.taints.map(textOf));
-  const missing = [...expected].filter((taint) => !present.has(taint));
-  const removed = listOf(main['node-taint']).filter((taint) => present.has(taint) && !expected.has(taint));
-  return [
-    ...missing.map(
-      (taint) => ({ setting: `taints ${taint}`, actual: NOT_SET, desired: 'set', kind: 'api' }) as const,
-    ),
-    ...removed.map(
-      (taint) => ({ setting: `taints ${taint}`, actual: 'set', desired: NOT_SET, kind: 'api' }) as const,
-    ),
-  ];
-}
-
-function quoted(value: string | undefined): string {
-  return value === undefined ? NOT_SET : JSON.stringify(value);
+function managedLabels({ main }: Files): Labelled {
+  return {
+    labels: Object.fromEntries(listOf(main['node-label']).map((text) => splitOnce(text, '='))),
+    taints: listOf(main['node-taint']).map(parseTaint),
+  };
 }
 
 function splitOnce(text: string, mark: string): readonly [string, string] {

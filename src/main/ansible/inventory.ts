@@ -2,7 +2,7 @@ import { isIP } from 'node:net';
 import { Document, isScalar, Scalar, visit } from 'yaml';
 import type { Cluster } from '../../shared/model/cluster.ts';
 import { MusterError } from '../../shared/model/error.ts';
-import type { Node } from '../../shared/model/node.ts';
+import { type Node, stayingNodes } from '../../shared/model/node.ts';
 import { hostnameProblem, loginName } from '../../shared/rules/hosts/names.ts';
 import type { HostTarget } from '../ports/host-target.ts';
 import type { PlaybookName, PlaybookRequest } from '../ports/playbook-runner.ts';
@@ -40,6 +40,7 @@ export function renderJobInventory(request: PlaybookRequest, node: Node): string
       ...(request.joinAddress !== undefined && { cluster_registration_address: request.joinAddress }),
       ...(token !== undefined && {
         cluster_token: token,
+        ...(request.agentToken !== undefined && { cluster_agent_token: request.agentToken }),
         cluster_registries: { ...buildRegistries(cluster.registry, request.registryPasswords) },
       }),
       // Muster does the waiting.
@@ -67,7 +68,7 @@ export interface ExportRequest {
  */
 export function exportInventory(request: ExportRequest): string {
   const { cluster, nodes, targetOf } = request;
-  const clusterVariables = buildClusterVariables(request);
+  const clusterVariables = buildClusterVariables({ ...request, nodes: stayingNodes(nodes) });
   return renderInventory({
     nodes,
     variables: { ...clusterVariables, cluster_registries: { ...buildRegistries(cluster.registry) } },

@@ -2,6 +2,7 @@ import type { Cluster, RegistrySettings } from '../../shared/model/cluster.ts';
 import { MusterError } from '../../shared/model/error.ts';
 import type { Node, Variables } from '../../shared/model/node.ts';
 import { imageKey, replaceableImages } from '../../shared/rules/cluster/distributions.ts';
+import { type Labelled, taintText } from '../../shared/rules/cluster/labels.ts';
 import { variableKeyProblem } from '../../shared/rules/site/protected-variables.ts';
 
 export type JsonValue = Variables[string];
@@ -204,18 +205,20 @@ export function checkVariables(of: string, variables: Settings): Settings {
   return variables;
 }
 
-/** Labels and taints apply only when the node first registers (RKE2 docs). */
+export function buildLabelConfig({ labels, taints }: Labelled): Settings {
+  const pairs = Object.entries(labels).map(([key, value]) => `${key}=${value}`);
+  return {
+    ...(pairs.length > 0 && { 'node-label': pairs.toSorted() }),
+    ...(taints.length > 0 && { 'node-taint': taints.map(taintText).toSorted() }),
+  };
+}
+
 export function buildNodeConfig(node: Node): Settings {
-  const labels = Object.entries(node.labels).map(([key, value]) => `${key}=${value}`);
-  const taints = node.taints.map(
-    ({ key, value, effect }) => `${key}${value === '' ? '' : `=${value}`}:${effect}`,
-  );
   return {
     'node-name': node.hostname,
     'node-ip': node.internalIp,
     ...(node.externalIp !== null && { 'node-external-ip': node.externalIp }),
-    ...(labels.length > 0 && { 'node-label': labels.toSorted() }),
-    ...(taints.length > 0 && { 'node-taint': taints.toSorted() }),
+    ...buildLabelConfig(node),
     ...checkVariables(`node ${node.hostname}`, node.variables),
   };
 }

@@ -67,9 +67,11 @@ export function fleetSnapshot(sources: SnapshotSources, clusterId: ClusterId | n
 
 function cleanups({ stores, journal }: SnapshotSources): readonly Cleanup[] {
   return stores.cleanups.list().map((saved) => {
-    const node = stores.nodes.byId(saved.nodeId);
-    const cluster = node === null || node.clusterId === null ? null : stores.clusters.byId(node.clusterId);
-    return withCommand(saved, { node, cluster, run: journal.run(saved.runId) });
+    const siteId = stores.nodes.byId(saved.nodeId)?.siteId;
+    const cluster = stores.clusters
+      .list()
+      .find((each) => each.siteId === siteId && each.name === saved.clusterName);
+    return withCommand(saved, { cluster: cluster ?? null, run: journal.run(saved.runId) });
   });
 }
 

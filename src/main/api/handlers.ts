@@ -152,7 +152,7 @@ function runHandlers({ deps, activeRuns }: HandlerDeps) {
       }),
     'runs.start': async ({ ctx, input: { typedName, shown, ...request } }) => {
       requireTypedName(deps, request, typedName);
-      return { runId: await activeRuns.start(ctx, { ...startRequest(request), shown }) };
+      return { runId: await activeRuns.start(ctx, { ...startRequest(request), shown, typedName }) };
     },
     'runs.cancel': ({ input }) => noOutput(() => activeRuns.cancel(input.runId, input.mode)),
     'runs.resumePlan': async ({ ctx, input }) => resumePreview(await inspectResume(ctx, deps, input.runId)),

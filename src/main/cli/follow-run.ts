@@ -2,14 +2,16 @@ import type { RunEvent } from '../../shared/model/event.ts';
 import type { NodeId, RunId } from '../../shared/model/ids.ts';
 import type { Plan } from '../../shared/model/plan.ts';
 import { operationInfo } from '../../shared/operations/index.ts';
+import { EXTRA_MEMBER_RULE } from '../../shared/rules/converge/check-changes.ts';
 import { NEW_CLUSTER_RULE } from '../../shared/rules/preflight/membership.ts';
 import { cleanupText } from '../../shared/rules/runs/cleanup.ts';
+import { changeText } from '../../shared/words/changes.ts';
 import { confirmText, runEndText } from '../../shared/words/cli.ts';
 import { AFTER_LIMIT, limitText, NO_CHANGES_IN_LIMIT } from '../../shared/words/limit.ts';
 import { cleanupsOfCluster } from '../use-cases/runs/cleanups.ts';
 import { reportPath } from '../use-cases/runs/reports.ts';
 import { isSettled, type ResumeOffer, readResume, resumeRun } from '../use-cases/runs/resume.ts';
-import { type StartedRun, type StartRequest, startRun } from '../use-cases/runs/runs.ts';
+import type { StartedRun } from '../use-cases/runs/runs.ts';
 import { skippedHostNames, unreachableHostNames } from '../use-cases/runs/skipped-hosts.ts';
 import { type CommandContext, reportError } from './command-context.ts';
 import { type ExitCode, exitCodes } from './exit-codes.ts';
@@ -19,11 +21,6 @@ import { createRunProgress, type RunProgress } from './output/run-progress.ts';
 const TICK_MS = 1000;
 
 type FollowedRun = Awaited<StartedRun['finished']> & { readonly started: StartedRun };
-
-/** Starts an operation and prints its progress until it ends. */
-export function followRun(command: CommandContext, request: StartRequest): Promise<FollowedRun> {
-  return follow(command, (ctx) => startRun(ctx, command.app.deps, request));
-}
 
 /**
  * Starts, resumes or rolls back a run, and prints its progress until it ends.
@@ -145,11 +142,18 @@ function resultLines(command: CommandContext, { started, status }: FollowedRun):
   const skipped = skippedHostNames(command.app.deps, started.runId);
   const { limit, operation, clusterName } = started.plan;
   const { words } = operationInfo(operation);
-  const noChanges = limit === undefined ? words.unchanged(clusterName) : NO_CHANGES_IN_LIMIT;
+  const hasExtra = command.app.deps.stores.findings
+    .ofRun(started.runId)
+    .some(({ rule }) => rule === EXTRA_MEMBER_RULE);
+  const matches = hasExtra ? changeText.extraMembers : words.unchanged(clusterName);
+  const noChanges = limit === undefined ? matches : NO_CHANGES_IN_LIMIT;
   const unchanged = skipped.length === 0 ? noChanges : runEndText.noChangesOnReachable;
   const cleanups = cleanupLines(command, started.plan);
   const isWholeClusterDone =
-    status === 'done' && limit === undefined && skipped.length + cleanups.length === 0;
+    status === 'done' &&
+    started.plan.stageBefore !== 'completed' &&
+    limit === undefined &&
+    skipped.length + cleanups.length === 0;
   return [
     status === 'unchanged' ? unchanged : words.done(clusterName),
     ...(limit === undefined ? [] : [limitText(limit), AFTER_LIMIT]),

@@ -11,6 +11,7 @@ import { addBundleCommands } from './commands/bundle.ts';
 import { addClusterCommands } from './commands/cluster.ts';
 import { addDbCommands } from './commands/db.ts';
 import { addHistoryCommands } from './commands/history.ts';
+import { addNodeCommands } from './commands/nodes.ts';
 import { addOpenCommand } from './commands/open.ts';
 import { addOperationCommands } from './commands/operations.ts';
 import { addPlanCommands } from './commands/plan.ts';
@@ -58,6 +59,7 @@ export async function runProgram(argv: readonly string[], deps: ProgramDeps): Pr
   });
   addPlanCommands(program, run);
   addOperationCommands(program, run);
+  addNodeCommands(program, run);
   addResumeCommand(program, run);
   addRollbackCommand(program, run);
   addClusterCommands(program, run);

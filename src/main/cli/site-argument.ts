@@ -5,9 +5,10 @@ import { MusterError } from '../../shared/model/error.ts';
 import { trustKinds } from '../../shared/rules/site/site-trust.ts';
 import { visible } from '../../shared/rules/text/plain-text.ts';
 import { help, trustText } from '../../shared/words/cli.ts';
+import { requireNamedRemovals } from '../use-cases/runs/runs.ts';
 import { readSiteText } from '../use-cases/sites/site-file-text.ts';
 import { trustLine } from '../use-cases/sites/site-trust.ts';
-import { importSite, problemLine, requireInstalledNodes, trustInFile } from '../use-cases/sites/sites.ts';
+import { importSite, nodesLeavingFile, problemLine, trustInFile } from '../use-cases/sites/sites.ts';
 import type { CommandContext } from './command-context.ts';
 
 export interface SiteOptions {
@@ -21,6 +22,8 @@ export interface SiteArgument {
   readonly cluster: string | null;
   /** Values of `--accept`: changes that are trusted without a prompt. */
   readonly accept: readonly string[];
+  /** Names of the nodes that the file may remove. Absent for a command that changes no host. */
+  readonly remove?: readonly string[];
 }
 
 export function addSiteOptions(command: Command): Command {
@@ -48,7 +51,9 @@ function parseAccept(value: string, before: readonly string[]): readonly string[
  */
 export async function clusterFromSiteFile(command: CommandContext, argument: SiteArgument): Promise<Cluster> {
   const file = await readSiteText(argument.siteFile);
-  requireInstalledNodes(command.app.deps, file);
+  const leaving = nodesLeavingFile(command.app.deps, file, argument.cluster);
+  // Checked before the import, so that a file that lost hosts by mistake changes nothing at all.
+  if (argument.remove !== undefined) requireNamedRemovals(leaving, argument.remove);
   const accepted = await confirmTrust(command, file, argument.accept);
   const { description, notes } = importSite(command.app.deps, file, accepted);
   command.print(...notes.map((note) => `note: ${problemLine(note)}`));

@@ -22,10 +22,15 @@ export interface ApiClientOptions {
 /** A minimal Kubernetes API client. Time limits come from the context. */
 export interface ApiClient {
   /**
-   * Resolves for any status.
+   * Resolves for any status. The body of a PATCH is a JSON merge patch.
    * @throws MusterError `cluster-api` if there is no response.
    */
-  send(ctx: CallContext, method: 'GET' | 'DELETE', path: string): Promise<ApiResponse>;
+  send(
+    ctx: CallContext,
+    method: 'GET' | 'DELETE' | 'POST' | 'PATCH',
+    path: string,
+    body?: object,
+  ): Promise<ApiResponse>;
   /** @throws MusterError `cluster-api` for any status except 200, or if the body does not match the schema. */
   get<T>(ctx: CallContext, path: string, schema: z.ZodType<T>): Promise<T>;
   failure(response: ApiResponse): MusterError;
@@ -36,16 +41,16 @@ const statusSchema = z.object({ message: z.string() });
 export function createApiClient(options: ApiClientOptions): ApiClient {
   const { endpoint } = options;
   const failure = ({ status, body }: ApiResponse) => explainStatus(status, statusMessageOf(body), endpoint);
-  const send: ApiClient['send'] = async (ctx, method, path) => {
+  const send: ApiClient['send'] = async (ctx, method, path, body) => {
     try {
-      return await sendOnce(ctx, options, { method, path });
+      return await sendOnce(ctx, options, { method, path, body });
     } catch (error) {
       ctx.signal.throwIfAborted();
-      // An idle connection may have died unnoticed. GET and DELETE are both safe to retry.
+      // An idle connection may have died unnoticed. Every request that Muster sends is safe to repeat.
       if (!(error instanceof StaleConnection)) throw explainNoResponse(error, endpoint);
     }
     try {
-      return await sendOnce(ctx, options, { method, path });
+      return await sendOnce(ctx, options, { method, path, body });
     } catch (error) {
       ctx.signal.throwIfAborted();
       throw explainNoResponse(error instanceof StaleConnection ? error.cause : error, endpoint);
@@ -76,10 +81,15 @@ class StaleConnection extends Error {}
 function sendOnce(
   ctx: CallContext,
   options: ApiClientOptions,
-  what: { readonly method: string; readonly path: string },
+  { body, ...what }: { readonly method: string; readonly path: string; readonly body: object | undefined },
 ): Promise<ApiResponse> {
   const { agent, host, token } = options;
+  const content = body === undefined ? undefined : Buffer.from(JSON.stringify(body));
   const headers = {
+    ...(content !== undefined && {
+      'content-type': what.method === 'PATCH' ? 'application/merge-patch+json' : 'application/json',
+      'content-length': content.length,
+    }),
     accept: 'application/json',
     host,
     ...(token !== null && { authorization: `Bearer ${token}` }),
@@ -97,7 +107,7 @@ function sendOnce(
     request.on('error', (error) => {
       reject(request.reusedSocket && !hasResponse ? new StaleConnection('stale', { cause: error }) : error);
     });
-    request.end();
+    request.end(content);
   });
 }
 
@@ -169,7 +179,7 @@ function codeOf(error: unknown): string {
 }
 
 /** Explains a request that got no response. SSH errors are returned unchanged. */
-function explainNoResponse(error: unknown, endpoint: ApiEndpoint): MusterError {
+export function explainNoResponse(error: unknown, endpoint: ApiEndpoint): MusterError {
   if (error instanceof MusterError) return error;
   const api = `The Kubernetes API on ${endpoint.server}`;
   const code = codeOf(error);
@@ -225,7 +235,7 @@ function explainStatus(status: number, text: string, endpoint: ApiEndpoint): Mus
       detail,
     });
   }
-  const busy = status === 429 || status >= 500;
+  const busy = status === 409 || status === 429 || status >= 500;
   const what = status === 503 ? 'is not ready yet' : `returned HTTP ${status}`;
   return new MusterError('cluster-api', `${api} ${what}${text === '' ? '' : `: ${text}`}.`, {
     detail,

@@ -1,3 +1,4 @@
+import { checkServerIdentity } from 'node:tls';
 import { z } from 'zod';
 import type { Cluster } from '../../shared/model/cluster.ts';
 import { MusterError } from '../../shared/model/error.ts';
@@ -7,10 +8,11 @@ import type { ClusterAccess, ClusterApi, ClusterNode } from '../ports/cluster-ap
 import { catCommand } from '../ports/commands.ts';
 import type { HostTarget } from '../ports/host-target.ts';
 import type { HostReader } from '../ports/hosts.ts';
-import { type ApiClient, createApiClient } from './api-client.ts';
+import { type ApiClient, createApiClient, explainNoResponse } from './api-client.ts';
 import { createEtcdAccess } from './etcd-access.ts';
 import { parseKubeconfig } from './kubeconfig.ts';
-import { TunnelAgent } from './tunnel-agent.ts';
+import { secureTunnel, TunnelAgent } from './tunnel-agent.ts';
+import { createWorkloadApi, listAll } from './workloads.ts';
 
 /** A frozen API server accepts the connection but never responds. */
 const FIRST_RESPONSE_MS = 10_000;
@@ -34,8 +36,7 @@ export function createClusterAccess({ hosts }: ClusterAccessOptions): ClusterAcc
 
   const open = async (ctx: CallContext, server: HostTarget, cluster: Cluster): Promise<Session> => {
     const key = keyOf(server, cluster);
-    const where = `${traitsOf(cluster.distribution).kubeconfigFile} on ${server.name}`;
-    const credentials = parseKubeconfig(await readKubeconfig(ctx, hosts, { server, cluster }), where);
+    const credentials = await readCredentials(ctx, hosts, { server, cluster });
     const endpoint = { server: server.name, port: credentials.port };
     const agent = new TunnelAgent(
       (signal) => hosts.tunnel({ ...ctx, signal }, server, credentials.port),
@@ -68,6 +69,18 @@ export function createClusterAccess({ hosts }: ClusterAccessOptions): ClusterAcc
     },
     ...createEtcdAccess(hosts),
     adminKubeconfig: (ctx, server, cluster) => readKubeconfig(ctx, hosts, { server, cluster }),
+    namesMissingFromCertificate: async (ctx, { server, cluster, names }) => {
+      const credentials = await readCredentials(ctx, hosts, { server, cluster });
+      const tunnel = () => hosts.tunnel(ctx, server, credentials.port);
+      const socket = await secureTunnel(tunnel, credentials, ctx).catch((error: unknown) => {
+        throw explainNoResponse(error, { server: server.name, port: credentials.port });
+      });
+      const certificate = socket.getPeerCertificate();
+      socket.destroy();
+      return names.filter(
+        (name) => checkServerIdentity(name.replace(/^\*/, 'any'), certificate) !== undefined,
+      );
+    },
     close: async () => {
       for (const key of [...sessions.keys()]) forget(key);
     },
@@ -92,14 +105,23 @@ function watchRejections(client: ApiClient, onRefused: () => void): ApiClient {
     }
   };
   return {
-    send: async (ctx, method, path) => {
-      const response = await watch(client.send(ctx, method, path));
+    send: async (ctx, method, path, body) => {
+      const response = await watch(client.send(ctx, method, path, body));
       if (response.status === 401) onRefused();
       return response;
     },
     get: (ctx, path, schema) => watch(client.get(ctx, path, schema)),
     failure: (response) => client.failure(response),
   };
+}
+
+async function readCredentials(
+  ctx: CallContext,
+  hosts: ClusterAccessOptions['hosts'],
+  request: { readonly server: HostTarget; readonly cluster: Cluster },
+) {
+  const where = `${traitsOf(request.cluster.distribution).kubeconfigFile} on ${request.server.name}`;
+  return parseKubeconfig(await readKubeconfig(ctx, hosts, request), where);
 }
 
 async function readKubeconfig(
@@ -118,11 +140,16 @@ async function readKubeconfig(
   });
 }
 
-/** Nodes per page. Any single-site cluster fits on one page. */
-const PAGE_SIZE = 500;
-
 function createClusterApi(client: ApiClient): ClusterApi {
+  const nodePath = (name: string) => `/api/v1/nodes/${encodeURIComponent(name)}`;
+  const secretPath = ({ namespace, name }: { namespace: string; name: string }) =>
+    `/api/v1/namespaces/${encodeURIComponent(namespace)}/secrets/${encodeURIComponent(name)}`;
+  const remove = async (ctx: CallContext, path: string) => {
+    const response = await client.send(ctx, 'DELETE', path);
+    if (![200, 202, 404].includes(response.status)) throw client.failure(response);
+  };
   return {
+    ...createWorkloadApi(client),
     readiness: async (ctx) => {
       try {
         const response = await client.send(ctx, 'GET', '/readyz?verbose');
@@ -138,28 +165,24 @@ function createClusterApi(client: ApiClient): ClusterApi {
         throw error;
       }
     },
-    nodes: async (ctx) => {
-      const nodes: ClusterNode[] = [];
-      let next = '';
-      do {
-        const query = new URLSearchParams({
-          limit: String(PAGE_SIZE),
-          ...(next !== '' && { continue: next }),
-        });
-        const list = await client.get(ctx, `/api/v1/nodes?${query}`, nodeListSchema);
-        nodes.push(...list.items.map(clusterNodeOf));
-        next = list.metadata.continue;
-      } while (next !== '');
-      return nodes;
+    nodes: async (ctx) =>
+      (await listAll(ctx, client, { path: '/api/v1/nodes', item: nodeObjectSchema })).map(clusterNodeOf),
+    deleteNode: (ctx, name) => remove(ctx, nodePath(name)),
+    patchNode: async (ctx, name, { unschedulable, taints, ...metadata }) => {
+      const response = await client.send(ctx, 'PATCH', nodePath(name), {
+        metadata,
+        spec: { unschedulable, taints },
+      });
+      if (response.status !== 200) throw client.failure(response);
     },
-    deleteNode: async (ctx, name) => {
-      const response = await client.send(ctx, 'DELETE', `/api/v1/nodes/${encodeURIComponent(name)}`);
-      const accepted = response.status === 200 || response.status === 202 || response.status === 404;
-      if (!accepted) throw client.failure(response);
+    apiServerAddresses: async (ctx) => {
+      const path = '/apis/discovery.k8s.io/v1/namespaces/default/endpointslices/kubernetes';
+      const { endpoints } = await client.get(ctx, path, endpointSliceSchema);
+      return endpoints?.flatMap(({ addresses }) => addresses) ?? [];
     },
-    hasSecret: async (ctx, { namespace, name }) => {
-      const path = `/api/v1/namespaces/${encodeURIComponent(namespace)}/secrets/${encodeURIComponent(name)}`;
-      const response = await client.send(ctx, 'GET', path);
+    deleteSecret: (ctx, secret) => remove(ctx, secretPath(secret)),
+    hasSecret: async (ctx, secret) => {
+      const response = await client.send(ctx, 'GET', secretPath(secret));
       if (response.status !== 200 && response.status !== 404) throw client.failure(response);
       return response.status === 200;
     },
@@ -183,6 +206,7 @@ const conditionSchema = z.object({
 const nodeObjectSchema = z.object({
   metadata: z.object({
     name: z.string(),
+    resourceVersion: z.string().default(''),
     labels: z.record(z.string(), z.string()).default({}),
     annotations: z.record(z.string(), z.string()).default({}),
     deletionTimestamp: z.string().optional(),
@@ -191,7 +215,14 @@ const nodeObjectSchema = z.object({
     .object({
       unschedulable: z.boolean().default(false),
       taints: z
-        .array(z.object({ key: z.string(), value: z.string().default(''), effect: z.string() }))
+        .array(
+          z.object({
+            key: z.string(),
+            value: z.string().default(''),
+            effect: z.string(),
+            timeAdded: z.string().nullish(),
+          }),
+        )
         .default([]),
     })
     .default({ unschedulable: false, taints: [] }),
@@ -204,14 +235,14 @@ const nodeObjectSchema = z.object({
     .default({ conditions: [], addresses: [] }),
 });
 
-const nodeListSchema = z.object({
-  metadata: z.object({ continue: z.string().default('') }),
-  items: z.array(nodeObjectSchema),
+const endpointSliceSchema = z.object({
+  endpoints: z.array(z.object({ addresses: z.array(z.string()) })).nullish(),
 });
 
 function clusterNodeOf({ metadata, spec, status }: z.infer<typeof nodeObjectSchema>): ClusterNode {
   return {
     name: metadata.name,
+    resourceVersion: metadata.resourceVersion,
     labels: metadata.labels,
     annotations: metadata.annotations,
     taints: spec.taints,

@@ -5,7 +5,7 @@ import { dataPathsOf } from '../../shared/rules/cluster/distributions.ts';
 import { decodePercent } from '../../shared/rules/text/decode.ts';
 import type { CallContext } from '../platform/call-context.ts';
 import type { ClusterAccess, EtcdMember } from '../ports/cluster-api.ts';
-import { catCommand } from '../ports/commands.ts';
+import { catEachCommand } from '../ports/commands.ts';
 import type { HostTarget } from '../ports/host-target.ts';
 import type { HostReader } from '../ports/hosts.ts';
 import { type OpenTunnel, secureTunnel, type TlsCredentials } from './tunnel-agent.ts';
@@ -16,7 +16,7 @@ import { type OpenTunnel, secureTunnel, type TlsCredentials } from './tunnel-age
  */
 const LINEARIZABLE = Uint8Array.of(0x08, 0x01);
 
-/** The etcd part of {@link ClusterAccess}. Connections are not cached, because these calls are rare. */
+/** The etcd part of {@link ClusterAccess}. Connections are not cached: a new one proves that the member is running now. */
 export function createEtcdAccess(
   hosts: Pick<HostReader, 'reader' | 'tunnel'>,
 ): Pick<ClusterAccess, 'etcdMembers' | 'removeEtcdMember'> {
@@ -50,23 +50,20 @@ async function loadEndpoint(
 ): Promise<EtcdEndpoint> {
   const { etcdTls } = dataPathsOf(cluster.distribution, cluster.dataDir);
   const reader = await hosts.reader(ctx, server);
-  const read = async (name: string) => {
-    const { exitCode, stdout } = await reader.read(ctx, catCommand(`${etcdTls}/${name}`));
-    if (exitCode === 0 && stdout.trim() !== '') return stdout;
+  const paths = ['server-ca.crt', 'client.crt', 'client.key'].map((name) => `${etcdTls}/${name}`);
+  const [ca, clientCertificate, clientKey] = (await reader.read(ctx, catEachCommand(paths))).stdout.split(
+    '\0',
+  );
+  if (!ca || !clientCertificate || !clientKey) {
     throw new MusterError(
       'not-found',
-      `Cannot query etcd on ${server.name}: ${etcdTls}/${name} is missing.`,
+      `Cannot query etcd on ${server.name}: a certificate in ${etcdTls} is missing.`,
       {
         fix: "Check that the server's data directory matches the site file, and that the server has started at least once.",
         retryable: true,
       },
     );
-  };
-  const [ca, clientCertificate, clientKey] = await Promise.all([
-    read('server-ca.crt'),
-    read('client.crt'),
-    read('client.key'),
-  ]);
+  }
   return {
     server: server.name,
     open: (signal) => hosts.tunnel({ ...ctx, signal }, server, etcdPort),

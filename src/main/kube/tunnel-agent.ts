@@ -1,7 +1,7 @@
 import type { ClientRequestArgs } from 'node:http';
 import { Agent } from 'node:http';
 import type { Duplex } from 'node:stream';
-import { connect } from 'node:tls';
+import { connect, type TLSSocket } from 'node:tls';
 import type { ApiCredentials } from './kubeconfig.ts';
 
 export type OpenTunnel = (signal: AbortSignal) => Promise<Duplex>;
@@ -53,9 +53,9 @@ export async function secureTunnel(
   open: OpenTunnel,
   { host, ca, clientCertificate, clientKey }: TlsCredentials,
   { signal, protocol }: { readonly signal: AbortSignal; readonly protocol?: string },
-): Promise<Duplex> {
+): Promise<TLSSocket> {
   const tunnel = await open(signal);
-  return await new Promise<Duplex>((resolve, reject) => {
+  return await new Promise<TLSSocket>((resolve, reject) => {
     const socket = connect({
       socket: tunnel,
       host,

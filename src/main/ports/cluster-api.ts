@@ -1,4 +1,6 @@
 import type { Cluster } from '../../shared/model/cluster.ts';
+import type { Budget, LocalVolume, Pod } from '../../shared/rules/cluster/drain.ts';
+import type { NodeTaint } from '../../shared/rules/cluster/labels.ts';
 import type { CallContext } from '../platform/call-context.ts';
 import type { HostTarget } from './host-target.ts';
 
@@ -13,9 +15,10 @@ export interface NodeCondition {
 /** The fields of a Node object that Muster reads. */
 export interface ClusterNode {
   readonly name: string;
+  readonly resourceVersion: string;
   readonly labels: Readonly<Record<string, string>>;
   readonly annotations: Readonly<Record<string, string>>;
-  readonly taints: readonly { readonly key: string; readonly value: string; readonly effect: string }[];
+  readonly taints: readonly NodeTaint[];
   readonly conditions: readonly NodeCondition[];
   readonly unschedulable: boolean;
   readonly deleting: boolean;
@@ -33,8 +36,33 @@ export interface EtcdMember {
   readonly isLearner: boolean;
 }
 
+/** A change to a Node. A null label or annotation is deleted. */
+export interface NodePatch {
+  readonly labels?: Readonly<Record<string, string | null>>;
+  readonly annotations?: Readonly<Record<string, string | null>>;
+  readonly unschedulable?: boolean;
+  /** Replaces all taints. */
+  readonly taints?: readonly NodeTaint[];
+  /** If set, the change is refused when the Node has changed since this version. */
+  readonly resourceVersion?: string;
+}
+
+/** Every method throws MusterError `cluster-api` if the request fails. */
+export interface WorkloadApi {
+  pods(
+    ctx: CallContext,
+    filter: { readonly nodeName: string } | { readonly namespace: string },
+  ): Promise<readonly Pod[]>;
+  budgets(ctx: CallContext): Promise<readonly Budget[]>;
+  localVolumes(ctx: CallContext): Promise<readonly LocalVolume[]>;
+  /** Uses the eviction API. `refused`: a PodDisruptionBudget does not allow it now. A pod that is gone counts as evicted. */
+  evict(ctx: CallContext, pod: Pod): Promise<'evicted' | 'refused'>;
+  /** Ignores budgets. Succeeds if the pod is gone. */
+  deletePod(ctx: CallContext, pod: Pod): Promise<void>;
+}
+
 /** The Kubernetes API of one cluster, through an SSH tunnel to one of its servers. */
-export interface ClusterApi {
+export interface ClusterApi extends WorkloadApi {
   /**
    * The reason is `ok` or explains why the API is not ready, including temporary connection errors.
    * @throws MusterError for problems that waiting cannot fix.
@@ -43,6 +71,15 @@ export interface ClusterApi {
   nodes(ctx: CallContext): Promise<readonly ClusterNode[]>;
   /** Succeeds if the Node object does not exist. */
   deleteNode(ctx: CallContext, name: string): Promise<void>;
+  /** @throws MusterError `cluster-api`, which is retryable if the Node has changed since `resourceVersion`. */
+  patchNode(ctx: CallContext, name: string, patch: NodePatch): Promise<void>;
+  /** The addresses behind the `kubernetes` Service. */
+  apiServerAddresses(ctx: CallContext): Promise<readonly string[]>;
+  /** Succeeds if the secret does not exist. */
+  deleteSecret(
+    ctx: CallContext,
+    secret: { readonly namespace: string; readonly name: string },
+  ): Promise<void>;
   /** The secret's content is not used. */
   hasSecret(
     ctx: CallContext,
@@ -56,6 +93,11 @@ export interface ClusterAccess {
    * @throws MusterError `not-found` if the server has no kubeconfig yet; `cluster-api` if the API does not respond.
    */
   connect(ctx: CallContext, server: HostTarget, cluster: Cluster): Promise<ClusterApi>;
+  /** Those of the given names and addresses that the API certificate of `server` is not valid for. @throws the errors of `connect`. */
+  namesMissingFromCertificate(
+    ctx: CallContext,
+    request: { readonly server: HostTarget; readonly cluster: Cluster; readonly names: readonly string[] },
+  ): Promise<readonly string[]>;
   /** The server's admin kubeconfig, unmodified. */
   adminKubeconfig(ctx: CallContext, server: HostTarget, cluster: Cluster): Promise<string>;
   /**

@@ -27,15 +27,50 @@ export function catCommand(path: string): ReadCommand {
   return markReadOnly({ argv: ['cat', '--', path], sudo: true, allowExit: [1] });
 }
 
+/** Reads several files as root, each followed by NUL. A missing one is empty. */
+export function catEachCommand(paths: readonly string[]): ReadCommand {
+  const script = 'for file; do cat -- "$file" 2>/dev/null; printf "\\0"; done';
+  return markReadOnly({ argv: ['sh', '-c', script, 'sh', ...paths], sudo: true });
+}
+
 /**
- * Prints the lines of configuration files and directories, each prefixed with its path and a colon. Lines that set a token are
- * filtered out on the host.
- * Exit codes 1 and 2 mean that some or all paths do not exist.
+ * A file has changed since the service started if two clocks agree: the one at the start (systemd's invocation link) and the current
+ * one (the age of the process). Either alone is wrong on a host whose clock was set in between.
  */
-export function configurationCommand(paths: readonly string[]): ReadCommand {
-  const token = '^[[:blank:]]*["\']?(agent-)?token["\']?[[:blank:]]*:';
-  const argv = ['grep', '-RHsaEv', '-e', token, '--', ...paths];
-  return markReadOnly({ argv, sudo: true, allowExit: [1, 2] });
+const NODE_STATE_SCRIPT = `
+exec 2>/dev/null
+unit=$1 certificate=$2 prepared=$3 config=$4 registries=$5
+shift 5
+systemctl show --property ActiveState,InvocationID -- "$unit"; printf '\\0'
+age=$(ps -o etimes= -p "$(systemctl show --property MainPID --value -- "$unit")")
+[ -n "$age" ] && find "$config" "$config.d" "$registries" "$@" -maxdepth 1 -type f ! -name '.*' \\
+  -newer "/run/systemd/units/invocation:$unit" -newermt "@$(($(date +%s) - age - 2))" ! -newermt now
+printf '\\0'
+[ -e "$prepared" ] && cat /proc/sys/net/ipv4/ip_forward; printf '\\0'
+cat /etc/hosts; printf '\\0'
+sed '/END CERTIFICATE/q' "$certificate"; printf '\\0'
+grep -RHsaEv -e '^[[:blank:]]*["'\\'']?(agent-)?token["'\\'']?[[:blank:]]*:' -- "$config" "$config.d" "$registries"
+exit 0
+`;
+
+/**
+ * Prints the state of an installed node in six sections, separated by NUL: properties of the unit; files that changed after it
+ * started; `1` if the host is prepared; /etc/hosts; the certificate; and the lines of the configuration files, each prefixed with its
+ * path and a colon. Lines that set a token are filtered out on the host.
+ */
+export function nodeStateCommand(paths: {
+  readonly unit: string;
+  readonly certificate: string;
+  /** A file that exists once the host is prepared. */
+  readonly prepared: string;
+  readonly config: string;
+  readonly registries: string;
+  /** Absolute paths of other files that the service reads when it starts. */
+  readonly watched: readonly string[];
+}): ReadCommand {
+  const { unit, certificate, prepared, config, registries, watched } = paths;
+  const argv = ['sh', '-s', '--', unit, certificate, prepared, config, registries, ...watched];
+  return markReadOnly({ argv, stdin: NODE_STATE_SCRIPT, sudo: true });
 }
 
 /** Properties of a unit, as `Name=value` lines (systemctl(1), `show`). */

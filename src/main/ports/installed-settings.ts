@@ -1,29 +1,42 @@
 import type { Cluster } from '../../shared/model/cluster.ts';
 import type { Node } from '../../shared/model/node.ts';
 import type { Plan } from '../../shared/model/plan.ts';
+import type { Labelled } from '../../shared/rules/cluster/labels.ts';
 import type { SettingDifference } from '../../shared/rules/preflight/installed.ts';
-import type { ClusterNode } from './cluster-api.ts';
-
-/** The actual settings of an installed node. */
-export interface InstalledNode {
-  readonly node: Node;
-  /** The output of `configurationCommand`. It contains registry passwords. */
-  readonly configuration: string;
-  /** Null if the Kubernetes API does not respond or does not know the node. */
-  readonly live: Pick<ClusterNode, 'labels' | 'taints'> | null;
-  /** The saved passwords of private registries, by host. */
-  readonly registryPasswords: Readonly<Record<string, string>>;
-}
 
 export interface DesiredSettings {
   readonly cluster: Cluster;
+  readonly node: Node;
+  /** All nodes of the cluster, including those that are about to leave. */
   readonly nodes: readonly Node[];
-  /** The desired state of earlier installs. A setting counts as removed only if one of them had it. */
+  /** The saved passwords of private registries, by host. */
+  readonly registryPasswords: Readonly<Record<string, string>>;
+  /** The desired state of earlier runs. A TLS name counts as removed only if one of them had it. */
   readonly earlier: () => readonly Plan['desired'][];
 }
 
-/** Lists the settings of an installed node that differ from the site file. It is pure, and the result contains no secrets. */
-export type CompareSettings = (
-  installed: InstalledNode,
-  desired: DesiredSettings,
-) => readonly SettingDifference[];
+/** Neither field contains a secret. */
+export interface Comparison {
+  readonly differences: readonly SettingDifference[];
+  /** The labels and taints in Muster's configuration file. */
+  readonly managed: Labelled;
+}
+
+/** The text of `config.yaml` and `registries.yaml`; null if there is none. Both contain secrets. */
+export interface ConfigurationFiles {
+  readonly config: string;
+  readonly registries: string | null;
+}
+
+/** Compares and edits the configuration files of installed nodes. All methods are pure. */
+export interface InstalledSettings {
+  /** @param configuration the last section of `nodeStateCommand`. */
+  compare(configuration: string, desired: DesiredSettings): Comparison;
+  /**
+   * The files with the desired settings. Tokens, labels, taints and passwords that this laptop does not have are kept.
+   * @throws MusterError `node-failed` if `config.yaml` is not valid YAML.
+   */
+  rewrite(present: ConfigurationFiles, desired: DesiredSettings): ConfigurationFiles;
+  /** `config.yaml` with other labels and taints. @throws the errors of `rewrite`. */
+  relabel(config: string, labelled: Labelled): string;
+}

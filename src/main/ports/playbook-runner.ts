@@ -2,6 +2,7 @@ import type { Cluster } from '../../shared/model/cluster.ts';
 import type { WireError } from '../../shared/model/error.ts';
 import type { NodeId } from '../../shared/model/ids.ts';
 import type { Node } from '../../shared/model/node.ts';
+import type { HostsEntry } from '../../shared/rules/hosts/hosts-file.ts';
 import type { CallContext } from '../platform/call-context.ts';
 import type { HostTarget } from './host-target.ts';
 
@@ -23,9 +24,6 @@ export interface PlaybookHost {
   readonly target: HostTarget;
 }
 
-/** An entry in a node's /etc/hosts. */
-export type HostsEntry = { readonly name: string; readonly address: string };
-
 export interface PlaybookRequest {
   readonly playbook: PlaybookName;
   readonly cluster: Cluster;
@@ -38,6 +36,8 @@ export interface PlaybookRequest {
   readonly joinAddress?: string;
   /** The join token. Absent for playbooks that do not write a configuration. */
   readonly token?: string;
+  /** For servers: the password that agents join with. Absent if the cluster has none. */
+  readonly agentToken?: string;
   /** File names of the image archives to install from the staged bundle. */
   readonly imageArchives?: readonly string[];
   /** The directory of the verified bundle on the nodes. */

@@ -7,6 +7,7 @@ export interface SecretName {
   readonly kind:
     | 'cluster-token'
     | 'cluster-kubeconfig'
+    | 'cluster-snapshot-key'
     | 'credential-key'
     | 'credential-passphrase'
     | 'credential-password'
@@ -39,6 +40,8 @@ export interface SecretVault {
    * @throws MusterError `secret-sealed` or `not-found`, naming the missing secret and its owner.
    */
   resolve(ctx: CallContext, source: SecretSource, name: SecretName): Promise<string>;
+  /** Registers a secret that was read from a host with the redactor, without saving it. */
+  protect(value: string): void;
   /** Removes every secret that the vault has handled from a text. */
   redact(text: string): string;
   /** Like `redact`, for text that arrives in chunks. */

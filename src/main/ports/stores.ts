@@ -47,6 +47,10 @@ export interface NodeStore {
   setFactsOfAll(facts: ReadonlyMap<NodeId, HostFacts>): void;
   /** @throws MusterError `internal` for an invalid status transition. */
   setStatus(id: NodeId, change: NodeStatusChange): void;
+  /** Its cluster must have no other initial server. */
+  setInitial(id: NodeId): void;
+  /** Sets these fields together, without checking the status transition. An agent is never the initial server. */
+  place(id: NodeId, placement: Pick<Node, 'clusterId' | 'role' | 'reassignment' | 'status'>): void;
 }
 
 export interface CredentialStore {
@@ -129,13 +133,14 @@ export interface SiteDescription {
 
 export interface SiteDescriptionStore {
   /**
-   * Updates a site's rows to match the description. Nodes are removed only if they were never installed.
+   * Updates a site's rows to match the description. An installed node that leaves its cluster or changes its role gets a reassignment.
    * Existing rows are matched by name, and keep their id, status, facts and install stage.
    * @returns the rows as saved.
    */
   apply(description: SiteDescription): SiteDescription;
   /** Returns or throws what `apply` would, without saving anything. */
   preview(description: SiteDescription): SiteDescription;
+  /** The desired state: each node appears as it will be after its reassignment. */
   load(siteId: SiteId): SiteDescription | null;
 }
 

@@ -82,6 +82,7 @@ export function createVault(options: VaultOptions): SecretVault {
     isAnswered: (name) => answers.has(secretLabel(name)),
     requireKey,
     resolve: async (ctx, source, name) => register(name, await read(ctx, source, name)),
+    protect: (value) => redactor.register(value, 'secret'),
     redact: (text) => redactor.redact(text),
     createStreamRedactor: () => redactor.pieces(),
   };
@@ -140,6 +141,7 @@ function createPassphrasePrompt(key: VaultKey, prompt: SecretPrompt | undefined)
 
 const secretKindNames: Readonly<Record<SecretName['kind'], readonly [what: string, owner: string]>> = {
   'cluster-token': ['join token', 'cluster'],
+  'cluster-snapshot-key': ['snapshot key', 'cluster'],
   'cluster-kubeconfig': ['kubeconfig', 'cluster'],
   'credential-key': ['private key', 'login'],
   'credential-passphrase': ['key passphrase', 'login'],

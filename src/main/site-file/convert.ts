@@ -214,6 +214,7 @@ function toNode(
     installationStartedAt: null,
     installationFinishedAt: null,
     installationError: null,
+    reassignment: null,
   };
 }
 

@@ -61,6 +61,7 @@ export const nodes = sqliteTable('nodes', {
   jumpHostId: text('jump_host_id'),
   credentialId: text('credential_id'),
   role: text('role'),
+  reassignment: text('reassignment'),
   isInitial: integer('is_initial', { mode: 'boolean' }).notNull(),
   status: text('status').notNull(),
   labels: text('labels').notNull(),

@@ -8,7 +8,7 @@ import type { BundleLibrary } from '../ports/bundles.ts';
 import type { ClusterAccess } from '../ports/cluster-api.ts';
 import type { ClusterLocks } from '../ports/cluster-lock.ts';
 import type { Hosts } from '../ports/hosts.ts';
-import type { CompareSettings } from '../ports/installed-settings.ts';
+import type { InstalledSettings } from '../ports/installed-settings.ts';
 import type { Journal, OwnerState } from '../ports/journal.ts';
 import type { PlaybookRunner } from '../ports/playbook-runner.ts';
 import type { ReportRenderer } from '../ports/reports.ts';
@@ -37,7 +37,7 @@ export interface AppDeps {
   readonly runsDirectory: string;
   readonly logSink: LogSink;
   readonly crash: CrashHook;
-  readonly compareSettings: CompareSettings;
+  readonly installedSettings: InstalledSettings;
   readonly portableKubeconfig: (text: string, cluster: Cluster, address: string | null) => string;
   /** Ansible inventory of a cluster as text, without secrets. */
   readonly inventory: (cluster: Cluster, nodes: readonly Node[]) => string;

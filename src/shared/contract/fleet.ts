@@ -56,6 +56,7 @@ export const fleetNodeSchema = nodeSchema
     sshPort: true,
     jumpHostId: true,
     role: true,
+    reassignment: true,
     isInitial: true,
     status: true,
     labels: true,

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { drainOptionsSchema } from '../model/change.ts';
 import { dryRunLineSchema, dryRunSummarySchema } from '../model/dry-run.ts';
 import { wireErrorSchema } from '../model/error.ts';
 import { runEventSchema } from '../model/event.ts';
@@ -108,6 +109,9 @@ export const runOptionsInputSchema = z.object({
   pauseBetween: z.boolean().default(false),
   /** The only hosts to change: host names, `servers` or `agents`. All hosts when absent. */
   limit: z.array(z.string().max(253)).optional(),
+  /** Restart the nodes although no setting requires it. */
+  restart: z.boolean().optional(),
+  drain: drainOptionsSchema.optional(),
   skip: z
     .array(z.object({ phaseId: z.string(), reason: z.string().max(500) }))
     .max(100)
@@ -131,7 +135,7 @@ export type ShownPlan = z.infer<typeof shownPlanSchema>;
  * on the run's options, on node statuses and on the bundle's files. The whole plan of a large cluster would not fit in a message.
  */
 export const planOutlineSchema = shownPlanSchema
-  .pick({ revision: true, clusterId: true, operation: true, madeWith: true, pauseBetween: true })
+  .pick({ revision: true, clusterId: true, operation: true, madeWith: true, pauseBetween: true, drain: true })
   .extend({
     phases: z.array(
       z.object({
@@ -147,7 +151,7 @@ export const planOutlineSchema = shownPlanSchema
 export type PlanOutline = z.infer<typeof planOutlineSchema>;
 
 export function outlineOf(plan: ShownPlan): PlanOutline {
-  const { revision, clusterId, operation, madeWith, pauseBetween } = plan;
+  const { revision, clusterId, operation, madeWith, pauseBetween, drain } = plan;
   const phases = plan.phases.map(({ id, skip, pauseBefore, batches }) => ({
     id,
     skip,
@@ -158,7 +162,7 @@ export function outlineOf(plan: ShownPlan): PlanOutline {
     .filter(({ severity }) => severity !== 'ok')
     .map(({ rule, severity, subject }) => `${rule} ${severity} ${subject.kind} ${subject.name}`)
     .toSorted();
-  return { revision, clusterId, operation, madeWith, pauseBetween, phases, findings };
+  return { revision, clusterId, operation, madeWith, pauseBetween, drain, phases, findings };
 }
 
 const rangeSchema = z.object({ minMs: z.number().nonnegative(), maxMs: z.number().nonnegative() });
@@ -200,7 +204,7 @@ export const runsEntries = {
     }),
   ),
   'runs.snapshot': query(z.object({ runId: runIdSchema }), runSnapshotSchema),
-  /** The plan that a run would follow if it started now. */
+  /** The plan that a run would follow if it started now. Reads the hosts of a running cluster. */
   'runs.plan': query(planRequestSchema, shownPlanSchema),
   /** The phases that can be skipped, each with the warning that is shown next to the option. */
   'runs.skippable': query(
@@ -214,7 +218,7 @@ export const runsEntries = {
   ),
   /** Checks the hosts and reports what a run would do. Changes nothing. Closing the stream cancels it. */
   'runs.dryRun': stream(planRequestSchema, dryRunUpdateSchema),
-  /** Starts the plan that was shown, and fails if that plan is stale. An irreversible operation requires the typed cluster name. */
+  /** Starts the plan that was shown, and fails if that plan is stale. An irreversible operation, or a plan that removes a node, requires the typed cluster name. */
   'runs.start': command(
     planRequestSchema.extend({ shown: planOutlineSchema, typedName: typedNameSchema }),
     z.object({ runId: runIdSchema }),

@@ -10,6 +10,13 @@ export type NodeRole = z.infer<typeof nodeRoleSchema>;
 export const nodeStatusSchema = z.enum(['pending', 'installing', 'active', 'failed', 'draining', 'removed']);
 export type NodeStatus = z.infer<typeof nodeStatusSchema>;
 
+/**
+ * What an installed node becomes once a run has removed it: a node with this role, a spare host, or `absent` from the site.
+ * Its own role means that it is reinstalled.
+ */
+export const reassignmentSchema = z.enum(['server', 'agent', 'spare', 'absent']);
+export type Reassignment = z.infer<typeof reassignmentSchema>;
+
 export const taintSchema = z.object({
   key: z.string().min(1),
   value: z.string(),
@@ -38,6 +45,8 @@ export const nodeSchema = z.object({
   credentialId: credentialIdSchema.nullable(),
   /** Null for a host outside any cluster, such as a jump host or a spare. */
   role: nodeRoleSchema.nullable(),
+  /** Null if the node stays as it is. `role` and `clusterId` keep their installed values until the node is removed. */
+  reassignment: reassignmentSchema.nullable(),
   /** Whether this server bootstraps the cluster. There is one per cluster. */
   isInitial: z.boolean(),
   status: nodeStatusSchema,
@@ -54,4 +63,18 @@ export type Node = z.infer<typeof nodeSchema>;
 /** The address SSH, terminals and file transfers use for a node. */
 export function sshAddressOf(node: Pick<Node, 'internalIp' | 'externalIp' | 'useExternalIp'>): string {
   return node.useExternalIp && node.externalIp !== null ? node.externalIp : node.internalIp;
+}
+
+/** The role that a host should have; null if it should be in no cluster. */
+export function desiredRoleOf({ role, reassignment }: Pick<Node, 'role' | 'reassignment'>): NodeRole | null {
+  if (reassignment === null) return role;
+  return reassignment === 'server' || reassignment === 'agent' ? reassignment : null;
+}
+
+/** The nodes that stay in their cluster, each with its desired role. */
+export function stayingNodes(nodes: readonly Node[]): readonly Node[] {
+  return nodes.flatMap((node) => {
+    const role = desiredRoleOf(node);
+    return role === null ? [] : [{ ...node, role }];
+  });
 }

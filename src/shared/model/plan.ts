@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { operationList } from '../operations/index.ts';
+import { defaultDrain, drainOptionsSchema, nodeChangeSchema } from './change.ts';
 import { installStageSchema } from './cluster.ts';
 import { findingSchema } from './finding.ts';
 import { clusterIdSchema, nodeIdSchema, stepIdSchema } from './ids.ts';
@@ -56,6 +57,9 @@ export const planSchema = z.object({
   mayCreateCluster: z.boolean().default(false),
   /** Names of the only hosts that the run may change; all hosts when absent. */
   limit: z.array(z.string()).readonly().optional(),
+  /** The difference between desired and actual state, in the order it is applied. Absent if there was no cluster to compare with. */
+  changes: z.array(nodeChangeSchema).readonly().optional(),
+  drain: drainOptionsSchema.default(defaultDrain),
   phases: z.array(plannedPhaseSchema),
   findings: z.array(findingSchema),
 });

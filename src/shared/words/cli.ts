@@ -35,10 +35,24 @@ For the options of a command, run \`muster COMMAND --help\`.`,
     newCluster:
       'treat this as a new cluster; give its name to confirm that no earlier cluster with this name still exists',
     yes: "the cluster's name, to confirm without a prompt",
+    remove:
+      'confirm that these nodes are drained and removed (comma-separated); also needed to change the role of a node',
+    force:
+      'let a drain delete local data and pods without a controller, and ignore disruption budgets after the drain timeout',
+    drainTimeout: 'time limit for draining one node (default: 600)',
+    savedCluster: 'cluster to use, if there is more than one',
   },
 
+  remove:
+    'drain nodes, remove them from the cluster and clean their hosts; they stay in the site as spare hosts',
+  replace: {
+    command: 'replace a node with a spare host, or reinstall it',
+    with: "the spare host that takes over the node's role, labels and taints (default: reinstall the node)",
+  },
+  restart: 'restart RKE2 or K3s on these nodes (default: all), servers one at a time; pods keep running',
+
   open: 'open the desktop app, or the browser if the desktop app cannot run; downloads Electron once if it is missing',
-  plan: 'import a site file, and show the install plan and the preflight findings; changes no hosts',
+  plan: 'import a site file, and show the plan and the preflight findings; changes no hosts',
   check: {
     command: 'run the preflight checks and write a report; changes no hosts',
     report: 'path of the report, without the file extension',
@@ -144,7 +158,7 @@ export const confirmText = {
 /** `site` is the site file and its options, as they are typed. */
 export const preflightText = {
   blocked: (site: string) => `Fix the blockers above, then run \`muster check ${site}\`.`,
-  passed: (site: string) => `To install the cluster, run \`muster up ${site}\`.`,
+  passed: (site: string) => `To apply the site file, run \`muster up ${site}\`.`,
 } as const;
 
 export const runEndText = {

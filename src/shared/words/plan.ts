@@ -26,6 +26,7 @@ export const planText = {
   skip: 'Skip this phase',
   reason: 'Reason (saved with the run and in the report)',
   pauseBetween: 'Pause after each batch',
+  restart: 'Restart the services',
   limit: {
     enable: 'Change only selected hosts',
     hosts: 'Hosts to change',

@@ -10,7 +10,7 @@ const tasks = z.array(z.looseObject({ private_file: z.object({ path: z.string() 
 test('the file that marks a host as prepared is written last', async () => {
   const last = tasks.parse(parse(await readFile(role, 'utf8'))).at(-1);
   const phase = await readFile(
-    join(import.meta.dirname, '../../../src/main/orchestrator/operations/install/prepare-hosts.ts'),
+    join(import.meta.dirname, '../../../src/main/orchestrator/operations/converge/prepare-hosts.ts'),
     'utf8',
   );
   const sign = /const SYSCTL_FILE = '([^']+)'/.exec(phase)?.[1];

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Desired, LiveCluster, Step, WriteTools } from '../../../src/main/orchestrator/engine/phase.ts';
-import { installInitialServer } from '../../../src/main/orchestrator/operations/install/install-nodes.ts';
+import { installInitialServer } from '../../../src/main/orchestrator/operations/converge/join-nodes.ts';
 import {
   initialServerPlaybook,
   joinAccess,

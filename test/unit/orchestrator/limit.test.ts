@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { limitedBatches, resolveLimit } from '../../../src/main/orchestrator/engine/limit.ts';
 import type { Desired, ReadTools, Step } from '../../../src/main/orchestrator/engine/phase.ts';
-import { install } from '../../../src/main/orchestrator/operations/install/index.ts';
-import { verifyCluster } from '../../../src/main/orchestrator/operations/install/install-nodes.ts';
+import { install } from '../../../src/main/orchestrator/operations/converge/index.ts';
+import { verifyCluster } from '../../../src/main/orchestrator/operations/converge/join-nodes.ts';
 import { uninstall } from '../../../src/main/orchestrator/operations/uninstall/index.ts';
 import {
   otherEmptyServers,

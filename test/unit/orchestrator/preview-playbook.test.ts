@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { PreviewTools, Step } from '../../../src/main/orchestrator/engine/phase.ts';
-import { prepareHosts } from '../../../src/main/orchestrator/operations/install/prepare-hosts.ts';
+import { prepareHosts } from '../../../src/main/orchestrator/operations/converge/prepare-hosts.ts';
 import { previewPlaybook } from '../../../src/main/orchestrator/phases/preview-playbook.ts';
 import { rootContext } from '../../../src/main/platform/call-context.ts';
 import type {

@@ -2,6 +2,7 @@
 cluster_name: ""
 cluster_site: ""
 cluster_data_dir: "/var/lib/rancher/{{ cluster_distribution }}"
+cluster_agent_token: ""
 cluster_config: {}
 cluster_server_config: {}
 cluster_registries: {}

@@ -4,7 +4,8 @@
     path: "/etc/rancher/{{ cluster_distribution }}/config.yaml"
     values: "{{ {'data-dir': cluster_data_dir} | combine(node_configuration_layers) }}"
     secrets:
-      token: "{{ cluster_token }}"
+      token: "{{ cluster_agent_token if cluster_node_role == 'agent' and cluster_agent_token else cluster_token }}"
+      agent-token: "{{ cluster_agent_token if cluster_node_role == 'server' and cluster_agent_token else none }}"
   notify: Restart the running service
 
 # If the site file no longer lists registries, Muster's file is removed. A file from another source stays.

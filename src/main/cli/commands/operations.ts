@@ -1,24 +1,36 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
+import { drainOptionsSchema } from '../../../shared/model/change.ts';
 import type { Cluster } from '../../../shared/model/cluster.ts';
-import { type OperationInfo, operationList } from '../../../shared/operations/index.ts';
+import type { Plan } from '../../../shared/model/plan.ts';
+import { type OperationId, type OperationInfo, operationList } from '../../../shared/operations/index.ts';
 import type { ConfirmationText, OperationOption } from '../../../shared/operations/operation.ts';
+import { LAST_AGENT_RULE } from '../../../shared/rules/converge/check-changes.ts';
+import { isBlocked } from '../../../shared/rules/preflight/preflight.ts';
+import { visible } from '../../../shared/rules/text/plain-text.ts';
+import { changeLines, changeText } from '../../../shared/words/changes.ts';
 import { confirmText, dryRunText, help } from '../../../shared/words/cli.ts';
-import { count } from '../../../shared/words/grammar.ts';
+import { count, sentence } from '../../../shared/words/grammar.ts';
 import { limitText } from '../../../shared/words/limit.ts';
 import { abandonedHosts } from '../../use-cases/runs/cleanups.ts';
 import { dryRun } from '../../use-cases/runs/dry-run.ts';
-import type { StartRequest } from '../../use-cases/runs/runs.ts';
+import {
+  type PlannedReading,
+  planRun,
+  requireSecrets,
+  type StartRequest,
+  startPlannedRun,
+} from '../../use-cases/runs/runs.ts';
 import { clusterNamed } from '../../use-cases/sites/sites.ts';
 import { type CommandContext, type CommandRunner, reportError } from '../command-context.ts';
 import { confirmName } from '../confirm-name.ts';
 import { type ExitCode, exitCodes } from '../exit-codes.ts';
-import { followRun, offerNewCluster, printRunEnd, withoutLines } from '../follow-run.ts';
+import { follow, offerNewCluster, printRunEnd, withoutLines } from '../follow-run.ts';
 import { createDryRunFormatter, summaryLine } from '../output/dry-run.ts';
 import { findingLines } from '../output/findings.ts';
 import { addSiteOptions, clusterFromSiteFile, type SiteOptions, siteArgument } from '../site-argument.ts';
 
 /** The options of `SiteOptions` exist only if the operation takes a site file. */
-interface Flags extends SiteOptions {
+export interface Flags extends SiteOptions {
   readonly pauseBefore: readonly string[];
   readonly pauseBetween: boolean;
   readonly skip: ReadonlyMap<string, string>;
@@ -27,14 +39,21 @@ interface Flags extends SiteOptions {
   readonly limit?: readonly string[];
   readonly newCluster?: string;
   readonly yes?: string;
+  readonly remove?: readonly string[];
+  readonly force?: boolean;
+  readonly drainTimeout?: number;
 }
 
 export const withoutOption = () =>
   new Option('--without <host>', help.options.without).argParser(collect).default([]);
 
 export const operationOptions: Readonly<Record<OperationOption, () => Option>> = {
-  limit: () => new Option('--limit <hosts>', help.options.limit).argParser(parseLimit),
+  limit: () => new Option('--limit <hosts>', help.options.limit).argParser(parseNames),
   'new-cluster': () => new Option('--new-cluster <name>', help.options.newCluster),
+  remove: () => new Option('--remove <nodes>', help.options.remove).argParser(parseNames),
+  force: () => new Option('--force', help.options.force),
+  'drain-timeout': () =>
+    new Option('--drain-timeout <seconds>', help.options.drainTimeout).argParser(parseSeconds),
 };
 
 /** Adds one command for each operation in the registry, such as `muster up` and `muster down`. */
@@ -43,19 +62,30 @@ export function addOperationCommands(program: Command, run: CommandRunner): void
     const command = program.command(operation.command).description(operation.words.help);
     if (operation.argument === 'site-file') addSiteOptions(command.argument('<site.yaml>'));
     else command.argument('[cluster]');
-    if (operation.confirmation !== null) command.option('--yes <name>', help.options.yes);
-    command
-      .option('--dry-run', help.options.dryRun, false)
-      .addOption(withoutOption())
-      .option('--pause-before <phase>', help.options.pauseBefore, collect, [])
-      .option('--pause-between', help.options.pauseBetween, false)
-      .option('--skip <phase=reason>', help.options.skip, parseSkip, new Map());
-    for (const option of operation.options) command.addOption(operationOptions[option]());
+    addRunOptions(command, operation.options);
     // A dry run imports the site file into an in-memory copy of the database.
     command.action((argument: string | undefined, flags: Flags) =>
       run((context) => runOperation(context, operation, argument, flags), flags.dryRun ? 'copy' : 'write'),
     );
   }
+}
+
+export function addRunOptions(command: Command, options: readonly OperationOption[]): Command {
+  command
+    .option('--yes <name>', help.options.yes)
+    .option('--dry-run', help.options.dryRun, false)
+    .addOption(withoutOption())
+    .option('--pause-before <phase>', help.options.pauseBefore, collect, [])
+    .option('--pause-between', help.options.pauseBetween, false)
+    .option('--skip <phase=reason>', help.options.skip, parseSkip, new Map());
+  for (const option of options) command.addOption(operationOptions[option]());
+  return command;
+}
+
+function parseSeconds(value: string): number {
+  const seconds = drainOptionsSchema.shape.timeoutSeconds.safeParse(Number(value));
+  if (seconds.success) return seconds.data;
+  throw new InvalidArgumentError('Expected a number of seconds from 1 to 86400.');
 }
 
 /** Parser for a repeatable option. */
@@ -64,7 +94,7 @@ function collect(value: string, before: readonly string[]): readonly string[] {
 }
 
 /** Also splits at spaces, because PowerShell passes a,b to a script as "a b". */
-function parseLimit(value: string, before: readonly string[] | undefined): readonly string[] {
+function parseNames(value: string, before: readonly string[] | undefined): readonly string[] {
   return [...(before ?? []), ...value.split(/[\s,]+/).filter((name) => name !== '')];
 }
 
@@ -85,31 +115,76 @@ async function runOperation(
   argument: string | undefined,
   flags: Flags,
 ): Promise<ExitCode> {
-  const { pauseBefore, pauseBetween, skip, limit, without, newCluster, yes = null } = flags;
+  const { remove = [], dryRun: isDryRun } = flags;
   const cluster =
     operation.argument === 'site-file' && argument !== undefined
-      ? await clusterFromSiteFile(command, siteArgument(argument, flags))
+      ? await clusterFromSiteFile(command, { ...siteArgument(argument, flags), ...(!isDryRun && { remove }) })
       : clusterNamed(command.app.deps, argument ?? null);
-  const request: StartRequest = {
+  const request = requestFrom(cluster, operation.id, flags);
+  // A dry run needs no confirmation, because it changes nothing.
+  if (isDryRun) return showDryRun(command, request, cluster.name);
+  if (operation.confirmation !== null) {
+    command.print(...confirmationLines(command, operation.confirmation, cluster, flags.without));
+    if (!(await confirmName(command, { clusterName: cluster.name, yes: flags.yes ?? null })))
+      return exitCodes.cancelled;
+  }
+  const planned = await showPlan(command, request);
+  return (await confirmPlan(command, planned, flags))
+    ? followPlan(command, planned, remove)
+    : exitCodes.cancelled;
+}
+
+export function requestFrom(cluster: Cluster, operation: OperationId, flags: Flags): StartRequest {
+  const { pauseBefore, pauseBetween, skip, limit, without, newCluster, force, drainTimeout } = flags;
+  return {
     clusterId: cluster.id,
-    operation: operation.id,
+    operation,
     options: { pauseBefore, pauseBetween, skip },
     limit,
     without,
+    drain: drainOptionsSchema.parse({ force, timeoutSeconds: drainTimeout }),
     ...(newCluster !== undefined && { newCluster }),
   };
-  // A dry run needs no confirmation, because it changes nothing.
-  if (flags.dryRun) return showDryRun(command, request, cluster.name);
-  if (operation.confirmation === null) {
-    command.print(
-      `Cluster ${cluster.name}: ${cluster.distribution} ${cluster.version}`,
-      ...withoutLines(without),
-    );
-  } else {
-    command.print(...confirmationLines(command, operation.confirmation, cluster, without));
-    if (!(await confirmName(command, { clusterName: cluster.name, yes }))) return exitCodes.cancelled;
-  }
-  return printRunEnd(command, await offerNewCluster(command, await followRun(command, request)));
+}
+
+/** Makes the plan and prints its changes. */
+export async function showPlan(command: CommandContext, request: StartRequest): Promise<PlannedReading> {
+  const { app, ctx } = command;
+  await requireSecrets(ctx, app.deps, request.operation);
+  const planned = await planRun(ctx, app.deps, request);
+  const { name, distribution, version } = planned.desired.cluster;
+  if (planned.operation.confirmation === null)
+    command.print(`Cluster ${name}: ${distribution} ${version}`, ...withoutLines(request.without ?? []));
+  printChanges(command, planned.plan);
+  return planned;
+}
+
+export function printChanges(command: CommandContext, { changes = [] }: Plan): void {
+  if (changes.length === 0) return;
+  command.print(`${changeText.title}:`, ...changeLines(changes).map(visible), '');
+  command.json({ type: 'changes', changes });
+}
+
+/** Naming a node is enough to remove it, unless it is the last agent. */
+export async function confirmPlan(
+  command: CommandContext,
+  { plan }: PlannedReading,
+  { yes }: Flags,
+): Promise<boolean> {
+  const lastAgent = plan.findings.find(({ rule }) => rule === LAST_AGENT_RULE);
+  if (lastAgent === undefined || isBlocked(plan.findings)) return true;
+  const warning = sentence(lastAgent.fact);
+  command.print(warning);
+  return confirmName(command, { clusterName: plan.clusterName, yes: yes ?? null, warning });
+}
+
+export async function followPlan(
+  command: CommandContext,
+  planned: PlannedReading,
+  remove: readonly string[],
+): Promise<ExitCode> {
+  const run = await follow(command, (ctx) => startPlannedRun(ctx, command.app.deps, planned, remove));
+  return printRunEnd(command, await offerNewCluster(command, run));
 }
 
 /** Lists every host that would be changed, with its address. */
@@ -136,7 +211,7 @@ function confirmationLines(
   ];
 }
 
-async function showDryRun(
+export async function showDryRun(
   command: CommandContext,
   request: StartRequest,
   clusterName: string,
@@ -156,7 +231,9 @@ async function showDryRun(
   if (findings.some(({ severity }) => severity !== 'ok')) {
     command.print('', 'Findings:', ...findingLines(findings));
   }
-  command.print('', summaryLine(summary));
+  command.print('');
+  printChanges(command, result.plan);
+  command.print(summaryLine(summary));
   if (result.plan.limit !== undefined) command.print(limitText(result.plan.limit));
   if (hostKeys.all().length > known) {
     command.print(dryRunText.hostKeysNotSaved);

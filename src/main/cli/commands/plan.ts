@@ -17,6 +17,7 @@ import {
   type SiteOptions,
   siteArgument,
 } from '../site-argument.ts';
+import { printChanges } from './operations.ts';
 
 export function addPlanCommands(program: Command, run: CommandRunner): void {
   const checkCommand = program
@@ -37,6 +38,7 @@ async function plan(command: CommandContext, args: SiteArgument): Promise<ExitCo
   const cluster = await clusterFromSiteFile(command, args);
   const planned = await planRun(ctx, app.deps, { clusterId: cluster.id, operation: 'install' });
   command.print(...planLines(planned.plan), '');
+  printChanges(command, planned.plan);
   const findings = await runPreflight(ctx, app.deps, planned);
   command.print(`Findings: ${findingCount(findings)}`, ...findingLines(findings));
   command.json({ type: 'plan', plan: { ...planned.plan, findings } });

@@ -1,7 +1,8 @@
 import { type ErrorCode, MusterError } from '../../../shared/model/error.ts';
 import type { Fix } from '../../../shared/model/fix.ts';
 import type { CallContext } from '../../platform/call-context.ts';
-import type { CheckResult } from './phase.ts';
+import { isPauseRequested } from './pause.ts';
+import type { CheckResult, Wait } from './phase.ts';
 
 export type Check = (ctx: CallContext) => Promise<CheckResult>;
 
@@ -41,14 +42,11 @@ export async function precheck(ctx: CallContext, check: Check, pollMs: number): 
   }
 }
 
-export interface Wait {
-  readonly waitingFor: string;
-  readonly lastReason: string;
-}
-
 export interface WaitRequest {
   readonly check: Check;
   readonly pollMs: number;
+  /** Whether cancelling the run ends the wait between two checks. Pausing it does not. */
+  readonly isCancellable?: boolean;
   /** Called when the condition or the reason changes. */
   readonly onWait?: (wait: Wait) => void;
 }
@@ -60,7 +58,7 @@ export interface WaitRequest {
  */
 export async function waitUntilMet(
   ctx: CallContext,
-  { check, pollMs, onWait }: WaitRequest,
+  { check, pollMs, onWait, isCancellable = false }: WaitRequest,
 ): Promise<string> {
   let wait: Wait = { waitingFor: 'an answer', lastReason: 'no answer yet' };
   let fix: Fix | string | undefined;
@@ -84,6 +82,7 @@ export async function waitUntilMet(
       const next = { waitingFor: result.waitingFor, lastReason: result.reason };
       if (next.waitingFor !== wait.waitingFor || next.lastReason !== wait.lastReason) onWait?.(next);
       [wait, fix] = [next, result.fix];
+      if (isCancellable && ctx.stopSoon.aborted && !isPauseRequested(ctx)) throw ctx.stopSoon.reason;
       await ctx.clock.sleep(pollMs, ctx.signal);
     }
   } catch (error) {

@@ -1,3 +1,4 @@
+import { stayingNodes } from '../../../shared/model/node.ts';
 import type { Desired } from './phase.ts';
 
 /** Ids, facts and progress are not settings: they change without the user editing anything. */
@@ -6,6 +7,7 @@ const ignoredFields: ReadonlySet<string> = new Set([
   'siteId',
   'clusterId',
   'status',
+  'reassignment',
   'facts',
   'installationStartedAt',
   'installationFinishedAt',
@@ -17,7 +19,7 @@ const ignoredFields: ReadonlySet<string> = new Set([
 export function desiredSettings({ cluster, nodes }: Desired): Readonly<Record<string, string>> {
   const entries = [
     ...settingsOf('cluster', cluster),
-    ...nodes.flatMap((node) => settingsOf(`nodes.${node.hostname}`, node)),
+    ...stayingNodes(nodes).flatMap((node) => settingsOf(`nodes.${node.hostname}`, node)),
   ];
   return Object.fromEntries(entries.toSorted(([a], [b]) => (a < b ? -1 : 1)));
 }

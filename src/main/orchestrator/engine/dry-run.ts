@@ -15,6 +15,7 @@ import {
   phaseOf,
   type Step,
   toStep,
+  worksWithoutHost,
 } from './phase.ts';
 import { HOST_UNREACHABLE, isSkipped } from './run-state.ts';
 
@@ -107,7 +108,9 @@ async function predictBatch(
 ): Promise<void> {
   ctx.signal.throwIfAborted();
   ctx.stopSoon.throwIfAborted();
-  const skipped = batch.filter(({ nodeId }) => isSkipped(run.tools.desired, nodeId));
+  const skipped = batch.filter(
+    ({ nodeId }) => isSkipped(run.tools.desired, nodeId) && !worksWithoutHost(phase),
+  );
   report(run, phase, skipped, { status: 'skipped', text: HOST_UNREACHABLE });
   const steps = batch.filter((step) => !skipped.includes(step)).map((step) => toStep(step, run.tools));
   if (phase.kind === 'observe') return observe(ctx, phase, steps, run);

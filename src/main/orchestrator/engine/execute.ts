@@ -24,6 +24,7 @@ import {
   rollbackOf,
   type Step,
   toStep,
+  worksWithoutHost,
 } from './phase.ts';
 import { backward, type Direction, type EngineDeps, forward, runBatch } from './run-batch.ts';
 import { HOST_UNREACHABLE, isComplete, isSkipped, type RunState, readRunState } from './run-state.ts';
@@ -120,7 +121,7 @@ async function runPhases(
   deps: EngineDeps,
 ): Promise<number> {
   const phases = run.plan.phases.map((planned) => ({ planned, phase: phaseOf(operation, planned.id) }));
-  skipUnreachableHosts(run, deps);
+  skipUnreachableHosts(run, operation, deps);
   const state = readRunState(deps.journal, run);
   const steps = [...state.steps.values()];
   const started = new Set<StepId>(
@@ -159,10 +160,10 @@ async function runPhases(
   return changed;
 }
 
-function skipUnreachableHosts(run: Run, { journal, tools }: EngineDeps): void {
+function skipUnreachableHosts(run: Run, operation: Operation, { journal, tools }: EngineDeps): void {
   const state = readRunState(journal, run);
-  for (const { id, nodeId } of run.plan.phases.flatMap(({ batches, skip }) =>
-    skip === null ? batches.flat() : [],
+  for (const { id, nodeId } of run.plan.phases.flatMap((phase) =>
+    phase.skip === null && !worksWithoutHost(phaseOf(operation, phase.id)) ? phase.batches.flat() : [],
   )) {
     if (isSkipped(tools.desired, nodeId) && !isComplete(state, id))
       journal.setStep(run.id, id, { status: 'skipped', output: HOST_UNREACHABLE });

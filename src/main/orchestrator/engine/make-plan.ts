@@ -1,3 +1,4 @@
+import { defaultDrain } from '../../../shared/model/change.ts';
 import { MusterError } from '../../../shared/model/error.ts';
 import type { Finding } from '../../../shared/model/finding.ts';
 import { PLAN_VERSION, type Plan, type PlannedPhase } from '../../../shared/model/plan.ts';
@@ -40,7 +41,8 @@ export function makePlan(request: PlanRequest): Plan {
     const batches = limitedBatches(phase, desired).map((batch) => batch.map((step) => ({ ...step })));
     const stepCount = batches.flat().length;
     if (stepCount === 0) return [];
-    const { id, title, purpose, undo, timeout = { seconds: 600 } } = phase;
+    const { id, title, purpose, undo, timeout: declared = { seconds: 600 } } = phase;
+    const timeout = typeof declared === 'function' ? declared(desired) : declared;
     return [
       {
         id,
@@ -68,6 +70,8 @@ export function makePlan(request: PlanRequest): Plan {
     pauseBetween: options.pauseBetween,
     mayCreateCluster: desired.mayCreateCluster === true,
     ...(desired.limit !== undefined && { limit: desired.limit }),
+    ...(desired.changes !== undefined && { changes: desired.changes }),
+    drain: desired.drain ?? defaultDrain,
     phases,
     findings: [...findings],
   };

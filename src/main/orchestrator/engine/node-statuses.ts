@@ -1,5 +1,5 @@
-import type { NodeId, RunId } from '../../../shared/model/ids.ts';
-import type { NodeStatus } from '../../../shared/model/node.ts';
+import type { ClusterId, NodeId, RunId } from '../../../shared/model/ids.ts';
+import type { NodeRole, NodeStatus } from '../../../shared/model/node.ts';
 import { type Clock, isoNow } from '../../platform/clock.ts';
 import type { Journal } from '../../ports/journal.ts';
 import type { NodeStore } from '../../ports/stores.ts';
@@ -15,7 +15,16 @@ export interface NodeStatuses {
   abandon(nodeId: NodeId): void;
   /** Saves a cleanup for the unreachable host of a node that stays in the cluster. */
   saveCleanup(nodeId: NodeId): void;
-  /** Makes a removed node pending again. */
+  /** Gives a host a role in a cluster, with the status `pending` or, if it is still a member, `active`. */
+  place(
+    nodeId: NodeId,
+    placement: {
+      readonly clusterId: ClusterId;
+      readonly role: NodeRole;
+      readonly status: 'pending' | 'active';
+    },
+  ): void;
+  /** Makes a node that was rolled back pending again. One that the user removed stays removed. */
   reopen(nodeId: NodeId): void;
 }
 
@@ -66,8 +75,13 @@ export function createNodeStatuses(deps: {
     fail: (nodeId, reason) => {
       if (nodes.byId(nodeId)?.status !== 'pending') set(nodeId, 'failed', reason);
     },
+    place: (nodeId, placement) => {
+      nodes.place(nodeId, { ...placement, reassignment: null });
+      journal.append(runId, [{ type: 'node', nodeId, status: placement.status }]);
+    },
     reopen: (nodeId) => {
-      if (nodes.byId(nodeId)?.status === 'removed') set(nodeId, 'pending', null);
+      const node = nodes.byId(nodeId);
+      if (node?.status === 'removed' && node.reassignment === null) set(nodeId, 'pending', null);
     },
   };
 }

@@ -1,4 +1,5 @@
 import type { Bundle } from '../../../shared/model/bundle.ts';
+import type { DrainOptions, NodeChange } from '../../../shared/model/change.ts';
 import type { Cluster, InstallStage } from '../../../shared/model/cluster.ts';
 import { MusterError } from '../../../shared/model/error.ts';
 import type { HostFacts } from '../../../shared/model/facts.ts';
@@ -10,14 +11,14 @@ import type { PlannedStep } from '../../../shared/model/plan.ts';
 import type { StepBefore } from '../../../shared/model/run.ts';
 import type { Site } from '../../../shared/model/site.ts';
 import type { OperationInfo } from '../../../shared/operations/index.ts';
-import type { SettingDifference } from '../../../shared/rules/preflight/installed.ts';
+import type { ActualState } from '../../../shared/rules/converge/actual-state.ts';
 import type { CallContext } from '../../platform/call-context.ts';
 import type { BundleLibrary } from '../../ports/bundles.ts';
 import type { ClusterAccess, ClusterNode } from '../../ports/cluster-api.ts';
 import type { ClusterLock, ClusterLocks } from '../../ports/cluster-lock.ts';
 import type { HostTarget } from '../../ports/host-target.ts';
 import type { HostReader, HostWriter } from '../../ports/hosts.ts';
-import type { InstalledNode } from '../../ports/installed-settings.ts';
+import type { DesiredSettings, InstalledSettings } from '../../ports/installed-settings.ts';
 import type {
   PlaybookRequest,
   PlaybookResult,
@@ -26,12 +27,13 @@ import type {
 } from '../../ports/playbook-runner.ts';
 import type { SecretVault } from '../../ports/secrets.ts';
 import type { Stores } from '../../ports/stores.ts';
+import type { NodeStatuses } from './node-statuses.ts';
 
 /** The desired state, frozen when the plan is made. */
 export interface Desired {
   readonly site: Site;
   readonly cluster: Cluster;
-  /** The initial server first, then servers, then agents. */
+  /** The initial server first, then servers, then agents. Includes nodes that are about to leave, with their installed roles. */
   readonly nodes: readonly Node[];
   readonly bundle: Bundle | null;
   readonly targets: ReadonlyMap<NodeId, HostTarget>;
@@ -43,6 +45,35 @@ export interface Desired {
   readonly limit?: readonly string[] | undefined;
   /** Whether the user has typed the cluster's name to create it, although an unreachable host may already run it. */
   readonly mayCreateCluster?: boolean;
+  /** The planned difference to the actual state. Absent if there was no cluster to compare with. */
+  readonly changes?: readonly NodeChange[] | undefined;
+  /** The state that `changes` was planned from. Present only while it is recent enough to spare the run a second reading. */
+  readonly actual?: ActualState | undefined;
+  readonly drain?: DrainOptions | undefined;
+  /** Restart the nodes although no setting requires it. */
+  readonly restart?: boolean | undefined;
+  /** Names of the hosts that were removed while they were down, and have not been wiped. */
+  readonly unwiped?: readonly string[];
+}
+
+/** What an operation found when it compared the desired state with the hosts. */
+export interface Observation {
+  readonly actual: ActualState;
+  readonly changes: readonly NodeChange[];
+  readonly findings: readonly Finding[];
+}
+
+export interface Wait {
+  readonly waitingFor: string;
+  readonly lastReason: string;
+}
+
+/** An etcd snapshot. It can only be restored with the server token of its time. */
+export interface Snapshot {
+  readonly name: string;
+  readonly token: string;
+  /** Passes the file's content to `write`. */
+  read(write: (chunk: Buffer) => void): Promise<void>;
 }
 
 export interface SpareHost {
@@ -97,7 +128,7 @@ export interface ReadTools {
   readonly clusterAccess: ClusterAccess;
   readonly liveCluster: LiveClusterReader;
   readonly bundles: Pick<BundleLibrary, 'verify' | 'filesFor' | 'findGaps' | 'stagingDirectory'>;
-  readonly vault: Pick<SecretVault, 'open' | 'has'>;
+  readonly vault: Pick<SecretVault, 'open' | 'has' | 'protect'>;
   /** Includes the latest saved facts, unlike `desired.nodes`. */
   readonly nodeById: (id: NodeId) => Node;
   /** From reading the bundle before the run. */
@@ -109,8 +140,10 @@ export interface ReadTools {
   /** This run's lock on its cluster. */
   readonly lock: Pick<ClusterLock, 'verify'>;
   readonly locks: Pick<ClusterLocks, 'findConflict'>;
-  /** Lists the settings of an installed node that differ from the desired ones. */
-  readonly compareSettings: (installed: InstalledNode) => readonly SettingDifference[];
+  readonly installedSettings: InstalledSettings;
+  readonly earlierSettings: DesiredSettings['earlier'];
+  /** Whether this run has saved a snapshot on the laptop. */
+  readonly hasSnapshot: () => boolean;
   /** Puts the registration address and the cluster's name into an admin kubeconfig. */
   readonly portableKubeconfig: (text: string, cluster: Cluster, address: string | null) => string;
 }
@@ -130,6 +163,11 @@ export interface WriteTools extends ReadTools {
   readonly playbooks: PlaybookRunner;
   readonly vault: SecretVault;
   readonly stores: Pick<Stores, 'nodes'>;
+  readonly nodeStatuses: NodeStatuses;
+  /** Shows what a step is waiting for in the middle of its change. */
+  readonly reportWait: (stepId: StepId, wait: Wait) => void;
+  /** Saves it encrypted, with the run's other files. */
+  readonly saveSnapshot: (snapshot: Snapshot) => Promise<void>;
   readonly writeReport: () => Promise<void>;
   readonly lock: Pick<ClusterLock, 'verify' | 'acquire'>;
 }
@@ -175,6 +213,11 @@ export interface Preview {
 /** The steps of a batch run together. Batches run one after the other. */
 export type Batches = readonly (readonly PlannedStep[])[];
 
+interface Timeout {
+  readonly seconds: number;
+  readonly secondsPerStep?: number;
+}
+
 interface PhaseBase {
   /** Saved in the journal and typed in options such as --skip. Changing it needs a migration. */
   readonly id: string;
@@ -183,7 +226,7 @@ interface PhaseBase {
   /** What a rollback does, or why there is none. */
   readonly undo: string;
   /** A fixed time plus a time per step; ten minutes when absent. */
-  readonly timeout?: { readonly seconds: number; readonly secondsPerStep?: number };
+  readonly timeout?: Timeout | ((desired: Desired) => Timeout);
   /** Pure. */
   plan(desired: Desired): Batches;
   /** Checks once whether a step is in the desired state. If it throws a retryable error, the engine calls it again. */
@@ -207,6 +250,8 @@ export interface ChangingPhase extends PhaseBase {
   readonly rollback?: PhaseRollback;
   /** Runs again at every resume and rollback, because its result ends with the process, as a lock does. Dry runs omit it. */
   readonly alwaysRuns?: boolean;
+  /** Its steps also run for hosts that are skipped, because they can be completed through the API. */
+  readonly worksWithoutHost?: boolean;
   /** Reads the state before this run first changes a step. It is saved in the journal and passed to the rollback. */
   before?(ctx: CallContext, step: Step, tools: ReadTools): Promise<StepBefore>;
   /** What `run` would change, for a dry run. */
@@ -221,6 +266,12 @@ export type Phase = ReadOnlyPhase | ChangingPhase;
 
 export interface Operation extends OperationInfo {
   readonly phases: readonly Phase[];
+  /** Reads the actual state before the plan is made. Null if there is nothing to compare with. Changes nothing. */
+  observe?(ctx: CallContext, tools: ReadTools): Promise<Observation | null>;
+}
+
+export function worksWithoutHost(phase: Phase): boolean {
+  return phase.kind === 'change' && phase.worksWithoutHost === true;
 }
 
 /** Whether the phase runs again at every resume. Such a phase has nothing to roll back. */

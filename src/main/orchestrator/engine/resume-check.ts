@@ -124,8 +124,10 @@ function checkPhases({ run: { plan }, operation }: ResumeContext): void {
 }
 
 /** A node may be missing only if all its steps are complete. */
-function checkNodes({ run: { plan }, operation, state, desired }: ResumeContext): void {
-  const settings = new Set(desired.nodes.map(({ id }) => id));
+function checkNodes({ run: { plan }, operation, state, desired, removedNodes }: ResumeContext): void {
+  // The process may have died between removing a node and saving its step.
+  const removed = removedNodes.filter(({ reassignment }) => reassignment !== null);
+  const settings = new Set([...desired.nodes, ...removed].map(({ id }) => id));
   const changing = new Set(operation.phases.filter((phase) => !repeats(phase)).map(({ id }) => id));
   const missing = plan.phases
     .filter(({ id }) => changing.has(id))

@@ -283,6 +283,7 @@ class BatchRunner<S extends Step> {
     try {
       evidence = await waitUntilMet(this.#contextOf(step), {
         check: (ctx) => this.#direction.verify(ctx, step),
+        isCancellable: true,
         pollMs: this.#deps.pollMs,
         onWait: (wait) => this.#save(step, { status: 'waiting', ...wait }),
       });

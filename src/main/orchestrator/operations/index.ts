@@ -1,6 +1,6 @@
 import type { OperationId } from '../../../shared/operations/index.ts';
 import type { Operation } from '../engine/phase.ts';
-import { install } from './install/index.ts';
+import { install } from './converge/index.ts';
 import { uninstall } from './uninstall/index.ts';
 
 /** Each operation of `shared/operations` with its phases. */

@@ -1,5 +1,6 @@
 import { MusterError } from '../../../shared/model/error.ts';
 import type { HostFacts } from '../../../shared/model/facts.ts';
+import { phaseText } from '../../../shared/words/phases.ts';
 import type { ReadOnlyPhase } from '../engine/phase.ts';
 import { playbookFinished } from '../waits/playbook-finished.ts';
 import { inOneBatch, nodeOf, targetOf } from './steps.ts';
@@ -10,12 +11,10 @@ const RETRY_FOR_MS = 5000;
 /** Also waits for playbooks that are still running on the hosts. The connections stay open for later phases. */
 export const connect: ReadOnlyPhase = {
   kind: 'observe',
+  ...phaseText.connect,
   id: 'connect',
   // This leaves time for the user to compare host keys. An unreachable host fails sooner.
   timeout: { seconds: 120, secondsPerStep: 60 },
-  title: 'Connect',
-  purpose: 'Connect to every host over SSH and verify its host key.',
-  undo: 'Nothing was changed.',
   plan: (desired) => inOneBatch('connect', desired.nodes, (node) => `Log in to ${node.hostname}`),
   verify: async (ctx, step, tools) => {
     const target = targetOf(tools.desired, nodeOf(step));
@@ -38,18 +37,19 @@ export const connect: ReadOnlyPhase = {
 /** Saves the facts in the database for later phases. */
 export const gatherFacts: ReadOnlyPhase = {
   kind: 'observe',
+  ...phaseText.gatherFacts,
   id: 'gather-facts',
   timeout: { seconds: 60, secondsPerStep: 2 },
-  title: 'Gather facts',
-  purpose: "Read each host's operating system, hardware and installed software.",
-  undo: 'Nothing was changed on the hosts. The saved facts stay.',
   plan: (desired) =>
     inOneBatch('gather-facts', desired.nodes, (node) => `Gather facts from ${node.hostname}`),
   verify: async (ctx, step, tools) => {
     const node = nodeOf(step);
     try {
       const target = targetOf(tools.desired, node);
-      const facts = await tools.hosts.facts(ctx, target, tools.desired.cluster.dataDir);
+      const { actual, cluster } = tools.desired;
+      const host = actual?.nodes.get(node.id)?.host;
+      const facts =
+        host?.status === 'read' ? host.facts : await tools.hosts.facts(ctx, target, cluster.dataDir);
       tools.saveFacts(node.id, facts);
       return { state: 'met', evidence: summary(facts) };
     } catch (error) {

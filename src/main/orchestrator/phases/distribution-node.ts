@@ -1,31 +1,27 @@
+import { createHmac } from 'node:crypto';
 import { fromWireError, MusterError, type WireError } from '../../../shared/model/error.ts';
 import type { StepId } from '../../../shared/model/ids.ts';
-import type { Node } from '../../../shared/model/node.ts';
+import { type Node, stayingNodes } from '../../../shared/model/node.ts';
 import { dataPathsOf, traitsOf } from '../../../shared/rules/cluster/distributions.ts';
 import { clusterDataOf } from '../../../shared/rules/cluster/existing-cluster.ts';
-import { quorumOf } from '../../../shared/rules/cluster/quorum.ts';
+import type { HostsEntry } from '../../../shared/rules/hosts/hosts-file.ts';
 import type { CallContext } from '../../platform/call-context.ts';
 import { withFields } from '../../platform/call-context.ts';
 import { existsCommand } from '../../ports/commands.ts';
-import type { HostsEntry, PlaybookName, PlaybookRequest, TaskEvent } from '../../ports/playbook-runner.ts';
+import type { PlaybookName, PlaybookRequest, TaskEvent } from '../../ports/playbook-runner.ts';
 import { isSelected } from '../engine/limit.ts';
-import type {
-  ApplyResult,
-  CheckResult,
-  Desired,
-  LiveCluster,
-  ReadTools,
-  Step,
-  WriteTools,
-} from '../engine/phase.ts';
+import type { ApplyResult, CheckResult, ReadTools, Step, WriteTools } from '../engine/phase.ts';
 import { isSkipped } from '../engine/run-state.ts';
 import { installedVersion, unitActive } from '../waits/distribution-running.ts';
-import { isVoter, votersOf } from '../waits/etcd.ts';
+import { checkQuorum, readMembers, serverMayRestart, serverVotes } from '../waits/etcd.ts';
 import { firstUnmet } from '../waits/first-unmet.ts';
-import { etcdVoter, findNode, nodeReady } from '../waits/node-conditions.ts';
-import { bundleOf, nodeOf, serversOf, targetOf } from './steps.ts';
+import { nodeRegistered } from '../waits/node-conditions.ts';
+import { bundleOf, currentNodes, nodeOf, targetOf } from './steps.ts';
 
-/** Met if the node has the desired version, its unit is active, it is Ready, and a server is an etcd voter. */
+/**
+ * Met if the node has the desired version, its unit is active, it has registered, and a server is an etcd voter. That is all the
+ * next node needs. The run waits for Ready once, for all nodes.
+ */
 export async function nodeJoined(ctx: CallContext, step: Step, tools: ReadTools): Promise<CheckResult> {
   const { desired } = tools;
   const node = tools.nodeById(nodeOf(step).id);
@@ -33,45 +29,47 @@ export async function nodeJoined(ctx: CallContext, step: Step, tools: ReadTools)
   const unit = traitsOf(desired.cluster.distribution).units[node.role ?? 'agent'];
   // Once this run has changed the host, its facts are out of date.
   const factsSince = step.appliedAt === null ? tools.startedAt : null;
-  const conditions = [
+  return firstUnmet([
     () => installedVersion(ctx, { runner, node, cluster: desired.cluster, factsSince }),
     () => unitActive(ctx, { runner, node, unit, since: step.appliedAt }),
-    async () => nodeReady(await tools.liveCluster(ctx), node, desired.cluster),
-  ];
-  if (node.role === 'server') conditions.push(async () => etcdVoter(await tools.liveCluster(ctx), node));
-  return firstUnmet(conditions);
+    async () => nodeRegistered(await tools.liveCluster(ctx), node, desired.cluster),
+    ...(node.role === 'server' ? [() => serverVotes(ctx, node, tools)] : []),
+  ]);
 }
 
-/**
- * All joined servers must be Ready and etcd voters before another node joins, because joining a degraded cluster can cost its
- * quorum.
- */
-export async function serversAreVoting(
+/** An agent only needs the API. */
+export async function apiIsReady(
   ctx: CallContext,
-  joining: readonly Step[],
+  _batch: readonly Step[],
   tools: ReadTools,
 ): Promise<CheckResult> {
   const live = await tools.liveCluster(ctx);
-  const problem = live.isReachable ? joinProblem(live, joining, tools) : null;
-  if (problem !== null) return { state: 'failed', error: problem };
-  const names = new Set(
-    [...joining.map(nodeOf), ...(await otherEmptyServers(ctx, joining, tools))].map(({ id }) => id),
+  if (live.isReachable) return { state: 'met', evidence: `the API on ${live.via.hostname} is ready` };
+  return {
+    state: 'pending',
+    waitingFor: 'the Kubernetes API',
+    reason: live.reason,
+    fix: 'Start a majority of the servers.',
+  };
+}
+
+/** The quorum gate for a server that joins, or that is a member already and is started again. */
+export async function serverMayJoin(
+  ctx: CallContext,
+  batch: readonly Step[],
+  tools: ReadTools,
+): Promise<CheckResult> {
+  const [server] = batch.map(nodeOf);
+  if (server === undefined) return { state: 'met', evidence: 'no server joins' };
+  const { facts } = tools.nodeById(server.id);
+  if (facts !== null && clusterDataOf(tools.desired.cluster.distribution, facts)?.hasDatastore === true)
+    return serverMayRestart(ctx, server, tools);
+  // They are removed from etcd before the server joins.
+  const empty = await otherEmptyServers(ctx, batch, tools);
+  const members = (await readMembers(ctx, tools))?.filter(
+    ({ name }) => !empty.some(({ hostname }) => hostname === name),
   );
-  const { desired } = tools;
-  const isMember = (server: Node) =>
-    server.isInitial ||
-    tools.nodeById(server.id).status === 'active' ||
-    // A server whose join failed may count for the quorum, and this run will not repair it.
-    (!isSelected(desired, server) && live.isReachable && findNode(live.nodes, server) !== undefined);
-  const present = serversOf(desired).filter(
-    (server) => !names.has(server.id) && !isSkipped(desired, server.id) && isMember(server),
-  );
-  return firstUnmet(
-    present.flatMap((server) => [
-      () => withFix(nodeReady(live, server, desired.cluster), server, desired),
-      () => withFix(etcdVoter(live, server), server, desired),
-    ]),
-  );
+  return checkQuorum(members ?? null, { action: 'add', name: server.hostname }, tools.desired);
 }
 
 /**
@@ -87,7 +85,8 @@ export async function otherEmptyServers(
   const { distribution, dataDir } = desired.cluster;
   if (!joining.some(({ node }) => node?.role === 'server')) return [];
   const empty: Node[] = [];
-  for (const server of serversOf(desired).filter((each) => isSelected(desired, each))) {
+  const servers = currentNodes(tools).filter((each) => each.role === 'server' && each.reassignment === null);
+  for (const server of servers.filter((each) => isSelected(desired, each))) {
     const { id, facts, status } = tools.nodeById(server.id);
     if (isSkipped(desired, id) || status === 'pending' || joining.some(({ nodeId }) => nodeId === id))
       continue;
@@ -98,60 +97,6 @@ export async function otherEmptyServers(
     if (exitCode !== 0) empty.push(server);
   }
   return empty;
-}
-
-/**
- * A dead server still counts as a voter. etcd refuses a new member then ("unhealthy cluster", k3s-io/k3s#10462), and a member that is
- * restarted could cost the quorum.
- */
-function joinProblem(
-  { nodes }: Extract<LiveCluster, { isReachable: true }>,
-  joining: readonly Step[],
-  { desired, nodeById }: ReadTools,
-): MusterError | null {
-  const server = joining.map(nodeOf).find(({ role }) => role === 'server');
-  const dead = nodes.filter(
-    (node) =>
-      isVoter(node) &&
-      desired.nodes.some(({ id, hostname }) => hostname === node.name && isSkipped(desired, id)),
-  );
-  const { voting, healthy } = votersOf(nodes, []);
-  if (server === undefined || dead.length === 0) return null;
-  const { facts } = nodeById(server.id);
-  const isMember =
-    facts !== null && clusterDataOf(desired.cluster.distribution, facts)?.hasDatastore === true;
-  if (isMember && healthy >= quorumOf(voting + 1)) return null;
-  const names = dead.map(({ name }) => name).join(', ');
-  return new MusterError(
-    'cluster-api',
-    `Cannot install ${server.hostname} while an etcd voter is down: ${names}.`,
-    {
-      fix: `Start ${names} again. If a server is permanently lost, remove it from the cluster first: run \`kubectl delete node ${dead[0]?.name}\`.`,
-    },
-  );
-}
-
-function withFix(result: CheckResult, server: Node, desired: Desired): CheckResult {
-  if (result.state !== 'pending') return result;
-  const { hostname } = server;
-  if (!isSelected(desired, server))
-    return {
-      ...result,
-      fix: `No node can join while ${hostname} is down. Start it, or start a new run that includes it.`,
-    };
-  return {
-    ...result,
-    fix: [
-      `No node can join while ${hostname} is down. Start it again.`,
-      `If it is permanently lost, remove it from the cluster with \`kubectl delete node ${hostname}\`.`,
-      {
-        action: 'resume',
-        target: desired.cluster.name,
-        args: ['--without', hostname],
-        purpose: `Then, to continue without ${hostname}`,
-      },
-    ],
-  };
 }
 
 /** Returns the cluster's token. The first call generates one (48 hex digits) and saves it. */
@@ -165,9 +110,15 @@ export function clusterToken(tools: WriteTools): string {
   return token;
 }
 
+/** Derived from the server token, so that every attempt to create the cluster sets the same one. It does not reveal that token. */
+export function agentTokenOf(serverToken: string): string {
+  return createHmac('sha256', serverToken).update('agent-token').digest('hex').slice(0, 48);
+}
+
 export interface PlaybookOptions {
   readonly playbook: PlaybookName;
   readonly token?: string;
+  readonly agentToken?: string;
   /** The address of the server to join through. */
   readonly joinAddress?: string;
   readonly names?: readonly HostsEntry[];
@@ -228,13 +179,14 @@ export function playbookRequest(
     cluster: desired.cluster,
     siteName: desired.site.name,
     hosts: nodes.map((node) => ({ node, target: targetOf(desired, node) })),
-    allNodes: desired.nodes,
+    allNodes: stayingNodes(currentNodes(tools)),
     bundleDirectory: tools.bundles.stagingDirectory,
     ...(options.joinAddress !== undefined && { joinAddress: options.joinAddress }),
     ...(options.token !== undefined && {
       token: options.token,
       imageArchives: imageArchives(tools, options.architecture),
     }),
+    ...(options.agentToken !== undefined && { agentToken: options.agentToken }),
     ...(options.names !== undefined && { names: options.names }),
     ...registryPasswords(tools),
   };

@@ -1,5 +1,6 @@
 import { MusterError } from '../../../shared/model/error.ts';
 import type { Node } from '../../../shared/model/node.ts';
+import { phaseText } from '../../../shared/words/phases.ts';
 import type { CallContext } from '../../platform/call-context.ts';
 import type { ChangingPhase, CheckResult, ReadTools, Step } from '../engine/phase.ts';
 import { allApplied, clusterStep, initialServerOf, targetOf } from './steps.ts';
@@ -8,13 +9,9 @@ import { allApplied, clusterStep, initialServerOf, targetOf } from './steps.ts';
 export const fetchKubeconfig: ChangingPhase = {
   kind: 'change',
   changes: 'laptop',
+  ...phaseText.fetchKubeconfig,
   id: 'fetch-kubeconfig',
   timeout: { seconds: 120 },
-  title: 'Fetch kubeconfig',
-  purpose: 'Save the admin kubeconfig encrypted, with an address that works from other machines.',
-  undo: 'Deletes the saved kubeconfig.',
-  skipWarning:
-    'If you skip this phase, this run does not save the kubeconfig. The next install run fetches it.',
   plan: () => clusterStep('fetch-kubeconfig', 'Fetch and save the kubeconfig'),
   verify: kubeconfigIsSaved,
   run: async (ctx, batch, tools) => {

@@ -10,62 +10,118 @@ import {
 import { mayExist } from '../../../shared/rules/preflight/membership.ts';
 import { type CallContext, withDeadline } from '../../platform/call-context.ts';
 import { mapLimited } from '../../platform/concurrency.ts';
-import { catCommand } from '../../ports/commands.ts';
+import { catCommand, catEachCommand } from '../../ports/commands.ts';
+import type { HostWriter } from '../../ports/hosts.ts';
 import { waitUntilMet } from '../engine/checks.ts';
 import type { CheckResult, LiveCluster, ReadTools, Step, WriteTools } from '../engine/phase.ts';
 import { isSkipped } from '../engine/run-state.ts';
+import { serverMayLeave } from '../waits/etcd.ts';
 import { conditionOf, findNode } from '../waits/node-conditions.ts';
 import { otherEmptyServers, type PlaybookOptions } from './distribution-node.ts';
-import { canLeaveEtcd, removeNode } from './leave-cluster.ts';
-import { initialServerOf, nodeOf, serversOf, targetOf } from './steps.ts';
+import { removedFromCluster, removeNode } from './leave-cluster.ts';
+import { TOKEN_PLACEHOLDER } from './preview-playbook.ts';
+import { binaryOf, initialServerOf, nodeOf, targetOf } from './steps.ts';
 
 const PARALLEL_HOSTS = 20;
 
 /** How long a Node may stay Ready after its host was replaced. Kubernetes notices after 40 s. */
 const NOT_READY_MS = 120_000;
 
-export type JoinAccess = Required<Pick<PlaybookOptions, 'token' | 'joinAddress'>>;
+export type JoinAccess = Required<Pick<PlaybookOptions, 'token' | 'joinAddress'>> &
+  Pick<PlaybookOptions, 'agentToken'>;
 
 /**
- * Reads the join token in its secure form, which contains the hash of the cluster's CA, so a node cannot be misled into joining
- * another cluster (RKE2 docs, token). Any reachable server will do; the initial one is tried first.
- * @throws MusterError `not-found` if the server has no token yet.
+ * What a server needs to join: the token in its secure form, which contains the hash of the cluster's CA, so a node cannot be misled
+ * into joining another cluster (RKE2 docs, token); and the agent token, which must be the same on all servers.
+ * @throws MusterError `not-found` if no reachable server has a token yet.
  */
-export async function joinAccess(
+export async function serverAccess(
   ctx: CallContext,
   joining: readonly Step[],
   tools: ReadTools,
 ): Promise<JoinAccess> {
-  const { desired } = tools;
+  const { server, agent } = await readTokens(ctx, tools);
+  const joinAddress = await joinAddressFor(ctx, joining, tools);
+  return { token: server, joinAddress, ...(agent !== null && { agentToken: passwordOf(agent) }) };
+}
+
+/** Long enough for a slow install. A node that has joined identifies itself with its certificate (k3s-io/k3s#6663). */
+const JOIN_TOKEN_TTL = '1h';
+
+/**
+ * What an agent needs to join. It never gets the server token, which also decrypts the cluster's certificate authorities. A cluster
+ * without an agent token issues a short-lived one, because adding an agent token can break a later restart (rancher/rke2#5785).
+ * @param hosts null for a dry run, which must not create a token.
+ * @throws the errors of {@link serverAccess}.
+ */
+export async function agentAccess(
+  ctx: CallContext,
+  joining: readonly Step[],
+  tools: ReadTools,
+  hosts: HostWriter | null,
+): Promise<JoinAccess> {
+  const { via, agent } = await readTokens(ctx, tools);
+  const joinAddress = await joinAddressFor(ctx, joining, tools);
+  if (agent !== null || hosts === null) return { token: agent ?? TOKEN_PLACEHOLDER, joinAddress };
+  const writer = await hosts.writer(ctx, targetOf(tools.desired, via));
+  const argv = [binaryOf(tools.nodeById(via.id), tools.desired), 'token', 'create', '--ttl', JOIN_TOKEN_TTL];
+  const token = /^K10\S+$/m.exec((await writer.exec(ctx, { argv, sudo: true })).stdout)?.[0];
+  if (token === undefined) {
+    throw new MusterError('node-failed', `${via.hostname} did not issue a join token.`, {
+      fix: `To see why, run \`sudo ${argv.join(' ')}\` on ${via.hostname}.`,
+    });
+  }
+  tools.vault.protect(passwordOf(token));
+  return { token, joinAddress };
+}
+
+async function joinAddressFor(ctx: CallContext, joining: readonly Step[], tools: ReadTools): Promise<string> {
+  return (
+    tools.desired.cluster.apiAddress ?? joinServer(await tools.liveCluster(ctx), joining, tools).internalIp
+  );
+}
+
+/** A server to join through that is not itself joining. One that is about to leave is the last choice. */
+function joinServer(live: LiveCluster, joining: readonly Step[], tools: ReadTools): Node {
+  if (!live.isReachable) return initialServerOf(tools.desired);
+  const servers = [live.via, ...tools.desired.nodes]
+    .map(({ id }) => tools.nodeById(id))
+    .filter(({ id, role, status }) => role === 'server' && (id === live.via.id || status === 'active'))
+    .filter(({ id }) => !isSkipped(tools.desired, id) && !joining.some(({ nodeId }) => nodeId === id));
+  return (
+    servers.find(({ reassignment }) => reassignment === null) ?? servers[0] ?? initialServerOf(tools.desired)
+  );
+}
+
+/** Reads the tokens from any reachable server. `agent` is null if the cluster has no agent token. */
+export async function readTokens(
+  ctx: CallContext,
+  tools: ReadTools,
+): Promise<{ readonly via: Node; readonly server: string; readonly agent: string | null }> {
+  const { desired, hosts, vault } = tools;
   const live = await tools.liveCluster(ctx);
-  const server = live.isReachable ? live.via : initialServerOf(desired);
-  const token = await readToken(ctx, server, tools);
-  return { token, joinAddress: desired.cluster.apiAddress ?? joinServer(live, joining, tools).internalIp };
-}
-
-/** A server to join through that is not itself joining. */
-function joinServer(live: LiveCluster, joining: readonly Step[], { desired }: ReadTools): Node {
-  const initial = initialServerOf(desired);
-  if (!live.isReachable) return initial;
-  const isJoining = ({ id }: Node) => joining.some(({ nodeId }) => nodeId === id);
-  const isReady = (node: Node) => {
-    const found = findNode(live.nodes, node);
-    return found !== undefined && conditionOf(found, 'Ready')?.status === 'True';
-  };
-  const servers = [live.via, ...serversOf(desired)].filter((server) => !isJoining(server));
-  return servers.find(isReady) ?? initial;
-}
-
-async function readToken(ctx: CallContext, server: Node, { desired, hosts }: ReadTools): Promise<string> {
+  const via = live.isReachable ? live.via : initialServerOf(desired);
   const { distribution, dataDir } = desired.cluster;
-  const path = dataPathsOf(distribution, dataDir).serverToken;
-  const runner = await hosts.reader(ctx, targetOf(desired, server));
-  const { stdout } = await runner.read(ctx, catCommand(path));
-  const token = stdout.trim();
-  if (token.startsWith('K10')) return token;
-  throw new MusterError('not-found', `${server.hostname} has no join token in ${path}.`, {
-    fix: `Check that ${traitsOf(distribution).units.server} is running on ${server.hostname}, then try again.`,
-  });
+  const { serverToken, agentToken } = dataPathsOf(distribution, dataDir);
+  const runner = await hosts.reader(ctx, targetOf(desired, via));
+  const { stdout } = await runner.read(ctx, catEachCommand([serverToken, agentToken]));
+  const [server = '', agent = ''] = stdout.split('\0').map((text) => text.trim());
+  if (!server.startsWith('K10')) {
+    throw new MusterError('not-found', `${via.hostname} has no join token in ${serverToken}.`, {
+      fix: `Check that ${traitsOf(distribution).units.server} is running on ${via.hostname}, then try again.`,
+    });
+  }
+  vault.protect(passwordOf(server));
+  // Without an agent token, the file is a link to the server token.
+  if (!agent.startsWith('K10') || passwordOf(agent) === passwordOf(server))
+    return { via, server, agent: null };
+  vault.protect(passwordOf(agent));
+  return { via, server, agent };
+}
+
+/** A secure token is `K10<hash>::<user>:<password>`. A short-lived one has no user. */
+function passwordOf(token: string): string {
+  return token.replace(/^K10\w*::(?:(?:server|node):)?/, '');
 }
 
 /**
@@ -128,13 +184,14 @@ export async function initialServerPlaybook(
 ): Promise<InitialServerPlaybook> {
   const { cluster } = tools.desired;
   const { facts } = tools.nodeById(initialServerOf(tools.desired).id);
-  if (facts !== null && clusterDataOf(cluster.distribution, facts)?.hasDatastore === true)
-    return playbookFromConfig(ctx, tools);
+  const hasData = facts !== null && clusterDataOf(cluster.distribution, facts)?.hasDatastore === true;
+  const configured = hasData ? await playbookFromConfig(ctx, tools) : null;
+  if (configured !== null) return configured;
   if (!(await mustJoin(ctx, tools))) return { playbook: 'install_initial_server' };
-  const { token } = await joinAccess(ctx, batch, tools);
+  const access = await serverAccess(ctx, batch, tools);
   // Never use the cluster's API address: a load balancer could route the server to itself.
   const joinAddress = joinServer(await tools.liveCluster(ctx), batch, tools).internalIp;
-  return { playbook: 'install_joining_servers', token, joinAddress };
+  return { playbook: 'install_joining_servers', ...access, joinAddress };
 }
 
 type InitialServerPlaybook = PlaybookOptions & {
@@ -142,20 +199,24 @@ type InitialServerPlaybook = PlaybookOptions & {
 };
 
 /**
- * An initial server that has data keeps the token and the join address of its configuration. Its data opens only with that token, and without the
+ * An initial server that has data keeps the tokens and the join address of its configuration. Its data opens only with that token, and without the
  * address it would start a second cluster if it lost the data again.
+ * @returns null if it has no configuration.
  */
 async function playbookFromConfig(
   ctx: CallContext,
-  { desired, hosts }: ReadTools,
-): Promise<InitialServerPlaybook> {
+  { desired, hosts, vault }: ReadTools,
+): Promise<InitialServerPlaybook | null> {
   const runner = await hosts.reader(ctx, targetOf(desired, initialServerOf(desired)));
   const { stdout } = await runner.read(ctx, catCommand(traitsOf(desired.cluster.distribution).configFile));
   const token = /^token: *["']?([^\s"']+)/m.exec(stdout)?.[1];
   const joinAddress = /^server: *["']?https:\/\/\[?([\w.:-]+?)\]?:\d+["']?$/m.exec(stdout)?.[1];
-  if (token === undefined) return { playbook: 'install_initial_server' };
-  if (joinAddress === undefined) return { playbook: 'install_initial_server', token };
-  return { playbook: 'install_joining_servers', token, joinAddress };
+  const agentToken = /^agent-token: *["']?([^\s"']+)/m.exec(stdout)?.[1];
+  if (token === undefined) return null;
+  if (agentToken !== undefined) vault.protect(agentToken);
+  const tokens = { token, ...(agentToken !== undefined && { agentToken }) };
+  if (joinAddress === undefined) return { playbook: 'install_initial_server', ...tokens };
+  return { playbook: 'install_joining_servers', ...tokens, joinAddress };
 }
 
 /**
@@ -173,7 +234,7 @@ export async function removeReplacedNodes(
     const { cluster } = tools.desired;
     if (node.facts === null || clusterDataOf(cluster.distribution, node.facts) !== null) continue;
     const live = await tools.liveCluster(ctx);
-    if (!live.isReachable || findNode(live.nodes, node) === undefined) continue;
+    if (!live.isReachable || (await removedFromCluster(ctx, node, tools, live)).state === 'met') continue;
     // The saved facts are from the start of the run. A node that was starting then has joined since.
     const facts = await tools.hosts.facts(ctx, targetOf(tools.desired, node));
     if (clusterDataOf(cluster.distribution, facts) !== null) continue;
@@ -183,6 +244,7 @@ export async function removeReplacedNodes(
       waitUntilMet(limited, {
         check: async (pollCtx) => replaceable(pollCtx, node, tools),
         pollMs: 1000,
+        isCancellable: true,
         onWait: ({ waitingFor, lastReason }) =>
           ctx.progress({ text: `Waiting for ${waitingFor}: ${lastReason}` }),
       }),
@@ -204,6 +266,6 @@ async function replaceable(ctx: CallContext, node: Node, tools: ReadTools): Prom
     };
   }
   return node.role === 'server'
-    ? canLeaveEtcd(ctx, node, tools, live)
+    ? serverMayLeave(ctx, node, tools)
     : { state: 'met', evidence: 'the old node is down' };
 }

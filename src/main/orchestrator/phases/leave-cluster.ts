@@ -3,10 +3,12 @@ import { commandStep } from '../../../shared/model/fix.ts';
 import type { Node } from '../../../shared/model/node.ts';
 import { traitsOf } from '../../../shared/rules/cluster/distributions.ts';
 import type { CallContext } from '../../platform/call-context.ts';
-import type { ClusterApi } from '../../ports/cluster-api.ts';
+import type { ClusterApi, ClusterNode } from '../../ports/cluster-api.ts';
 import { waitUntilMet } from '../engine/checks.ts';
+import { interruptible } from '../engine/pause.ts';
 import type { CheckResult, LiveCluster, ReadTools, WriteTools } from '../engine/phase.ts';
-import { checkQuorumWithout, etcdMembers, membersOf, nodeDeleted } from '../waits/etcd.ts';
+import { etcdMembers, membersOf, nodeDeleted, serverMayLeave } from '../waits/etcd.ts';
+import { findNode } from '../waits/node-conditions.ts';
 import { targetOf } from './steps.ts';
 
 /** Each poll makes one or two API requests. */
@@ -23,10 +25,8 @@ export async function removedFromCluster(
 ): Promise<CheckResult> {
   const out = await nodeAndMemberDeleted(ctx, node, tools, live);
   if (out.state !== 'met' || !live.isReachable) return out;
-  const { nodePasswordSecretSuffix } = traitsOf(tools.desired.cluster.distribution);
   const api = await apiOf(ctx, tools, live);
-  const secret = { namespace: 'kube-system', name: `${node.hostname}${nodePasswordSecretSuffix}` };
-  if (!(await api.hasSecret(ctx, secret))) return out;
+  if (!(await api.hasSecret(ctx, nodePasswordOf(node, tools)))) return out;
   return {
     state: 'pending',
     waitingFor: `${node.hostname} to be removed from the cluster`,
@@ -34,20 +34,41 @@ export async function removedFromCluster(
   };
 }
 
-/** Whether a server can leave etcd now, based on the live state of the cluster and of etcd. */
-export async function canLeaveEtcd(
+function nodePasswordOf({ hostname }: Node, { desired }: ReadTools) {
+  return {
+    namespace: 'kube-system',
+    name: `${hostname}${traitsOf(desired.cluster.distribution).nodePasswordSecretSuffix}`,
+  };
+}
+
+/** The Kubernetes API, through any server. @throws MusterError `cluster-api`, which is retryable, if none answers. */
+export async function connectApi(ctx: CallContext, tools: ReadTools): Promise<ClusterApi> {
+  return apiOf(ctx, tools, requireReachable(await tools.liveCluster(ctx)));
+}
+
+/** The node as the API reports it now. @throws the errors of {@link connectApi}. */
+export async function readNode(
   ctx: CallContext,
   node: Node,
   tools: ReadTools,
-  live: LiveCluster,
-): Promise<CheckResult> {
-  return checkQuorumWithout(live, node, live.isReachable ? await etcdMembers(ctx, tools, live.via) : []);
+): Promise<ClusterNode | undefined> {
+  return findNode(requireReachable(await currentCluster(ctx, tools)).nodes, node);
+}
+
+function requireReachable(live: LiveCluster): ReachableCluster {
+  if (live.isReachable) return live;
+  throw new MusterError('cluster-api', `The Kubernetes API is unreachable: ${live.reason}`, {
+    fix: 'Check the network, and that a majority of the servers is running.',
+    retryable: true,
+  });
 }
 
 /** Removes a node from the cluster and waits until it is gone. For an agent, this does nothing if the API is unreachable. */
 export async function removeNode(ctx: CallContext, node: Node, tools: WriteTools): Promise<void> {
   const live = await deleteNodeAndMember(ctx, node, tools);
   if (live === null) return;
+  // The cluster deletes it with the Node, but needs ten minutes if the node never registered.
+  await (await apiOf(ctx, tools, live)).deleteSecret(ctx, nodePasswordOf(node, tools));
   await waitUntil(ctx, async (pollCtx) =>
     removedFromCluster(pollCtx, node, tools, await recentCluster(pollCtx, tools)),
   );
@@ -55,16 +76,13 @@ export async function removeNode(ctx: CallContext, node: Node, tools: WriteTools
 
 /** Removes a node whose host is unreachable. A server is removed only when etcd keeps its quorum without it. */
 export async function removeUnreachableNode(ctx: CallContext, node: Node, tools: WriteTools): Promise<void> {
-  if (node.role === 'server') {
-    await waitUntil(ctx, async (pollCtx) =>
-      canLeaveEtcd(pollCtx, node, tools, await currentCluster(pollCtx, tools)),
-    );
-  }
+  if (node.role === 'server')
+    await waitUntil(interruptible(ctx), (pollCtx) => serverMayLeave(pollCtx, node, tools));
   await removeNode(ctx, node, tools);
 }
 
 /**
- * Waits until a server can leave etcd, removes it while its service is running, then stops the service immediately. Otherwise
+ * Removes a node while its service is running, then stops the service immediately. A server waits for the quorum gate first. Otherwise
  * systemd would restart it within seconds, before a playbook gets that far, and it would rejoin (RKE2 docs: removing servers).
  * A server that has already left is stopped too, because the run that removed it may have died in between. After a stop request, no
  * further server leaves.
@@ -74,13 +92,11 @@ export async function leaveAndStop(ctx: CallContext, node: Node, tools: WriteToo
   const before = await currentCluster(ctx, tools);
   const isGone = before.isReachable && (await nodeAndMemberDeleted(ctx, node, tools, before)).state === 'met';
   if (!isGone) {
-    const stoppable = { ...ctx, signal: AbortSignal.any([ctx.signal, ctx.stopSoon]) };
-    await waitUntil(stoppable, async (pollCtx) =>
-      canLeaveEtcd(pollCtx, node, tools, await currentCluster(pollCtx, tools)),
-    );
+    if (node.role === 'server')
+      await waitUntil(interruptible(ctx), (pollCtx) => serverMayLeave(pollCtx, node, tools));
     await deleteNodeAndMember(ctx, node, tools);
   }
-  const unit = traitsOf(tools.desired.cluster.distribution).units.server;
+  const unit = traitsOf(tools.desired.cluster.distribution).units[node.role ?? 'agent'];
   const writer = await tools.hosts.writer(ctx, targetOf(tools.desired, node));
   // Exit code 1 means that the unit does not exist, because its install was interrupted.
   const argv = ['systemctl', 'disable', '--now', '--no-block', '--', `${unit}.service`];

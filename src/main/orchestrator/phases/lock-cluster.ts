@@ -1,5 +1,6 @@
 import type { Node } from '../../../shared/model/node.ts';
 import { type LockScope, lockedNodes, locksCluster } from '../../../shared/rules/runs/lock.ts';
+import { phaseText } from '../../../shared/words/phases.ts';
 import type { CallContext } from '../../platform/call-context.ts';
 import type { ChangingPhase, Desired, LiveCluster, ReadTools } from '../engine/phase.ts';
 import { isSkipped } from '../engine/run-state.ts';
@@ -15,11 +16,9 @@ export const lockCluster: ChangingPhase = {
   // The lease files last only as long as the run, so the hosts do not count as changed.
   changes: 'laptop',
   alwaysRuns: true,
+  ...phaseText.lockCluster,
   id: 'lock-cluster',
   timeout: { seconds: 60 },
-  title: 'Lock cluster',
-  purpose: 'Prevent other laptops from changing this cluster at the same time.',
-  undo: 'The lock is released at the end of every run.',
   plan: ({ cluster, nodes }) =>
     nodes.length === 0
       ? []
@@ -72,6 +71,8 @@ async function scopeOf(ctx: CallContext, tools: ReadTools): Promise<LockScope> {
  * always counts, because the API that does not list it may be that of a second, empty cluster.
  */
 export function countsForMajority(server: Node, desired: Desired, live: LiveCluster): boolean {
+  // A dead server that is being removed still counts as a member, which is the majority that two locks must share.
+  if (server.reassignment !== null && isSkipped(desired, server.id) && live.isReachable) return false;
   if (server.status === 'active' || server.facts?.clusterData.some(({ hasDatastore }) => hasDatastore))
     return true;
   const isOutside = live.isReachable && findNode(live.nodes, server) === undefined;

@@ -1,17 +1,21 @@
-import { MusterError } from '../../../shared/model/error.ts';
+import { fromWireError, MusterError } from '../../../shared/model/error.ts';
 import type { Finding } from '../../../shared/model/finding.ts';
-import type { Node } from '../../../shared/model/node.ts';
+import { desiredRoleOf, type Node } from '../../../shared/model/node.ts';
 import { clusterDataOf } from '../../../shared/rules/cluster/existing-cluster.ts';
+import { isOccupied } from '../../../shared/rules/cluster/lifecycle.ts';
+import { checkUnplanned } from '../../../shared/rules/converge/check-changes.ts';
+import { isInstalled } from '../../../shared/rules/preflight/installed.ts';
 import { checkLimit } from '../../../shared/rules/preflight/limit.ts';
 import { checkNewCluster, spareHostsFinding } from '../../../shared/rules/preflight/membership.ts';
 import { checkPreflight, isBlocked } from '../../../shared/rules/preflight/preflight.ts';
 import { inspectedNodes, type PreflightInput } from '../../../shared/rules/preflight/rule.ts';
 import { lockedNodes } from '../../../shared/rules/runs/lock.ts';
+import { phaseText } from '../../../shared/words/phases.ts';
 import { type CallContext, withDeadline } from '../../platform/call-context.ts';
 import { mapLimited } from '../../platform/concurrency.ts';
 import type { ReadOnlyPhase, ReadTools, SpareHost } from '../engine/phase.ts';
-import { isSkipped } from '../engine/run-state.ts';
-import { checkInstalledNodes } from './installed-nodes.ts';
+import { HOST_UNREACHABLE, isSkipped } from '../engine/run-state.ts';
+import { compareWithActual, readActualState } from './actual-state.ts';
 import { clusterStep, targetOf } from './steps.ts';
 
 const PARALLEL_HOSTS = 20;
@@ -21,11 +25,9 @@ const SPARE_HOSTS_MS = 30_000;
 /** A blocking finding stops the run here. */
 export const preflight: ReadOnlyPhase = {
   kind: 'observe',
+  ...phaseText.preflight,
   id: 'preflight',
   timeout: { seconds: 60 },
-  title: 'Preflight',
-  purpose: 'Check the hosts, topology and bundle before anything is changed.',
-  undo: 'Nothing was changed.',
   plan: (desired) => clusterStep('preflight', `Run preflight checks for ${desired.cluster.name}`),
   verify: async (ctx, _step, tools) => {
     const { cluster, nodes, bundle } = tools.desired;
@@ -54,29 +56,51 @@ export const preflight: ReadOnlyPhase = {
 };
 
 /**
- * All checks that need facts from hosts, for a run and for `muster check`. Findings about skipped hosts are omitted.
- * @param ofRun findings that only apply to a run.
+ * All checks that need facts from hosts, for a run and for `muster check`. The hardware and software of skipped and leaving hosts do not matter.
+ * @param ofRun findings that only apply to a run; null outside a run.
  * @returns with `locked`, the error to report instead of the findings, because another run is changing the hosts.
  */
 export async function checkHosts(
   ctx: CallContext,
   input: PreflightInput,
   tools: ReadTools,
-  ofRun: readonly Finding[] = [],
+  ofRun: readonly Finding[] | null = null,
 ): Promise<{ readonly findings: readonly Finding[]; readonly locked: MusterError | null }> {
   const { desired } = tools;
-  const skipped = new Set(
-    desired.nodes.flatMap(({ id, hostname }) => (isSkipped(desired, id) ? [hostname] : [])),
+  const ignored = new Set(
+    desired.nodes.flatMap((node) =>
+      isSkipped(desired, node.id) || desiredRoleOf(node) === null ? [node.hostname] : [],
+    ),
   );
-  const reached = inspectedNodes(input).map(({ node, facts }) => ({ ...node, facts }));
   const findings = [
     ...tools.bundleFindings,
-    ...checkPreflight(input),
-    ...ofRun,
+    ...checkPreflight(input).filter(({ subject }) => subject.kind !== 'node' || !ignored.has(subject.name)),
+    ...(ofRun ?? []),
     ...(await checkSpareHosts(ctx, input, tools)),
-    ...(await checkInstalledNodes(ctx, reached, tools)),
-  ].filter(({ subject }) => subject.kind !== 'node' || !skipped.has(subject.name));
+    ...(await checkInstalledNodes(ctx, input, tools, ofRun !== null)),
+  ];
   return { findings, locked: isBlocked(findings) ? await findOtherRun(ctx, input, tools) : null };
+}
+
+/** Compares the installed nodes with the desired state. In a run, every difference must be in its plan. */
+async function checkInstalledNodes(
+  ctx: CallContext,
+  input: PreflightInput,
+  tools: ReadTools,
+  isRun: boolean,
+): Promise<readonly Finding[]> {
+  const { desired } = tools;
+  if (!desired.nodes.some(({ status }) => isOccupied(status))) return [];
+  const factsOf = async ({ id }: Node) => {
+    const { facts = null, error = null } = input.nodes.find(({ node }) => node.id === id) ?? {};
+    if (facts !== null) return facts;
+    throw fromWireError(error ?? { code: 'host-unreachable', message: HOST_UNREACHABLE, retryable: true });
+  };
+  const actual = desired.actual ?? (await readActualState(ctx, tools, factsOf));
+  const { changes, findings } = await compareWithActual(ctx, actual, tools);
+  // An install that has no cluster to compare with writes the configuration of every node that has not joined yet.
+  const installs = changes.filter(({ nodeId }) => !isInstalled(tools.nodeById(nodeId), desired.cluster));
+  return [...findings, ...checkUnplanned(changes, isRun ? (desired.changes ?? installs) : null)];
 }
 
 /**
@@ -131,7 +155,7 @@ function blockedError(blocking: readonly Finding[]): MusterError {
   const [first] = blocking;
   const count = blocking.length === 1 ? '1 finding blocks' : `${blocking.length} findings block`;
   const example = first === undefined ? '' : `: ${first.rule} ${first.subject.name}: ${first.fact}`;
-  return new MusterError('preflight-blocked', `${count} the install${example}`, {
+  return new MusterError('preflight-blocked', `${count} the run${example}`, {
     fix: 'Fix the problems in the findings. Nothing was changed on any host.',
   });
 }

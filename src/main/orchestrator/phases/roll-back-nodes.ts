@@ -1,6 +1,7 @@
 import type { StepId } from '../../../shared/model/ids.ts';
 import type { StepBefore } from '../../../shared/model/run.ts';
 import { dataPathsOf, traitsOf } from '../../../shared/rules/cluster/distributions.ts';
+import type { Member } from '../../../shared/rules/cluster/quorum.ts';
 import type { CallContext } from '../../platform/call-context.ts';
 import { existsCommand, unitsCommand } from '../../ports/commands.ts';
 import type {
@@ -15,18 +16,12 @@ import type {
   WriteTools,
 } from '../engine/phase.ts';
 import { distributionAbsent, distributionStopped } from '../waits/distribution-absent.ts';
-import { isHealthyVoter, isLastNode } from '../waits/etcd.ts';
+import { checkQuorum, isLastNode, readMembers } from '../waits/etcd.ts';
 import { firstUnmet } from '../waits/first-unmet.ts';
-import { conditionOf } from '../waits/node-conditions.ts';
+import { conditionOf, isServer } from '../waits/node-conditions.ts';
 import { playbookFinished } from '../waits/playbook-finished.ts';
 import { runPlaybook } from './distribution-node.ts';
-import {
-  canLeaveEtcd,
-  leaveAndStop,
-  removedFromCluster,
-  removeNode,
-  removeUnreachableNode,
-} from './leave-cluster.ts';
+import { leaveAndStop, removedFromCluster, removeNode, removeUnreachableNode } from './leave-cluster.ts';
 import { applyEach, nodeOf, serversOf, targetOf } from './steps.ts';
 
 const PARALLEL_AGENTS = 10;
@@ -60,10 +55,10 @@ export const joiningServersRollback = {
   singleBatch: true,
   removeFromCluster: leaveCluster,
   gate: async (ctx, batch, tools) => {
-    const live = await tools.liveCluster(ctx);
-    const [first] = inLeavingOrder(live, batch);
+    const members = await readMembers(ctx, tools);
+    const [first] = inLeavingOrder(members, batch);
     if (first === undefined) return { state: 'met', evidence: 'no server to remove' };
-    return canLeaveEtcd(ctx, nodeOf(first), tools, live);
+    return checkQuorum(members, { action: 'remove', name: nodeOf(first).hostname }, tools.desired);
   },
   isUndone: (ctx, step, tools) =>
     firstUnmet([
@@ -71,7 +66,7 @@ export const joiningServersRollback = {
       async () => removedFromCluster(ctx, nodeOf(step), tools, await tools.liveCluster(ctx)),
     ]),
   undo: async (ctx, batch, tools) => {
-    const order = inLeavingOrder(await tools.liveCluster(ctx), batch);
+    const order = inLeavingOrder(await readMembers(ctx, tools), batch);
     const left = await applyEach(order, 1, (step) => leaveAndStop(ctx, nodeOf(step), tools));
     const removed = batch.filter(({ id }) => left.get(id)?.ok === true);
     if (removed.length === 0) return left;
@@ -114,7 +109,9 @@ function clusterStays(live: LiveCluster, leaving: readonly UndoStep[], tools: Re
   if (leaving.some(({ before }) => before.clusterExisted === true)) return true;
   const names = new Set(leaving.map((step) => nodeOf(step).hostname));
   if (live.isReachable)
-    return live.nodes.some((node) => !names.has(node.name) && conditionOf(node, 'EtcdIsVoter') !== undefined);
+    return live.nodes.some(
+      (node) => !names.has(node.name) && (isServer(node) || conditionOf(node, 'EtcdIsVoter') !== undefined),
+    );
   return serversOf(tools.desired).some(
     ({ id, hostname }) => !names.has(hostname) && tools.nodeById(id).status === 'active',
   );
@@ -124,8 +121,9 @@ function clusterStays(live: LiveCluster, leaving: readonly UndoStep[], tools: Re
  * Unhealthy servers leave first, because no other server can leave while they count as voters. The rest keep their order: last
  * joined first.
  */
-function inLeavingOrder(live: LiveCluster, batch: readonly Step[]): readonly Step[] {
-  const isHealthy = (step: Step) => live.isReachable && isHealthyVoter(live, nodeOf(step));
+function inLeavingOrder(members: readonly Member[] | null, batch: readonly Step[]): readonly Step[] {
+  const isHealthy = (step: Step) =>
+    members?.find(({ name }) => name === nodeOf(step).hostname)?.isHealthy === true;
   return batch.toSorted((one, other) => Number(isHealthy(one)) - Number(isHealthy(other)));
 }
 
@@ -134,7 +132,7 @@ function uninstall(ctx: CallContext, batch: readonly Step[], tools: WriteTools) 
 }
 
 /** Met when RKE2 or K3s is uninstalled and none of its processes is running. */
-async function hostIsClean(ctx: CallContext, step: Step, tools: ReadTools): Promise<CheckResult> {
+export async function hostIsClean(ctx: CallContext, step: Step, tools: ReadTools): Promise<CheckResult> {
   const { desired } = tools;
   const node = tools.nodeById(nodeOf(step).id);
   const runner = await tools.hosts.reader(ctx, targetOf(desired, node));

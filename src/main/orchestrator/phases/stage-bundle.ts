@@ -1,12 +1,14 @@
 import type { BundleFile } from '../../../shared/model/bundle.ts';
 import { MusterError } from '../../../shared/model/error.ts';
+import { phaseText } from '../../../shared/words/phases.ts';
 import { mebibytes } from '../../../shared/words/units.ts';
+import type { CallContext } from '../../platform/call-context.ts';
 import { mapLimited } from '../../platform/concurrency.ts';
 import type { StagingGap } from '../../ports/bundles.ts';
 import { existsCommand } from '../../ports/commands.ts';
-import type { ChangingPhase, Preview, ReadTools, Step } from '../engine/phase.ts';
+import type { ChangingPhase, Preview, ReadTools, Step, WriteTools } from '../engine/phase.ts';
 import { nodeJoined } from './distribution-node.ts';
-import { applyEach, bundleOf, inOneBatch, nodeOf, targetOf } from './steps.ts';
+import { applyEach, bundleOf, changedNodes, inOneBatch, nodeOf, targetOf } from './steps.ts';
 
 /** The bottleneck is the laptop's network link, not the hosts. */
 const PARALLEL_UPLOADS = 4;
@@ -36,6 +38,13 @@ function previewUpload(
   };
 }
 
+/** Uploads the files that the host does not have yet. */
+export async function uploadBundle(ctx: CallContext, step: Step, tools: WriteTools): Promise<void> {
+  const writer = await tools.hosts.writer(ctx, targetOf(tools.desired, nodeOf(step)));
+  const gaps = await tools.bundles.findGaps(ctx, writer, filesOf(step, tools));
+  await tools.bundles.stage(ctx, writer, { bundle: bundleOf(tools.desired), gaps });
+}
+
 /**
  * Uploads only missing files. Installed nodes are not checked: hashing gigabytes would be the slowest part of a run that changes
  * nothing.
@@ -43,12 +52,15 @@ function previewUpload(
 export const stageBundle: ChangingPhase = {
   kind: 'change',
   changes: 'hosts',
+  ...phaseText.stageBundle,
   id: 'stage-bundle',
   timeout: { seconds: 600, secondsPerStep: 300 },
-  title: 'Stage bundle',
-  purpose: 'Upload the bundle to every node and verify its checksums there.',
-  undo: 'Removes the uploaded bundle.',
-  plan: (desired) => inOneBatch('stage-bundle', desired.nodes, (node) => `Upload bundle to ${node.hostname}`),
+  plan: (desired) =>
+    inOneBatch(
+      'stage-bundle',
+      desired.changes === undefined ? desired.nodes : changedNodes(desired, 'join-servers', 'join-agents'),
+      (node) => `Upload bundle to ${node.hostname}`,
+    ),
   verify: async (ctx, step, tools) => {
     if (step.appliedAt === null) {
       const result = await nodeJoined(ctx, step, tools);
@@ -81,12 +93,7 @@ export const stageBundle: ChangingPhase = {
       const gaps = await tools.bundles.findGaps(ctx, reader, files);
       return { nodeId: step.nodeId, ...previewUpload(gaps, files, tools.bundles.stagingDirectory) };
     }),
-  run: (ctx, batch, tools) =>
-    applyEach(batch, PARALLEL_UPLOADS, async (step) => {
-      const writer = await tools.hosts.writer(ctx, targetOf(tools.desired, nodeOf(step)));
-      const gaps = await tools.bundles.findGaps(ctx, writer, filesOf(step, tools));
-      await tools.bundles.stage(ctx, writer, { bundle: bundleOf(tools.desired), gaps });
-    }),
+  run: (ctx, batch, tools) => applyEach(batch, PARALLEL_UPLOADS, (step) => uploadBundle(ctx, step, tools)),
   before: async (ctx, step, tools) => {
     const reader = await tools.hosts.reader(ctx, targetOf(tools.desired, nodeOf(step)));
     return { staged: (await reader.read(ctx, existsCommand(tools.bundles.stagingDirectory))).exitCode === 0 };

@@ -1,33 +1,44 @@
 import type { Bundle } from '../../../shared/model/bundle.ts';
+import type { NodeChange } from '../../../shared/model/change.ts';
 import { MusterError } from '../../../shared/model/error.ts';
 import { commandStep } from '../../../shared/model/fix.ts';
 import { type StepId, stepIdSchema } from '../../../shared/model/ids.ts';
 import type { Node } from '../../../shared/model/node.ts';
 import type { PlannedStep } from '../../../shared/model/plan.ts';
+import { traitsOf } from '../../../shared/rules/cluster/distributions.ts';
+import { type Stage, stageOf } from '../../../shared/rules/converge/plan-changes.ts';
+import { changeRows } from '../../../shared/words/changes.ts';
 import { settingFixes } from '../../../shared/words/fixes.ts';
 import { mapLimited } from '../../platform/concurrency.ts';
 import { isSelected } from '../engine/limit.ts';
-import type { ApplyResult, Batches, Desired, Step } from '../engine/phase.ts';
+import type { ApplyResult, Batches, Desired, Preview, ReadTools, Step } from '../engine/phase.ts';
+
+/** All that planning a step needs. The node may have been removed by the time a run is resumed. */
+export type Named = Pick<Node, 'id' | 'hostname'>;
 
 /** The id is the same in every plan of a cluster. */
-export function nodeStepId(phaseId: string, node: Node): StepId {
+export function nodeStepId(phaseId: string, node: Named): StepId {
   return stepIdSchema.parse(`${phaseId}/${node.hostname}`);
 }
 
 /** One step per node, all in one batch. */
-export function inOneBatch(phaseId: string, nodes: readonly Node[], title: (node: Node) => string): Batches {
+export function inOneBatch(
+  phaseId: string,
+  nodes: readonly Named[],
+  title: (node: Named) => string,
+): Batches {
   return nodes.length === 0 ? [] : [nodes.map((node) => nodeStep(phaseId, node, title))];
 }
 
 /** One step per node, each in its own batch. */
-export function oneByOne(phaseId: string, nodes: readonly Node[], title: (node: Node) => string): Batches {
+export function oneByOne(phaseId: string, nodes: readonly Named[], title: (node: Named) => string): Batches {
   return nodes.map((node) => [nodeStep(phaseId, node, title)]);
 }
 
 export function inBatches(
   phaseId: string,
-  nodes: readonly Node[],
-  options: { readonly size: number; readonly title: (node: Node) => string },
+  nodes: readonly Named[],
+  options: { readonly size: number; readonly title: (node: Named) => string },
 ): Batches {
   const batches: PlannedStep[][] = [];
   for (let start = 0; start < nodes.length; start += options.size) {
@@ -43,7 +54,7 @@ export function clusterStep(phaseId: string, title: string): Batches {
   return [[{ id: stepIdSchema.parse(phaseId), nodeId: null, title }]];
 }
 
-function nodeStep(phaseId: string, node: Node, title: (node: Node) => string): PlannedStep {
+function nodeStep(phaseId: string, node: Named, title: (node: Named) => string): PlannedStep {
   return { id: nodeStepId(phaseId, node), nodeId: node.id, title: title(node) };
 }
 
@@ -56,8 +67,55 @@ export function initialServerOf(desired: Pick<Desired, 'cluster' | 'nodes'>): No
   });
 }
 
-export function joiningServersOf(desired: Desired): readonly Node[] {
-  return desired.nodes.filter((node) => node.role === 'server' && !node.isInitial);
+/** The nodes that have a change in one of these stages, in the order of the plan. */
+export function changedNodes({ changes = [] }: Desired, ...stages: readonly Stage[]): readonly Named[] {
+  return changes.flatMap((change) =>
+    stages.includes(stageOf(change)) ? [{ id: change.nodeId, hostname: change.hostname }] : [],
+  );
+}
+
+export function changeOf(
+  { changes = [] }: Desired,
+  step: Step,
+  ...actions: readonly NodeChange['action'][]
+): NodeChange {
+  const change = changes.find(({ nodeId, action }) => nodeId === step.nodeId && actions.includes(action));
+  if (change === undefined) throw new Error(`step ${step.id} has no planned change`);
+  return change;
+}
+
+/** For a dry run: what the plan says about each step. */
+export function previewChanges(
+  desired: Desired,
+  batch: readonly Step[],
+  ...actions: readonly NodeChange['action'][]
+): readonly Preview[] {
+  return batch.flatMap((step) =>
+    changeRows([changeOf(desired, step, ...actions)]).map(({ text, details }) => ({
+      nodeId: step.nodeId,
+      would: 'change',
+      text: details.length === 0 ? text : `${text} (${details.join('; ')})`,
+      diff: null,
+    })),
+  );
+}
+
+/** The nodes with the roles that they have now. A run that changes a role saves the new one once the node has left. */
+export function currentNodes({
+  desired,
+  nodeById,
+}: Pick<ReadTools, 'desired' | 'nodeById'>): readonly Node[] {
+  return desired.nodes.map((node) => {
+    const { role, reassignment } = nodeById(node.id);
+    return { ...node, role, reassignment };
+  });
+}
+
+/** The installed binary of RKE2 or K3s. */
+export function binaryOf({ facts }: Node, { cluster }: Desired): string {
+  const { binaryCandidates, binaryName } = traitsOf(cluster.distribution);
+  const found = new Set(facts?.installed.flatMap(({ paths }) => paths));
+  return binaryCandidates.find((path) => found.has(path)) ?? binaryCandidates[0] ?? binaryName;
 }
 
 export function serversOf(desired: Desired): readonly Node[] {
@@ -85,10 +143,10 @@ export function allApplied(batch: readonly Step[]): ReadonlyMap<StepId, ApplyRes
 }
 
 /** Runs `work` for each step, at most `parallel` at a time. A MusterError fails only its own step. */
-export async function applyEach(
-  batch: readonly Step[],
+export async function applyEach<S extends Step>(
+  batch: readonly S[],
   parallel: number,
-  work: (step: Step) => Promise<void>,
+  work: (step: S) => Promise<void>,
 ): Promise<ReadonlyMap<StepId, ApplyResult>> {
   const results = await mapLimited(batch, parallel, async (step): Promise<[StepId, ApplyResult]> => {
     try {

@@ -1,13 +1,20 @@
+import { MusterError } from '../../../shared/model/error.ts';
 import { commandStep, type Fix } from '../../../shared/model/fix.ts';
 import type { Node } from '../../../shared/model/node.ts';
-import { quorumOf, removalProblem, type Voters } from '../../../shared/rules/cluster/quorum.ts';
+import {
+  type Member,
+  type QuorumRequest,
+  quorumProblem,
+  votersOf,
+} from '../../../shared/rules/cluster/quorum.ts';
 import { type CallContext, withDeadline } from '../../platform/call-context.ts';
-import type { ClusterNode, EtcdMember } from '../../ports/cluster-api.ts';
-import type { CheckResult, LiveCluster, ReadTools } from '../engine/phase.ts';
+import type { EtcdMember } from '../../ports/cluster-api.ts';
+import type { CheckResult, Desired, LiveCluster, ReadTools } from '../engine/phase.ts';
+import { isSkipped } from '../engine/run-state.ts';
 import { conditionOf, findNode } from './node-conditions.ts';
 
 /** etcd responds immediately, or never if it has no quorum. */
-const TIMEOUT_MS = 15_000;
+const TIMEOUT_MS = 10_000;
 
 /** Queries etcd itself, through a server. @throws MusterError `cluster-api`, `deadline`. */
 export async function etcdMembers(
@@ -45,91 +52,122 @@ function addressOf(url: string): string | null {
   return URL.parse(url)?.hostname.replace(/^\[|\]$/g, '') ?? null;
 }
 
-/** An unhealthy member is still a voter (K3s: condition EtcdIsVoter, reason Unhealthy). */
-export function isVoter(node: ClusterNode): boolean {
-  const voter = conditionOf(node, 'EtcdIsVoter');
-  return voter?.status === 'True' || voter?.reason === 'Unhealthy';
-}
+type EtcdTools = Pick<ReadTools, 'clusterAccess' | 'desired' | 'nodeById'>;
 
-/** Also requires Ready, because EtcdIsVoter stays `True` when nothing updates it. */
-function isHealthy(node: ClusterNode): boolean {
-  return conditionOf(node, 'EtcdIsVoter')?.status === 'True' && conditionOf(node, 'Ready')?.status === 'True';
-}
-
-/** Voters without a Node have no conditions, so they count as unhealthy. */
-function votersWithoutNode(
-  nodes: readonly ClusterNode[],
-  members: readonly EtcdMember[],
-): readonly EtcdMember[] {
-  return members.filter(
-    (member) => !member.isLearner && !nodes.some(({ name }) => name === nodeNameOf(member)),
-  );
-}
-
-export function votersOf(nodes: readonly ClusterNode[], members: readonly EtcdMember[]): Voters {
-  const voting = nodes.filter(isVoter);
-  return {
-    voting: voting.length + votersWithoutNode(nodes, members).length,
-    healthy: voting.filter(isHealthy).length,
-  };
-}
-
-export function isHealthyVoter(
-  { nodes }: Extract<LiveCluster, { isReachable: true }>,
+/** @returns the error if the server's etcd does not answer. */
+async function askServer(
+  ctx: CallContext,
   server: Node,
-): boolean {
-  const found = findNode(nodes, server);
-  return found !== undefined && isHealthy(found);
+  tools: EtcdTools,
+): Promise<readonly EtcdMember[] | MusterError> {
+  try {
+    return await etcdMembers(ctx, tools, server);
+  } catch (error) {
+    ctx.signal.throwIfAborted();
+    if (!(error instanceof MusterError)) throw error;
+    return error;
+  }
 }
 
 /**
- * Whether a server can be removed without etcd losing quorum. Removing a non-voter only requires that etcd has quorum now.
- * @param members etcd's own list, which may include voters without a Node.
+ * Asks etcd on every server. A member is healthy only if it answers itself: the conditions of its Node stay `True` for up to a minute
+ * after it has died. A member that this laptop cannot reach counts as unhealthy.
+ * @returns null if no server answers, which means that etcd has no quorum or is unreachable.
  */
-export function checkQuorumWithout(
-  live: LiveCluster,
-  server: Node,
-  members: readonly EtcdMember[],
+export async function readMembers(ctx: CallContext, tools: EtcdTools): Promise<readonly Member[] | null> {
+  const servers = tools.desired.nodes
+    .map(({ id }) => tools.nodeById(id))
+    .filter(({ role }) => role === 'server');
+  const asked = servers.filter(
+    ({ id, status }) => status !== 'pending' && status !== 'removed' && !isSkipped(tools.desired, id),
+  );
+  const answers = await Promise.all(
+    asked.map(async (server) => {
+      const members = await askServer(ctx, server, tools);
+      return members instanceof MusterError ? [] : [{ server, members }];
+    }),
+  ).then((all) => all.flat());
+  // A server that lost its data and created an empty cluster lists only itself.
+  const [longest] = answers.toSorted((one, other) => other.members.length - one.members.length);
+  return (
+    longest?.members.map((member) => {
+      const server = servers.find((each) => membersOf([member], each).length > 0);
+      const own = answers.find((answer) => answer.server === server);
+      return {
+        name: server?.hostname ?? (nodeNameOf(member) || (addressOf(member.peerUrls[0] ?? '') ?? member.id)),
+        isLearner: member.isLearner,
+        isHealthy: own?.members.some(({ id }) => id === member.id) === true,
+      };
+    }) ?? null
+  );
+}
+
+/** Met when the server's own etcd answers as a voter. A learner does not count towards quorum, so it is not enough. */
+export async function serverVotes(ctx: CallContext, server: Node, tools: EtcdTools): Promise<CheckResult> {
+  const waitingFor = `${server.hostname} to become an etcd voter`;
+  const members = await askServer(ctx, server, tools);
+  if (members instanceof MusterError) return { state: 'pending', waitingFor, reason: members.message };
+  const [member] = membersOf(members, server);
+  if (member?.isLearner === false) return { state: 'met', evidence: 'etcd voter' };
+  return {
+    state: 'pending',
+    waitingFor,
+    reason: member === undefined ? 'it is not a member' : 'it is a learner',
+  };
+}
+
+const verbs = { add: 'join etcd', remove: 'remove from etcd', restart: 'restart' } as const;
+
+/** The quorum gate as a check. It fails at once if waiting cannot help: for the last server, and if a skipped host is in the way. */
+export function checkQuorum(
+  members: readonly Member[] | null,
+  request: QuorumRequest,
+  desired: Desired,
 ): CheckResult {
-  const waitingFor = `${server.hostname} to be safe to remove from etcd`;
-  if (!live.isReachable)
-    return { state: 'pending', waitingFor, reason: `cannot list the etcd voters: ${live.reason}` };
-  const voters = votersOf(live.nodes, members);
-  const leaving = findNode(live.nodes, server);
-  const own = membersOf(votersWithoutNode(live.nodes, members), server);
-  const hasVote = (leaving !== undefined && isVoter(leaving)) || own.length > 0;
-  const problem = hasVote
-    ? removalProblem(voters, { healthy: leaving !== undefined && isHealthy(leaving) })
-    : quorumProblem(voters);
-  if (problem === null)
-    return { state: 'met', evidence: `${voters.healthy} of ${voters.voting} voters are healthy` };
-  const unhealthy = unhealthyVoters(live.nodes, members, server);
-  const who = unhealthy.length === 0 ? '' : ` (unhealthy: ${unhealthy.join(', ')})`;
-  return { state: 'pending', waitingFor, reason: `${problem}${who}`, fix: fixFor(unhealthy) };
+  const { action, name } = request;
+  const waitingFor = `${name} to be safe to ${verbs[action]}`;
+  const down = commandStep('To remove the whole cluster instead', 'down', desired.cluster.name);
+  if (members === null) {
+    const fix = ['Start a majority of the servers.', down];
+    return { state: 'pending', waitingFor, reason: 'etcd does not respond on any server', fix };
+  }
+  const problem = quorumProblem(members, request);
+  const { voters, healthy } = votersOf(members);
+  if (problem === null) return { state: 'met', evidence: `${healthy} of ${voters} voters are healthy` };
+  const others = members.filter((member) => member.name !== name);
+  const unhealthy = others.filter(({ isHealthy }) => !isHealthy).map((member) => member.name);
+  const fix: Fix =
+    unhealthy[0] === undefined
+      ? [down]
+      : [
+          `Start ${unhealthy.join(' and ')} again.`,
+          commandStep('If a server is permanently lost', 'remove', unhealthy[0]),
+        ];
+  const isSkippedHost = (host: string) =>
+    desired.nodes.some(({ id, hostname }) => hostname === host && isSkipped(desired, id));
+  const isHopeless = others.length === 0 || (unhealthy.length > 0 && unhealthy.every(isSkippedHost));
+  if (!isHopeless) return { state: 'pending', waitingFor, reason: problem, fix };
+  const message = `${name} is not safe to ${verbs[action]}: ${problem}.`;
+  return { state: 'failed', error: new MusterError('cluster-api', message, { fix }) };
 }
 
-/** The names of unhealthy voters other than the given server. */
-function unhealthyVoters(
-  nodes: readonly ClusterNode[],
-  members: readonly EtcdMember[],
-  { hostname }: Node,
-): readonly string[] {
-  const known = nodes.filter((node) => isVoter(node) && !isHealthy(node)).map(({ name }) => name);
-  const unknown = votersWithoutNode(nodes, members).map(nodeNameOf);
-  return [...known, ...unknown].filter((name) => name !== hostname);
+export async function serverMayLeave(ctx: CallContext, server: Node, tools: EtcdTools): Promise<CheckResult> {
+  return checkQuorum(
+    await readMembers(ctx, tools),
+    { action: 'remove', name: server.hostname },
+    tools.desired,
+  );
 }
 
-function fixFor(unhealthy: readonly string[]): Fix | string {
-  const [first] = unhealthy;
-  if (first === undefined) return [commandStep('To remove the whole cluster', 'down')];
-  return `Start ${unhealthy.join(' and ')} again. If a server is permanently lost, remove it first: run \`kubectl delete node ${first}\` on a healthy server.`;
-}
-
-function quorumProblem({ voting, healthy }: Voters): string | null {
-  const needed = quorumOf(voting);
-  return healthy >= needed
-    ? null
-    : `only ${healthy} of ${voting} voters are healthy, and quorum needs ${needed}`;
+/** Without quorum there is none to lose, and starting a server may be what brings it back. */
+export async function serverMayRestart(
+  ctx: CallContext,
+  server: Node,
+  tools: EtcdTools,
+): Promise<CheckResult> {
+  const members = await readMembers(ctx, tools);
+  if (members === null) return { state: 'met', evidence: 'etcd has no quorum to lose' };
+  return checkQuorum(members, { action: 'restart', name: server.hostname }, tools.desired);
 }
 
 /** Met when the Node object is gone. Kubernetes removes its etcd member before that. */

@@ -3,30 +3,39 @@ import type { Node } from '../../../shared/model/node.ts';
 import type { ClusterNode, NodeCondition } from '../../ports/cluster-api.ts';
 import type { CheckResult, LiveCluster } from '../engine/phase.ts';
 
-/** The Ready condition must be `True`. `Unknown` means that the kubelet has stopped reporting. */
-export function nodeReady(live: LiveCluster, node: Node, cluster: Cluster): CheckResult {
-  const waitingFor = `node ${node.hostname} to be Ready`;
+/** Met when the node has a Node object with the desired version. */
+export function nodeRegistered(live: LiveCluster, node: Node, cluster: Cluster): CheckResult {
+  const waitingFor = `node ${node.hostname} to register`;
   if (!live.isReachable) return { state: 'pending', waitingFor, reason: live.reason };
   const found = findNode(live.nodes, node);
   if (found === undefined) return { state: 'pending', waitingFor, reason: 'it has not registered yet' };
   if (found.deleting) return { state: 'pending', waitingFor, reason: 'it is being deleted' };
-  const ready = conditionOf(found, 'Ready');
-  if (ready?.status !== 'True') return { state: 'pending', waitingFor, reason: reasonOf(ready, 'Ready') };
   if (found.kubeletVersion !== cluster.version) {
     const reason = `its kubelet is ${found.kubeletVersion}, expected ${cluster.version}`;
     return { state: 'pending', waitingFor: `${node.hostname} to run ${cluster.version}`, reason };
   }
-  return { state: 'met', evidence: `Ready, ${found.kubeletVersion}` };
+  return { state: 'met', evidence: `registered, ${found.kubeletVersion}` };
 }
 
-/** A learner does not count towards quorum, so it is not enough. */
-export function etcdVoter(live: LiveCluster, node: Node): CheckResult {
-  const waitingFor = `${node.hostname} to become an etcd voter`;
-  if (!live.isReachable) return { state: 'pending', waitingFor, reason: live.reason };
-  const found = findNode(live.nodes, node);
-  const voter = found === undefined ? undefined : conditionOf(found, 'EtcdIsVoter');
-  if (voter?.status === 'True') return { state: 'met', evidence: 'Ready, etcd voter' };
-  return { state: 'pending', waitingFor, reason: reasonOf(voter, 'EtcdIsVoter') };
+/** The Ready condition must be `True`. `Unknown` means that the kubelet has stopped reporting. */
+export function nodeReady(live: LiveCluster, node: Node, cluster: Cluster): CheckResult {
+  const registered = nodeRegistered(live, node, cluster);
+  const found = live.isReachable ? findNode(live.nodes, node) : undefined;
+  if (registered.state !== 'met' || found === undefined) return registered;
+  const ready = conditionOf(found, 'Ready');
+  if (ready?.status === 'True') return { state: 'met', evidence: `Ready, ${found.kubeletVersion}` };
+  return {
+    state: 'pending',
+    waitingFor: `node ${node.hostname} to be Ready`,
+    reason: reasonOf(ready, 'Ready'),
+  };
+}
+
+/** Marks a cordon as Muster's, so that a later run can end it. A node that the user cordoned stays cordoned. */
+export const CORDON_ANNOTATION = 'muster/cordoned-by';
+
+export function isCordonedByMuster({ annotations }: ClusterNode): boolean {
+  return Object.hasOwn(annotations, CORDON_ANNOTATION);
 }
 
 export function findNode(nodes: readonly ClusterNode[], node: Node): ClusterNode | undefined {

@@ -7,6 +7,7 @@ import { auditResults } from './0005-audit-results.ts';
 import { cleanups } from './0006-cleanups.ts';
 import { standardTerms } from './0007-standard-terms.ts';
 import { siteRevision } from './0008-site-revision.ts';
+import { reassignments } from './0009-reassignments.ts';
 
 export const migrations: readonly Migration[] = [
   initial,
@@ -17,4 +18,5 @@ export const migrations: readonly Migration[] = [
   cleanups,
   standardTerms,
   siteRevision,
+  reassignments,
 ];

@@ -26,19 +26,33 @@ type Change = { readonly desired: Node } & (
 
 /**
  * Updates the nodes of a site to match `described`, whose cluster and credential ids must already be the saved ones. A removed node
- * that is added again reuses its row and becomes `pending`.
+ * that is added again reuses its row and becomes `pending`. An installed node keeps its cluster and role, and gets a reassignment.
+ * @param running ids of the described clusters that are bootstrapped. Only their nodes can be reassigned.
  */
-export function applyNodes(db: MusterDatabase, siteId: SiteId, described: readonly Node[]): void {
+export function applyNodes(
+  db: MusterDatabase,
+  siteId: SiteId,
+  {
+    described,
+    running,
+  }: { readonly described: readonly Node[]; readonly running: ReadonlySet<string | null> },
+): void {
   const existing = existingNodes(db, siteId);
-  checkInitialServer(existing, described);
+  checkInitialServer(
+    existing.filter(({ clusterId }) => !running.has(clusterId)),
+    described,
+  );
   const pairings = withStoredIds(db, pair(described, existing));
-  const changes = pairings.flatMap((pairing) => changeOf(pairing) ?? []);
+  const changes = pairings.flatMap((pairing) => changeOf(pairing, running) ?? []);
   clearUniqueColumns(db, changes);
   const desiredIds = new Set(pairings.map(({ desired }) => String(desired.id)));
-  dropAbsent(
-    db,
-    existing.filter(({ id }) => !desiredIds.has(id)),
+  const absent = existing.filter(({ id }) => !desiredIds.has(id));
+  dropAbsent(db, absent);
+  const leaving = absent.filter(({ status, clusterId, reassignment }) =>
+    isOccupied(status) ? running.has(clusterId) : reassignment !== null,
   );
+  for (const { id } of leaving)
+    db.orm.update(nodes).set({ reassignment: 'absent', isInitial: false }).where(eq(nodes.id, id)).run();
   write(db, changes);
 }
 
@@ -123,11 +137,13 @@ function jumpHostsOf(starts: readonly ExistingNode[], all: readonly ExistingNode
 }
 
 /** Returns null if the row is up to date, so that editing one host writes only one row. */
-function changeOf({ desired, existing, position }: Pairing): Change | null {
+function changeOf(
+  { desired, existing, position }: Pairing,
+  running: ReadonlySet<string | null>,
+): Change | null {
   const row = nodeRow(desired, position);
   if (existing === null) return { desired, row, existing };
-  checkNodeEdit(existing, desired);
-  const described = describedColumns(row, existing);
+  const described = { ...describedColumns(row, existing), ...placementColumns(existing, desired, running) };
   const differs = Object.entries(described).some(
     ([column, value]) => Reflect.get(existing, column) !== value,
   );
@@ -175,6 +191,7 @@ interface ExistingNode {
   readonly hostname: string;
   readonly clusterId: string | null;
   readonly role: string | null;
+  readonly reassignment: string | null;
   readonly isInitial: boolean;
   readonly status: NodeStatus;
   readonly installationStartedAt: string | null;
@@ -182,25 +199,36 @@ interface ExistingNode {
 }
 
 /**
- * Changing the cluster or role of an installed host needs a run, so an edit cannot do it.
- * @throws MusterError `bad-input`.
+ * Changing the cluster or role of an installed host needs a run, so an edit only saves what it should become.
+ * @throws MusterError `bad-input` for a move to another cluster, and for any move before the cluster is bootstrapped.
  */
-function checkNodeEdit(existing: ExistingNode, desired: Node): void {
-  if (!isOccupied(existing.status)) return;
-  if (existing.clusterId !== desired.clusterId) {
-    throw editRefused(`${existing.hostname} is ${existing.status} in another cluster.`, existing.hostname);
-  }
-  if (existing.role !== desired.role) {
-    const currentRole = existing.role === null ? 'without a role' : `as ${existing.role}`;
-    throw editRefused(
-      `${existing.hostname} is ${existing.status} ${currentRole}, so its role cannot change to ${desired.role ?? 'none'}.`,
-      existing.hostname,
+function placementColumns(
+  existing: ExistingNode,
+  desired: Node,
+  running: ReadonlySet<string | null>,
+): Partial<NodeRow> {
+  const { hostname, clusterId, role } = existing;
+  if (!isOccupied(existing.status) || (clusterId === desired.clusterId && role === desired.role))
+    return { reassignment: null };
+  if (desired.clusterId !== null && desired.clusterId !== clusterId)
+    throw editRefused(`${hostname} is ${existing.status} in another cluster.`, hostname);
+  if (!running.has(clusterId)) {
+    throw new MusterError(
+      'bad-input',
+      `The role of ${hostname} cannot change, because the install of its cluster has not finished.`,
+      { fix: [`Restore the previous settings for ${hostname}.`, { action: 'rollback' }] },
     );
   }
+  if (desired.isInitial) {
+    throw new MusterError('bad-input', `${hostname} cannot become the initial server while it is an agent.`, {
+      fix: 'Make another server the initial server.',
+    });
+  }
+  return { clusterId, role, reassignment: desired.role ?? 'spare' };
 }
 
 /**
- * The initial server cannot change while it is installed, because a second bootstrap would create a second cluster.
+ * The initial server cannot change while it bootstraps the cluster, because a second bootstrap would create a second cluster.
  * @throws MusterError `bad-input`.
  */
 function checkInitialServer(existing: readonly ExistingNode[], desired: readonly Node[]): void {
@@ -220,7 +248,7 @@ function duplicateNode(node: Node): MusterError {
     'bad-input',
     `${node.hostname} (${node.internalIp}) conflicts with another host in its cluster: same name, same address, or a second initial server.`,
     {
-      fix: 'Give each host of a cluster its own name and internal address, and mark one server as initial.',
+      fix: 'Give each host of a cluster its own name and internal address, and mark one server as initial. To reuse the address of a node, remove that node first.',
     },
   );
 }

@@ -1,4 +1,4 @@
-import { and, asc, eq, ne } from 'drizzle-orm';
+import { and, asc, eq, ne, or } from 'drizzle-orm';
 import type { Cluster } from '../../../shared/model/cluster.ts';
 import type { Credential } from '../../../shared/model/credential.ts';
 import { MusterError } from '../../../shared/model/error.ts';
@@ -12,7 +12,9 @@ import {
   type SiteId,
   siteIdSchema,
 } from '../../../shared/model/ids.ts';
+import { desiredRoleOf, type Node } from '../../../shared/model/node.ts';
 import { type Site, siteSchema } from '../../../shared/model/site.ts';
+import { isBootstrapped } from '../../../shared/rules/cluster/lifecycle.ts';
 import { newId } from '../../platform/ids.ts';
 import type { SiteDescription, SiteDescriptionStore } from '../../ports/stores.ts';
 import { type MusterDatabase, read, transact } from '../database.ts';
@@ -32,7 +34,7 @@ import { applyNodes } from './description-nodes.ts';
 
 /**
  * Rows are matched by name, so a site file needs no ids. `position` keeps the order of the file for export. Installed nodes that
- * are no longer in the file stay, because editing a site does not uninstall anything.
+ * are no longer in the file keep their rows until a run removes them.
  */
 export function createDescriptionStore(db: MusterDatabase): SiteDescriptionStore {
   const apply = (description: SiteDescription) => {
@@ -82,16 +84,17 @@ function applyDescription(db: MusterDatabase, description: SiteDescription): Sit
     description.clusters.map((cluster) => ({ ...cluster, credentialId: credentialOf(cluster.credentialId) })),
   );
   const clusterOf = (id: ClusterId | null) => (id === null ? null : (clusterIds.get(id) ?? id));
-  applyNodes(
-    db,
-    siteId,
-    description.nodes.map((node) => ({
+  const inSite = new Set<string>(clusterIds.values());
+  const bootstrapped = db.orm.select().from(clusters).all().filter(isBootstrapped);
+  applyNodes(db, siteId, {
+    described: description.nodes.map((node) => ({
       ...node,
       siteId,
       clusterId: clusterOf(node.clusterId),
       credentialId: credentialOf(node.credentialId),
     })),
-  );
+    running: new Set(bootstrapped.flatMap(({ id }) => (inSite.has(id) ? [id] : []))),
+  });
   applyHostKeys(db, siteId, description.hostKeys);
   dropUnusedClusters(db, siteId, new Set(clusterIds.values()));
   dropUnusedCredentials(db, siteId, new Set(credentialIds.values()));
@@ -214,7 +217,15 @@ function load(db: MusterDatabase, siteId: SiteId): SiteDescription | null {
   const site = readOne(db, siteReader, db.orm.select().from(sites).where(eq(sites.id, siteId)).get());
   if (site === null) return null;
   const { orm } = db;
-  const notRemoved = and(eq(nodes.siteId, siteId), ne(nodes.status, 'removed'));
+  const inSite = and(
+    eq(nodes.siteId, siteId),
+    or(ne(nodes.status, 'removed'), eq(nodes.reassignment, 'spare')),
+  );
+  const siteClusters = readAll(
+    db,
+    clusterReader,
+    orm.select().from(clusters).where(eq(clusters.siteId, siteId)).orderBy(asc(clusters.position)).all(),
+  );
   return {
     site,
     credentials: readAll(
@@ -227,22 +238,27 @@ function load(db: MusterDatabase, siteId: SiteId): SiteDescription | null {
         .orderBy(asc(credentials.position))
         .all(),
     ),
-    clusters: readAll(
-      db,
-      clusterReader,
-      orm.select().from(clusters).where(eq(clusters.siteId, siteId)).orderBy(asc(clusters.position)).all(),
-    ),
+    clusters: siteClusters,
     nodes: readAll(
       db,
       nodeReader,
-      orm.select().from(nodes).where(notRemoved).orderBy(asc(nodes.position)).all(),
-    ),
+      orm.select().from(nodes).where(inSite).orderBy(asc(nodes.position)).all(),
+    ).flatMap((node) => asDesired(node, siteClusters)),
     hostKeys: readAll(
       db,
       hostKeyReader,
       orm.select().from(hostKeys).where(eq(hostKeys.siteId, siteId)).orderBy(asc(hostKeys.position)).all(),
     ),
   };
+}
+
+/** A node as it will be after its reassignment. A spare host keeps the cluster's login, because it has no other. */
+function asDesired(node: Node, siteClusters: readonly Cluster[]): readonly Node[] {
+  if (node.reassignment === 'absent') return [];
+  if (node.reassignment !== 'spare') return [{ ...node, role: desiredRoleOf(node) }];
+  const credentialId =
+    node.credentialId ?? siteClusters.find(({ id }) => id === node.clusterId)?.credentialId ?? null;
+  return [{ ...node, clusterId: null, role: null, isInitial: false, credentialId }];
 }
 
 /** Deletes clusters that are no longer in the site, if they are not installed and have no nodes or runs. */

@@ -129,6 +129,17 @@ export function createNodeStore(db: MusterDatabase, options: NodeStoreOptions): 
       }),
     setStatus: (id, change) =>
       transact(db, 'nodes.moveStatus', () => moveStatus(db, options, { id, change })),
+    setInitial: (id) =>
+      transact(
+        db,
+        'nodes.setInitial',
+        () => void db.orm.update(nodes).set({ isInitial: true }).where(eq(nodes.id, id)).run(),
+      ),
+    place: (id, placement) =>
+      transact(db, 'nodes.place', () => {
+        const columns = { ...placement, ...(placement.role !== 'server' && { isInitial: false }) };
+        if (db.orm.update(nodes).set(columns).where(eq(nodes.id, id)).run().changes === 0) throw noNode(id);
+      }),
   };
 }
 

@@ -85,7 +85,15 @@ export async function readDesired(
   const { returning = [] } = options;
   const nodes = nodesOf(deps, clusterId, returning);
   const sources = targetSourcesOf(deps, cluster.siteId, returning);
-  const targets = hostTargets(clusterId, sources);
+  // A removed node may have become a spare host since.
+  const spares = nodes.filter((node) => node.clusterId === null);
+  const targets = new Map([
+    ...hostTargets(clusterId, sources),
+    ...spares.map((node) => [node.id, hostTarget(node, sources)] as const),
+  ]);
+  const unwiped = deps.stores.cleanups
+    .list()
+    .flatMap(({ clusterName, hostname }) => (clusterName === cluster.name ? [hostname] : []));
   const spareHosts = options.withoutBundle === true ? [] : spareHostsOf(deps, sources);
   const reading =
     cluster.bundlePath === null || options.withoutBundle === true
@@ -95,7 +103,7 @@ export async function readDesired(
           checksums: cluster.bundleChecksums,
         });
   return {
-    desired: { site, cluster, nodes, bundle: reading.bundle, targets, spareHosts },
+    desired: { site, cluster, nodes, bundle: reading.bundle, targets, spareHosts, unwiped },
     bundleFindings: reading.findings,
   };
 }

@@ -207,6 +207,7 @@ function newNode(
     installationStartedAt: null,
     installationFinishedAt: null,
     installationError: null,
+    reassignment: null,
   };
 }
 

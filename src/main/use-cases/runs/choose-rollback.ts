@@ -63,7 +63,9 @@ export function rollbackPlan(deps: ChooseDeps, run: Run, limit: RollbackLimit): 
  * because a run that installs such a host again deletes its cleanup.
  */
 function hostsToClean(deps: ChooseDeps, run: Run, limit: RollbackLimit): ReadonlySet<NodeId> | null {
-  const cleanups = deps.stores.cleanups.list().filter(({ runId }) => runId === run.id);
+  const cleanups = deps.stores.cleanups
+    .list()
+    .filter(({ runId, operation }) => runId === run.id && operation === 'rollback');
   if (cleanups.length === 0) return null;
   const isCleanup =
     run.status === 'rolled-back' || (limit.kind === 'only-failed' && newerChange(deps, run) !== undefined);

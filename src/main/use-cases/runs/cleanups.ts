@@ -18,22 +18,28 @@ export function cleanupsOfCluster({ stores, journal }: StoreDeps, clusterId: Clu
   const cluster = stores.clusters.byId(clusterId);
   return stores.cleanups.list().flatMap((saved) => {
     const node = stores.nodes.byId(saved.nodeId);
-    return node?.clusterId === clusterId
-      ? [withCommand(saved, { node, cluster, run: journal.run(saved.runId) })]
-      : [];
+    // The host may have become a spare host since.
+    const isOwn =
+      node?.clusterId === null
+        ? node.siteId === cluster?.siteId && saved.clusterName === cluster.name
+        : node?.clusterId === clusterId;
+    return isOwn ? [withCommand(saved, { cluster, run: journal.run(saved.runId) })] : [];
   });
 }
 
 /** Leftovers on the hosts that a rollback skipped as unreachable. */
 export function cleanupsOfRollback(deps: StoreDeps, { id, clusterId }: Run): readonly Cleanup[] {
-  return cleanupsOfCluster(deps, clusterId).filter(({ runId }) => runId === id);
+  return cleanupsOfCluster(deps, clusterId).filter(
+    ({ runId, operation }) => runId === id && operation === 'rollback',
+  );
 }
 
 /** Hosts that were unreachable when their nodes were removed. The next uninstall cleans them too. */
 export function abandonedHosts(deps: StoreDeps, clusterId: ClusterId): readonly Cleanup[] {
-  return cleanupsOfCluster(deps, clusterId).filter(
-    ({ nodeId }) => deps.stores.nodes.byId(nodeId)?.status === 'removed',
-  );
+  return cleanupsOfCluster(deps, clusterId).filter(({ nodeId, operation }) => {
+    const status = deps.stores.nodes.byId(nodeId)?.status;
+    return status === 'removed' || (status === 'pending' && operation !== 'rollback');
+  });
 }
 
 /** The abandoned hosts that are reachable again. */
@@ -42,7 +48,9 @@ export async function nodesToClean(
   deps: Pick<AppDeps, 'stores' | 'journal' | 'hosts'>,
   clusterId: ClusterId,
 ): Promise<readonly NodeId[]> {
-  const ids = abandonedHosts(deps, clusterId).map(({ nodeId }) => nodeId);
+  const ids = abandonedHosts(deps, clusterId)
+    .map(({ nodeId }) => nodeId)
+    .filter((id) => deps.stores.nodes.byId(id)?.status === 'removed');
   if (ids.length === 0) return [];
   const targets = targetsOf(deps, clusterById(deps, clusterId), ids);
   const reachable = await Promise.all(
@@ -95,8 +103,8 @@ export function removeDoneCleanups(
   id: RunId,
 ): void {
   const steps = journal.steps(id);
-  for (const { nodeId, runId } of stores.cleanups.list()) {
+  for (const { nodeId, runId, operation } of stores.cleanups.list()) {
     const isLeft = steps.some((step) => step.nodeId === nodeId && step.status === 'rollback-failed');
-    if (runId === id && !isLeft) stores.cleanups.remove(nodeId);
+    if (runId === id && operation === 'rollback' && !isLeft) stores.cleanups.remove(nodeId);
   }
 }

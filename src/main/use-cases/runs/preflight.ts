@@ -10,7 +10,7 @@ import { mapLimited } from '../../platform/concurrency.ts';
 import type { Document } from '../../ports/reports.ts';
 import type { DesiredReading } from '../clusters/desired.ts';
 import type { AppDeps } from '../deps.ts';
-import { previewTools } from './dry-run.ts';
+import { previewTools } from './run-tools.ts';
 
 const PARALLEL_HOSTS = 20;
 

@@ -32,7 +32,14 @@ import type { AppDeps } from '../deps.ts';
 import { requireCurrentDatabase } from '../run-files/outdated-database.ts';
 import { editedSiteFile, siteSavedAt } from '../sites/site-file-state.ts';
 import { clusterById, clusterNamed } from '../sites/sites.ts';
-import { checkTypedName, continueRun, reopenNodes, requireSecrets, type StartedRun } from './runs.ts';
+import {
+  checkTypedName,
+  continueRun,
+  reopenNodes,
+  requireSecrets,
+  type StartedRun,
+  withChanges,
+} from './runs.ts';
 import { withoutHosts } from './skipped-hosts.ts';
 
 export { isComplete as isSettled } from '../../orchestrator/engine/run-state.ts';
@@ -84,7 +91,10 @@ export async function readResume(
   checkAccepted(run.plan, changes, accept);
   const desired = await withoutHosts(ctx, deps, reading.desired, {
     names: without,
-    before: hostsSkippedBefore(run.plan, state.steps.values()),
+    before: new Set([
+      ...(reading.desired.skippedHosts ?? []),
+      ...hostsSkippedBefore(run.plan, state.steps.values()),
+    ]),
     removesCluster: operations[run.operation].deletesCluster,
   });
   if (newCluster !== undefined) checkTypedName(run.plan.clusterName, newCluster);
@@ -111,7 +121,8 @@ export async function inspectResume(
     withoutBundle: !operations[run.operation].needsBundle,
     returning,
   });
-  const reading = { ...read, desired: { ...read.desired, limit: run.plan.limit } };
+  const { limit, drain } = run.plan;
+  const reading = { ...read, desired: withChanges({ ...read.desired, limit, drain }, run.plan.changes) };
   const changes = resumeChanges({
     run,
     operation: operations[run.operation],
@@ -231,7 +242,9 @@ function returningNodes(deps: AppDeps, run: Run, readAt: string | null): readonl
   const undone = deps.journal.steps(run.id).filter(({ status }) => status === 'rolled-back');
   const isNamed = (id: NodeId) =>
     undone.some(({ nodeId, undoFinishedAt }) => nodeId === id && (readAt ?? '') < (undoFinishedAt ?? ''));
-  return removedNodes(deps, run).flatMap(({ id }) => (isNamed(id) ? [id] : []));
+  return removedNodes(deps, run).flatMap(({ id, reassignment }) =>
+    reassignment === null && isNamed(id) ? [id] : [],
+  );
 }
 
 type ChooseDeps = Pick<AppDeps, 'stores' | 'journal'>;

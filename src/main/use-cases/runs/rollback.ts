@@ -1,3 +1,4 @@
+import type { ChangeAction } from '../../../shared/model/change.ts';
 import { MusterError } from '../../../shared/model/error.ts';
 import { commandStep } from '../../../shared/model/fix.ts';
 import type { NodeId, StepId } from '../../../shared/model/ids.ts';
@@ -30,7 +31,7 @@ import { type ChosenRollback, chooseRollback, rollbackPlan } from './choose-roll
 import { removeDoneCleanups } from './cleanups.ts';
 import { collectEvidence, evidenceDirectory } from './evidence.ts';
 import { POLL_MS, toolsFor, withRunTools } from './run-tools.ts';
-import type { StartedRun } from './runs.ts';
+import { type StartedRun, withChanges } from './runs.ts';
 import { withoutHosts } from './skipped-hosts.ts';
 
 const PARALLEL_HOSTS = 10;
@@ -131,6 +132,7 @@ export async function startRollback(
   const finished = withRunTools(ctx, deps, { run, reading, rollsBack: true }, async (working, execution) => {
     const result = await executeRollback(working, work, execution);
     removeDoneCleanups(deps, run.id);
+    if (result.status === 'rolled-back') keepInitialServer(deps, run);
     return result;
   });
   const started = Promise.race([ready, finished.then(() => undefined)]);
@@ -209,7 +211,7 @@ export async function dryRunRollback(
   offer: RollbackOffer,
 ): Promise<readonly RollbackCheck[]> {
   const { run, plan } = offer;
-  const tools: ReadTools = toolsFor(deps, run, await readForRollback(ctx, deps, run));
+  const tools: ReadTools = toolsFor(deps, { run, reading: await readForRollback(ctx, deps, offer) });
   const rows = new Map(deps.journal.steps(run.id).map((row) => [row.stepId, row]));
   return mapLimited(stepsToUndo(plan), PARALLEL_HOSTS, async (item): Promise<RollbackCheck> => {
     ctx.stopSoon.throwIfAborted();
@@ -248,23 +250,53 @@ async function checkStep(
   return precheck(ctx, (checking) => rollback.isUndone(checking, step, tools), POLL_MS);
 }
 
-/** Includes removed nodes of the plan: they may be only partly rolled back, or be jump hosts for other nodes. */
-function readForRollback(ctx: CallContext, deps: AppDeps, { plan, clusterId }: Run): Promise<DesiredReading> {
-  const ids = plan.phases.flatMap(({ batches }) => batches.flat()).map(({ nodeId }) => nodeId);
-  const returning = [...new Set(ids)].filter(
-    (id): id is NodeId => id !== null && deps.stores.nodes.byId(id)?.status === 'removed',
-  );
-  return readDesired(ctx, deps, clusterId, { withoutBundle: true, returning });
+/**
+ * Includes removed nodes of the plan: they may be only partly rolled back, rejoin, or be jump hosts for other nodes. Those that were
+ * removed as dead are left alone.
+ * @throws MusterError `bundle-incomplete` if a node must be installed again and the bundle is not usable.
+ */
+async function readForRollback(
+  ctx: CallContext,
+  deps: AppDeps,
+  { run, plan: rollback }: RollbackOffer,
+): Promise<DesiredReading> {
+  const { plan, clusterId } = run;
+  const withAction = (action: ChangeAction) =>
+    (plan.changes ?? []).filter((change) => change.action === action).map(({ nodeId }) => nodeId);
+  const [dead, removed] = [withAction('remove-dead'), withAction('remove')];
+  const ids = plan.phases.flatMap(({ batches }) => batches.flat()).flatMap(({ nodeId }) => nodeId ?? []);
+  const returning = [...new Set(ids)].filter((id) => {
+    const node = deps.stores.nodes.byId(id);
+    return (
+      !dead.includes(id) && (node?.status === 'removed' || (node?.clusterId === null && removed.includes(id)))
+    );
+  });
+  const rejoins = removed.some((id) => touchedNodes(rollback).has(id));
+  const reading = await readDesired(ctx, deps, clusterId, { withoutBundle: !rejoins, returning });
+  const blocker = reading.bundleFindings.find(({ severity }) => severity === 'block');
+  if (blocker !== undefined) {
+    const message = `Nothing was rolled back, because a removed node needs the bundle to rejoin: ${blocker.fact}.`;
+    throw new MusterError('bundle-incomplete', message, { fix: blocker.fix });
+  }
+  return { ...reading, desired: withChanges(reading.desired, plan.changes) };
+}
+
+/** Rolling back the join of a new initial server leaves the cluster without one. */
+function keepInitialServer({ stores }: AppDeps, { clusterId }: Run): void {
+  const servers = stores.nodes.ofCluster(clusterId).filter(({ role }) => role === 'server');
+  const next = servers.find(({ status, reassignment }) => status === 'active' && reassignment === null);
+  if (next !== undefined && !servers.some(({ isInitial }) => isInitial)) stores.nodes.setInitial(next.id);
 }
 
 /** @throws MusterError `bad-input` for a host that cannot be skipped. */
 async function readWithout(
   ctx: CallContext,
   deps: AppDeps,
-  { run, plan }: RollbackOffer,
+  offer: RollbackOffer,
   names: readonly string[],
 ): Promise<DesiredReading> {
-  const reading = await readForRollback(ctx, deps, run);
+  const { plan } = offer;
+  const reading = await readForRollback(ctx, deps, offer);
   const initial = reading.desired.nodes.find(({ isInitial }) => isInitial);
   if (plan.removesCluster && initial !== undefined && names.includes(initial.hostname)) {
     const { clusterName } = plan;
@@ -274,7 +306,7 @@ async function readWithout(
       { fix: [commandStep('To remove the cluster', 'down', clusterName, '--without', initial.hostname)] },
     );
   }
-  const request = { names, before: new Set<NodeId>(), removesCluster: false };
+  const request = { names, before: reading.desired.skippedHosts ?? new Set<NodeId>(), removesCluster: false };
   return { ...reading, desired: await withoutHosts(ctx, deps, reading.desired, request) };
 }
 

@@ -1,18 +1,23 @@
+import { existsSync } from 'node:fs';
 import { MusterError } from '../../../shared/model/error.ts';
-import type { NodeId } from '../../../shared/model/ids.ts';
+import type { HostFacts } from '../../../shared/model/facts.ts';
+import type { Finding } from '../../../shared/model/finding.ts';
+import { type NodeId, runIdSchema } from '../../../shared/model/ids.ts';
 import type { Node } from '../../../shared/model/node.ts';
 import type { Plan } from '../../../shared/model/plan.ts';
 import type { Run } from '../../../shared/model/run.ts';
 import { createNodeStatuses } from '../../orchestrator/engine/node-statuses.ts';
-import type { Desired, WriteTools } from '../../orchestrator/engine/phase.ts';
+import type { Desired, PreviewTools, WriteTools } from '../../orchestrator/engine/phase.ts';
 import type { EngineDeps } from '../../orchestrator/engine/run-batch.ts';
 import { createLiveCluster } from '../../orchestrator/waits/live-cluster.ts';
 import type { CallContext } from '../../platform/call-context.ts';
 import { isoNow } from '../../platform/clock.ts';
+import { newId } from '../../platform/ids.ts';
 import { createLogger } from '../../platform/log.ts';
 import type { ClusterLock } from '../../ports/cluster-lock.ts';
 import type { DesiredReading } from '../clusters/desired.ts';
 import type { AppDeps } from '../deps.ts';
+import { saveSnapshotFile, snapshotPath } from '../run-files/snapshot-file.ts';
 import { cleanupsOf } from './cleanups.ts';
 import { reportExists, writeRunReport } from './reports.ts';
 import { createRunLog, loggedProgress } from './run-log.ts';
@@ -39,7 +44,7 @@ export async function withRunTools<T>(
   { run, reading, rollsBack = false }: RunReading,
   work: (ctx: CallContext, execution: EngineDeps) => Promise<T>,
 ): Promise<T> {
-  const { journal, stores, clock, vault } = deps;
+  const { journal, stores, vault } = deps;
   const unwritable = new AbortController();
   const runLog = createRunLog({
     journal,
@@ -60,6 +65,7 @@ export async function withRunTools<T>(
     fields: { run: run.id },
   });
   const lock = lockFor(deps, run, reading);
+  const tools = toolsFor(deps, { run, reading, rollsBack }, lock);
   try {
     return await work(
       {
@@ -72,14 +78,8 @@ export async function withRunTools<T>(
       {
         journal,
         clusters: stores.clusters,
-        tools: toolsFor(deps, run, reading, lock),
-        nodeStatuses: createNodeStatuses({
-          nodes: stores.nodes,
-          cleanups: cleanupsOf(deps, { run, rollsBack }, reading.desired),
-          journal,
-          runId: run.id,
-          clock,
-        }),
+        tools,
+        nodeStatuses: tools.nodeStatuses,
         crash: deps.crash,
         releaseLock: (working) => lock.release(working),
         pollMs: POLL_MS,
@@ -95,8 +95,7 @@ export async function withRunTools<T>(
 
 export function toolsFor(
   deps: AppDeps,
-  run: Run,
-  reading: DesiredReading,
+  { run, reading, rollsBack = false }: RunReading,
   lock: ClusterLock = lockFor(deps, run, reading),
 ): WriteTools {
   const { journal, stores } = deps;
@@ -129,22 +128,88 @@ export function toolsFor(
     writeReport: () => writeRunReport(deps, run.id),
     lock,
     locks: deps.locks,
-    compareSettings: settingsComparer(deps, reading.desired),
+    installedSettings: deps.installedSettings,
+    earlierSettings: earlierSettings(deps, reading.desired),
+    hasSnapshot: () => existsSync(snapshotPath(deps, run.id)),
+    saveSnapshot: (snapshot) => saveSnapshotFile(deps, run, snapshot),
+    reportWait: (stepId, wait) => journal.setStep(run.id, stepId, { status: 'waiting', ...wait }),
+    nodeStatuses: createNodeStatuses({
+      nodes: stores.nodes,
+      cleanups: cleanupsOf(deps, { run, rollsBack }, reading.desired),
+      journal,
+      runId: run.id,
+      clock: deps.clock,
+    }),
     portableKubeconfig: deps.portableKubeconfig,
   };
 }
 
-/** Compares installed settings with the desired state, and with that of earlier runs from this laptop. */
-export function settingsComparer(
-  { journal, compareSettings }: Pick<AppDeps, 'journal' | 'compareSettings'>,
-  { cluster, nodes }: Pick<Desired, 'cluster' | 'nodes'>,
-): WriteTools['compareSettings'] {
+/** Read-only tools for planning and for a dry run, and the findings so far. Collected facts stay in memory. */
+export function previewTools(
+  deps: AppDeps,
+  reading: DesiredReading,
+): { readonly tools: PreviewTools; readonly findings: () => readonly Finding[] } {
+  const { hosts, bundles, clusterAccess, vault, clock, playbooks } = deps;
+  const { desired, bundleFindings } = reading;
+  const facts = new Map<NodeId, HostFacts>();
+  let findings: readonly Finding[] = bundleFindings;
+  const nodeById = (id: NodeId) => {
+    const node = requireNode(deps, id);
+    return { ...node, facts: facts.get(id) ?? node.facts };
+  };
+  const tools: PreviewTools = {
+    // This run is never saved, but phases use its id to name things.
+    runId: runIdSchema.parse(newId('run', clock.now())),
+    startedAt: isoNow(clock),
+    desired,
+    bundleFindings,
+    // Methods are copied one by one, so that the writing ones are absent at runtime and not just hidden by a type.
+    hosts: {
+      reader: (ctx, target) => hosts.reader(ctx, target),
+      facts: (ctx, target, dataDirectory) => hosts.facts(ctx, target, dataDirectory),
+      tunnel: (ctx, target, port) => hosts.tunnel(ctx, target, port),
+    },
+    bundles: {
+      verify: (ctx, directory, use) => bundles.verify(ctx, directory, use),
+      filesFor: (bundle, cluster, architecture) => bundles.filesFor(bundle, cluster, architecture),
+      findGaps: (ctx, node, files) => bundles.findGaps(ctx, node, files),
+      stagingDirectory: bundles.stagingDirectory,
+    },
+    vault: {
+      open: (name) => vault.open(name),
+      has: (name) => vault.has(name),
+      protect: (value) => vault.protect(value),
+    },
+    clusterAccess,
+    liveCluster: createLiveCluster({ desired, clusterAccess, nodeById }),
+    nodeById,
+    saveFacts: (id, collected) => void facts.set(id, collected),
+    reportFindings: (found) => {
+      findings = found;
+    },
+    reportExists: () => false,
+    // A dry run changes nothing, so it needs no lock.
+    lock: { verify: () => Promise.resolve(null) },
+    locks: { findConflict: (ctx, cluster, servers) => deps.locks.findConflict(ctx, cluster, servers) },
+    installedSettings: deps.installedSettings,
+    earlierSettings: earlierSettings(deps, desired),
+    hasSnapshot: () => false,
+    portableKubeconfig: deps.portableKubeconfig,
+    checkPlaybook: (ctx, request, onTask) => playbooks.run(ctx, { ...request, check: true }, onTask),
+  };
+  return { tools, findings: () => findings };
+}
+
+/** The desired state of this laptop's earlier runs. It is read when it is first needed. */
+function earlierSettings(
+  { journal }: Pick<AppDeps, 'journal'>,
+  { cluster }: Pick<Desired, 'cluster'>,
+): WriteTools['earlierSettings'] {
   let known: readonly Plan['desired'][] | undefined;
-  const earlier = () => {
+  return () => {
     known ??= journal.runsOf(cluster.id).map(({ plan }) => plan.desired);
     return known;
   };
-  return (installed) => compareSettings(installed, { cluster, nodes, earlier });
 }
 
 /** The lock of a run, not acquired yet. */

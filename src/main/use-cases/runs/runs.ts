@@ -5,8 +5,10 @@ import {
   type PlanRequest,
   type ShownPlan,
 } from '../../../shared/contract/runs.ts';
+import { type DrainOptions, type NodeChange, removedNames } from '../../../shared/model/change.ts';
 import { MusterError } from '../../../shared/model/error.ts';
 import type { Finding } from '../../../shared/model/finding.ts';
+import { commandStep } from '../../../shared/model/fix.ts';
 import { type ClusterId, type NodeId, type RunId, runIdSchema } from '../../../shared/model/ids.ts';
 import type { Plan } from '../../../shared/model/plan.ts';
 import type { Run } from '../../../shared/model/run.ts';
@@ -16,7 +18,7 @@ import { checkPreflight } from '../../../shared/rules/preflight/preflight.ts';
 import { executeRun, type RunResult } from '../../orchestrator/engine/execute.ts';
 import { resolveLimit } from '../../orchestrator/engine/limit.ts';
 import { defaultRunOptions, makePlan, type RunOptions } from '../../orchestrator/engine/make-plan.ts';
-import type { Operation } from '../../orchestrator/engine/phase.ts';
+import type { Desired, Operation } from '../../orchestrator/engine/phase.ts';
 import { operations } from '../../orchestrator/operations/index.ts';
 import type { CallContext } from '../../platform/call-context.ts';
 import { isoNow } from '../../platform/clock.ts';
@@ -25,7 +27,7 @@ import { type DesiredReading, readDesired } from '../clusters/desired.ts';
 import type { AppDeps } from '../deps.ts';
 import { clusterById } from '../sites/sites.ts';
 import { nodesToClean } from './cleanups.ts';
-import { withRunTools } from './run-tools.ts';
+import { previewTools, withRunTools } from './run-tools.ts';
 import { withoutHosts } from './skipped-hosts.ts';
 
 export interface StartedRun {
@@ -46,14 +48,28 @@ export interface StartRequest {
   readonly without?: readonly string[];
   /** The cluster name, typed to confirm creating the cluster although a skipped host may already run it. */
   readonly newCluster?: string;
+  /** Names of the nodes that may be removed. A plan that removes any other is refused. */
+  readonly remove?: readonly string[];
+  readonly drain?: DrainOptions | undefined;
+  /** Restart the nodes although no setting requires it. */
+  readonly restart?: boolean | undefined;
   /** The plan that the user confirmed. If absent, the current plan is started without a comparison. */
   readonly shown?: PlanOutline;
+  /** The cluster's name, typed to confirm the removals in `shown`. */
+  readonly typedName?: string;
 }
 
 export function startRequest({ clusterId, operation, options }: PlanRequest): StartRequest {
-  const { pauseBefore, pauseBetween, skip, limit } = options;
+  const { pauseBefore, pauseBetween, skip, limit, drain, restart } = options;
   const reasons = new Map(skip.map(({ phaseId, reason }) => [phaseId, reason]));
-  return { clusterId, operation, limit, options: { pauseBefore, pauseBetween, skip: reasons } };
+  return {
+    clusterId,
+    operation,
+    limit,
+    drain,
+    restart,
+    options: { pauseBefore, pauseBetween, skip: reasons },
+  };
 }
 
 /**
@@ -96,7 +112,14 @@ export interface PlannedReading extends DesiredReading {
   readonly returning: readonly NodeId[];
 }
 
-/** Plans an operation from the current desired state. */
+/** Adds the planned changes. The run continues without the hosts that it removes as dead. */
+export function withChanges(desired: Desired, changes: readonly NodeChange[] | undefined): Desired {
+  const dead = (changes ?? []).flatMap(({ action, nodeId }) => (action === 'remove-dead' ? [nodeId] : []));
+  const skippedHosts = new Set([...(desired.skippedHosts ?? []), ...dead]);
+  return { ...desired, changes, ...(dead.length > 0 && { skippedHosts }) };
+}
+
+/** Plans an operation from the current desired state. The hosts of a running cluster are read, but not changed. */
 export async function planRun(
   ctx: CallContext,
   deps: AppDeps,
@@ -114,7 +137,10 @@ export async function planRun(
   });
   const { newCluster } = request;
   if (newCluster !== undefined) checkTypedName(desired.cluster.name, newCluster);
-  const reading = { ...read, desired: { ...desired, limit, mayCreateCluster: newCluster !== undefined } };
+  const { drain, restart } = request;
+  const requested = { ...desired, limit, drain, restart, mayCreateCluster: newCluster !== undefined };
+  const found = await operation.observe?.(ctx, previewTools(deps, { ...read, desired: requested }).tools);
+  const reading = { ...read, desired: { ...withChanges(requested, found?.changes), actual: found?.actual } };
   const unchecked = desired.nodes.map((node) => ({ node, facts: null, error: null }));
   const plan = makePlan({
     operation,
@@ -123,6 +149,7 @@ export async function planRun(
       ...reading.bundleFindings,
       ...missingBundle(reading, withoutBundle),
       ...checkLimit({ ...desired, nodes: unchecked }, limit),
+      ...(found?.findings ?? []),
     ],
     madeAt: isoNow(deps.clock),
     options: request.options ?? defaultRunOptions,
@@ -164,20 +191,59 @@ function missingBundle(
 
 /**
  * Makes a plan, saves it in the journal and starts the run.
- * @throws MusterError `run-mismatch` if the plan differs from the one shown, `run-locked` while another run has locked the cluster,
- * `ansible-missing`, `secret-sealed`, and the errors of {@link planRun}. Nothing has been changed then.
+ * @throws MusterError `run-mismatch` if the plan differs from the one shown, and the errors of {@link planRun} and
+ * {@link startPlannedRun}. Nothing has been changed then.
  */
 export async function startRun(ctx: CallContext, deps: AppDeps, request: StartRequest): Promise<StartedRun> {
-  await deps.playbooks.check();
-  const reading = await planRun(ctx, deps, request);
-  if (request.shown !== undefined) {
-    requireShownPlan({ ...reading.plan, revision: revisionOf(deps, request.clusterId) }, request.shown);
-  }
   await requireSecrets(ctx, deps, request.operation);
+  const reading = await planRun(ctx, deps, request);
+  if (request.shown === undefined) return startPlannedRun(ctx, deps, reading, request.remove);
+  requireShownPlan({ ...reading.plan, revision: revisionOf(deps, request.clusterId) }, request.shown);
+  const removed = removedNames(reading.plan.changes);
+  if (removed.length > 0) checkTypedName(reading.plan.clusterName, request.typedName ?? '');
+  return startPlannedRun(ctx, deps, reading, removed);
+}
+
+/** @throws MusterError `bad-input` if the plan removes a node that is not named. */
+export function requireNamedRemovals(removed: readonly string[], named: readonly string[]): void {
+  const unnamed = removed.filter((name) => !named.includes(name));
+  if (unnamed.length === 0) return;
+  throw new MusterError(
+    'bad-input',
+    `This would remove nodes that you did not name: ${unnamed.join(', ')}. No host was changed.`,
+    {
+      fix: [
+        'If that is a mistake, give them their roles again in the site file.',
+        commandStep('To drain and remove them', 'up', 'site.yaml', '--remove', removed.join(',')),
+      ],
+    },
+  );
+}
+
+/** After this time, for example at a prompt, a run reads the hosts again instead of using what planning found. */
+const ACTUAL_STATE_MS = 5000;
+
+/**
+ * Saves a plan in the journal and starts the run.
+ * @param remove names of the nodes that the user has confirmed to remove.
+ * @throws MusterError `bad-input` for other removals, `run-locked` while another run has locked the cluster, `ansible-missing`.
+ * Nothing has been changed then.
+ */
+export async function startPlannedRun(
+  ctx: CallContext,
+  deps: AppDeps,
+  planned: PlannedReading,
+  remove: readonly string[] = [],
+): Promise<StartedRun> {
+  const { plan, desired } = planned;
+  requireNamedRemovals(removedNames(plan.changes), remove);
+  await deps.playbooks.check();
+  const isRecent = deps.clock.now() - (desired.actual?.readAt ?? 0) < ACTUAL_STATE_MS;
+  const reading = isRecent ? planned : { ...planned, desired: { ...desired, actual: undefined } };
   const run: Run = {
     id: runIdSchema.parse(newId('run', deps.clock.now())),
-    clusterId: request.clusterId,
-    operation: request.operation,
+    clusterId: plan.clusterId,
+    operation: plan.operation,
     status: 'running',
     plan: reading.plan,
     owner: deps.owner,

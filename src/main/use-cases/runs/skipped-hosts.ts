@@ -1,3 +1,4 @@
+import { removedNames } from '../../../shared/model/change.ts';
 import type { Cluster } from '../../../shared/model/cluster.ts';
 import { MusterError } from '../../../shared/model/error.ts';
 import { commandStep, withCliHint } from '../../../shared/model/fix.ts';
@@ -165,9 +166,10 @@ type JournalDeps = Pick<AppDeps, 'journal' | 'stores'>;
 export function skippedHostNames(deps: JournalDeps, runId: RunId): readonly string[] {
   const plan = deps.journal.run(runId)?.plan;
   if (plan === undefined) return [];
-  return [...hostsSkippedBefore(plan, deps.journal.steps(runId))].flatMap(
-    (id) => deps.stores.nodes.byId(id)?.hostname ?? [],
-  );
+  const removed = removedNames(plan.changes);
+  return [...hostsSkippedBefore(plan, deps.journal.steps(runId))]
+    .flatMap((id) => deps.stores.nodes.byId(id)?.hostname ?? [])
+    .filter((name) => !removed.includes(name));
 }
 
 /** Names of the unreachable hosts that stopped a run. */

@@ -149,7 +149,7 @@ function namesOf(hosts: readonly Node[]): string {
 }
 
 /** @throws MusterError `run-locked` during a run. */
-function requireIdleCluster(deps: EditDeps, clusterId: ClusterId): Cluster {
+export function requireIdleCluster(deps: EditDeps, clusterId: ClusterId): Cluster {
   const cluster = clusterById(deps, clusterId);
   if (!deps.journal.headers({ clusterId }).some(isBusy)) return cluster;
   throw new MusterError('run-locked', `A run is in progress on ${cluster.name}.`, {

@@ -2,9 +2,9 @@ import { join } from 'node:path';
 import type { SiteFileText } from '../../../shared/contract/sites.ts';
 import type { Cluster } from '../../../shared/model/cluster.ts';
 import { MusterError } from '../../../shared/model/error.ts';
-import { commandStep, withCliHint } from '../../../shared/model/fix.ts';
+import { commandStep } from '../../../shared/model/fix.ts';
 import type { ClusterId, SiteId } from '../../../shared/model/ids.ts';
-import { isOccupied } from '../../../shared/rules/cluster/lifecycle.ts';
+import { isBootstrapped, isOccupied } from '../../../shared/rules/cluster/lifecycle.ts';
 import type { SiteFileProblem } from '../../ports/site-file.ts';
 import type { SiteDescription } from '../../ports/stores.ts';
 import { addAuditEntry } from '../audit.ts';
@@ -48,36 +48,38 @@ export function importSite(
 }
 
 /**
- * Deleting a host from a site file does not remove its node, so the cluster could never be as the file says.
- * @throws MusterError `bad-input` naming the installed nodes that the file's clusters no longer list.
+ * Names the installed nodes that would lose or change their role if the file were imported. Saves nothing.
+ * @param clusterName null for all clusters of the file.
+ * @throws MusterError `site-file`; `bad-input` for nodes of a cluster whose install has not created it yet.
  */
-export function requireInstalledNodes(deps: Pick<AppDeps, 'siteFile' | 'stores'>, file: SiteFileText): void {
+export function nodesLeavingFile(
+  deps: Pick<AppDeps, 'siteFile' | 'stores'>,
+  file: SiteFileText,
+  clusterName: string | null,
+): readonly string[] {
   const { stores } = deps;
   const { site, clusters, nodes } = descriptionIn(deps, file).description;
   const savedSite = stores.sites.byName(site.name);
-  const listed = new Set(nodes.map(({ hostname }) => hostname));
-  const missing = stores.clusters
+  const roles = new Map(nodes.map(({ hostname, role }) => [hostname, role]));
+  return stores.clusters
     .list()
     .filter(
       ({ siteId, name }) => siteId === savedSite?.id && clusters.some((cluster) => cluster.name === name),
     )
-    .flatMap(({ id }) => stores.nodes.ofCluster(id))
-    .flatMap(({ hostname, status }) => (isOccupied(status) && !listed.has(hostname) ? [hostname] : []));
-  if (missing.length === 0) return;
-  throw new MusterError(
-    'bad-input',
-    `Installed nodes are missing from ${file.fileName}: ${missing.join(', ')}. Muster cannot remove nodes yet. Nothing was changed.`,
-    {
-      fix: [
-        'Add them to the file again.',
-        withCliHint(
-          'If a host is dead, keep it in the file and continue the run without it',
-          'add `--without HOST`',
-        ),
-        { action: 'rollback', args: ['--only-failed'], purpose: 'To remove a node whose install failed' },
-      ],
-    },
-  );
+    .flatMap((cluster) => {
+      const leaving = stores.nodes
+        .ofCluster(cluster.id)
+        .flatMap(({ hostname, role, status }) =>
+          isOccupied(status) && roles.get(hostname) !== role ? [hostname] : [],
+        );
+      if (leaving.length === 0 || isBootstrapped(cluster))
+        return (clusterName ?? cluster.name) === cluster.name ? leaving : [];
+      throw new MusterError(
+        'bad-input',
+        `${file.fileName} changes the role of ${leaving.join(', ')}, but the install of ${cluster.name} has not finished. Nothing was changed.`,
+        { fix: ['Restore the roles in the file.', { action: 'rollback', purpose: 'To start over' }] },
+      );
+    });
 }
 
 function descriptionIn({ siteFile }: Pick<AppDeps, 'siteFile'>, file: SiteFileText) {

@@ -137,6 +137,7 @@ export interface DataPaths {
   readonly serverToken: string;
   readonly nodeToken: string;
   readonly agentToken: string;
+  readonly kubeletCertificate: string;
   readonly images: string;
   readonly etcd: string;
   /** etcd certificates, including server-ca.crt, client.crt and client.key. */
@@ -151,6 +152,7 @@ export function dataPathsOf(distribution: Distribution, dataDir: string): DataPa
     serverToken: `${root}/server/token`,
     nodeToken: `${root}/server/node-token`,
     agentToken: `${root}/server/agent-token`,
+    kubeletCertificate: `${root}/agent/client-kubelet.crt`,
     images: `${root}/agent/images`,
     etcd: `${root}/server/db/etcd`,
     etcdTls: `${root}/server/tls/etcd`,

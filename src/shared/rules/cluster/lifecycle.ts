@@ -18,9 +18,14 @@ export function canTransition(from: NodeStatus, to: NodeStatus): boolean {
   return nodeStatusTransitions[from].includes(to);
 }
 
-/** Whether the host may have cluster software or data. If so, its role cannot be edited. */
+/** Whether the host may have cluster software or data. If so, only a run can change its role. */
 export function isOccupied(status: NodeStatus): boolean {
   return status !== 'pending' && status !== 'removed';
+}
+
+/** Whether the initial server has created the cluster. From then on, nodes can be removed and any server can take over its duties. */
+export function isBootstrapped({ installStage }: { readonly installStage: string }): boolean {
+  return installStage !== 'none' && installStage !== 'initial-server';
 }
 
 const order = installStageSchema.options;

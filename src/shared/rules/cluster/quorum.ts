@@ -26,25 +26,61 @@ export function serverCountAdvice(servers: number): string | null {
     : null;
 }
 
-/** Counts of live etcd members. */
+/** A member as etcd itself reports it. */
+export interface Member {
+  /** The name of its node, or its address if it never started. */
+  readonly name: string;
+  readonly isLearner: boolean;
+  /** Whether it has just answered a request that needs quorum. */
+  readonly isHealthy: boolean;
+}
+
 export interface Voters {
-  readonly voting: number;
+  readonly voters: number;
   readonly healthy: number;
 }
 
+export function votersOf(members: readonly Member[]): Voters {
+  const voters = members.filter(({ isLearner }) => !isLearner);
+  return { voters: voters.length, healthy: voters.filter(({ isHealthy }) => isHealthy).length };
+}
+
+/** What is about to happen to the server with this name. It need not be a member. */
+export interface QuorumRequest {
+  readonly action: 'add' | 'remove' | 'restart';
+  readonly name: string;
+}
+
 /**
- * Checks whether one voter can be removed. etcd needs quorum both now and afterwards. The counts must come from live etcd, never
- * from the database.
- * @returns why it cannot be removed, or null.
+ * The quorum gate. The members must come from live etcd, never from the database.
+ * @returns why the request is unsafe, as a clause with the arithmetic, or null.
  */
-export function removalProblem(now: Voters, leaving: { readonly healthy: boolean }): string | null {
-  if (now.voting <= 1) return 'it is the last server; uninstall the cluster instead';
-  if (now.healthy < quorumOf(now.voting)) {
-    return `only ${now.healthy} of ${now.voting} voters are healthy, and quorum needs ${quorumOf(now.voting)}`;
+export function quorumProblem(members: readonly Member[], { action, name }: QuorumRequest): string | null {
+  const { voters, healthy } = votersOf(members);
+  const others = members.filter((member) => member.name !== name);
+  const down = others.filter(({ isLearner, isHealthy }) => !isLearner && !isHealthy).map(({ name }) => name);
+  const unhealthy = down.length === 0 ? '' : ` (unhealthy: ${down.join(', ')})`;
+  if (healthy < quorumOf(voters))
+    return `only ${healthy} of ${voters} voters are healthy, and quorum needs ${quorumOf(voters)}${unhealthy}`;
+  if (action === 'add') return additionProblem(others, down);
+  const rest = votersOf(others);
+  if (action === 'remove') {
+    if (rest.voters === 0) return 'it is the last server';
+    return rest.healthy >= quorumOf(rest.voters)
+      ? null
+      : `only ${rest.healthy} of the remaining ${rest.voters} voters would be healthy, and quorum needs ${quorumOf(rest.voters)}${unhealthy}`;
   }
-  const healthyAfter = now.healthy - (leaving.healthy ? 1 : 0);
-  const needed = quorumOf(now.voting - 1);
-  return healthyAfter >= needed
+  // One or two voters cannot restart without a short outage. The plan says so.
+  return voters <= 2 || rest.healthy >= quorumOf(voters)
     ? null
-    : `only ${healthyAfter} of the remaining ${now.voting - 1} voters would be healthy, and quorum needs ${needed}`;
+    : `only ${rest.healthy} of ${voters} voters would be healthy during the restart, and quorum needs ${quorumOf(voters)}${unhealthy}`;
+}
+
+/** etcd refuses both cases itself ("too many learner members", "unhealthy cluster"), and the new server would keep restarting. */
+function additionProblem(others: readonly Member[], down: readonly string[]): string | null {
+  const learner = others.find(({ isLearner }) => isLearner);
+  if (learner !== undefined) return `${learner.name} is still a learner, and etcd allows only one`;
+  return down.length === 0
+    ? null
+    : `etcd accepts no new member while a voter is unhealthy: ${down.join(', ')}`;
 }

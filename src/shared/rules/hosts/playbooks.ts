@@ -24,3 +24,6 @@ export function ansibleOwner({ siteId, name }: Pick<Cluster, 'siteId' | 'name'>)
 export function stuckPlaybookFix(host: string): string {
   return `Wait for it to finish, then try again. If it is stuck and no other laptop is working on this cluster, run on ${host}: sudo systemctl stop ${playbookUnit}`;
 }
+
+/** The last file that the playbook `prepare_hosts` writes. */
+export const sysctlFile = '/etc/sysctl.d/90-muster.conf';

@@ -4,6 +4,7 @@ import type { Finding } from '../../model/finding.ts';
 import { commandStep, type Fix } from '../../model/fix.ts';
 import type { Node } from '../../model/node.ts';
 import { traitsOf } from '../cluster/distributions.ts';
+import { isBootstrapped } from '../cluster/lifecycle.ts';
 import {
   block,
   findingOf,
@@ -25,11 +26,12 @@ export interface SettingDifference {
   readonly actual: string;
   readonly desired: string;
   /**
-   * `api`: kubectl can change it immediately. `overridden`: Muster's file is correct, but a drop-in file overrides it. `extra`: the
-   * site file does not set it. `secret`: it differs from a secret in the vault. `masked`: it differs from the site file in a part that
-   * is not shown. `unreadable`: it cannot be compared, and `actual` says why.
+   * A restart applies these. `file`: the value differs. `secret`: it differs from a secret in the vault. `masked`: it differs in a
+   * part that is not shown.
+   * Muster cannot apply these. `immutable`: it is fixed at the install. `overridden`: a drop-in file overrides Muster's file.
+   * `foreign`: the file belongs to another tool. `unreadable`: it cannot be compared, and `actual` says why.
    */
-  readonly kind: 'file' | 'api' | 'overridden' | 'extra' | 'secret' | 'masked' | 'unreadable';
+  readonly kind: 'file' | 'secret' | 'masked' | 'immutable' | 'overridden' | 'foreign' | 'unreadable';
 }
 
 /** Value of a setting that one side does not have. */
@@ -44,16 +46,15 @@ const versionRule: Heading = {
 
 const settingsRule: Heading = {
   number: 'F145',
-  why: 'Muster cannot change the settings of installed nodes yet.',
+  why: 'The settings of an installed node must match the site file, or be safe to change.',
 };
 
 /**
  * Whether the database says that a node has joined its cluster. The initial server also counts once others could join, because a
  * later run may have found it down and marked it failed.
  */
-export function isInstalled(node: Node, { installStage }: Pick<Cluster, 'installStage'>): boolean {
-  const isBootstrapped = installStage !== 'none' && installStage !== 'initial-server';
-  return node.status === 'active' || (node.isInitial && node.status !== 'pending' && isBootstrapped);
+export function isInstalled(node: Node, cluster: Pick<Cluster, 'installStage'>): boolean {
+  return node.status === 'active' || (node.isInitial && node.status !== 'pending' && isBootstrapped(cluster));
 }
 
 /**
@@ -90,16 +91,28 @@ function versionFixes(installed: string, cluster: Cluster, running: string | nul
   ];
 }
 
-/** Returns one finding per difference. */
+/** Whether writing the configuration and restarting the service removes the difference. */
+export function isApplicable({ kind }: SettingDifference): boolean {
+  return kind === 'file' || kind === 'secret' || kind === 'masked';
+}
+
+/** For example `tlsSans: a → a, b`. */
+export function describeDifference({ setting, actual, desired, kind }: SettingDifference): string {
+  return kind === 'file'
+    ? `${setting}: ${actual} → ${desired}`
+    : `${setting}: changed (values are not shown)`;
+}
+
+/** Returns one blocker for each difference that Muster cannot apply. */
 export function checkSettings(
   node: Node,
   cluster: Cluster,
   differences: readonly SettingDifference[],
 ): readonly Finding[] {
   const subject = nodeSubject(node);
-  return differences.map((difference) =>
-    findingOf(settingsRule, { ...settingViolation(difference, cluster), subject }),
-  );
+  return differences
+    .filter((difference) => !isApplicable(difference))
+    .map((difference) => findingOf(settingsRule, { ...settingViolation(difference, cluster), subject }));
 }
 
 /** Warns that labels, taints and running versions could not be read. */
@@ -129,42 +142,34 @@ function settingViolation(
   const expected =
     desired === NOT_SET ? 'but the site file does not set it' : `but the site file says ${desired}`;
   const accept = 'To keep the current value, put it in the site file.';
-  const change = `To change it, edit the files in ${configDirectory} on every host named here and restart the service, one server at a time.`;
-  switch (kind) {
-    case 'file':
-      return block(`${setting} is ${actual} on the host, ${expected}`, accept, change);
-    case 'extra':
-      return block(
-        `${setting} is ${actual} on the host, ${expected}`,
-        `${accept} Or move it to a file in ${dropIns}: Muster does not change the files there.`,
-        change,
-      );
-    case 'overridden':
-      return block(`${setting} is ${actual} in ${dropIns} on the host, ${expected}`, accept, change);
-    case 'api':
-      return block(
-        `${setting} is ${actual} on the node, ${expected}`,
-        accept,
-        'To change it, use kubectl label or kubectl taint.',
-      );
-    case 'masked':
-      return block(
-        `${setting} on the host differs from the site file (values are not shown)`,
-        accept,
-        change,
-      );
-    case 'secret':
-      return block(
-        `${setting} on the host differs from the one saved in Muster (values are not shown)`,
-        commandStep('To keep the value on the host and save it in Muster', 'secret set', 'KIND', 'NAME'),
-        change,
-      );
-    case 'unreadable':
-      return block(
-        actual,
-        'Restore the file before the service restarts: without it, the node leaves its cluster.',
-      );
+  if (kind === 'unreadable')
+    return block(
+      actual,
+      'Restore the file before the service restarts: without it, the node leaves its cluster.',
+    );
+  if (kind === 'overridden') {
+    const fix = `To change it, delete it from the file in ${dropIns}. Muster does not edit the files there.`;
+    return block(`${setting} is ${actual} in ${dropIns} on the host, ${expected}`, accept, fix);
   }
+  if (kind === 'foreign') {
+    return block(
+      `${setting} differs from the site file, but Muster did not write ${actual}`,
+      'If Rancher or another tool manages the file, change it there. Otherwise move the file away, and Muster writes its own.',
+    );
+  }
+  const change =
+    setting === 'address'
+      ? 'etcd knows a server by its address. To change it, remove the server from the cluster, then add it again.'
+      : commandStep(
+          'Changing it takes a new cluster. To delete this one with its data',
+          'down',
+          cluster.name,
+        );
+  return block(
+    `${setting} cannot change after the install: it is ${actual} on the host, ${expected}`,
+    accept,
+    change,
+  );
 }
 
 function nameOf({ distribution, version }: InstalledDistribution): string {
@@ -210,6 +215,15 @@ function checkLeftovers(host: InspectedNode, input: PreflightInput): Violation |
   if (installations.length > 0)
     return block(
       `an earlier installation exists: ${installations.map(describe).join(', ')}`,
+      ...(host.node.installationStartedAt === null
+        ? []
+        : [
+            commandStep(
+              'If the host was removed while it was down, wipe it first',
+              'remove',
+              host.node.hostname,
+            ),
+          ]),
       ...installations.map(fixFor),
     );
   const paths = found.flatMap((entry) => entry.paths);

@@ -1,4 +1,5 @@
 import type { Cluster } from '../../model/cluster.ts';
+import { stayingNodes } from '../../model/node.ts';
 import { settingFixes } from '../../words/fixes.ts';
 import { capitalize } from '../../words/grammar.ts';
 import { traitsOf } from '../cluster/distributions.ts';
@@ -24,7 +25,7 @@ import {
 } from './rule.ts';
 
 function nodesOf(input: PreflightInput) {
-  return input.nodes.map(({ node }) => node);
+  return stayingNodes(input.nodes.map(({ node }) => node));
 }
 
 /** Creates a rule that needs only the configuration and reports on the cluster. */

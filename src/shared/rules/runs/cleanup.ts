@@ -1,21 +1,18 @@
 import type { Cluster } from '../../model/cluster.ts';
 import { commandStep } from '../../model/fix.ts';
-import type { Node } from '../../model/node.ts';
 import type { Cleanup, Run, SavedCleanup } from '../../model/run.ts';
 import { type CommandAction, commandLine, describeFix } from '../../words/fixes.ts';
-import { traitsOf } from '../cluster/distributions.ts';
 
 /** Each field is null if its row no longer exists in the database. */
 export interface CleanupContext {
-  readonly node: Pick<Node, 'role'> | null;
-  readonly cluster: Pick<Cluster, 'distribution' | 'installStage'> | null;
+  readonly cluster: Pick<Cluster, 'installStage'> | null;
   readonly run: Pick<Run, 'status'> | null;
 }
 
 const purpose = 'When the host is reachable again';
 
 /** Adds the command that cleans the host, based on the current state. */
-export function withCommand(saved: SavedCleanup, { node, cluster, run }: CleanupContext): Cleanup {
+export function withCommand(saved: SavedCleanup, { cluster, run }: CleanupContext): Cleanup {
   const { operation, hostname, clusterName, runId } = saved;
   const withAction = (step: CommandAction) => ({ ...saved, command: commandLine(step), fix: [step] });
   if (operation === 'rollback') {
@@ -26,9 +23,7 @@ export function withCommand(saved: SavedCleanup, { node, cluster, run }: Cleanup
   // Once the cluster is installed again, `muster down` would remove the new one.
   if (cluster === null || cluster.installStage === 'none')
     return withAction(commandStep(purpose, 'down', clusterName));
-  const script = traitsOf(cluster.distribution).uninstallScripts[node?.role ?? 'agent'];
-  const command = `ssh ${hostname} sudo ${script} # deletes the whole data directory`;
-  return { ...saved, command, fix: [`${purpose}, run: ${command}`] };
+  return withAction(commandStep(purpose, 'remove', hostname));
 }
 
 export function cleanupMessage({ hostname, clusterName, remains }: Cleanup): string {

@@ -26,6 +26,7 @@ const ignoredFields: ReadonlySet<string> = new Set([
   'origin',
   'installStage',
   'status',
+  'reassignment',
   'facts',
   'installationStartedAt',
   'installationFinishedAt',

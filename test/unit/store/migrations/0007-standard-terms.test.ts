@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import Database from 'better-sqlite3';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { planRollback } from '../../../../src/main/orchestrator/engine/plan-rollback.ts';
-import { install } from '../../../../src/main/orchestrator/operations/install/index.ts';
+import { install } from '../../../../src/main/orchestrator/operations/converge/index.ts';
 import type { Journal } from '../../../../src/main/ports/journal.ts';
 import { createStores } from '../../../../src/main/store/create-stores.ts';
 import type { MusterDatabase, StoreNotice } from '../../../../src/main/store/database.ts';

@@ -5,6 +5,7 @@ import {
   ansibleOwner,
   ansibleOwnerFile,
 } from '../../../../shared/rules/hosts/playbooks.ts';
+import { phaseText } from '../../../../shared/words/phases.ts';
 import type { CallContext } from '../../../platform/call-context.ts';
 import { catCommand, presentCommand } from '../../../ports/commands.ts';
 import type { ReadRunner } from '../../../ports/hosts.ts';
@@ -29,7 +30,6 @@ import { distributionAbsent } from '../../waits/distribution-absent.ts';
 const common = {
   kind: 'change',
   changes: 'hosts',
-  undo: "Cannot be rolled back: the node's data is deleted.",
   nodeStatus: { during: 'draining', after: 'removed' },
   verify: isUninstalled,
   preview: (ctx, batch, tools) => previewPlaybook(ctx, batch, tools, { playbook: 'uninstall' }),
@@ -39,10 +39,9 @@ const common = {
 /** Agents go first, while the servers are still running. */
 const uninstallAgents: ChangingPhase = {
   ...common,
+  ...phaseText.uninstallAgents,
   id: 'uninstall-agents',
   timeout: { seconds: 600, secondsPerStep: 120 },
-  title: 'Uninstall agents',
-  purpose: "Stop the agents and remove the cluster's files from them.",
   plan: (desired) =>
     inBatches('uninstall-agents', selectedAgentsOf(desired), {
       size: desired.cluster.agentBatchSize,
@@ -52,10 +51,9 @@ const uninstallAgents: ChangingPhase = {
 
 const uninstallServers: ChangingPhase = {
   ...common,
+  ...phaseText.uninstallServers,
   id: 'uninstall-servers',
   timeout: { seconds: 60, secondsPerStep: 600 },
-  title: 'Uninstall servers',
-  purpose: 'Stop the servers one at a time, the initial one last, and delete their data.',
   plan: (desired) =>
     oneByOne(
       'uninstall-servers',
@@ -95,11 +93,9 @@ async function hasOwnAnsible(
 export const deleteSecrets: ChangingPhase = {
   kind: 'change',
   changes: 'laptop',
+  ...phaseText.deleteSecrets,
   id: 'forget-cluster',
   timeout: { seconds: 60 },
-  title: 'Delete secrets',
-  purpose: "Delete the cluster's saved join token and kubeconfig.",
-  undo: 'Cannot be rolled back: the secrets belonged to the deleted cluster.',
   installStage: 'none',
   plan: (desired) => clusterStep('forget-cluster', `Delete the secrets of ${desired.cluster.name}`),
   verify: async (_ctx, _step, tools) => {

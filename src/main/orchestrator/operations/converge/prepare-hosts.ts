@@ -1,13 +1,22 @@
+import { type NodeChange, removedNames } from '../../../../shared/model/change.ts';
 import type { StepId } from '../../../../shared/model/ids.ts';
+import { stayingNodes } from '../../../../shared/model/node.ts';
 import { hostBeforeSchema } from '../../../../shared/model/run.ts';
+import { leavingNames } from '../../../../shared/rules/converge/plan-changes.ts';
+import {
+  HOSTS_BEGIN,
+  type HostsEntry,
+  hostsFileProblem,
+  namesIn,
+} from '../../../../shared/rules/hosts/hosts-file.ts';
+import { sysctlFile } from '../../../../shared/rules/hosts/playbooks.ts';
+import { phaseText } from '../../../../shared/words/phases.ts';
 import type { CallContext } from '../../../platform/call-context.ts';
-import { catCommand, existsCommand, presentCommand } from '../../../ports/commands.ts';
-import type { HostsEntry } from '../../../ports/playbook-runner.ts';
+import { catCommand, catEachCommand, presentCommand } from '../../../ports/commands.ts';
 import type {
   ApplyResult,
   ChangingPhase,
   CheckResult,
-  Desired,
   ReadTools,
   Step,
   UndoStep,
@@ -15,22 +24,18 @@ import type {
 } from '../../engine/phase.ts';
 import { runPlaybook } from '../../phases/distribution-node.ts';
 import { previewPlaybook } from '../../phases/preview-playbook.ts';
-import { inOneBatch, nodeOf, targetOf } from '../../phases/steps.ts';
+import { changedNodes, currentNodes, inOneBatch, nodeOf, targetOf } from '../../phases/steps.ts';
 import { playbookFinished } from '../../waits/playbook-finished.ts';
 
-/** The last file that the playbook `prepare_hosts` writes. */
-const SYSCTL_FILE = '/etc/sysctl.d/90-muster.conf';
 /** All files that the playbook writes. A rollback deletes the saved original state last. */
 const WRITTEN_FILES = [
-  SYSCTL_FILE,
+  sysctlFile,
   '/etc/modules-load.d/90-muster.conf',
   '/etc/NetworkManager/conf.d/90-muster.conf',
   '/var/lib/muster/hosts.before',
   '/var/lib/muster/before.json',
   '/var/lib/muster/directories.json',
 ];
-const HOSTS_BEGIN = '# BEGIN Muster:';
-const HOSTS_END = '# END Muster:';
 
 /**
  * The original settings are saved on the host. A run that adds a node also changes the hosts of the running cluster; on those, a
@@ -39,13 +44,17 @@ const HOSTS_END = '# END Muster:';
 export const prepareHosts: ChangingPhase = {
   kind: 'change',
   changes: 'hosts',
+  ...phaseText.prepareHosts,
   id: 'prepare-hosts',
   timeout: { seconds: 300, secondsPerStep: 20 },
-  title: 'Prepare hosts',
-  purpose: 'Load kernel modules, set kernel parameters, and add the nodes to /etc/hosts.',
-  undo: "Restores the host's previous kernel settings and /etc/hosts.",
-  skipWarning: 'Skip this phase only if the kernel settings and /etc/hosts are already set up on all hosts.',
-  plan: (desired) => inOneBatch('prepare-hosts', desired.nodes, (node) => `Prepare ${node.hostname}`),
+  plan: (desired) =>
+    inOneBatch(
+      'prepare-hosts',
+      desired.changes === undefined
+        ? desired.nodes
+        : changedNodes(desired, 'prepare', 'join-servers', 'join-agents', 'join-former-servers'),
+      (node) => `Prepare ${node.hostname}`,
+    ),
   verify: hostIsPrepared,
   preview: (ctx, batch, tools) => previewPlaybook(ctx, batch, tools, { playbook: 'prepare_hosts' }),
   run: (ctx, batch, tools) => runPlaybook(ctx, batch, tools, { playbook: 'prepare_hosts' }),
@@ -111,18 +120,6 @@ async function namesAreRestored(
   };
 }
 
-/** The entries between Muster's markers in a hosts file. */
-function namesIn(hostsFile: string): HostsEntry[] {
-  const lines = hostsFile.split('\n');
-  const begin = lines.findIndex((line) => line.startsWith(HOSTS_BEGIN));
-  const end = lines.findIndex((line, index) => index > begin && line.startsWith(HOSTS_END));
-  if (begin === -1 || end === -1) return [];
-  return lines.slice(begin + 1, end).flatMap((line) => {
-    const [address, name] = line.trim().split(/\s+/);
-    return address === undefined || name === undefined ? [] : [{ name, address }];
-  });
-}
-
 /** The playbook verifies the restored values before it deletes the saved ones, so their absence shows that it succeeded. */
 async function hostIsRestored(ctx: CallContext, step: Step, tools: ReadTools): Promise<CheckResult> {
   const node = nodeOf(step);
@@ -139,27 +136,26 @@ async function hostIsRestored(ctx: CallContext, step: Step, tools: ReadTools): P
 
 async function hostIsPrepared(ctx: CallContext, step: Step, tools: ReadTools): Promise<CheckResult> {
   const node = nodeOf(step);
-  const waitingFor = `${node.hostname} to be prepared`;
   const runner = await tools.hosts.reader(ctx, targetOf(tools.desired, node));
-  const settings = await runner.read(ctx, existsCommand(SYSCTL_FILE));
-  if (settings.exitCode !== 0) return { state: 'pending', waitingFor, reason: `${SYSCTL_FILE} is missing` };
-  const forwarding = await runner.read(ctx, catCommand('/proc/sys/net/ipv4/ip_forward'));
-  if (forwarding.stdout.trim() !== '1')
-    return { state: 'pending', waitingFor, reason: 'IP forwarding is off' };
-  const hosts = await runner.read(ctx, catCommand('/etc/hosts'));
-  const missing = firstMissingName(hosts.stdout, tools.desired);
-  if (missing !== null)
-    return { state: 'pending', waitingFor, reason: `/etc/hosts does not list ${missing}` };
-  return { state: 'met', evidence: 'kernel settings and /etc/hosts are set' };
+  const { stdout } = await runner.read(
+    ctx,
+    catEachCommand([sysctlFile, '/proc/sys/net/ipv4/ip_forward', '/etc/hosts']),
+  );
+  const [settings = '', forwarding = '', hosts = ''] = stdout.split('\0');
+  const nodes = currentNodes(tools);
+  const kernelProblem =
+    settings === '' ? `${sysctlFile} is missing` : forwarding.trim() === '1' ? null : 'IP forwarding is off';
+  const reason =
+    kernelProblem ??
+    hostsFileProblem(hosts, stayingNodes(nodes), [
+      ...leavingNames(nodes),
+      ...removedForGood(tools.desired.changes),
+    ]);
+  if (reason === null) return { state: 'met', evidence: 'kernel settings and /etc/hosts are set' };
+  return { state: 'pending', waitingFor: `${node.hostname} to be prepared`, reason };
 }
 
-/** The first node that the hosts file does not list with its address. */
-function firstMissingName(hostsFile: string, desired: Desired): string | null {
-  const entries = new Set(
-    hostsFile.split('\n').flatMap((line) => {
-      const [address, ...names] = line.replace(/#.*/, '').trim().split(/\s+/);
-      return names.map((name) => `${address} ${name}`);
-    }),
-  );
-  return desired.nodes.find((node) => !entries.has(`${node.internalIp} ${node.hostname}`))?.hostname ?? null;
+/** A dead node is removed before the hosts are prepared, so a resumed run no longer has it among its nodes. */
+function removedForGood(changes: readonly NodeChange[] = []): readonly string[] {
+  return removedNames(changes.filter(({ nextRole }) => nextRole === undefined));
 }

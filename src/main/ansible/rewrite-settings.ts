@@ -1,0 +1,95 @@
+import { MusterError } from '../../shared/model/error.ts';
+import { traitsOf } from '../../shared/rules/cluster/distributions.ts';
+import type { DesiredSettings, InstalledSettings } from '../ports/installed-settings.ts';
+import {
+  asSettings,
+  compareSettings,
+  configOf,
+  HEADER,
+  joinAddress,
+  parseSettings,
+  stayingServers,
+} from './compare-settings.ts';
+import { buildLabelConfig, buildRegistries, type Settings } from './variables.ts';
+
+/** Keys that only the install or the labels' own step may change. */
+const keptKeys = ['token', 'agent-token', 'cluster-init', 'node-label', 'node-taint'];
+
+export const installedSettings: InstalledSettings = {
+  compare: compareSettings,
+  rewrite: (present, desired) => {
+    const main = parseConfig(present.config);
+    const { 'node-label': _labels, 'node-taint': _taints, ...settings } = configOf(desired);
+    const kept = Object.fromEntries(Object.entries(main).filter(([key]) => keptKeys.includes(key)));
+    return {
+      config: render({ ...settings, ...kept, ...joinSettings(joinAddress(main), desired) }),
+      registries: rewriteRegistries(present.registries, desired),
+    };
+  },
+  relabel: (config, labelled) => {
+    const { 'node-label': _labels, 'node-taint': _taints, ...settings } = parseConfig(config);
+    return render({ ...settings, ...buildLabelConfig(labelled) });
+  },
+};
+
+/** The YAML error is not used, because it quotes the file and its secrets. */
+function parseConfig(text: string): Settings {
+  const settings = parseSettings(text);
+  if (settings !== null && Object.keys(settings).length > 0) return settings;
+  throw new MusterError('node-failed', 'config.yaml is empty or is not valid YAML.', {
+    fix: 'Restore the file, then try again.',
+  });
+}
+
+function joinSettings(present: string | null, desired: DesiredSettings): Settings {
+  const { cluster, node } = desired;
+  if (node.role === 'server' && present === null) return {};
+  const servers = stayingServers(desired);
+  const isServer = servers.some((each) =>
+    [each.internalIp, each.externalIp, each.hostname].includes(present),
+  );
+  const other = servers
+    .filter(({ id }) => id !== node.id)
+    .toSorted((a, b) => Number(b.isInitial) - Number(a.isInitial))[0];
+  const keeps = isServer && (node.role === 'server' || cluster.apiAddress === null);
+  const address = keeps ? present : (cluster.apiAddress ?? other?.internalIp ?? null);
+  // The only server left is configured like an initial server. Both keys are ignored while it has its data.
+  if (address === null) return cluster.distribution === 'k3s' ? { 'cluster-init': true } : {};
+  const host = address.includes(':') ? `[${address}]` : address;
+  return { server: `https://${host}:${traitsOf(cluster.distribution).supervisorPort}` };
+}
+
+/** A file from another source is never changed. */
+function rewriteRegistries(
+  present: string | null,
+  { cluster, registryPasswords }: DesiredSettings,
+): string | null {
+  if (present !== null && !present.startsWith(HEADER)) return present;
+  const configs = asSettings(parseSettings(present ?? '')?.configs) ?? {};
+  const kept = Object.keys(cluster.registry.configs).flatMap((host): [string, string][] => {
+    const password = asSettings(asSettings(configs[host])?.auth)?.password;
+    return typeof password === 'string' ? [[host, password]] : [];
+  });
+  const registries = buildRegistries(cluster.registry, { ...Object.fromEntries(kept), ...registryPasswords });
+  return Object.keys(registries).length === 0 ? null : render(registries);
+}
+
+/** Byte for byte what `playbooks/library/private_file.py` writes, so that a playbook sees no change and restarts nothing. */
+function render(settings: Settings): string {
+  return `${HEADER} Changes made here are overwritten.\n${yamlLines(settings, '').join('\n')}\n`;
+}
+
+function yamlLines(settings: Settings, pad: string): readonly string[] {
+  return Object.keys(settings)
+    .toSorted()
+    .flatMap((key) => {
+      const value = settings[key] ?? null;
+      const name = `${pad}${/^[-_]*\p{L}[\p{L}_-]*$/u.test(key) ? key : JSON.stringify(key)}:`;
+      const inner = asSettings(value);
+      if (value === null) return [];
+      if (inner !== null && Object.keys(inner).length > 0) return [name, ...yamlLines(inner, `${pad}  `)];
+      if (Array.isArray(value) && value.length > 0)
+        return [name, ...value.map((item) => `${pad}  - ${JSON.stringify(item)}`)];
+      return [`${name} ${JSON.stringify(value)}`];
+    });
+}

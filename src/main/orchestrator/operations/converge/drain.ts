@@ -1,0 +1,188 @@
+import { defaultDrain } from '../../../../shared/model/change.ts';
+import { MusterError } from '../../../../shared/model/error.ts';
+import { type Fix, withCliHint } from '../../../../shared/model/fix.ts';
+import type { Node } from '../../../../shared/model/node.ts';
+import {
+  blockingBudgets,
+  nameOf,
+  nextEvictions,
+  type Pod,
+  podsToEvict,
+  workloadOf,
+  workloadsDown,
+} from '../../../../shared/rules/cluster/drain.ts';
+import { count } from '../../../../shared/words/grammar.ts';
+import { type CallContext, withDeadline } from '../../../platform/call-context.ts';
+import type { ClusterApi } from '../../../ports/cluster-api.ts';
+import { waitUntilMet } from '../../engine/checks.ts';
+import type { CheckResult, Step, WriteTools } from '../../engine/phase.ts';
+import { previewDrains } from '../../phases/actual-state.ts';
+import { connectApi, readNode } from '../../phases/leave-cluster.ts';
+import { nodeOf } from '../../phases/steps.ts';
+import { CORDON_ANNOTATION, conditionOf, isCordonedByMuster } from '../../waits/node-conditions.ts';
+
+const POLL_MS = 1000;
+/** How long pods that were deleted by force get to stop. Uninstalling ends the rest. */
+const FORCE_GRACE_MS = 60_000;
+
+const forceFix = withCliHint(
+  'To remove the node anyway, start a new run and force the drain',
+  'add `--force`',
+);
+
+/**
+ * Cordons a node, evicts its pods, and waits until each of their workloads has a ready pod elsewhere. The caller uncordons the node
+ * if this or a later step fails.
+ * @throws MusterError `node-failed` if data would be lost; `deadline`, naming what blocks the drain. Force overrides both.
+ */
+export async function drain(ctx: CallContext, step: Step, tools: WriteTools): Promise<void> {
+  const node = nodeOf(step);
+  const { timeoutSeconds, force } = tools.desired.drain ?? defaultDrain;
+  const found = await readNode(ctx, node, tools);
+  if (found === undefined) return;
+  const api = await connectApi(ctx, tools);
+  if (!found.unschedulable)
+    await api.patchNode(ctx, node.hostname, {
+      unschedulable: true,
+      annotations: { [CORDON_ANNOTATION]: tools.runId },
+    });
+  if (!force) await requireNoLoss(ctx, node, tools);
+  const evicted = podsToEvict(node.hostname, await api.pods(ctx, { nodeName: node.hostname }));
+  // Only a running kubelet confirms that a pod has stopped.
+  const waitsForExit = conditionOf(found, 'Ready')?.status === 'True';
+  const wait = (ms: number, round: (ctx: CallContext, api: ClusterApi) => Promise<CheckResult>) =>
+    withDeadline(ctx, { ms, what: `Draining ${node.hostname}` }, (limited) =>
+      waitUntilMet(limited, {
+        check: async (checking) => round(checking, await connectApi(checking, tools)),
+        pollMs: POLL_MS,
+        isCancellable: true,
+        onWait: (state) => tools.reportWait(step.id, state),
+      }),
+    );
+  const progress = { node, evicted, waitsForExit, waitsForWorkloads: !force };
+  const ignoreTimeout = (error: unknown) => {
+    ctx.signal.throwIfAborted();
+    if (!force || !(error instanceof MusterError) || error.code !== 'deadline') throw error;
+    return null;
+  };
+  const drained = await wait(timeoutSeconds * 1000, (checking, current) =>
+    evictPods(checking, current, progress),
+  ).catch(ignoreTimeout);
+  if (drained === null)
+    await wait(FORCE_GRACE_MS, (checking, current) => deletePods(checking, current, progress)).catch(
+      ignoreTimeout,
+    );
+}
+
+/** Checked after the cordon, because pods may have arrived since the plan was made. */
+async function requireNoLoss(ctx: CallContext, node: Node, tools: WriteTools): Promise<void> {
+  const losses = (await previewDrains(ctx, [node], tools)).get(node.hostname)?.losses ?? [];
+  if (losses.length === 0) return;
+  throw new MusterError('node-failed', `${node.hostname} cannot be drained: ${losses.join('; ')}.`, {
+    fix: ['Move or delete them first.', forceFix],
+  });
+}
+
+interface Drain {
+  readonly node: Node;
+  /** The node's pods when the drain started. */
+  readonly evicted: readonly Pod[];
+  readonly waitsForExit: boolean;
+  readonly waitsForWorkloads: boolean;
+}
+
+/** The pods in the namespaces that the drain touches, and those of them that are still on the node. */
+async function readPods(ctx: CallContext, api: ClusterApi, { node, evicted, waitsForExit }: Drain) {
+  const namespaces = [...new Set(evicted.map(({ namespace }) => namespace))];
+  const listed = (await Promise.all(namespaces.map((namespace) => api.pods(ctx, { namespace })))).flat();
+  const pods = listed.filter(
+    ({ nodeName, isTerminating }) => waitsForExit || nodeName !== node.hostname || !isTerminating,
+  );
+  return { pods, left: podsToEvict(node.hostname, pods) };
+}
+
+async function evictPods(ctx: CallContext, api: ClusterApi, state: Drain): Promise<CheckResult> {
+  const { node, evicted } = state;
+  const { pods, left } = await readPods(ctx, api, state);
+  const next = nextEvictions(node.hostname, pods);
+  const refused: Pod[] = [];
+  for (const pod of next) {
+    if ((await api.evict(ctx, pod)) === 'refused') refused.push(pod);
+    else ctx.log.info(`Evicting pod ${nameOf(pod)}`);
+  }
+  const [first] = left;
+  if (first === undefined) {
+    const [down] = state.waitsForWorkloads ? workloadsDown(evicted, pods) : [];
+    if (down === undefined)
+      return { state: 'met', evidence: `${count(evicted.length, 'pod', 'pods')} evicted` };
+    return { state: 'pending', waitingFor: `the pods of ${node.hostname} to move`, ...noReplacement(down) };
+  }
+  const waitingFor = `${left.length} of ${count(Math.max(evicted.length, left.length), 'pod', 'pods')} to leave ${node.hostname}`;
+  const [blocked] = refused;
+  if (blocked !== undefined) {
+    const budgets = blockingBudgets(blocked, await api.budgets(ctx)).join(', ');
+    const reason = `${budgets === '' ? 'the API' : `PodDisruptionBudget ${budgets}`} does not allow evicting pod ${nameOf(blocked)}`;
+    return {
+      state: 'pending',
+      waitingFor,
+      reason,
+      fix: ['Add replicas to the workload, or relax the budget.', forceFix],
+    };
+  }
+  const held = left.find((pod) => !pod.isTerminating && !next.includes(pod));
+  if (held !== undefined) return { state: 'pending', waitingFor, ...noReplacement(workloadOf(held)) };
+  const fix = ['Find out why the pod does not stop, or allow the drain more time.', forceFix];
+  return { state: 'pending', waitingFor, reason: `pod ${nameOf(first)} is stopping`, fix };
+}
+
+function noReplacement(workload: string): { readonly reason: string; readonly fix: Fix } {
+  return {
+    reason: `${workload} has no ready pod on another node`,
+    fix: [
+      'Check that the other nodes have room for its pods, and that no selector or taint keeps them off.',
+      forceFix,
+    ],
+  };
+}
+
+async function deletePods(ctx: CallContext, api: ClusterApi, state: Drain): Promise<CheckResult> {
+  const { left } = await readPods(ctx, api, state);
+  for (const pod of left.filter(({ isTerminating }) => !isTerminating)) {
+    ctx.log.warn(`Deleting pod ${nameOf(pod)}, because the forced drain ran out of time.`);
+    await api.deletePod(ctx, pod);
+  }
+  const [first] = left;
+  if (first === undefined) return { state: 'met', evidence: 'drained by force' };
+  const waitingFor = `${count(left.length, 'pod', 'pods')} to stop on ${state.node.hostname}`;
+  return { state: 'pending', waitingFor, reason: `pod ${nameOf(first)} is stopping` };
+}
+
+/** Does nothing unless Muster cordoned the node. */
+export async function uncordon(ctx: CallContext, node: Node, tools: WriteTools): Promise<void> {
+  const found = await readNode(ctx, node, tools);
+  if (found === undefined || !isCordonedByMuster(found)) return;
+  const patch = { unschedulable: false, annotations: { [CORDON_ANNOTATION]: null } };
+  await (await connectApi(ctx, tools)).patchNode(ctx, node.hostname, patch);
+  ctx.log.info(`Uncordoned ${node.hostname}`);
+}
+
+const UNCORDON_MS = 30_000;
+
+/** Also works after the run was cancelled. Never throws: the failure that led here is the one to report. */
+export async function uncordonAfterFailure(ctx: CallContext, node: Node, tools: WriteTools): Promise<void> {
+  const limit = { ms: UNCORDON_MS, what: `Uncordoning ${node.hostname}` };
+  const check = async (checking: CallContext): Promise<CheckResult> => {
+    await uncordon(checking, node, tools);
+    return { state: 'met', evidence: 'uncordoned' };
+  };
+  try {
+    await withDeadline({ ...ctx, signal: new AbortController().signal }, limit, (limited) =>
+      waitUntilMet(limited, { check, pollMs: POLL_MS }),
+    );
+  } catch (error) {
+    const reason = error instanceof Error ? error.message : String(error);
+    ctx.log.warn(
+      `${node.hostname} may still be cordoned: ${reason} A rollback, or the next run that keeps the node, uncordons it.`,
+    );
+  }
+}

@@ -1,0 +1,63 @@
+import { install as declaration } from '../../../../shared/operations/install.ts';
+import { isBootstrapped } from '../../../../shared/rules/cluster/lifecycle.ts';
+import type { Operation } from '../../engine/phase.ts';
+import { compareWithActual, readActualState } from '../../phases/actual-state.ts';
+import { connect, gatherFacts } from '../../phases/connect.ts';
+import { fetchKubeconfig } from '../../phases/fetch-kubeconfig.ts';
+import { lockCluster } from '../../phases/lock-cluster.ts';
+import { preflight } from '../../phases/preflight.ts';
+import { report } from '../../phases/report.ts';
+import { stageBundle } from '../../phases/stage-bundle.ts';
+import { targetOf } from '../../phases/steps.ts';
+import {
+  installInitialServer,
+  joinAgents,
+  joinFirstAgent,
+  joinFormerServers,
+  joinServers,
+  verifyCluster,
+} from './join-nodes.ts';
+import { prepareHosts } from './prepare-hosts.ts';
+import { relabelFormerServers, relabelNodes } from './relabel-nodes.ts';
+import { removeAgents, removeDeadNodes, removeServers, removeToReinstall } from './remove-nodes.ts';
+import { restartAgents, restartServers } from './restart-nodes.ts';
+import { saveSnapshot } from './save-snapshot.ts';
+
+/** Brings a cluster to its desired state. Installing is the case where nothing exists yet. The order is that of `plan-changes.ts`. */
+export const install: Operation = {
+  ...declaration,
+  observe: async (ctx, tools) => {
+    const { desired, hosts } = tools;
+    if (!isBootstrapped(desired.cluster)) return null;
+    ctx.progress({ text: `Comparing ${desired.cluster.name} with its hosts` });
+    const actual = await readActualState(ctx, tools, (node) =>
+      hosts.facts(ctx, targetOf(desired, node), desired.cluster.dataDir),
+    );
+    return compareWithActual(ctx, actual, tools);
+  },
+  phases: [
+    connect,
+    gatherFacts,
+    preflight,
+    lockCluster,
+    saveSnapshot,
+    removeDeadNodes,
+    removeToReinstall,
+    stageBundle,
+    prepareHosts,
+    installInitialServer,
+    joinServers,
+    joinFirstAgent,
+    joinAgents,
+    relabelNodes,
+    restartServers,
+    restartAgents,
+    removeAgents,
+    removeServers,
+    joinFormerServers,
+    relabelFormerServers,
+    fetchKubeconfig,
+    verifyCluster,
+    report,
+  ],
+};

@@ -1,0 +1,257 @@
+import { isRemoval } from '../../../../shared/model/change.ts';
+import type { Node } from '../../../../shared/model/node.ts';
+import { count } from '../../../../shared/words/grammar.ts';
+import { phaseText } from '../../../../shared/words/phases.ts';
+import type { CallContext } from '../../../platform/call-context.ts';
+import { isSelected } from '../../engine/limit.ts';
+import type {
+  ChangingPhase,
+  CheckResult,
+  Desired,
+  ReadOnlyPhase,
+  ReadTools,
+  Step,
+  WriteTools,
+} from '../../engine/phase.ts';
+import { isSkipped } from '../../engine/run-state.ts';
+import {
+  agentTokenOf,
+  apiIsReady,
+  clusterToken,
+  nodeJoined,
+  runPlaybook,
+  serverMayJoin,
+} from '../../phases/distribution-node.ts';
+import {
+  agentAccess,
+  initialServerPlaybook,
+  removeReplacedNodes,
+  serverAccess,
+} from '../../phases/join-cluster.ts';
+import { connectApi } from '../../phases/leave-cluster.ts';
+import { previewPlaybook, TOKEN_PLACEHOLDER } from '../../phases/preview-playbook.ts';
+import {
+  agentsRollback,
+  initialServerRollback,
+  installedBefore,
+  joiningServersRollback,
+} from '../../phases/roll-back-nodes.ts';
+import { stageBundle, uploadBundle } from '../../phases/stage-bundle.ts';
+import {
+  changedNodes,
+  clusterStep,
+  currentNodes,
+  inBatches,
+  initialServerOf,
+  type Named,
+  oneByOne,
+  selectedAgentsOf,
+  serversOf,
+} from '../../phases/steps.ts';
+import { serverVotes } from '../../waits/etcd.ts';
+import { firstUnmet } from '../../waits/first-unmet.ts';
+import { findNode, nodeReady } from '../../waits/node-conditions.ts';
+
+const joining = {
+  kind: 'change',
+  changes: 'hosts',
+  nodeStatus: { during: 'installing', after: 'active' },
+  verify: nodeJoined,
+  before: installedBefore,
+} as const satisfies Partial<ChangingPhase>;
+
+function serversToJoin(desired: Desired, { isInitial }: Pick<Node, 'isInitial'>): readonly Named[] {
+  const servers = desired.changes === undefined ? serversOf(desired) : changedNodes(desired, 'join-servers');
+  const initial = initialServerOf(desired);
+  return servers.filter(({ id }) => (id === initial.id) === isInitial);
+}
+
+/** The first one is the canary. */
+function agentsToJoin(desired: Desired): readonly Named[] {
+  return desired.changes === undefined ? selectedAgentsOf(desired) : changedNodes(desired, 'join-agents');
+}
+
+/**
+ * Creates the cluster. If the cluster already exists, for example after this server got a new disk, the server joins it instead. A
+ * second cluster is never created.
+ */
+export const installInitialServer: ChangingPhase = {
+  ...joining,
+  ...phaseText.installInitialServer,
+  id: 'install-initial-server',
+  // RKE2 itself waits 15 minutes for its API server at the first start.
+  timeout: { seconds: 1200 },
+  installStage: 'joining-servers',
+  plan: (desired) =>
+    oneByOne(
+      'install-initial-server',
+      serversToJoin(desired, { isInitial: true }),
+      (node) => `Install initial server ${node.hostname}`,
+    ),
+  gate: async (ctx, batch, tools) =>
+    (await tools.liveCluster(ctx)).isReachable
+      ? serverMayJoin(ctx, batch, tools)
+      : { state: 'met', evidence: 'no cluster is reachable yet' },
+  preview: async (ctx, batch, tools) => {
+    const options = await initialServerPlaybook(ctx, batch, tools);
+    const token =
+      tools.vault.open({ kind: 'cluster-token', id: tools.desired.cluster.id }) ?? TOKEN_PLACEHOLDER;
+    const tokens = options.token === undefined && { token, agentToken: agentTokenOf(token) };
+    return previewPlaybook(ctx, batch, tools, { ...options, ...tokens, needs: stageBundle.title });
+  },
+  run: async (ctx, batch, tools) => {
+    const options = await initialServerPlaybook(ctx, batch, tools);
+    if (options.playbook === 'install_joining_servers') await removeReplacedNodes(ctx, batch, tools);
+    if (options.token !== undefined) return runPlaybook(ctx, batch, tools, options);
+    const token = clusterToken(tools);
+    const agentToken = agentTokenOf(token);
+    tools.vault.protect(agentToken);
+    return runPlaybook(ctx, batch, tools, { ...options, token, agentToken });
+  },
+  before: async (ctx, step, tools) => ({
+    ...(await installedBefore(ctx, step, tools)),
+    clusterExisted: (await tools.liveCluster(ctx)).isReachable || wasInstalled(tools.desired),
+  }),
+  rollback: { ...initialServerRollback, installStage: 'none' },
+};
+
+/** By typing its name, the user has confirmed that the earlier cluster no longer exists. */
+function wasInstalled({ cluster, mayCreateCluster }: Desired): boolean {
+  return cluster.installStage !== 'none' && mayCreateCluster !== true;
+}
+
+export async function installServers(ctx: CallContext, batch: readonly Step[], tools: WriteTools) {
+  await removeReplacedNodes(ctx, batch, tools);
+  const access = await serverAccess(ctx, batch, tools);
+  return runPlaybook(ctx, batch, tools, { playbook: 'install_joining_servers', ...access });
+}
+
+export async function installAgents(ctx: CallContext, batch: readonly Step[], tools: WriteTools) {
+  await removeReplacedNodes(ctx, batch, tools);
+  const access = await agentAccess(ctx, batch, tools, tools.hosts);
+  return runPlaybook(ctx, batch, tools, { playbook: 'install_agents', ...access });
+}
+
+export const joinServers: ChangingPhase = {
+  ...joining,
+  ...phaseText.joinServers,
+  id: 'join-servers',
+  timeout: { seconds: 60, secondsPerStep: 1200 },
+  installStage: 'agents',
+  plan: (desired) =>
+    oneByOne(
+      'join-servers',
+      serversToJoin(desired, { isInitial: false }),
+      (node) => `Join server ${node.hostname}`,
+    ),
+  gate: serverMayJoin,
+  preview: async (ctx, batch, tools) =>
+    previewPlaybook(ctx, batch, tools, {
+      playbook: 'install_joining_servers',
+      ...(await serverAccess(ctx, batch, tools)),
+      needs: stageBundle.title,
+    }),
+  run: installServers,
+  rollback: { ...joiningServersRollback, installStage: 'joining-servers' },
+};
+
+const joiningAgents = {
+  ...joining,
+  gate: apiIsReady,
+  preview: async (ctx, batch, tools) =>
+    previewPlaybook(ctx, batch, tools, {
+      playbook: 'install_agents',
+      ...(await agentAccess(ctx, batch, tools, null)),
+      needs: stageBundle.title,
+    }),
+  run: installAgents,
+  rollback: { ...agentsRollback, installStage: 'agents' },
+} as const satisfies Partial<ChangingPhase>;
+
+const agentTitle = (node: Named) => `Join agent ${node.hostname}`;
+
+export const joinFirstAgent: ChangingPhase = {
+  ...joiningAgents,
+  ...phaseText.joinFirstAgent,
+  id: 'join-first-agent',
+  timeout: { seconds: 900 },
+  plan: (desired) => oneByOne('join-first-agent', agentsToJoin(desired).slice(0, 1), agentTitle),
+};
+
+/** Agents join in batches, because the supervisor handles ten joins at a time and makes the rest retry. */
+export const joinAgents: ChangingPhase = {
+  ...joiningAgents,
+  ...phaseText.joinAgents,
+  id: 'join-agents',
+  timeout: { seconds: 600, secondsPerStep: 120 },
+  plan: (desired) =>
+    inBatches('join-agents', agentsToJoin(desired).slice(1), {
+      size: desired.cluster.agentBatchSize,
+      title: agentTitle,
+    }),
+};
+
+/** Their hosts are still prepared. */
+export const joinFormerServers: ChangingPhase = {
+  ...joiningAgents,
+  ...phaseText.joinFormerServers,
+  id: 'join-former-servers',
+  timeout: { seconds: 600, secondsPerStep: 420 },
+  plan: (desired) =>
+    oneByOne('join-former-servers', changedNodes(desired, 'join-former-servers'), agentTitle),
+  preview: async (_ctx, batch) =>
+    batch.map(({ nodeId }) => ({ nodeId, would: 'change', text: 'join as an agent', diff: null })),
+  run: async (ctx, batch, tools) => {
+    for (const step of batch) await uploadBundle(ctx, step, tools);
+    return installAgents(ctx, batch, tools);
+  },
+};
+
+export const verifyCluster: ReadOnlyPhase = {
+  ...phaseText.verifyCluster,
+  kind: 'observe',
+  id: 'verify-cluster',
+  timeout: { seconds: 600 },
+  installStage: 'completed',
+  plan: (desired) => clusterStep('verify-cluster', `Verify ${desired.cluster.name}`),
+  verify: async (ctx, _step, tools) => {
+    const { desired } = tools;
+    const live = await tools.liveCluster(ctx);
+    // An agent outside the limit may be down, but the cluster needs every server that has joined.
+    const hasJoined = (node: Node) =>
+      node.status === 'active' || (live.isReachable && findNode(live.nodes, node) !== undefined);
+    const nodes = currentNodes(tools)
+      .filter(({ id, reassignment }) => reassignment === null && !isSkipped(desired, id))
+      .filter((node) => isSelected(desired, node) || (node.role === 'server' && hasJoined(node)));
+    const servers = nodes.filter(({ role }) => role === 'server');
+    const result = await firstUnmet([
+      ...nodes.map((node) => () => nodeReady(live, node, desired.cluster)),
+      async () =>
+        firstUnmet(
+          (await Promise.all(servers.map((server) => serverVotes(ctx, server, tools)))).map(
+            (vote) => () => vote,
+          ),
+        ),
+      () => removedServersAreUnlisted(ctx, tools),
+    ]);
+    if (result.state !== 'met') return result;
+    const evidence = `${count(nodes.length, 'node', 'nodes')} Ready, ${count(servers.length, 'voter', 'voters')}, ${desired.cluster.version}`;
+    return { state: 'met', evidence };
+  },
+};
+
+/** While the `kubernetes` Service lists a removed server, some requests from pods fail (rancher/rke2#1959). */
+async function removedServersAreUnlisted(ctx: CallContext, tools: ReadTools): Promise<CheckResult> {
+  const removed = (tools.desired.changes ?? [])
+    .filter((change) => isRemoval(change) && change.role === 'server' && change.nextRole !== 'server')
+    .map(({ nodeId }) => tools.nodeById(nodeId));
+  const addresses = removed.length === 0 ? [] : await (await connectApi(ctx, tools)).apiServerAddresses(ctx);
+  const listed = removed.find(({ internalIp }) => addresses.includes(internalIp));
+  if (listed === undefined) return { state: 'met', evidence: 'no removed server is listed' };
+  return {
+    state: 'pending',
+    waitingFor: `${listed.hostname} to be removed from the kubernetes Service`,
+    reason: `it still lists ${listed.internalIp}`,
+    fix: `Make sure that no API server is running on ${listed.hostname}.`,
+  };
+}

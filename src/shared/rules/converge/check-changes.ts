@@ -1,0 +1,301 @@
+import { isRemoval, type NodeChange } from '../../model/change.ts';
+import type { Finding } from '../../model/finding.ts';
+import { commandStep, withCliHint } from '../../model/fix.ts';
+import { desiredRoleOf, type Node, stayingNodes } from '../../model/node.ts';
+import { isOccupied } from '../cluster/lifecycle.ts';
+import {
+  checkInstalledVersion,
+  checkSettings,
+  isInstalled,
+  unknownSettings,
+  unreadableSettings,
+} from '../preflight/installed.ts';
+import { block, findingOf, nodeSubject, type Violation, warn } from '../preflight/rule.ts';
+import type { NodeState } from './actual-state.ts';
+import { type ConvergeInput, type Difference, stageOf } from './plan-changes.ts';
+
+export interface ChangeCheckInput extends ConvergeInput {
+  /** Whether drains may delete data. */
+  readonly force: boolean;
+  /** Names of the hosts that were removed while they were down, and have not been wiped. */
+  readonly unwiped: readonly string[];
+}
+
+/** The user confirms this warning by typing the cluster's name. */
+export const LAST_AGENT_RULE = 'F225';
+/** A run with this warning must not report that the cluster matches the site file. */
+export const EXTRA_MEMBER_RULE = 'F227';
+
+const rules = {
+  quorum: {
+    number: 'F220',
+    why: 'Without quorum, the cluster accepts no changes until enough servers are back.',
+  },
+  removal: { number: 'F221', why: 'A node is only removed when Muster can tell what happens to it.' },
+  data: { number: 'F222', why: 'Removing a node deletes the data on it.' },
+  budget: {
+    number: 'F223',
+    why: 'A drain waits until the budget allows the eviction, or until its time is up.',
+  },
+  capacity: { number: 'F224', why: 'Evicted pods need another node to run on.' },
+  lastAgent: { number: LAST_AGENT_RULE, why: 'Workloads will share the servers with etcd and the API.' },
+  address: { number: 'F226', why: 'Nodes contact the join address when they start.' },
+  extra: { number: EXTRA_MEMBER_RULE, why: 'Muster never removes a node that you did not name.' },
+  certificate: { number: 'F228', why: 'A node with an expired certificate cannot reach the cluster.' },
+  unplanned: { number: 'F229', why: 'A run makes only the changes that its plan shows.' },
+} as const;
+
+/** RKE2 and K3s renew a certificate at a start within this time of its expiry. Newer releases allow 120 days. */
+const RENEWAL_DAYS = 90;
+const DAY_MS = 86_400_000;
+
+/** Lists what cannot be done and why (blockers), and what the user should know first (warnings). Pure. */
+export function checkChanges(input: ChangeCheckInput, { changes, unsafe }: Difference): readonly Finding[] {
+  const { cluster, nodes, actual } = input;
+  const ofNodes = nodes.flatMap((node) => {
+    const state = actual.nodes.get(node.id);
+    if (state === undefined) return [];
+    const removal = changes.find((each) => each.nodeId === node.id && isRemoval(each));
+    if (removal !== undefined) return checkRemoval(removal, state, input);
+    return node.reassignment === null ? checkStaying(node, state, input) : [];
+  });
+  const ofQuorum = unsafe.slice(0, 1).map(({ change, problem }) => {
+    const verb = isRemoval(change) ? 'removed' : 'restarted';
+    const fix = 'Start the unhealthy servers. If one is permanently lost, remove it first.';
+    return about(change, rules.quorum, block(`${change.hostname} cannot be ${verb}: ${problem}`, fix));
+  });
+  const isUnknown = actual.apiProblem !== null && nodes.some((node) => isInstalled(node, cluster));
+  return [
+    ...ofNodes,
+    ...ofQuorum,
+    ...checkOutage(input, changes),
+    ...checkCapacity(input, changes),
+    ...checkJoinAddress(input, changes),
+    ...checkExtraMembers(input),
+    ...(isUnknown ? [unknownSettings(cluster, actual.apiProblem ?? '')] : []),
+  ];
+}
+
+function about(
+  node: Pick<Node, 'hostname'>,
+  rule: (typeof rules)[keyof typeof rules],
+  violation: Violation,
+): Finding {
+  return findingOf(rule, { ...violation, subject: nodeSubject(node) });
+}
+
+function checkStaying(node: Node, { host, api }: NodeState, { cluster, actual }: ConvergeInput): Finding[] {
+  if (host.status !== 'read')
+    return host.status === 'unreadable' && isInstalled(node, cluster)
+      ? [unreadableSettings(node, host.reason)]
+      : [];
+  const version = checkInstalledVersion({ ...node, facts: host.facts }, cluster, api?.runningVersion || null);
+  // A node whose install never finished may still get other settings.
+  const hasJoined = isInstalled(node, cluster) || api?.ready === 'True';
+  const findings = [
+    ...(version ? [version] : []),
+    ...(hasJoined ? checkSettings(node, cluster, host.differences) : []),
+  ];
+  const expiry = host.certificateExpiresAt;
+  if (expiry === null || Date.parse(expiry) - actual.readAt > RENEWAL_DAYS * DAY_MS) return findings;
+  const fix = commandStep('To renew them', 'restart', node.hostname);
+  return [
+    ...findings,
+    about(node, rules.certificate, warn(`its certificates expire on ${expiry.slice(0, 10)}`, fix)),
+  ];
+}
+
+function checkRemoval(removal: NodeChange, { api, drain }: NodeState, input: ChangeCheckInput): Finding[] {
+  const { hostname } = removal;
+  const { apiProblem, members } = input.actual;
+  if (apiProblem !== null || members === null) {
+    const fact = `${hostname} cannot be removed while the cluster is unreachable: ${apiProblem ?? 'etcd does not respond'}`;
+    const down = commandStep('To remove the whole cluster instead', 'down', input.cluster.name);
+    return [about(removal, rules.removal, block(fact, 'Start a majority of the servers.', down))];
+  }
+  if (removal.action === 'remove-dead') {
+    const violation =
+      api?.ready === 'True'
+        ? block(
+            `${hostname} is unreachable from this laptop, but the cluster reports it as Ready`,
+            `Check the network between this laptop and ${hostname}. If the host was switched off a moment ago, try again in a minute.`,
+          )
+        : warn(
+            `${hostname} is down, so it is not uninstalled and may rejoin when it starts`,
+            commandStep('Wipe its disk. Or, when it is reachable again', 'remove', hostname),
+          );
+    return [about(removal, rules.removal, violation)];
+  }
+  const force = withCliHint('To remove the node anyway, force the drain', 'add `--force`');
+  const losses = (drain?.losses ?? []).map((loss) =>
+    about(
+      removal,
+      rules.data,
+      input.force
+        ? warn(loss, 'The forced drain deletes it.')
+        : block(loss, 'Move or delete it first.', force),
+    ),
+  );
+  const budgets = (drain?.blockingBudgets ?? []).map((name) => {
+    const fix = 'Add replicas to its workload, or relax the budget.';
+    return about(removal, rules.budget, warn(`PodDisruptionBudget ${name} allows no eviction now`, fix));
+  });
+  return [...losses, ...budgets];
+}
+
+function checkOutage({ cluster }: ConvergeInput, changes: readonly NodeChange[]): Finding[] {
+  const voters = changes.find(({ action, etcd }) => action === 'restart' && etcd !== null)?.etcd?.voters;
+  if (voters === undefined || voters > 2) return [];
+  const violation = warn(
+    `the API is unavailable while a server restarts: etcd has ${voters === 1 ? 'only 1 voter' : 'only 2 voters'}`,
+    'Running pods are not affected. To restart without an outage, use 3 servers.',
+  );
+  return [findingOf(rules.quorum, { ...violation, subject: { kind: 'cluster', name: cluster.name } })];
+}
+
+function checkCapacity({ nodes, actual }: ConvergeInput, changes: readonly NodeChange[]): Finding[] {
+  const removals = changes.filter(isRemoval);
+  const last = removals.at(-1);
+  if (last === undefined) return [];
+  const remaining = nodes.flatMap((node) =>
+    changes.some(({ nodeId }) => nodeId === node.id)
+      ? stayingNodes([node])
+      : isOccupied(node.status)
+        ? [node]
+        : [],
+  );
+  const acceptsPods = ({ id, taints }: Node) => {
+    const api = actual.nodes.get(id)?.api;
+    const isCordoned = api?.isCordoned === true && !api.isCordonedByMuster;
+    return !isCordoned && taints.every(({ effect }) => effect === 'PreferNoSchedule');
+  };
+  const lastAgent = removals.findLast(({ role }) => role === 'agent');
+  if (
+    !remaining.some(acceptsPods) &&
+    removals.some(({ action }) => action === 'remove') &&
+    nodes.some(acceptsPods)
+  ) {
+    const fact = `no node would accept pods without ${last.hostname}: all others are tainted or cordoned`;
+    return [about(last, rules.capacity, block(fact, 'Add an agent, or delete the taints of a node.'))];
+  }
+  if (lastAgent === undefined || remaining.some(({ role }) => role === 'agent')) return [];
+  const fact = `${lastAgent.hostname} is the last agent, so its pods move to the servers`;
+  return [
+    about(
+      lastAgent,
+      rules.lastAgent,
+      warn(fact, 'To keep workloads off the servers, add another agent first.'),
+    ),
+  ];
+}
+
+function checkJoinAddress(input: ConvergeInput, changes: readonly NodeChange[]): Finding[] {
+  const { cluster, nodes, actual } = input;
+  const differs = ({ id }: Node, setting: string) => {
+    const host = actual.nodes.get(id)?.host;
+    return host?.status === 'read' && host.differences.some((each) => each.setting === setting);
+  };
+  const joining = changes.find(({ action }) => action === 'join');
+  if (
+    joining !== undefined &&
+    cluster.apiAddress !== null &&
+    nodes.some((node) => node.role === 'server' && differs(node, 'apiAddress'))
+  ) {
+    const fact = `${joining.hostname} cannot join through ${cluster.apiAddress} before the servers have this address in their certificates`;
+    const fix = withCliHint('Apply the change to the installed nodes first', 'name them with `--limit`');
+    return [about(joining, rules.address, block(fact, fix))];
+  }
+  const leaving = nodes.filter(
+    (node) =>
+      node.role === 'server' &&
+      desiredRoleOf(node) !== 'server' &&
+      changes.some((each) => each.nodeId === node.id),
+  );
+  const owner = leaving.find((node) =>
+    [node.internalIp, node.externalIp ?? '', node.hostname].includes(cluster.apiAddress ?? '-'),
+  );
+  if (owner !== undefined) {
+    const fact = `${owner.hostname} cannot be removed, because its address is the cluster's apiAddress`;
+    return [
+      about(
+        owner,
+        rules.address,
+        block(fact, 'Set apiAddress to an address that stays, or delete the setting.'),
+      ),
+    ];
+  }
+  const stranded = nodes.filter(
+    (node) =>
+      node.reassignment === null &&
+      differs(node, 'join address') &&
+      !changes.some(({ nodeId }) => nodeId === node.id),
+  );
+  const fix = withCliHint('Include it in this run', 'add it to `--limit`');
+  return leaving.length === 0
+    ? []
+    : stranded.map((node) =>
+        about(node, rules.address, block('it joins through a server that would be removed', fix)),
+      );
+}
+
+function checkExtraMembers({ nodes, actual, unwiped }: ChangeCheckInput): Finding[] {
+  const known = new Set(nodes.map(({ hostname }) => hostname));
+  const registered = actual.registered.filter((name) => !known.has(name));
+  const members = (actual.members ?? []).filter(({ name }) => !known.has(name) && !registered.includes(name));
+  return [
+    ...registered.map((hostname) =>
+      about(
+        { hostname },
+        rules.extra,
+        unwiped.includes(hostname)
+          ? warn(
+              'it was removed while it was down, and has rejoined the cluster',
+              commandStep('To remove and wipe it', 'remove', hostname),
+            )
+          : warn(
+              'it is in the cluster, but not in the site file',
+              `Add it to the site file. If its host is gone, run \`kubectl delete node ${hostname}\`.`,
+            ),
+      ),
+    ),
+    ...members.map(({ name, isLearner }) => {
+      const fact = `it is an etcd ${isLearner ? 'learner' : 'voter'} without a node, and is not in the site file`;
+      return about(
+        { hostname: name },
+        rules.extra,
+        warn(fact, 'If its host is gone, remove it with `etcdctl member remove`.'),
+      );
+    }),
+  ];
+}
+
+/**
+ * Reports the changes that are needed now but are not in the plan. They block a run, which would otherwise end as if the cluster
+ * matched the site file.
+ * @param planned null outside a run, where each change is only a warning.
+ */
+export function checkUnplanned(
+  needed: readonly NodeChange[],
+  planned: readonly NodeChange[] | null,
+): readonly Finding[] {
+  const covers = (each: NodeChange, need: NodeChange) =>
+    each.nodeId === need.nodeId &&
+    (isRemoval(need) ? isRemoval(each) : each.action === 'join' || stageOf(each) === stageOf(need));
+  return needed
+    .filter((need) => need.action === 'restart' || need.action === 'relabel' || isRemoval(need))
+    .filter((need) => need.invocationId === undefined && !planned?.some((each) => covers(each, need)))
+    .flatMap((need) =>
+      (isRemoval(need) ? ['remove it from the cluster'] : need.details).map((detail) =>
+        about(
+          need,
+          rules.unplanned,
+          planned === null
+            ? warn(`pending change: ${detail}`, commandStep('To apply it', 'up', 'site.yaml'))
+            : block(
+                `this change is not in the plan: ${detail}`,
+                commandStep('To make a new plan', 'up', 'site.yaml'),
+              ),
+        ),
+      ),
+    );
+}

@@ -1,0 +1,248 @@
+import { type ChangeAction, isRemoval, type LabelPatch, type NodeChange } from '../../model/change.ts';
+import type { Cluster } from '../../model/cluster.ts';
+import { desiredRoleOf, type Node, type NodeRole, stayingNodes } from '../../model/node.ts';
+import { clusterDataOf } from '../cluster/existing-cluster.ts';
+import {
+  customLabels,
+  describePatch,
+  labelPatch,
+  patchedTaints,
+  remainingPatch,
+  taintText,
+} from '../cluster/labels.ts';
+import { type Member, type QuorumRequest, quorumProblem, votersOf } from '../cluster/quorum.ts';
+import { hostsFileProblem } from '../hosts/hosts-file.ts';
+import { describeDifference, isApplicable } from '../preflight/installed.ts';
+import type { ActualState, ApiState, HostState, NodeState } from './actual-state.ts';
+
+export interface ConvergeInput {
+  readonly cluster: Cluster;
+  /** The saved nodes with their installed roles: the initial server, other servers, then agents. */
+  readonly nodes: readonly Node[];
+  readonly actual: ActualState;
+  /** Names of the only hosts to change; all hosts when absent. */
+  readonly limit?: readonly string[] | undefined;
+  /** Restart the nodes although no setting requires it. */
+  readonly restart?: boolean | undefined;
+}
+
+/** A change that the quorum gate would refuse. */
+export interface UnsafeChange {
+  readonly change: NodeChange;
+  /** A clause with the arithmetic. */
+  readonly problem: string;
+}
+
+export interface Difference {
+  /** In the order they are applied. Empty only if desired and actual state agree. */
+  readonly changes: readonly NodeChange[];
+  readonly unsafe: readonly UnsafeChange[];
+}
+
+/** Turns the difference between desired and actual state into changes. Pure. `check-changes.ts` says what cannot be done. */
+export function planChanges(input: ConvergeInput): Difference {
+  const { nodes, limit, actual } = input;
+  const changes = nodes
+    .filter(({ hostname }) => limit === undefined || limit.includes(hostname))
+    .flatMap((node) => changesOf(node, input))
+    .toSorted((one, other) => stages.indexOf(stageOf(one)) - stages.indexOf(stageOf(other)));
+  return withQuorum(withJoinAddressMove(changes, input), actual.members);
+}
+
+/**
+ * Dead members leave first, because etcd accepts no new member while it lists one. Healthy nodes leave last, so that their
+ * replacements are ready and no node joins through them any more.
+ */
+const stages = [
+  'remove-dead',
+  'remove-to-reinstall',
+  'prepare',
+  'join-servers',
+  'join-agents',
+  'relabel',
+  'restart-servers',
+  'restart-agents',
+  'remove-agents',
+  'remove-servers',
+  'join-former-servers',
+  'relabel-former-servers',
+] as const;
+export type Stage = (typeof stages)[number];
+
+export function stageOf({ action, role, nextRole, wasServer }: NodeChange): Stage {
+  switch (action) {
+    case 'remove-dead':
+    case 'prepare':
+      return action;
+    case 'relabel':
+      return wasServer ? 'relabel-former-servers' : action;
+    case 'join':
+    case 'repair':
+      return wasServer ? 'join-former-servers' : `join-${role}s`;
+    case 'restart':
+      return `restart-${role}s`;
+    case 'remove':
+      // A server that becomes an agent stays until the new servers have joined: it may be the only one.
+      return nextRole === 'server' || nextRole === role ? 'remove-to-reinstall' : `remove-${role}s`;
+  }
+}
+
+function change(
+  action: ChangeAction,
+  { id, hostname }: Node,
+  role: NodeRole,
+  details: readonly string[] = [],
+): NodeChange {
+  return { action, nodeId: id, hostname, role, details: [...details], etcd: null };
+}
+
+function changesOf(node: Node, input: ConvergeInput): readonly NodeChange[] {
+  const role = node.role ?? 'agent';
+  const state = input.actual.nodes.get(node.id);
+  if (state === undefined) return [change('join', node, role)];
+  if (node.reassignment !== null) return reassign(node, state);
+  const { host, api } = state;
+  if (host.status !== 'read') return [change('repair', node, role, [`cannot be checked: ${host.reason}`])];
+  if (clusterDataOf(input.cluster.distribution, host.facts) === null) {
+    const details = api === null ? [] : ['the host was rebuilt, so its old node is removed first'];
+    return [change('join', node, role, details), ...keepLabels(node, role, state)];
+  }
+  const problem = healthProblem(node, host, input.actual);
+  return [
+    ...(problem === null ? prepare(node, host, input.nodes) : [change('repair', node, role, [problem])]),
+    ...(api === null ? [] : relabel(node, host, api)),
+    ...restart(node, { host, api, isHealthy: problem === null }, input),
+  ];
+}
+
+function reassign(node: Node, state: NodeState): readonly NodeChange[] {
+  const { host, api, drain } = state;
+  const role = api?.isServer === true ? 'server' : (node.role ?? 'agent');
+  const nextRole = desiredRoleOf(node);
+  // A host that must join again cannot be given up. The run reports that it is unreachable.
+  if (nextRole === null && host.status === 'down')
+    return [change('remove-dead', node, role, ['the host is down, and must be wiped before it can rejoin'])];
+  const evictions = drain?.workloads.map((workload) => `evict ${workload}`);
+  const removal = change('remove', node, role, evictions);
+  if (nextRole === null) return [removal];
+  const rejoin = [change('join', node, nextRole), ...keepLabels(node, nextRole, state)];
+  const wasServer = role === 'server' && nextRole === 'agent';
+  return [{ ...removal, nextRole }, ...rejoin.map((each) => (wasServer ? { ...each, wasServer } : each))];
+}
+
+/** Labels and taints that were set by hand are deleted with the old Node object, so they are set again. */
+function keepLabels(node: Node, role: NodeRole, { host, api }: NodeState): readonly NodeChange[] {
+  if (api === null) return [];
+  const edits = labelPatch(node, host.status === 'read' ? host.managed : node, api);
+  const labels = Object.entries(api.labels).filter(([key]) => !Object.hasOwn(edits.labels, key));
+  const kept = customLabels({ labels: Object.fromEntries(labels), taints: patchedTaints(api.taints, edits) });
+  return withPatch(change('relabel', node, role), remainingPatch(kept, node));
+}
+
+function withPatch(relabelling: NodeChange, patch: LabelPatch): readonly NodeChange[] {
+  const details = [...describePatch(patch), ...relabelling.details];
+  return details.length === 0 ? [] : [{ ...relabelling, details, patch }];
+}
+
+function healthProblem(node: Node, host: HostState, { apiProblem, members }: ActualState): string | null {
+  if (!host.isUnitActive) return 'its service is not running';
+  if (apiProblem !== null) return `cannot be checked: ${apiProblem}`;
+  const member = members?.find(({ name }) => name === node.hostname);
+  if (node.role === 'server' && member?.isLearner !== false) return 'it is not an etcd voter';
+  return node.status === 'active' ? null : 'its last run did not finish';
+}
+
+function prepare(node: Node, host: HostState, nodes: readonly Node[]): readonly NodeChange[] {
+  const problem = host.isPrepared
+    ? hostsFileProblem(host.hostsFile, stayingNodes(nodes), leavingNames(nodes))
+    : 'its kernel settings are missing';
+  return problem === null ? [] : [change('prepare', node, node.role ?? 'agent', [problem])];
+}
+
+/** Names of the nodes that leave the cluster for good. */
+export function leavingNames(nodes: readonly Node[]): readonly string[] {
+  return nodes.filter((node) => desiredRoleOf(node) === null).map(({ hostname }) => hostname);
+}
+
+function relabel(node: Node, { managed }: HostState, api: ApiState): readonly NodeChange[] {
+  const patch = labelPatch(node, managed, api);
+  const isFileStale = describePatch(patch).length === 0 && !hasLabelsOf(node, managed);
+  const details = [
+    ...(isFileStale ? ['update the labels and taints in the configuration file'] : []),
+    ...(api.isCordonedByMuster ? ['uncordon after an interrupted drain'] : []),
+  ];
+  return withPatch(change('relabel', node, node.role ?? 'agent', details), patch);
+}
+
+/** Whether the configuration file has exactly the node's labels and taints. The service sets those labels again at each start. */
+export function hasLabelsOf(node: HostState['managed'], managed: HostState['managed']): boolean {
+  const textOf = ({ labels, taints }: HostState['managed']) =>
+    JSON.stringify([Object.entries(labels).map(String).toSorted(), taints.map(taintText).toSorted()]);
+  return textOf(node) === textOf(managed);
+}
+
+/** What a restart would apply, one line each. */
+export function restartReasons({
+  differences,
+  changedFiles,
+}: Pick<HostState, 'differences' | 'changedFiles'>): string[] {
+  const settings = differences.filter(isApplicable).map(describeDifference);
+  return settings.length > 0
+    ? settings
+    : changedFiles.map((path) => `${path} changed after the service started`);
+}
+
+function restart(
+  node: Node,
+  { host, api, isHealthy }: { host: HostState; api: ApiState | null; isHealthy: boolean },
+  input: ConvergeInput,
+): readonly NodeChange[] {
+  const role = node.role ?? 'agent';
+  const reasons = restartReasons(host);
+  // An agent registers, and looks for current servers, only when it starts (rancher/rke2#6208).
+  const isLost = isHealthy && role === 'agent' && (api === null || api.ready === 'Unknown');
+  if (isLost) reasons.push('it does not report to the cluster');
+  const restarting = change('restart', node, role, reasons);
+  if (isLost || (input.restart === true && host.isUnitActive))
+    return [{ ...restarting, invocationId: host.invocationId }];
+  return reasons.length === 0 ? [] : [restarting];
+}
+
+/** If all running servers leave, the first new one joins through one of them. Its join address must change before they do. */
+function withJoinAddressMove(changes: readonly NodeChange[], input: ConvergeInput): readonly NodeChange[] {
+  const first = changes.find(({ action, role }) => action === 'join' && role === 'server');
+  const hasStayingServer = input.nodes.some(
+    (node) =>
+      node.role === 'server' &&
+      desiredRoleOf(node) === 'server' &&
+      !changes.some(({ nodeId, action }) => nodeId === node.id && action === 'join'),
+  );
+  const serversLeave = changes.some((each) => stageOf(each) === 'remove-servers');
+  if (first === undefined || hasStayingServer || !serversLeave || input.cluster.apiAddress !== null)
+    return changes;
+  const details = ['it joins through a server that is removed afterwards'];
+  const at = changes.findIndex((each) => stages.indexOf(stageOf(each)) >= stages.indexOf('restart-servers'));
+  return changes.toSpliced(at, 0, { ...first, action: 'restart', details });
+}
+
+/** Plays the changes through, and notes etcd's voters after each one. */
+function withQuorum(changes: readonly NodeChange[], start: readonly Member[] | null): Difference {
+  if (start === null) return { changes, unsafe: [] };
+  let members = start;
+  const unsafe: UnsafeChange[] = [];
+  const annotated = changes.map((each): NodeChange => {
+    const { action, hostname: name } = each;
+    if (each.role !== 'server' || action === 'prepare' || action === 'relabel') return each;
+    const request: QuorumRequest['action'] | null = isRemoval(each)
+      ? 'remove'
+      : action === 'restart'
+        ? action
+        : null;
+    const problem = request === null ? null : quorumProblem(members, { action: request, name });
+    if (problem !== null) unsafe.push({ change: each, problem });
+    const others = members.filter((member) => member.name !== name);
+    members = isRemoval(each) ? others : [...others, { name, isLearner: false, isHealthy: true }];
+    return { ...each, etcd: votersOf(members) };
+  });
+  return { changes: annotated, unsafe };
+}
