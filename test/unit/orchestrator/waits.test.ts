@@ -222,9 +222,10 @@ describe('a unit', () => {
     [3, 'failed'],
   ])('with three restarts and %i exits in this attempt is %s', async (exits, state) => {
     const exit = 'level=fatal msg="Shutdown request received: apiserver exited"\n';
+    const start = `Starting rke2...\n${exit}a.service: Main process exited\na.service: Scheduled restart job\n`;
     const status = `${unit('activating')}NRestarts=3\nInvocationID=${'a'.repeat(32)}\n`;
     const current = runnerThat({ unit: status, journal: exit });
-    const all = runnerThat({ unit: status, journal: exit.repeat(exits) });
+    const all = runnerThat({ unit: status, journal: start.repeat(exits) });
     const read: ReadRunner['read'] = (ctx, command) =>
       (command.argv.at(-1)?.startsWith('_SYSTEMD_INVOCATION_ID') ? current : all).read(ctx, command);
     expect((await check({ ...current, read }, 1)).state).toBe(state);

@@ -2,14 +2,20 @@ import type { Cluster } from '../../../shared/model/cluster.ts';
 import { MusterError } from '../../../shared/model/error.ts';
 import type { Node } from '../../../shared/model/node.ts';
 import { traitsOf } from '../../../shared/rules/cluster/distributions.ts';
-import { countExits, describeWait, findFatal } from '../../../shared/rules/runs/explain-journal.ts';
+import {
+  describeWait,
+  findCrashLoop,
+  findFatal,
+  findStop,
+  type UnitExit,
+} from '../../../shared/rules/runs/explain-journal.ts';
 import type { CallContext } from '../../platform/call-context.ts';
 import { journalCommand, unitCommand, versionCommand } from '../../ports/commands.ts';
 import type { ReadRunner } from '../../ports/hosts.ts';
 import type { CheckResult } from '../engine/phase.ts';
 
-/** A restart loop writes about ten lines per attempt. */
-const JOURNAL_LINES = 60;
+/** Enough to see that a message has been repeated for a minute. */
+const JOURNAL_LINES = 200;
 /** Enough for several starts, each with the logs of its components. */
 const ATTEMPT_LINES = 5000;
 
@@ -22,8 +28,8 @@ export interface UnitRequest {
 }
 
 /**
- * Met when the unit is active. Until then the journal gives the reason, and a fatal message ends the wait. The result of `systemctl
- * start` is not trusted: it also succeeds if ExecCondition skips the unit (systemd.service(5)).
+ * Met when the unit is active. Until then the journal gives the reason, and a fatal message, a crash loop or a stop ends the
+ * wait. The result of `systemctl start` is not trusted: it also succeeds if ExecCondition skips the unit (systemd.service(5)).
  */
 export async function unitActive(ctx: CallContext, request: UnitRequest): Promise<CheckResult> {
   const { runner, node, unit, since } = request;
@@ -34,45 +40,75 @@ export async function unitActive(ctx: CallContext, request: UnitRequest): Promis
   const activity = `${state.get('ActiveState') ?? 'unknown'} (${state.get('SubState') ?? 'unknown'})`;
   if (state.get('LoadState') !== 'loaded') return { state: 'pending', waitingFor, reason: 'not installed' };
   if (since === null) return { state: 'pending', waitingFor, reason: activity };
+  const attempt = isBetweenStarts(state) ? await readJournal(ctx, request, { lines: ATTEMPT_LINES }) : [];
+  // A stuck agent keeps logging errors until its unit restarts. Those lines belong to the earlier attempt too.
   const invocation = state.get('InvocationID') ?? '';
-  return checkJournal(ctx, request, {
-    waitingFor,
-    activity,
-    invocation,
+  const lines = await readJournal(ctx, request, {
+    lines: JOURNAL_LINES,
+    ...(/^[0-9a-f]{32}$/.test(invocation) && { invocation }),
   });
+  const fatal = findFatal(lines);
+  if (fatal !== null) return failure(request, fatal.meaning, fatal);
+  const ended = await checkExits(ctx, request, state, attempt);
+  return ended ?? { state: 'pending', waitingFor, ...(describeWait(lines) ?? { reason: activity }) };
 }
 
-async function checkJournal(
+type UnitState = ReadonlyMap<string, string>;
+
+function isStopped(state: UnitState): boolean {
+  return ['failed', 'inactive'].includes(state.get('ActiveState') ?? '');
+}
+
+function isBetweenStarts(state: UnitState): boolean {
+  return isStopped(state) || state.get('SubState') === 'auto-restart';
+}
+
+async function readJournal(
   ctx: CallContext,
   { runner, node, unit, since }: UnitRequest,
-  status: {
-    readonly waitingFor: string;
-    readonly activity: string;
-    readonly invocation: string;
-  },
-): Promise<CheckResult> {
+  options: { readonly lines: number; readonly invocation?: string },
+): Promise<readonly string[]> {
   const hostTime = (since ?? 0) + (node.facts?.clockSkewMs ?? 0);
-  const sinceSeconds = `@${Math.floor(hostTime / 1000) - 1}`;
-  // A stuck agent keeps logging errors until its unit restarts. Those lines belong to the earlier attempt too.
-  const invocation = /^[0-9a-f]{32}$/.test(status.invocation) && { invocation: status.invocation };
-  const { stdout } = await runner.read(
-    ctx,
-    journalCommand({ unit, lines: JOURNAL_LINES, since: sinceSeconds, ...invocation }),
-  );
-  const lines = stdout.split('\n').filter((line) => line !== '');
-  // The lines above show one exit at most, and NRestarts also counts other causes and earlier attempts.
-  const attempt =
-    countExits(lines) === 0
-      ? null
-      : await runner.read(ctx, journalCommand({ unit, lines: ATTEMPT_LINES, since: sinceSeconds }));
-  const fatal = findFatal(lines, countExits(attempt?.stdout.split('\n') ?? []));
-  if (fatal === null) {
-    const reason = describeWait(lines) ?? status.activity;
-    return { state: 'pending', waitingFor: status.waitingFor, reason };
-  }
-  const error = new MusterError('node-failed', `${node.hostname}: ${fatal.meaning}`, {
-    fix: fatal.fix,
-    detail: `${unit} logged: ${fatal.line}`,
+  const command = journalCommand({ unit, since: `@${Math.floor(hostTime / 1000) - 1}`, ...options });
+  return (await runner.read(ctx, command)).stdout.split('\n').filter((line) => line !== '');
+}
+
+/** Exits are counted in the journal, because NRestarts also counts earlier attempts. */
+async function checkExits(
+  ctx: CallContext,
+  request: UnitRequest,
+  state: UnitState,
+  attempt: readonly string[],
+): Promise<CheckResult | null> {
+  const { runner, unit } = request;
+  const loop = findCrashLoop(attempt);
+  if (loop !== null)
+    return exitFailure(request, `${unit} is in a crash loop: it has exited ${loop.exits} times.`, loop);
+  const stop = isStopped(state) ? findStop(attempt) : null;
+  if (stop === null) return null;
+  // The state is older than the journal. A queued job may have started the unit in between.
+  const latest = parseProperties((await runner.read(ctx, unitCommand(`${unit}.service`))).stdout);
+  if (!isStopped(latest)) return null;
+  const status = `${latest.get('ActiveState')}, result: ${latest.get('Result') ?? 'unknown'}`;
+  return exitFailure(request, `${unit} has stopped (${status}), and systemd will not restart it.`, stop);
+}
+
+function exitFailure(request: UnitRequest, summary: string, { line, known }: UnitExit): CheckResult {
+  // The fix of a `waiting` message could do harm here: the line may be unrelated to the exit.
+  if (known !== null && known.kind !== 'waiting')
+    return failure(request, `${summary} ${known.meaning}`, { line, fix: known.fix });
+  const fix = `Run \`journalctl -u ${request.unit}\` on ${request.node.hostname} to find the cause, and fix it.`;
+  return failure(request, summary, { line, fix });
+}
+
+function failure(
+  { node, unit }: UnitRequest,
+  message: string,
+  { line, fix }: { readonly line: string | null; readonly fix: string },
+): CheckResult {
+  const error = new MusterError('node-failed', `${node.hostname}: ${message}`, {
+    fix,
+    ...(line !== null && { detail: `${unit} logged: ${line}` }),
   });
   return { state: 'failed', error };
 }

@@ -1,315 +1,4 @@
-/**
- * A known journal message. RKE2 and K3s share the supervisor code, so their messages are the same.
- * - `fatal` needs a change by the user, and so does `crash` if the unit keeps restarting.
- * - `unreachable` may resolve itself. It is shown as the reason for a wait, with its fix.
- * - `waiting` is shown without its fix, because it also appears briefly in a healthy start, where the fix would do harm.
- * - `noise` appears in every healthy start. It is shown if there is nothing better.
- * - `harmless` also appears in every healthy start, but says nothing about the wait. It is never shown.
- */
-interface JournalMessage {
-  readonly id: string;
-  readonly kind: 'fatal' | 'crash' | 'unreachable' | 'waiting' | 'noise' | 'harmless';
-  readonly pattern: RegExp;
-  readonly meaning: string;
-  readonly fix: string;
-}
-
-type Row = readonly [id: string, pattern: RegExp, meaning: string, fix: string];
-
-const tokens: readonly Row[] = [
-  [
-    'ca-hash-mismatch',
-    /token CA hash does not match the Cluster CA certificate hash/i,
-    'The join token is for a different cluster than the one at the join address.',
-    'Check that the join address points to this cluster (a load balancer may still point to an old server). Or reset the node and join it with the current token.',
-  ],
-  [
-    'token-missing',
-    /token must not be empty|--token is required/i,
-    'The node was started without a join token.',
-    'Run the install again to write the token to the configuration.',
-  ],
-  [
-    'token-malformed',
-    /invalid token CA hash length|invalid token format|invalid token:/i,
-    'The join token has an invalid format.',
-    'Copy the complete token from the file server/token on the initial server, then run the install again.',
-  ],
-  [
-    'token-forbidden',
-    /server-bootstrap: 403 Forbidden|\/v1-(?:rke2|k3s)\/\S*: 403 Forbidden/i,
-    'The cluster rejected the token: an agent token was used on a server.',
-    'Join servers with the server token.',
-  ],
-  [
-    'token-wrong',
-    /\/v1-(?:rke2|k3s)\/(?!readyz)\S*: 401 Unauthorized|not authorized to (?:join|access)|(?:configuration from server|bootstrap cluster data): not authorized/i,
-    'The cluster rejected the join token: its password is wrong.',
-    'Compare the token with the file server/token on the initial server, then run the install again.',
-  ],
-  [
-    'token-differs-from-data',
-    /bootstrap data already found and encrypted with different token/i,
-    'The token does not match the one this cluster was created with.',
-    'Restore the original token. It also encrypts the certificate authorities in etcd, so you cannot replace it by editing the configuration.',
-  ],
-  [
-    'no-bootstrap-data',
-    /no bootstrap data found in datastore/i,
-    "The datastore has no certificates for this token: the server's first start was interrupted, or the token was changed.",
-    'If this server has never run, roll back and install again. Otherwise, restore the original token.',
-  ],
-  [
-    'api-port',
-    /failed to get CA certs: Unauthorized/i,
-    'The join address leads to the Kubernetes API (port 6443) instead of the RKE2 supervisor (port 9345).',
-    'Check that the load balancer forwards port 9345 to port 9345 of the servers, and that the node joins on that port.',
-  ],
-  [
-    'scheme',
-    /only https:\/\/ URLs are supported/i,
-    'The server URL in the configuration does not start with https://.',
-    'Correct the join address (apiAddress) in the site file.',
-  ],
-];
-
-const identity: readonly Row[] = [
-  [
-    'duplicate-etcd-name',
-    /duplicate node name found, please use a unique name/i,
-    'Another etcd member of this cluster already has this name.',
-    'Rename the host, or remove the old server with this name from the cluster first.',
-  ],
-  [
-    'node-password',
-    /Node password rejected|unable to verify password for node .* hash does not match/i,
-    'The cluster has a different node password for this name: the host was reinstalled, or two hosts have the same name.',
-    'Delete the old node (`kubectl delete node NAME`) or rename the host, then join it again.',
-  ],
-  [
-    'ip-changed',
-    /this server is (?:a )?not a member of the etcd cluster/i,
-    "The server's address differs from its address in etcd.",
-    "Restore the host's previous address, or remove the server from the cluster and join it again.",
-  ],
-  [
-    'removed-member',
-    /this node has been removed from the cluster|tombstone file has been detected/i,
-    'This server was removed from etcd but still has its old data.',
-    'Uninstall RKE2 or K3s from this host, then join it again.',
-  ],
-  [
-    'settings-differ',
-    /critical configuration (?:value )?mismatch/i,
-    'A setting that must match on all servers differs on this one (for example a CIDR, the DNS address or the cluster domain).',
-    "Compare this server's configuration with the initial server's, then run the install again.",
-  ],
-  [
-    'disk-newer',
-    /newer than datastore and could cause a cluster outage/i,
-    'Files on this server are newer than their copies in the datastore: the clock was changed, or the cluster was restored.',
-    'Check the clocks of all servers. Then move away the files named in the journal line and restart the service.',
-  ],
-];
-
-const host: readonly Row[] = [
-  [
-    'no-default-route',
-    /no default routes? found|unable to find suitable network address|failed to find default route/i,
-    'The host has no default route, so the node cannot select an address.',
-    'Add a default route. At an air-gapped site, a dummy interface with a persistent route is enough.',
-  ],
-  [
-    'memory-cgroup',
-    /failed to find memory cgroup/i,
-    'The memory cgroup controller is disabled. Containers need it.',
-    'On a Raspberry Pi, append "cgroup_memory=1 cgroup_enable=memory" to the existing line in cmdline.txt, then reboot.',
-  ],
-  [
-    'cis-preparation',
-    /invalid kernel parameter value|missing required: (?:user|group)/i,
-    'The hardening profile requires kernel parameters or a user that the host does not have.',
-    'Set the parameters and create the user named in the journal line, or remove the profile setting.',
-  ],
-  [
-    'permission-denied',
-    /(?:fork\/exec|exec) \S+: (?:permission denied|operation not permitted)/i,
-    'The host does not allow programs to run from the data directory.',
-    'Mount the data directory without noexec. If fapolicyd or SELinux is active, install its rules for RKE2 or K3s.',
-  ],
-  [
-    'selinux',
-    /process is not running in context 'container_runtime_t'/i,
-    'SELinux support is enabled, but the SELinux policy for RKE2 or K3s is not installed.',
-    'Install the rke2-selinux or k3s-selinux package on the host.',
-  ],
-  [
-    'port-taken',
-    /bind: address already in use/i,
-    'A required port is in use by another program.',
-    'Stop the program that listens on the port named in the journal line.',
-  ],
-  [
-    'disk-full',
-    /no space left on device|mvcc: database space exceeded/i,
-    'The disk is full, or etcd has reached its space quota.',
-    'Free up space in the data directory, then restart the service.',
-  ],
-  [
-    'runtime-image',
-    /failed to get runtime image/i,
-    'The images for this version are not on the node, and no registry provides them.',
-    'Check that the bundle has the image archive for exactly this version, then run the install again.',
-  ],
-];
-
-const certificates: readonly Row[] = [
-  [
-    'clock',
-    /x509: certificate has expired or is not yet valid/i,
-    "A certificate has expired or is not yet valid, according to the host's clock.",
-    'Compare the clocks of the hosts (chrony). If they agree, the certificate has expired: rotate it.',
-  ],
-  [
-    'certificate-name',
-    /x509: certificate is valid for .*, not /i,
-    "The join address is not in the server's certificate.",
-    'Add the address to tlsSans in the site file, then run the install again.',
-  ],
-  [
-    'tls-in-between',
-    /doesn't contain any IP SANs|CA cert validation failed.*(?:x509|tls:)/i,
-    'A proxy between the node and the server terminates TLS, or a different program answers at the join address.',
-    'Set the load balancer to TCP passthrough (no TLS termination), and check that the address points to the supervisor port.',
-  ],
-];
-
-const crashes: readonly Row[] = [
-  [
-    'component-exits',
-    // The cloud controller can lose a race at startup several times, and then recovers (k3s-io/k3s#7328).
-    /Shutdown request received: (?!.*cloud-controller-manager).*exited/i,
-    'The service keeps restarting because a Kubernetes component exits.',
-    "Check the extra flags of the component named in the journal line. Its own error is earlier in the node's journal.",
-  ],
-];
-
-const unreachable: readonly Row[] = [
-  [
-    // Agents connect through a load balancer on their own host, which hides the real error.
-    'no-answer',
-    /failed to get CA certs: .*127\.0\.0\.1:\d+\/cacerts.*(?:EOF|connection reset by peer)/i,
-    'The node gets no answer from the join address.',
-    'Check that its name resolves on the node, that the server is running, and that no firewall blocks the port.',
-  ],
-  [
-    'server-unreachable',
-    /(?:failed to get CA certs|failed to validate connection to cluster).*(?:connection refused|no route to host|i\/o timeout|network is unreachable|deadline exceeded|Client\.Timeout)/i,
-    'The node cannot reach the join address.',
-    'Check that the initial server is running and that no firewall blocks the port named in the journal line.',
-  ],
-  [
-    'name-unknown',
-    /(?:CA certs|connection to cluster).*no such host/i,
-    'The node cannot resolve the name of the join address.',
-    'Add the name to DNS or to /etc/hosts on the node, or use an IP address.',
-  ],
-];
-
-const waiting: readonly Row[] = [
-  [
-    'too-many-files',
-    /too many open files|failed to create fsnotify watcher/i,
-    "The host's limit on file watches is too low.",
-    'Raise fs.inotify.max_user_instances to 8192.',
-  ],
-  [
-    'learner-first',
-    /too many learner members in cluster|Waiting for other members to finish joining etcd/i,
-    'Another server is still joining etcd. Only one can join at a time.',
-    'Wait until that server is a voter.',
-  ],
-  [
-    'api-never-ready',
-    /failed to wait for API server to become ready|Failed to get request handlers from apiserver/i,
-    'The API server did not become ready in time. The usual cause is a slow disk during image import.',
-    "The service restarts automatically. If it keeps failing, check the disk and the API server's log.",
-  ],
-  [
-    'slow-disk',
-    /apply request took too long|slow fdatasync/i,
-    'The disk is too slow for etcd.',
-    'Move the data directory to an SSD. SD cards and network file systems are too slow.',
-  ],
-  [
-    'image-missing',
-    /^(?!.*-image\.txt).*(?:failed to get sandbox image|ErrImagePull|ImagePullBackOff|failed to pull image)/i,
-    'An image is missing on the node and cannot be pulled.',
-    'Check that the bundle has all image archives for this version and this CNI.',
-  ],
-  [
-    'no-quorum',
-    /etcdserver: no leader|etcdserver: request timed out|etcd cluster is unavailable or misconfigured/i,
-    'etcd has no leader: too few members are reachable.',
-    'Start the other servers. If they are lost, restore the cluster from a snapshot.',
-  ],
-];
-
-const harmless = [
-  'not running in CIS mode',
-  'no cached certificate available for preload',
-  'Host resolv\\.conf includes loopback',
-  'Failed to load kernel module nft',
-  'Failed to set sysctl',
-  'runtime core not ready',
-  'Failed to check local etcd status for learner management',
-  'Failed to list nodes with etcd role',
-];
-
-const noise = [
-  'Waiting for etcd server to become available',
-  'Waiting for API server to become available',
-  'Failed to test etcd connection',
-  'remote error: tls: bad certificate',
-  'Waiting to retrieve agent configuration; server is not ready',
-  'Waiting to retrieve kube-proxy configuration; server is not ready',
-  'Waiting for cri connection',
-  'Waiting for control-plane node agent startup',
-  'Waiting for containerd startup',
-  'Container for etcd (?:not found|is not ready)',
-  'Unknown flag --\\S+ found in config\\.yaml, skipping',
-  'Error encountered while importing \\S+-image\\.txt',
-  'Cluster CA certificate is not trusted by the host CA bundle, but the token does not include a CA hash',
-];
-
-function rows(kind: JournalMessage['kind'], table: readonly Row[]): readonly JournalMessage[] {
-  return table.map(([id, pattern, meaning, fix]) => ({ id, kind, pattern, meaning, fix }));
-}
-
-function normalRows(kind: 'harmless' | 'noise', patterns: readonly string[]): readonly JournalMessage[] {
-  return rows(
-    kind,
-    patterns.map((text, index) => [
-      `${kind}-${index + 1}`,
-      new RegExp(text, 'i'),
-      'Normal during startup.',
-      '',
-    ]),
-  );
-}
-
-/**
- * The first match wins. Noise comes last, because a line such as "Waiting to retrieve agent configuration; server is not ready:
- * Node password rejected" has its real cause after the noise.
- */
-export const journalMessages: readonly JournalMessage[] = [
-  ...rows('fatal', [...tokens, ...identity, ...certificates, ...host]),
-  ...rows('crash', crashes),
-  ...rows('unreachable', unreachable),
-  ...rows('waiting', waiting),
-  ...normalRows('harmless', harmless),
-  ...normalRows('noise', noise),
-];
+import { type JournalMessage, journalMessages } from './journal-messages.ts';
 
 /** Why a unit is not running, according to its journal. */
 export interface JournalExplanation {
@@ -326,8 +15,32 @@ export interface JournalExplanation {
 }
 
 const MAX_LINE_LENGTH = 500;
-/** A component may exit once or twice while etcd recovers. */
+/** A unit may exit once or twice while etcd recovers. */
 const CRASH_LOOP_EXITS = 3;
+/** For causes that may resolve themselves. With RestartSec=5s, they get at least two and a half minutes. */
+const TEMPORARY_EXITS = 30;
+/** A healthy start repeats some messages in bursts, so a message persists only if it also spans some time. */
+const PERSISTENT = { count: 3, seconds: 60 };
+/** A problem is over if the unit has logged other lines for this long. Retries are logged more often. */
+const OUTDATED_SECONDS = 30;
+const DAY_SECONDS = 86_400;
+
+const severeLevel = /\blevel=(?:warning|error|fatal|panic)\b/;
+const lastWords = /\blevel=(?:fatal|panic)\b|^(?:panic:|fatal error:|Error:|F\d{4} )/;
+/** The cloud controller can lose a race at startup several times, and a joining server exits whenever the cluster does not answer. */
+const temporaryCause =
+  /cloud-controller-manager.*(?:exited|panic)|connection (?:refused|reset)|no route to host|i\/o timeout|deadline exceeded|\bEOF\b|not ready|50[23] (?:Bad Gateway|Service Unavailable)|etcdserver: |leaderelection lost/i;
+
+/** Lines that systemd logs about a unit. */
+const systemd = {
+  starting: /^Starting .*\.\.\.$/,
+  restarting: /^\S+\.service:? .*(?:Scheduled restart job|scheduling restart)/,
+  exited: /^\S+\.service: (?:Main process exited|Failed with result|Deactivated successfully|Succeeded)/i,
+  refused: /Start request repeated too quickly|^Dependency failed for /i,
+  /** The rest says nothing about a cause. */
+  routine:
+    /^(?:Starting .*\.\.\.$|Started |Stopping |Stopped |Failed to start |\+ |\S+\.service:? (?!Main process exited|Control process exited|Failed (?:at|to) |Skipped ))/,
+};
 
 /** Logged when the unit becomes ready. Earlier errors no longer matter. */
 const upAndRunning = /\b(?:rke2|k3s)(?: agent)? is up and running\b/i;
@@ -348,10 +61,9 @@ export function matchMessage(line: string): JournalMessage | null {
 
 /**
  * Explains one unit's journal lines (oldest first). Ignores noise and everything before the last successful start.
- * @param exits the result of {@link countExits} for all starts of this attempt.
  * @returns fatal explanations first, each group with the latest first.
  */
-export function explainJournal(lines: readonly string[], exits = 0): readonly JournalExplanation[] {
+export function explainJournal(lines: readonly string[]): readonly JournalExplanation[] {
   const found = new Map<string, JournalExplanation>();
   for (const line of linesSinceUp(lines)) {
     const text = matchMessage(line);
@@ -359,40 +71,137 @@ export function explainJournal(lines: readonly string[], exits = 0): readonly Jo
     const count = (found.get(text.id)?.count ?? 0) + 1;
     found.delete(text.id);
     const { id, meaning, fix } = text;
-    const fatal = text.kind === 'fatal' || (text.kind === 'crash' && exits >= CRASH_LOOP_EXITS);
-    found.set(id, { id, fatal, meaning, fix, line: messageOf(line), count });
+    found.set(id, { id, fatal: text.kind === 'fatal', meaning, fix, line: messageOf(line), count });
   }
   const latestFirst = [...found.values()].reverse();
   return latestFirst.toSorted((a, b) => Number(b.fatal) - Number(a.fatal));
 }
 
-/** How many lines say that a component has exited, since the last successful start. */
-export function countExits(lines: readonly string[]): number {
-  return linesSinceUp(lines).filter((line) => matchMessage(line)?.kind === 'crash').length;
-}
-
 /** The latest fatal explanation, or null. */
-export function findFatal(lines: readonly string[], exits = 0): JournalExplanation | null {
-  return explainJournal(lines, exits).find((explanation) => explanation.fatal) ?? null;
+export function findFatal(lines: readonly string[]): JournalExplanation | null {
+  return explainJournal(lines).find((explanation) => explanation.fatal) ?? null;
 }
 
-/** The last warning or error that is not noise, or else the last line that is not a harmless warning. Null if there is none. */
+/** The latest recent warning, error or known problem, or else the last line. Never a warning of a healthy start. */
 export function lastRelevantLine(lines: readonly string[]): string | null {
-  const present = linesSinceUp(lines).filter(
-    (line) => line.trim() !== '' && matchMessage(line)?.kind !== 'harmless',
+  const present = linesSinceUp(lines).filter(isInformative);
+  const last = present.at(-1);
+  if (last === undefined) return null;
+  const problem = present.findLast(isProblem);
+  return messageOf(
+    problem !== undefined && secondsBetween(problem, last) <= OUTDATED_SECONDS ? problem : last,
   );
-  const severe = present.filter(
-    (line) => /\blevel=(?:warning|error|fatal|panic)\b/.test(line) && matchMessage(line)?.kind !== 'noise',
-  );
-  const last = severe.at(-1) ?? present.at(-1);
-  return last === undefined ? null : messageOf(last);
 }
 
-/** {@link lastRelevantLine}, with its meaning and fix if the node cannot reach the cluster. */
-export function describeWait(lines: readonly string[]): string | null {
+function isInformative(line: string): boolean {
+  if (line.trim() === '' || systemd.routine.test(line)) return false;
+  const kind = matchMessage(line)?.kind;
+  return kind !== 'harmless' && !(kind === 'noise' && severeLevel.test(line));
+}
+
+function isProblem(line: string): boolean {
+  const known = matchMessage(line);
+  return known === null ? severeLevel.test(line) : known.kind !== 'noise' && known.kind !== 'harmless';
+}
+
+/** {@link lastRelevantLine}, with its likely cause and fix if it is a known problem. */
+export function describeWait(
+  lines: readonly string[],
+): { readonly reason: string; readonly fix?: string } | null {
   const line = lastRelevantLine(lines);
-  const known = line === null ? null : matchMessage(line);
-  return known?.kind === 'unreachable' ? `${line}. ${known.meaning} ${known.fix}` : line;
+  if (line === null) return null;
+  const known = matchMessage(line);
+  if (known === null || known.kind === 'noise' || (known.kind === 'waiting' && !persists(known, lines)))
+    return { reason: line };
+  return { reason: `${line}. ${known.meaning} ${known.fix}`, fix: known.fix };
+}
+
+function persists(known: JournalMessage, lines: readonly string[]): boolean {
+  const repeats = linesSinceUp(lines).filter((line) => matchMessage(line) === known);
+  return (
+    repeats.length >= PERSISTENT.count &&
+    secondsBetween(repeats[0] ?? '', repeats.at(-1) ?? '') >= PERSISTENT.seconds
+  );
+}
+
+/** Compares the times of day, which logrus, klog and etcd all log. Returns 0 if a line has no time or the lines are out of order. */
+function secondsBetween(earlier: string, later: string): number {
+  const [from, to] = [earlier, later].map((line) => /[T ](\d\d):(\d\d):(\d\d)/.exec(line.slice(0, 60)));
+  if (!from || !to) return 0;
+  const secondsOf = ([, h, m, s]: RegExpExecArray) => Number(h) * 3600 + Number(m) * 60 + Number(s);
+  const seconds = (secondsOf(to) - secondsOf(from) + DAY_SECONDS) % DAY_SECONDS;
+  return seconds > DAY_SECONDS / 2 ? 0 : seconds;
+}
+
+/** Why a start has ended. */
+export interface UnitExit {
+  /** The last meaningful message. */
+  readonly line: string | null;
+  /** Null unless that message is a known problem. */
+  readonly known: JournalMessage | null;
+}
+
+/**
+ * The latest exit, if the unit has exited too often and is not starting again right now.
+ * @param lines the unit's journal, including systemd's own lines.
+ */
+export function findCrashLoop(lines: readonly string[]): (UnitExit & { readonly exits: number }) | null {
+  const { starts } = latestAttempt(lines);
+  const hasExited = (start: readonly string[]) => start.some((line) => systemd.exited.test(line));
+  const last = starts.at(-1);
+  if (last === undefined || !hasExited(last)) return null;
+  const exits = starts.filter(hasExited).map(exitOf);
+  const lasting = exits.filter((exit) => !isTemporary(exit)).length;
+  const exit = exitOf(last);
+  const isLoop = exits.length >= TEMPORARY_EXITS || (!isTemporary(exit) && lasting >= CRASH_LOOP_EXITS);
+  return isLoop ? { ...exit, exits: exits.length } : null;
+}
+
+/**
+ * Why a unit that is not running has stopped. Null if systemd has not acted on the request to start it: the job may still be queued.
+ * @param lines the unit's journal since before that request, including systemd's own lines.
+ */
+export function findStop(lines: readonly string[]): UnitExit | null {
+  const { starts, isRequested } = latestAttempt(lines);
+  const last = starts.at(-1) ?? lines;
+  const refusal = last.findLast((line) => systemd.refused.test(line));
+  if (!isRequested && refusal === undefined) return null;
+  const exit = exitOf(last);
+  return { ...exit, line: exit.line ?? refusal ?? null };
+}
+
+/**
+ * The lines of each start since the last one that was requested, as opposed to an automatic restart. Starts before that request had
+ * the previous configuration.
+ */
+function latestAttempt(lines: readonly string[]) {
+  let starts: string[][] = [];
+  let isRequested = false;
+  let isRestart = false;
+  for (const line of lines) {
+    if (systemd.restarting.test(line)) isRestart = true;
+    if (systemd.starting.test(line)) {
+      if (!isRestart) [starts, isRequested] = [[], true];
+      starts.push([]);
+      isRestart = false;
+    }
+    starts.at(-1)?.push(line);
+  }
+  return { starts, isRequested };
+}
+
+function exitOf(start: readonly string[]): UnitExit {
+  const cause = start.findLast(
+    (line) => lastWords.test(line) || line.includes('Shutdown request received: '),
+  );
+  // Without an error from the program, systemd's line is the best there is: it names the signal or the exit status.
+  const line = cause === undefined ? lastRelevantLine(start) : messageOf(cause);
+  return { line, known: line !== null && isProblem(line) ? matchMessage(line) : null };
+}
+
+function isTemporary({ line, known }: UnitExit): boolean {
+  if (known?.kind === 'crash' || known?.kind === 'fatal') return false;
+  return known?.kind === 'unreachable' || known?.id === 'learner-first' || temporaryCause.test(line ?? '');
 }
 
 function linesSinceUp(lines: readonly string[]): readonly string[] {

@@ -3,11 +3,11 @@ import {
   describeWait,
   explainJournal,
   findFatal,
-  journalMessages,
   lastRelevantLine,
   matchMessage,
   messageOf,
 } from '../../../../src/shared/rules/runs/explain-journal.ts';
+import { journalMessages } from '../../../../src/shared/rules/runs/journal-messages.ts';
 
 const url = 'https://10.0.0.1:9345';
 
@@ -92,25 +92,14 @@ describe('known journal messages', () => {
     'Shutdown request received: "cloud-controller-manager exited: unable to load configmap"',
     'CA cert validation failed: Get "https://127.0.0.1:6444/cacerts": context deadline exceeded',
   ])('keeps waiting after %s', (message) => {
-    expect(findFatal([logged('error', message)], 5)).toBeNull();
+    expect(findFatal([logged('error', message)])).toBeNull();
   });
 
   it('explains a wait for the join address, but suggests no restore during an etcd election', () => {
     const election = 'Failed to test etcd connection: etcdserver: no leader';
-    expect(describeWait([logged('info', election)])).toBe(election);
+    expect(describeWait([logged('info', election)])?.reason).toBe(election);
     const silence = 'failed to get CA certs: Get "https://127.0.0.1:6444/cacerts": EOF';
-    expect(describeWait([logged('error', silence)])).toContain('no firewall blocks the port');
-  });
-
-  it('keeps waiting after many restarts if no component has exited', () => {
-    expect(findFatal([logged('error', 'failed to wait for API server to become ready')], 10)).toBeNull();
-  });
-
-  it('gives up on a component that exits only after three exits', () => {
-    // A wait reads the journal of the current start only, so it never sees more than one exit.
-    const lines = [logged('fatal', 'Shutdown request received: apiserver exited')];
-    expect(findFatal(lines, 2)).toBeNull();
-    expect(findFatal(lines, 3)).toMatchObject({ id: 'component-exits' });
+    expect(describeWait([logged('error', silence)])?.reason).toContain('no firewall blocks the port');
   });
 
   it.each([
@@ -121,6 +110,7 @@ describe('known journal messages', () => {
     'Failed to set sysctl: permission denied',
     'Sending HTTP 503 response: runtime core not ready',
     'Failed to check local etcd status for learner management',
+    'Failed to check local etcd status for learner management: etcdserver: no leader',
     'Failed to list nodes with etcd role',
   ])('never shows "%s" as the reason for a wait', (message) => {
     expect(lastRelevantLine([logged('info', 'Starting rke2'), logged('warning', message)])).toBe(
@@ -150,7 +140,7 @@ describe('known journal messages', () => {
   ])('%s is shown with its fix', (id, message) => {
     const known = matchMessage(message);
     expect(known).toMatchObject({ id, kind: 'unreachable' });
-    expect(describeWait([message])).toBe(`${message}. ${known?.meaning} ${known?.fix}`);
+    expect(describeWait([message])?.reason).toBe(`${message}. ${known?.meaning} ${known?.fix}`);
     expect(findFatal([message])).toBeNull();
   });
 
@@ -167,7 +157,7 @@ describe('known journal messages', () => {
     ['no-quorum', 'etcdserver: no leader'],
   ])('%s may resolve itself', (id, message) => {
     expect(matchMessage(message)).toMatchObject({ id, kind: 'waiting' });
-    expect(describeWait([message])).not.toContain(matchMessage(message)?.fix);
+    expect(describeWait([message])?.reason).not.toContain(matchMessage(message)?.fix);
   });
 
   it.each([
