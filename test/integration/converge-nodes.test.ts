@@ -96,7 +96,7 @@ describe.skipIf(process.getuid?.() !== 0)(
       await edge.expectMembers({ ...installed, agents: ['agent-2'] });
       expect(await leftoversOn(edge.lab, 'agent-1')).toBe('');
       expect(await edge.kubectl('get secrets -n kube-system -o name')).not.toContain('agent-1');
-      expect(await edge.lab.sh('agent-2', 'cat /etc/hosts')).not.toContain('agent-1');
+      expect(await edge.lab.sh('agent-2', "sed '1,/BEGIN Muster/d' /etc/hosts")).not.toContain('agent-1');
       await edge.rollBack();
       await edge.expectMembers(installed);
       expect(await edge.kubectl('get node agent-1 -o jsonpath={.metadata.labels.gpu}')).toBe('yes');

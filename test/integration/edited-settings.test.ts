@@ -71,24 +71,6 @@ describe.skipIf(!isRoot)('a site file edited after the install (skipped without 
 
   const edits: readonly (readonly [string, (file: Document) => void, RegExp])[] = [
     [
-      'a label',
-      (file) => file.setIn(['hosts', 'server-1', 'labels', 'zone'], 'b'),
-      /F145 server-1: labels\.zone is "a" on the node, but the site file says "b"/,
-    ],
-    [
-      'TLS names',
-      (file) => file.setIn(tlsSans, ['second.site']),
-      /F145 server-1: tlsSans is first\.site on the host, but the site file says second\.site/,
-    ],
-    [
-      'a registry',
-      (file) =>
-        file.setIn(['clusters', 'edge', 'registry'], {
-          mirrors: { 'docker.io': { endpoints: ['https://registry.site:5000'] } },
-        }),
-      /F145 server-1: registry\.mirrors\.docker\.io\.endpoint is not set on the host, but the site file says https:\/\/registry\.site:5000/,
-    ],
-    [
       'the version',
       (file) => {
         file.setIn(version, newer);
@@ -112,6 +94,13 @@ describe.skipIf(!isRoot)('a site file edited after the install (skipped without 
     },
   );
 
+  test('reports an edited setting in a check, and applies nothing', async () => {
+    const before = await stateOf(lab);
+    const result = await cli.run(['check', await siteWith((file) => file.setIn(tlsSans, ['second.site']))]);
+    expect(textOf(result)).toContain('F229 server-1: pending change: tlsSans: first.site → second.site');
+    expect(await stateOf(lab)).toBe(before);
+  });
+
   test('refuses another distribution before any host is asked', async () => {
     const site = await siteFor(lab, cli, { distribution: 'rke2', bundle: newerBundle, edit: one });
     const result = await cli.run(['up', site]);
@@ -132,10 +121,10 @@ describe.skipIf(!isRoot)('a site file edited after the install (skipped without 
   });
 
   test('compares the files of a stopped server, and reports the rest as unknown', async () => {
-    const [, editTlsNames = one] = edits[1] ?? [];
+    const editRange = (file: Document) => file.setIn(['clusters', 'edge', 'clusterCidr'], '10.50.0.0/16');
     await lab.sh('server-1', 'systemctl stop k3s');
-    const result = await cli.run(['check', await siteWith(editTlsNames)]);
-    expect(textOf(result)).toMatch(/BLOCKER F145 server-1: tlsSans/);
+    const result = await cli.run(['check', await siteWith(editRange)]);
+    expect(textOf(result)).toMatch(/BLOCKER F145 server-1: clusterCidr cannot change/);
     expect(textOf(result)).toMatch(/warning F145 edge: labels, taints and running versions are unknown/);
     expect(result.code).toBe(3);
     await lab.sh('server-1', 'systemctl start k3s');
@@ -193,7 +182,7 @@ describe.skipIf(!isRoot)('a site file edited after the install (skipped without 
 
   test('refuses a file that no longer lists installed nodes', async () => {
     const result = await cli.run(['up', await siteWith()]);
-    expect(result.stderr).toContain('Installed nodes are missing from site.yaml: server-2, agent-1.');
+    expect(result.stderr).toContain('nodes that you did not name: server-2, agent-1.');
     expect(result.code).toBe(2);
   });
 });

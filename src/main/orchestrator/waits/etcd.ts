@@ -135,10 +135,16 @@ export function checkQuorum(
   const { voters, healthy } = votersOf(members);
   if (problem === null) return { state: 'met', evidence: `${healthy} of ${voters} voters are healthy` };
   const others = members.filter((member) => member.name !== name);
-  const unhealthy = others.filter(({ isHealthy }) => !isHealthy).map((member) => member.name);
+  const unhealthy = others
+    .filter(({ isHealthy, isLearner }) => !isHealthy && !isLearner)
+    .map((member) => member.name);
   const fix: Fix =
     unhealthy[0] === undefined
-      ? [down]
+      ? [
+          others.length === 0
+            ? down
+            : 'Wait until the learner is a voter. The cluster removes one that makes no progress after five minutes.',
+        ]
       : [
           `Start ${unhealthy.join(' and ')} again.`,
           commandStep('If a server is permanently lost', 'remove', unhealthy[0]),

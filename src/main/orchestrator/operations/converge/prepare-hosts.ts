@@ -5,6 +5,7 @@ import { hostBeforeSchema } from '../../../../shared/model/run.ts';
 import { leavingNames } from '../../../../shared/rules/converge/plan-changes.ts';
 import {
   HOSTS_BEGIN,
+  HOSTS_END,
   type HostsEntry,
   hostsFileProblem,
   namesIn,
@@ -24,7 +25,7 @@ import type {
 } from '../../engine/phase.ts';
 import { runPlaybook } from '../../phases/distribution-node.ts';
 import { previewPlaybook } from '../../phases/preview-playbook.ts';
-import { changedNodes, currentNodes, inOneBatch, nodeOf, targetOf } from '../../phases/steps.ts';
+import { applyEach, changedNodes, currentNodes, inOneBatch, nodeOf, targetOf } from '../../phases/steps.ts';
 import { playbookFinished } from '../../waits/playbook-finished.ts';
 
 /** All files that the playbook writes. A rollback deletes the saved original state last. */
@@ -57,7 +58,7 @@ export const prepareHosts: ChangingPhase = {
     ),
   verify: hostIsPrepared,
   preview: (ctx, batch, tools) => previewPlaybook(ctx, batch, tools, { playbook: 'prepare_hosts' }),
-  run: (ctx, batch, tools) => runPlaybook(ctx, batch, tools, { playbook: 'prepare_hosts' }),
+  run: prepare,
   before: async (ctx, step, tools) => {
     const runner = await tools.hosts.reader(ctx, targetOf(tools.desired, nodeOf(step)));
     const written = await runner.read(ctx, presentCommand(WRITTEN_FILES));
@@ -84,6 +85,49 @@ export const prepareHosts: ChangingPhase = {
     undo: restoreHosts,
   },
 };
+
+const PARALLEL_HOSTS = 50;
+
+/** Adding or removing one node changes /etc/hosts on all others. That takes one command each; Ansible would take seconds. */
+async function prepare(
+  ctx: CallContext,
+  batch: readonly Step[],
+  tools: WriteTools,
+): Promise<ReadonlyMap<StepId, ApplyResult>> {
+  const installed = new Set(changedNodes(tools.desired, 'prepare').map(({ id }) => id));
+  const others = batch.filter((step) => !installed.has(nodeOf(step).id));
+  const runOn = (steps: readonly Step[]) => runPlaybook(ctx, steps, tools, { playbook: 'prepare_hosts' });
+  const unprepared: Step[] = [];
+  const [results, edited] = await Promise.all([
+    runOn(others),
+    applyEach(
+      batch.filter((step) => !others.includes(step)),
+      PARALLEL_HOSTS,
+      async (step) => {
+        await replaceNames(ctx, step, tools);
+        if ((await hostIsPrepared(ctx, step, tools)).state !== 'met') unprepared.push(step);
+      },
+    ),
+  ]);
+  return new Map([...results, ...edited, ...(await runOn(unprepared))]);
+}
+
+/** Does nothing if Muster's section is missing, or the file cannot be replaced because it is a mount. */
+async function replaceNames(ctx: CallContext, step: Step, tools: WriteTools): Promise<void> {
+  const writer = await tools.hosts.writer(ctx, targetOf(tools.desired, nodeOf(step)));
+  if (namesIn((await writer.read(ctx, catCommand('/etc/hosts'))).stdout).length === 0) return;
+  const entries = stayingNodes(currentNodes(tools)).map(
+    ({ internalIp, hostname }) => `${internalIp} ${hostname}`,
+  );
+  const script = [
+    `/^${HOSTS_BEGIN}/,/^${HOSTS_END}/{`,
+    `/^${HOSTS_BEGIN}/a\\\n${entries.join('\\\n')}`,
+    `/^${HOSTS_BEGIN}\\|^${HOSTS_END}/!d`,
+    '}',
+  ];
+  const argv = ['sed', '--in-place', '--follow-symlinks', '--file=-', '/etc/hosts'];
+  await writer.exec(ctx, { argv, stdin: `${script.join('\n')}\n`, sudo: true, allowExit: [4] });
+}
 
 async function restoreHosts(
   ctx: CallContext,
