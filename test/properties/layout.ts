@@ -4,9 +4,10 @@ import {
   inBatches,
   initialServerOf,
   inOneBatch,
-  joiningServersOf,
+  type Named,
   oneByOne,
   selectedAgentsOf,
+  serversOf,
 } from '../../src/main/orchestrator/phases/steps.ts';
 import type { Node } from '../../src/shared/model/node.ts';
 import type { PhaseSpec, Scenario } from './scenario.ts';
@@ -34,7 +35,7 @@ export interface Layout {
 export function stepsOf({ id, kind, group }: PhaseSpec, desired: Desired): Batches {
   if (group === 'cluster') return clusterStep(id, `Do ${id}`);
   const nodes = nodesOf(kind, desired);
-  const title = ({ hostname }: Node) => `Do ${id} on ${hostname}`;
+  const title = ({ hostname }: Named) => `Do ${id} on ${hostname}`;
   if (group === 'together') return inOneBatch(id, nodes, title);
   if (group === 'one-by-one') return oneByOne(id, nodes, title);
   return inBatches(id, nodes, { size: 2, title });
@@ -42,7 +43,7 @@ export function stepsOf({ id, kind, group }: PhaseSpec, desired: Desired): Batch
 
 function nodesOf(kind: PhaseSpec['kind'], desired: Desired): readonly Node[] {
   if (kind === 'start') return [initialServerOf(desired)];
-  if (kind === 'join') return joiningServersOf(desired);
+  if (kind === 'join') return serversOf(desired).filter(({ isInitial }) => !isInitial);
   return kind === 'agents' ? selectedAgentsOf(desired) : desired.nodes;
 }
 

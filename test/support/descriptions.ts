@@ -57,6 +57,7 @@ export function nodeRow(hostname: string, role: NodeRole, changes: Partial<Node>
     jumpHostId: null,
     credentialId: null,
     role,
+    reassignment: null,
     isInitial: false,
     status: 'pending',
     labels: {},

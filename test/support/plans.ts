@@ -1,3 +1,4 @@
+import { defaultDrain } from '../../src/shared/model/change.ts';
 import { clusterIdSchema, nodeIdSchema, stepIdSchema } from '../../src/shared/model/ids.ts';
 import { PLAN_VERSION, type Plan, type PlannedPhase } from '../../src/shared/model/plan.ts';
 
@@ -39,6 +40,7 @@ export function planOf(phases: readonly PlannedPhase[]): Plan {
     stageBefore: 'none',
     pauseBetween: false,
     mayCreateCluster: false,
+    drain: defaultDrain,
     phases: [...phases],
     findings: [],
   };

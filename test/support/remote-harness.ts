@@ -38,6 +38,7 @@ export function memoryVault(secrets: ReadonlyMap<string, string>): SecretVault {
   return {
     seal: () => undefined,
     forget: () => undefined,
+    protect: () => undefined,
     answer: () => undefined,
     isAnswered: () => false,
     requireKey: async () => undefined,

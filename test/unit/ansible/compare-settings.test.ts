@@ -4,9 +4,9 @@ import { compareSettings } from '../../../src/main/ansible/compare-settings.ts';
 import type { Settings } from '../../../src/main/ansible/variables.ts';
 import { buildClusterConfig, buildNodeConfig, buildRegistries } from '../../../src/main/ansible/variables.ts';
 import { desiredSettings } from '../../../src/main/orchestrator/engine/desired-settings.ts';
-import type { InstalledNode } from '../../../src/main/ports/installed-settings.ts';
 import type { Cluster } from '../../../src/shared/model/cluster.ts';
 import type { Node } from '../../../src/shared/model/node.ts';
+import { describePatch, type Labelled, labelPatch } from '../../../src/shared/rules/cluster/labels.ts';
 import { aCluster, aNode } from '../../support/ansible-fixtures.ts';
 
 const s1 = aNode('s1', { role: 'server', isInitial: true, internalIp: '10.0.0.1' });
@@ -23,7 +23,7 @@ interface Site {
 interface Host {
   readonly config: Record<string, unknown>;
   readonly registries: Settings;
-  readonly live: NonNullable<InstalledNode['live']>;
+  readonly live: Labelled;
 }
 
 /** Passwords are saved for the registries that the site file names. */
@@ -86,14 +86,20 @@ function differences(given: Case): readonly string[] {
     targets: new Map(),
   });
   const configuration = printed({ 'config.yaml': config, 'registries.yaml': registries, ...given.files });
-  const found = compareSettings(
-    { node: now, configuration, live, registryPasswords: passwordsFor(cluster) },
-    { cluster, nodes, earlier: () => [settings] },
-  );
-  return found.map(
-    ({ setting, actual, desired, kind }) =>
-      `${kind === 'file' ? '' : `${kind} `}${setting}: ${actual} -> ${desired}`,
-  );
+  const found = compareSettings(configuration, {
+    cluster,
+    node: now,
+    nodes,
+    registryPasswords: passwordsFor(cluster),
+    earlier: () => [settings],
+  });
+  return [
+    ...found.differences.map(
+      ({ setting, actual, desired, kind }) =>
+        `${kind === 'file' ? '' : `${kind} `}${setting}: ${actual} -> ${desired}`,
+    ),
+    ...describePatch(labelPatch(now, found.managed, live)),
+  ];
 }
 
 const registry = {
@@ -144,14 +150,41 @@ describe('an installed node differs if the site file was edited', () => {
     [
       'a variable removed',
       { before: { variables: { profile: 'cis' } }, after: { variables: {} } },
-      ['extra variables.profile: cis -> not set'],
+      ['variables.profile: cis -> not set'],
     ],
     [
       'a variable of the node',
       { nodeAfter: { variables: { selinux: true } } },
       ['variables.selinux: not set -> true'],
     ],
-    ['an address', { nodeAfter: { internalIp: '10.0.0.9' } }, ['address: 10.0.0.1 -> 10.0.0.9']],
+    [
+      'the server it joined through left',
+      { node: a1, nodesAfter: [{ ...s2, isInitial: true }, a1] },
+      ['join address: 10.0.0.1 -> a remaining server'],
+    ],
+    [
+      'the server it joined through is about to leave',
+      { node: a1, nodesAfter: [{ ...s1, reassignment: 'spare' }, s2, a1] },
+      ['join address: 10.0.0.1 -> a remaining server'],
+    ],
+    [
+      'the address of an agent',
+      { node: a1, nodeAfter: { internalIp: '10.0.0.9' } },
+      ['address: 10.0.0.21 -> 10.0.0.9'],
+    ],
+    [
+      'a mirror, where another tool wrote the file',
+      {
+        after: { registry: { systemDefault: null, mirrors: registry.mirrors, configs: {} } },
+        files: { 'registries.yaml': 'mirrors: {}' },
+      },
+      ['foreign registry.mirrors.docker.io.endpoint: /etc/rancher/rke2/registries.yaml -> '],
+    ],
+    [
+      'the address of a server',
+      { nodeAfter: { internalIp: '10.0.0.9' } },
+      ['immutable address: 10.0.0.1 -> 10.0.0.9'],
+    ],
     [
       'an external address',
       { nodeAfter: { externalIp: '192.0.2.1' } },
@@ -160,12 +193,12 @@ describe('an installed node differs if the site file was edited', () => {
     [
       'a network',
       { after: { clusterCidr: '10.9.0.0/16', cni: 'cilium' } },
-      ['cni: canal -> cilium', 'clusterCidr: 10.42.0.0/16 -> 10.9.0.0/16'],
+      ['immutable cni: canal -> cilium', 'immutable clusterCidr: 10.42.0.0/16 -> 10.9.0.0/16'],
     ],
     [
       'a data directory',
       { after: { dataDir: '/data/rke2' } },
-      ['dataDir: /var/lib/rancher/rke2 -> /data/rke2'],
+      ['immutable dataDir: /var/lib/rancher/rke2 -> /data/rke2'],
     ],
     [
       'an image',
@@ -175,7 +208,7 @@ describe('an installed node differs if the site file was edited', () => {
     [
       'a default registry',
       { before: { registry }, after: { registry: { ...registry, systemDefault: null } } },
-      ['extra registry.systemDefault: r:5000 -> not set'],
+      ['registry.systemDefault: r:5000 -> not set'],
     ],
     [
       'a mirror',
@@ -233,7 +266,7 @@ describe('an installed node differs if the host was changed by hand', () => {
     [
       'a setting in the configuration',
       { host: configWith({ 'node-ip': '10.0.0.7' }) },
-      ['address: 10.0.0.7 -> 10.0.0.1'],
+      ['immutable address: 10.0.0.7 -> 10.0.0.1'],
     ],
     [
       'the address an agent joins through',
@@ -251,12 +284,12 @@ describe('an installed node differs if the host was changed by hand', () => {
     [
       'a setting that the site file does not have',
       { host: configWith({ 'etcd-expose-metrics': true }) },
-      ['extra variables.etcd-expose-metrics: true -> not set'],
+      ['variables.etcd-expose-metrics: true -> not set'],
     ],
     [
       'a secret that the site file cannot have',
       { host: configWith({ 'etcd-s3-secret-key': 'x' }) },
-      ['extra variables.etcd-s3-secret-key: (hidden) -> not set'],
+      ['variables.etcd-s3-secret-key: (hidden) -> not set'],
     ],
     [
       'a mirror that the site file does not have',
@@ -301,7 +334,6 @@ describe('an installed node does not differ', () => {
     ['when it joined through a name in capitals', { node: a1, before: { apiAddress: 'API.Site' } }],
     ['when a server joins', { nodesAfter: [s1, s2, a1, s3] }],
     ['when a server leaves', { nodesAfter: [s1, a1] }],
-    ['when it joined through a server that left', { node: a1, nodesAfter: [{ ...s2, isInitial: true }, a1] }],
     [
       'when a server joined through another one, not the API address',
       { node: s2, before: { apiAddress: 'vip' }, host: configWith({ server: 'https://10.0.0.1:9345' }) },
@@ -339,12 +371,14 @@ describe('an installed node does not differ', () => {
   });
 });
 
-test('labels and taints are not compared if the API is unreachable', () => {
-  const { config } = installed(s1, { cluster: aCluster(), nodes: [s1] });
+test('edited labels need no restart, and the labels in the file are reported as managed', () => {
+  const { config } = installed({ ...s1, labels: { zone: 'a' } }, { cluster: aCluster(), nodes: [s1] });
   const node = { ...s1, labels: { zone: 'b' } };
-  const configuration = printed({ 'config.yaml': config });
-  const desired = { cluster: aCluster(), nodes: [node], earlier: () => [] };
-  expect(compareSettings({ node, configuration, live: null, registryPasswords: {} }, desired)).toEqual([]);
+  const desired = { cluster: aCluster(), node, nodes: [node], registryPasswords: {}, earlier: () => [] };
+  expect(compareSettings(printed({ 'config.yaml': config }), desired)).toEqual({
+    differences: [],
+    managed: { labels: { zone: 'a' }, taints: [] },
+  });
 });
 
 test.each([

@@ -2,9 +2,10 @@ import { describe, expect, it } from 'vitest';
 import type { Desired, LiveCluster, Step, WriteTools } from '../../../src/main/orchestrator/engine/phase.ts';
 import { installInitialServer } from '../../../src/main/orchestrator/operations/converge/join-nodes.ts';
 import {
+  agentAccess,
   initialServerPlaybook,
-  joinAccess,
   removeReplacedNodes,
+  serverAccess,
 } from '../../../src/main/orchestrator/phases/join-cluster.ts';
 import { rootContext } from '../../../src/main/platform/call-context.ts';
 import type { ClusterNode } from '../../../src/main/ports/cluster-api.ts';
@@ -19,7 +20,7 @@ const ctx = rootContext();
 const cluster = clusterRow();
 const s1 = nodeRow('s1', 'server', { isInitial: true });
 const s2 = nodeRow('s2', 'server');
-const s3 = nodeRow('s3', 'server');
+const s3 = nodeRow('s3', 'server', { status: 'active' });
 const nodes = [s1, s2, s3];
 const token = `K10${'a'.repeat(64)}::server:secret`;
 
@@ -47,6 +48,7 @@ function shown({ hostname, internalIp }: Node, ready: boolean): ClusterNode {
     deleting: false,
     kubeletVersion: cluster.version,
     bootId: 'boot',
+    resourceVersion: '1',
     internalIp,
   };
 }
@@ -71,6 +73,7 @@ function toolsFor(
       return { ...node, facts: facts instanceof MusterError ? node.facts : facts };
     },
     liveCluster: () => Promise.resolve(live),
+    vault: { protect: () => undefined },
     hosts: {
       facts: (_ctx: unknown, { name }: { name: string }) => {
         const facts = byName.get(name) ?? sampleFacts();
@@ -171,9 +174,9 @@ describe('installing the initial server', () => {
   });
 });
 
-it('a server joins through another one that is Ready, not through itself', async () => {
+it('a server joins through another active one, not through itself', async () => {
   const live: LiveCluster = { ...running, via: s2 };
-  const access = await joinAccess(ctx, [stepOf(s2)], toolsFor(new Map(), live));
+  const access = await serverAccess(ctx, [stepOf(s2)], toolsFor(new Map(), live));
   expect(access.joinAddress).toBe(cluster.apiAddress ?? s3.internalIp);
 });
 
@@ -184,4 +187,49 @@ it('keeps the node of a host that has joined since the facts were gathered', asy
   const tools = (now: HostFacts) => ({ ...toolsFor(new Map([[s2, now]]), live), nodeById: () => agent });
   await expect(removeReplacedNodes(ctx, [stepOf(agent)], tools(member))).resolves.toBeUndefined();
   await expect(removeReplacedNodes(ctx, [stepOf(agent)], tools(sampleFacts()))).rejects.toThrow('connect');
+});
+
+describe('an agent never gets the server token', () => {
+  const secure = (rest: string) => `K10${'a'.repeat(64)}::${rest}`;
+  const accessWith = async (agentFile: string, { isDryRun = false } = {}) => {
+    const commands: string[] = [];
+    const hidden: string[] = [];
+    const exec = async (_ctx: unknown, { argv }: { argv: readonly string[] }) => {
+      commands.push(argv.slice(1).join(' '));
+      return { stdout: `${secure('abcdef.short')}\n` };
+    };
+    const hosts = {
+      reader: async () => ({ read: async () => ({ stdout: `${token}\n\0${agentFile}\n` }) }),
+      writer: async () => ({ exec }),
+    };
+    const vault = { protect: (secret: string) => hidden.push(secret) };
+    const tools = { ...toolsFor(new Map(), running), hosts, vault } as unknown as WriteTools;
+    const access = await agentAccess(ctx, [], tools, isDryRun ? null : tools.hosts);
+    return { access, commands, hidden };
+  };
+
+  it('when the cluster has an agent token', async () => {
+    expect(await accessWith(secure('node:other'))).toEqual({
+      access: { token: secure('node:other'), joinAddress: s2.internalIp },
+      commands: [],
+      hidden: ['secret', 'other'],
+    });
+  });
+
+  it.each([
+    ['is missing', ''],
+    ['is a link to the server token', token],
+  ])('but a short-lived one when the agent token %s', async (_, agentFile) => {
+    expect(await accessWith(agentFile)).toEqual({
+      access: { token: secure('abcdef.short'), joinAddress: s2.internalIp },
+      commands: ['token create --ttl 1h'],
+      hidden: ['secret', 'abcdef.short'],
+    });
+  });
+
+  it('in a dry run, which creates no token either', async () => {
+    const { access, commands } = await accessWith(token, { isDryRun: true });
+    expect(access.token).not.toContain('K10');
+    expect(commands).toEqual([]);
+  });
 });

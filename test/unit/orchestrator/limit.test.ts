@@ -4,14 +4,12 @@ import type { Desired, ReadTools, Step } from '../../../src/main/orchestrator/en
 import { install } from '../../../src/main/orchestrator/operations/converge/index.ts';
 import { verifyCluster } from '../../../src/main/orchestrator/operations/converge/join-nodes.ts';
 import { uninstall } from '../../../src/main/orchestrator/operations/uninstall/index.ts';
-import {
-  otherEmptyServers,
-  serversAreVoting,
-} from '../../../src/main/orchestrator/phases/distribution-node.ts';
+import { otherEmptyServers, serverMayJoin } from '../../../src/main/orchestrator/phases/distribution-node.ts';
 import { rootContext } from '../../../src/main/platform/call-context.ts';
 import type { HostFacts } from '../../../src/shared/model/facts.ts';
 import { checkLimit } from '../../../src/shared/rules/preflight/limit.ts';
 import { clusterRow, nodeRow } from '../../support/descriptions.ts';
+import { etcdAnswers } from '../../support/etcd-answers.ts';
 import { sampleFacts } from '../../support/site-samples.ts';
 
 const s1 = nodeRow('s1', 'server', { isInitial: true, status: 'active' });
@@ -72,10 +70,13 @@ describe('a broken server outside the limit', () => {
       desired: { ...desiredWith(limit), nodes: [s2, s3] },
       nodeById: (id: string) => nodes.find((node) => node.id === id),
       hosts: { reader: async () => ({ read: async () => ({ exitCode: 1 }) }) },
+      clusterAccess: etcdAnswers({ s1: 'up', s2: 'down', s4: 'up' }),
       liveCluster: async () => ({
         isReachable: true,
         via: s1,
-        nodes: [{ name: 's2', labels: {}, annotations: {}, conditions: [] }],
+        nodes: [
+          { name: 's2', kubeletVersion: clusterRow().version, labels: {}, annotations: {}, conditions: [] },
+        ],
       }),
     }) as unknown as ReadTools;
 
@@ -91,9 +92,17 @@ describe('a broken server outside the limit', () => {
   });
 
   it('keeps another server from joining', async () => {
-    expect(await serversAreVoting(rootContext(), joining, toolsWith(['s3']))).toMatchObject({
+    const s4 = nodeRow('s4', 'server', { status: 'active' });
+    const all = [s1, s2, s3, s4];
+    const base = toolsWith(['s3']);
+    const tools = {
+      ...base,
+      desired: { ...base.desired, nodes: all, targets: new Map([...targets, [s4.id, { name: 's4' }]]) },
+      nodeById: (id: string) => all.find((node) => node.id === id),
+    } as unknown as ReadTools;
+    expect(await serverMayJoin(rootContext(), joining, tools)).toMatchObject({
       state: 'pending',
-      fix: expect.stringContaining('while s2 is down'),
+      reason: 'etcd accepts no new member while a voter is unhealthy: s2',
     });
   });
 });

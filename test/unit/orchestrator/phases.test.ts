@@ -7,7 +7,7 @@ import type {
 } from '../../../src/main/orchestrator/engine/phase.ts';
 import { deleteSecrets } from '../../../src/main/orchestrator/operations/uninstall/index.ts';
 import { connect, gatherFacts } from '../../../src/main/orchestrator/phases/connect.ts';
-import { serversAreVoting } from '../../../src/main/orchestrator/phases/distribution-node.ts';
+import { apiIsReady, serverMayJoin } from '../../../src/main/orchestrator/phases/distribution-node.ts';
 import { stageBundle } from '../../../src/main/orchestrator/phases/stage-bundle.ts';
 import { rootContext } from '../../../src/main/platform/call-context.ts';
 import type { HostTarget } from '../../../src/main/ports/host-target.ts';
@@ -15,6 +15,7 @@ import { MusterError } from '../../../src/shared/model/error.ts';
 import { stepIdSchema } from '../../../src/shared/model/ids.ts';
 import type { Node } from '../../../src/shared/model/node.ts';
 import { clusterRow, nodeRow } from '../../support/descriptions.ts';
+import { etcdAnswers } from '../../support/etcd-answers.ts';
 import { sampleCredential, sampleFacts } from '../../support/site-samples.ts';
 
 const nodes = [nodeRow('a1', 'agent'), nodeRow('a2', 'agent')];
@@ -182,20 +183,30 @@ describe('a dry run of staging', () => {
 });
 
 describe('a gate that keeps nodes from joining', () => {
-  it('names the server, and says what to do if it is permanently lost', async () => {
-    const initial = nodeRow('s1', 'server', { isInitial: true });
-    const desired = { cluster: clusterRow(), nodes: [initial], targets: new Map() };
-    const live = { isReachable: true, via: initial, nodes: [] };
-    const tools = toolsWith({ desired, liveCluster: () => Promise.resolve(live), nodeById: () => initial });
-    const result = await serversAreVoting(rootContext(), [stepOn(nodeRow('a1', 'agent'))], tools);
-    expect(result).toMatchObject({
+  it('names the server that is down, and says what to do if it is permanently lost', async () => {
+    const joining = nodeRow('s4', 'server');
+    const all = [...['s1', 's2', 's3'].map((name) => nodeRow(name, 'server', { status: 'active' })), joining];
+    const tools = toolsWith({
+      desired: {
+        cluster: clusterRow(),
+        nodes: all,
+        targets: new Map(all.map((node) => [node.id, targetOf(node)])),
+      },
+      clusterAccess: etcdAnswers({ s1: 'down', s2: 'up', s3: 'up' }),
+      nodeById: (id: string) => all.find((node) => node.id === id),
+    });
+    expect(await serverMayJoin(rootContext(), [stepOn(joining)], tools)).toMatchObject({
       state: 'pending',
-      waitingFor: 'node s1 to be Ready',
-      fix: [
-        'No node can join while s1 is down. Start it again.',
-        expect.stringContaining('kubectl delete node s1'),
-        { action: 'resume', target: 'edge', args: ['--without', 's1'] },
-      ],
+      waitingFor: 's4 to be safe to join etcd',
+      fix: ['Start s1 again.', { action: 'remove', target: 's1' }],
+    });
+  });
+
+  it('holds agents back while the API is unreachable', async () => {
+    const tools = toolsWith({ liveCluster: async () => ({ isReachable: false, reason: 'refused' }) });
+    expect(await apiIsReady(rootContext(), nodes.map(stepOn), tools)).toMatchObject({
+      state: 'pending',
+      reason: 'refused',
     });
   });
 });

@@ -1,15 +1,20 @@
 import { describe, expect, it } from 'vitest';
-import type { LiveCluster, UndoStep, WriteTools } from '../../../src/main/orchestrator/engine/phase.ts';
+import type {
+  CheckResult,
+  LiveCluster,
+  UndoStep,
+  WriteTools,
+} from '../../../src/main/orchestrator/engine/phase.ts';
 import {
   agentsRollback,
   initialServerRollback,
   joiningServersRollback,
 } from '../../../src/main/orchestrator/phases/roll-back-nodes.ts';
 import {
-  checkQuorumWithout,
   isLastNode,
   nodeDeleted,
-  votersOf,
+  readMembers,
+  serverMayLeave,
 } from '../../../src/main/orchestrator/waits/etcd.ts';
 import { rootContext } from '../../../src/main/platform/call-context.ts';
 import type { ClusterNode, EtcdMember } from '../../../src/main/ports/cluster-api.ts';
@@ -17,12 +22,13 @@ import { MusterError } from '../../../src/shared/model/error.ts';
 import { nodeIdSchema, stepIdSchema } from '../../../src/shared/model/ids.ts';
 import type { Node } from '../../../src/shared/model/node.ts';
 import { clusterRow, nodeRow } from '../../support/descriptions.ts';
+import { etcdAnswers, etcdMember, type MemberHealth } from '../../support/etcd-answers.ts';
 
 const cluster = clusterRow();
 const ctx = rootContext();
-const s1 = nodeRow('s1', 'server');
-const s2 = nodeRow('s2', 'server');
-const s3 = nodeRow('s3', 'server');
+const s1 = nodeRow('s1', 'server', { status: 'installing' });
+const s2 = nodeRow('s2', 'server', { status: 'installing' });
+const s3 = nodeRow('s3', 'server', { status: 'installing' });
 const a1 = nodeRow('a1', 'agent');
 
 type Health = 'up' | 'unhealthy' | 'silent' | 'learner' | 'agent' | 'deleting';
@@ -57,6 +63,7 @@ function shown(name: string, health: Health): ClusterNode {
     deleting: health === 'deleting',
     kubeletVersion: cluster.version,
     bootId: 'boot',
+    resourceVersion: '1',
     internalIp: null,
   };
 }
@@ -70,89 +77,65 @@ function live(nodes: Readonly<Record<string, Health>>): LiveCluster {
 }
 const unreachable: LiveCluster = { isReachable: false, reason: 'connection refused' };
 
-/** An etcd member, named after its node as in K3s and RKE2. */
-function member(host: string, isLearner = false): EtcdMember {
-  return { id: host, name: `${host}-0123abcd`, peerUrls: [`https://${host}.invalid:2380`], isLearner };
-}
-
 /** Why a condition is not met; null if it is. */
-function reason(result: ReturnType<typeof checkQuorumWithout>): string | null {
+function reason(result: CheckResult): string | null {
   return result.state === 'pending' ? result.reason : null;
 }
 
 describe('a server may leave etcd', () => {
-  const cases: readonly [string, LiveCluster, string | null][] = [
-    ['when all three are healthy', live({ s1: 'up', s2: 'up', s3: 'up' }), null],
-    ['when it is the only unhealthy one', live({ s1: 'up', s2: 'up', s3: 'unhealthy' }), null],
-    ['as a learner', live({ s1: 'up', s2: 'up', s3: 'learner' }), null],
-    ['when it never joined', live({ s1: 'up' }), null],
+  // The tools have no Kubernetes API: the conditions of a Node stay True for a while after its server has died.
+  const toolsFor = (clusterAccess: object) =>
+    ({ ...harness(unreachable).tools, liveCluster: null, clusterAccess }) as unknown as WriteTools;
+  const mayLeave = (health: Record<string, MemberHealth>) =>
+    serverMayLeave(ctx, s3, toolsFor(etcdAnswers(health)));
+  const tooFew = 'only 1 of the remaining 2 voters would be healthy, and quorum needs 2';
+
+  it.each<[string, Record<string, MemberHealth>, string | null]>([
+    ['when all three are healthy', { s1: 'up', s2: 'up', s3: 'up' }, null],
+    ['when it is the only unhealthy one', { s1: 'up', s2: 'up', s3: 'down' }, null],
+    ['as a learner', { s1: 'up', s2: 'up', s3: 'learner' }, null],
+    ['when it never joined', { s1: 'up' }, null],
+    ['when an unknown member is only a learner', { s1: 'up', s3: 'up', s9: 'learner' }, null],
+    ['not when another one is down', { s1: 'up', s2: 'down', s3: 'up' }, `${tooFew} (unhealthy: s2)`],
     [
-      'not when another one is down',
-      live({ s1: 'up', s2: 'unhealthy', s3: 'up' }),
-      'only 1 of the remaining 2 voters would be healthy, and quorum needs 2 (unhealthy: s2)',
-    ],
-    [
-      'not when another one has stopped reporting',
-      live({ s1: 'up', s2: 'silent', s3: 'up' }),
-      'only 1 of the remaining 2 voters would be healthy, and quorum needs 2 (unhealthy: s2)',
+      'not when an unknown voter cannot be asked',
+      { s1: 'up', s3: 'up', s9: 'up' },
+      `${tooFew} (unhealthy: s9)`,
     ],
     [
       'not without quorum',
-      live({ s1: 'up', s2: 'unhealthy', s3: 'unhealthy' }),
+      { s1: 'up', s2: 'down', s3: 'down' },
       'only 1 of 3 voters are healthy, and quorum needs 2 (unhealthy: s2)',
     ],
     [
       'not as a learner without quorum',
-      live({ s1: 'up', s2: 'unhealthy', s3: 'learner' }),
+      { s1: 'up', s2: 'down', s3: 'learner' },
       'only 1 of 2 voters are healthy, and quorum needs 2 (unhealthy: s2)',
     ],
-    ['not when the API is unreachable', unreachable, 'cannot list the etcd voters: connection refused'],
-  ];
-  it.each(cases)('%s', (_name, state, why) => {
-    expect(reason(checkQuorumWithout(state, s3, []))).toBe(why);
-  });
-
-  it('or the fix names the server that prevents it', () => {
-    const result = checkQuorumWithout(live({ s1: 'up', s2: 'silent', s3: 'up' }), s3, []);
-    expect(result).toMatchObject({
-      state: 'pending',
-      fix: expect.stringMatching(/^Start s2 again\. .*`kubectl delete node s2`/),
-    });
-  });
-
-  it("based on etcd's member list: a voter without a Node counts, a learner does not", () => {
-    const state = live({ s1: 'up', s3: 'up' });
-    expect(reason(checkQuorumWithout(state, s3, [member('s1'), member('s3'), member('s9')]))).toBe(
-      'only 1 of the remaining 2 voters would be healthy, and quorum needs 2 (unhealthy: s9)',
+    ['not when no server answers', {}, 'etcd does not respond on any server'],
+  ])('%s', async (_name, health, why) => {
+    expect(await mayLeave(health)).toMatchObject(
+      why === null ? { state: 'met' } : { state: 'pending', reason: why },
     );
-    expect(checkQuorumWithout(state, s3, [member('s1'), member('s3'), member('s9')])).toMatchObject({
-      fix: expect.stringContaining('Start s9 again'),
-    });
-    expect(
-      reason(checkQuorumWithout(state, s3, [member('s1'), member('s3'), member('s9', true)])),
-    ).toBeNull();
-    // The unhealthy vote is its own, which leaves with it.
-    expect(
-      reason(
-        checkQuorumWithout(
-          live({ s1: 'up', s2: 'up' }),
-          s3,
-          ['s1', 's2', 's3'].map((each) => member(each)),
-        ),
-      ),
-    ).toBeNull();
   });
 
-  it('counting unhealthy voters, but not agents', () => {
-    expect(
-      votersOf(
-        [shown('s1', 'up'), shown('s2', 'unhealthy'), shown('s3', 'silent'), shown('a1', 'agent')],
-        [],
-      ),
-    ).toEqual({
-      voting: 3,
-      healthy: 1,
+  it('never as the last one, which fails at once', async () => {
+    expect(await mayLeave({ s3: 'up' })).toMatchObject({ state: 'failed' });
+  });
+
+  it('or the fix names the server that prevents it', async () => {
+    expect(await mayLeave({ s1: 'up', s2: 'down', s3: 'up' })).toMatchObject({
+      fix: ['Start s2 again.', { action: 'remove', target: 's2' }],
     });
+  });
+
+  it('counting a server that answers from an empty cluster of its own as unhealthy', async () => {
+    const { etcdMembers } = etcdAnswers({ s1: 'up', s2: 'up', s3: 'up' });
+    const tools = toolsFor({
+      etcdMembers: async (_ctx: unknown, target: { name: string }) =>
+        target.name === 's1' ? [{ ...etcdMember('s1'), id: 'new' }] : etcdMembers(ctx, target),
+    });
+    expect((await readMembers(ctx, tools))?.map(({ isHealthy }) => isHealthy)).toEqual([false, true, true]);
   });
 });
 
@@ -180,7 +163,7 @@ function harness(start: LiveCluster, secrets: readonly string[] = [], strays: re
   const done: string[] = [];
   let state = start;
   const members = new Map(
-    [...(start.isReachable ? start.nodes.map(({ name }) => member(name)) : []), ...strays].map((one) => [
+    [...(start.isReachable ? start.nodes.map(({ name }) => etcdMember(name)) : []), ...strays].map((one) => [
       one.id,
       one,
     ]),
@@ -199,6 +182,7 @@ function harness(start: LiveCluster, secrets: readonly string[] = [], strays: re
     clusterAccess: {
       connect: () =>
         Promise.resolve({
+          deleteSecret: () => Promise.resolve(),
           hasSecret: () => Promise.resolve(false),
           deleteNode: (_ctx: unknown, name: string) => {
             done.push(`delete ${name}`);
@@ -208,7 +192,11 @@ function harness(start: LiveCluster, secrets: readonly string[] = [], strays: re
             return Promise.resolve();
           },
         }),
-      etcdMembers: () => Promise.resolve([...members.values()]),
+      etcdMembers: async (_ctx: unknown, { name }: { name: string }) => {
+        const node = state.isReachable ? state.nodes.find((each) => each.name === name) : undefined;
+        if (node?.conditions[0]?.status === 'True') return [...members.values()];
+        throw new MusterError('cluster-api', `etcd on ${name} does not answer.`, { retryable: true });
+      },
       removeEtcdMember: (_ctx: unknown, { id }: { id: string }) => {
         done.push(`remove member ${id}`);
         members.delete(id);
@@ -278,7 +266,7 @@ describe('rolling back nodes', () => {
   });
 
   it('removes the member of a server that joined etcd and never became a node', async () => {
-    const learner = { ...member('s3', true), name: '', peerUrls: [`https://${s3.internalIp}:2380`] };
+    const learner = { ...etcdMember('s3', true), name: '', peerUrls: [`https://${s3.internalIp}:2380`] };
     const { tools, done } = harness(live({ s1: 'up', s2: 'up' }), [], [learner]);
     await joiningServersRollback.undo(ctx, stepsOf(s3), tools);
     expect(done).toEqual(['remove member s3', stopped('s3'), 'uninstall_distribution s3']);
@@ -341,7 +329,7 @@ describe('rolling back nodes', () => {
         ok: false,
         error: {
           code: 'deadline',
-          message: expect.stringContaining('cannot list the etcd voters: connection refused'),
+          message: expect.stringContaining('etcd does not respond on any server'),
         },
       },
     ]);

@@ -8,9 +8,10 @@ import {
   parseVersion,
   unitActive,
 } from '../../../src/main/orchestrator/waits/distribution-running.ts';
+import { serverVotes } from '../../../src/main/orchestrator/waits/etcd.ts';
 import { firstUnmet } from '../../../src/main/orchestrator/waits/first-unmet.ts';
 import { createLiveCluster } from '../../../src/main/orchestrator/waits/live-cluster.ts';
-import { etcdVoter, nodeReady } from '../../../src/main/orchestrator/waits/node-conditions.ts';
+import { nodeReady } from '../../../src/main/orchestrator/waits/node-conditions.ts';
 import { rootContext } from '../../../src/main/platform/call-context.ts';
 import type { ClusterNode, NodeCondition } from '../../../src/main/ports/cluster-api.ts';
 import type { ReadCommand } from '../../../src/main/ports/commands.ts';
@@ -19,6 +20,7 @@ import type { ReadRunner } from '../../../src/main/ports/hosts.ts';
 import { MusterError } from '../../../src/shared/model/error.ts';
 import type { Node } from '../../../src/shared/model/node.ts';
 import { clusterRow, nodeRow } from '../../support/descriptions.ts';
+import { etcdAnswers, etcdMember } from '../../support/etcd-answers.ts';
 import { sampleFacts } from '../../support/site-samples.ts';
 
 const cluster = clusterRow();
@@ -44,6 +46,7 @@ function live(changes: Partial<ClusterNode> = {}): LiveCluster {
     deleting: false,
     kubeletVersion: cluster.version,
     bootId: 'boot',
+    resourceVersion: '1',
     internalIp: server.internalIp,
     ...changes,
   };
@@ -81,16 +84,27 @@ describe('a node counts as Ready', () => {
 });
 
 describe('a server is an etcd voter', () => {
-  it('when its condition is True, but not as a learner', () => {
-    expect(etcdVoter(live(), server).state).toBe('met');
-    const learner = live({
-      conditions: [condition('EtcdIsVoter', 'False', 'MemberIsLearner', 'Node has not been promoted')],
-    });
-    expect(etcdVoter(learner, server)).toMatchObject({
-      state: 'pending',
-      waitingFor: 's2 to become an etcd voter',
-      reason: 'EtcdIsVoter is False (MemberIsLearner: Node has not been promoted)',
-    });
+  it.each([
+    ['when its own etcd lists it as one', etcdAnswers({ s2: 'up' }), { state: 'met' }],
+    [
+      'not as a learner',
+      { etcdMembers: async () => [etcdMember('s2', true)] },
+      { state: 'pending', reason: 'it is a learner' },
+    ],
+    [
+      'not if it is no member',
+      { etcdMembers: async () => [etcdMember('s1')] },
+      { state: 'pending', reason: 'it is not a member' },
+    ],
+    [
+      'not while only other servers answer',
+      etcdAnswers({ s1: 'up', s2: 'down' }),
+      { state: 'pending', waitingFor: 's2 to become an etcd voter' },
+    ],
+  ])('%s', async (_name, clusterAccess, expected) => {
+    const desired = { cluster, targets: new Map([[server.id, { name: 's2' }]]) };
+    const tools = { desired, clusterAccess } as unknown as ReadTools; // The check uses nothing else.
+    expect(await serverVotes(rootContext(), server, tools)).toMatchObject(expected);
   });
 });
 
@@ -122,6 +136,7 @@ describe('the live cluster', () => {
         adminKubeconfig: () => Promise.reject(error),
         etcdMembers: () => Promise.reject(error),
         removeEtcdMember: () => Promise.reject(error),
+        namesMissingFromCertificate: () => Promise.reject(error),
         close: () => Promise.resolve(),
       },
       nodeById: () => initial,
@@ -144,12 +159,14 @@ describe('the live cluster', () => {
     await expect(ask(changed)).rejects.toBe(changed);
   });
 
-  it('lists its nodes that are not in the site file', async () => {
+  it('is verified although it has nodes that are not in the site file', async () => {
     const initial = nodeRow('s2', 'server', { isInitial: true });
     const found = live();
     const stranger = { ...(found.isReachable ? found.nodes : [])[0], name: 'stray' } as ClusterNode;
     const tools = {
-      desired: { ...siteOf(initial), targets: new Map() },
+      desired: { ...siteOf(initial), targets: new Map([[initial.id, { name: 's2' }]]) },
+      nodeById: () => initial,
+      clusterAccess: etcdAnswers({ s2: 'up' }),
       liveCluster: async () => ({
         isReachable: true,
         via: initial,
@@ -162,7 +179,7 @@ describe('the live cluster', () => {
       await verifyCluster.verify(rootContext(), { ...step, node: null, appliedAt: null }, tools),
     ).toEqual({
       state: 'met',
-      evidence: '1 nodes Ready, 1 voter, v1.20.2+rke2r1; nodes that are not in the site file: stray',
+      evidence: '1 node Ready, 1 voter, v1.20.2+rke2r1',
     });
   });
 });

@@ -35,6 +35,7 @@ describe('the report of a run', () => {
           seal: never,
           open: never,
           forget: never,
+          protect: never,
           answer: never,
           isAnswered: () => false,
           has: never,

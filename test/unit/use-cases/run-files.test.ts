@@ -53,6 +53,7 @@ function keep(changes: Partial<RunFilesOptions> = {}): RunFiles {
       seal: never,
       open: never,
       forget: never,
+      protect: never,
       answer: never,
       isAnswered: () => false,
       has: never,

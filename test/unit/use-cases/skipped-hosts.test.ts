@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { Desired, LiveCluster, Step, WriteTools } from '../../../src/main/orchestrator/engine/phase.ts';
-import { serversAreVoting } from '../../../src/main/orchestrator/phases/distribution-node.ts';
+import { apiIsReady, serverMayJoin } from '../../../src/main/orchestrator/phases/distribution-node.ts';
 import { lockCluster, lockRemainingCluster } from '../../../src/main/orchestrator/phases/lock-cluster.ts';
 import { rootContext } from '../../../src/main/platform/call-context.ts';
 import type { ClusterNode } from '../../../src/main/ports/cluster-api.ts';
@@ -11,6 +11,7 @@ import { type SkipRequest, withoutHosts } from '../../../src/main/use-cases/runs
 import { MusterError } from '../../../src/shared/model/error.ts';
 import { clusterRow, nodeRow } from '../../support/descriptions.ts';
 import { type EngineHarness, engineHarness } from '../../support/engine-harness.ts';
+import { etcdAnswers } from '../../support/etcd-answers.ts';
 import { errorOf } from '../../support/remote-harness.ts';
 
 const ctx = rootContext();
@@ -41,6 +42,7 @@ function clusterNode(name: string, ready: boolean): ClusterNode {
     deleting: false,
     kubeletVersion: clusterRow().version,
     bootId: '',
+    resourceVersion: '1',
     internalIp: null,
   };
 }
@@ -247,15 +249,23 @@ describe('while a dead server is skipped', () => {
       .map((node) => ({ id: 'x', nodeId: node.id, title: '', node, appliedAt: null }) as unknown as Step);
 
   it('agents join, and servers do not: etcd accepts no member while it lists a dead one', async () => {
+    harness.close();
+    harness = engineHarness({ servers: 4, agents: 1 });
     const [via] = harness.desired.nodes;
     if (via === undefined) throw new Error('no nodes');
-    const nodes = ['s1', 's3', 's4', 's5', 's6'].map((name) => clusterNode(name, name !== 's3'));
-    const tools = toolsWithout(['s3'], { isReachable: true, via, nodes });
-    expect(await serversAreVoting(ctx, joining('a1'), tools)).toMatchObject({ state: 'met' });
-    const verdict = await serversAreVoting(ctx, joining('s2'), tools);
-    expect(verdict).toMatchObject({ state: 'failed' });
+    for (const { id } of harness.desired.nodes.slice(0, 3)) {
+      harness.stores.nodes.setStatus(id, { status: 'installing' });
+      harness.stores.nodes.setStatus(id, { status: 'active' });
+    }
+    const nodes = ['s1', 's2', 's3'].map((name) => clusterNode(name, name !== 's3'));
+    const tools = {
+      ...toolsWithout(['s3'], { isReachable: true, via, nodes }),
+      clusterAccess: etcdAnswers({ s1: 'up', s2: 'up', s3: 'down' }),
+    } as unknown as WriteTools;
+    expect(await apiIsReady(ctx, joining('a1'), tools)).toMatchObject({ state: 'met' });
+    const verdict = await serverMayJoin(ctx, joining('s4'), tools);
     expect(verdict.state === 'failed' ? verdict.error.message : '').toBe(
-      'Cannot install s2 while an etcd voter is down: s3.',
+      's4 is not safe to join etcd: etcd accepts no new member while a voter is unhealthy: s3.',
     );
   });
 });

@@ -1,7 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import {
+  type Member,
+  type QuorumRequest,
   quorumOf,
-  removalProblem,
+  quorumProblem,
   serverCountAdvice,
   toleranceOf,
 } from '../../../../src/shared/rules/cluster/quorum.ts';
@@ -44,32 +46,79 @@ describe('serverCountAdvice', () => {
   });
 });
 
-describe('removalProblem', () => {
-  it.each([
-    [3, 3, true],
-    [3, 3, false],
-    [5, 4, false],
-    [5, 3, false],
-    [2, 2, true],
-    [4, 4, true],
-  ])(
-    'allows a removal with %i voters, %i healthy (leaving voter healthy: %s)',
-    (voting, healthy, leaving) => {
-      expect(removalProblem({ voting, healthy }, { healthy: leaving })).toBeNull();
+/** One letter per member, named s1, s2, …: `V` is a healthy voter and `L` a healthy learner. Lower case is unhealthy. */
+function membersOf(letters: string): readonly Member[] {
+  return letters.split('').map((letter, index) => ({
+    name: `s${index + 1}`,
+    isLearner: 'Ll'.includes(letter),
+    isHealthy: 'VL'.includes(letter),
+  }));
+}
+
+/** Every list of this many members. */
+function clustersOf(size: number): readonly string[] {
+  return size === 0
+    ? ['']
+    : clustersOf(size - 1).flatMap((rest) => ['V', 'v', 'L', 'l'].map((one) => rest + one));
+}
+
+/** The oracle knows no quorum formula: etcd works while more voters are up than down. */
+function works(letters: string): boolean {
+  return letters.split('V').length > letters.split('v').length;
+}
+
+/** Applies the request to the letters, and looks at the result. An index past the end is a server that is not a member. */
+function isSafe(letters: string, action: QuorumRequest['action'], index: number): boolean {
+  const replaced = (by: string) => letters.slice(0, index) + by + letters.slice(index + 1);
+  if (!works(letters)) return false;
+  if (action === 'add') return /^V*$/.test(replaced(''));
+  if (action === 'remove') return works(replaced(''));
+  const isOutageUnavoidable = /^VV?$/.test(letters.replaceAll(/l/gi, ''));
+  return isOutageUnavoidable || works(replaced(letters.charAt(index).toLowerCase()));
+}
+
+describe('the quorum gate', () => {
+  it.each([0, 1, 2, 3, 4, 5, 6, 7])(
+    'gives no wrong answer for any health and request with %i members',
+    (size) => {
+      const wrong: string[] = [];
+      for (const letters of clustersOf(size)) {
+        const members = membersOf(letters);
+        for (const action of ['add', 'remove', 'restart'] as const) {
+          for (let index = 0; index <= size; index += 1) {
+            const isAllowed = quorumProblem(members, { action, name: `s${index + 1}` }) === null;
+            if (isAllowed !== isSafe(letters, action, index))
+              wrong.push(`${letters}: ${action} s${index + 1}`);
+          }
+        }
+      }
+      expect(wrong).toEqual([]);
     },
   );
 
-  it.each([
-    [1, 1, true, 'it is the last server; uninstall the cluster instead'],
-    [2, 1, false, 'only 1 of 2 voters are healthy, and quorum needs 2'],
-    [3, 1, false, 'only 1 of 3 voters are healthy, and quorum needs 2'],
-    [3, 2, true, 'only 1 of the remaining 2 voters would be healthy, and quorum needs 2'],
-    [5, 3, true, 'only 2 of the remaining 4 voters would be healthy, and quorum needs 3'],
-    [4, 3, true, null],
-  ])(
-    'checks a removal with %i voters, %i healthy (leaving voter healthy: %s): %s',
-    (voting, healthy, leaving, problem) => {
-      expect(removalProblem({ voting, healthy }, { healthy: leaving })).toBe(problem);
-    },
-  );
+  it.each<[QuorumRequest['action'], string, string]>([
+    ['remove', 'V', 'it is the last server'],
+    ['remove', 'VL', 'it is the last server'],
+    ['remove', 'vV', 'only 1 of 2 voters are healthy, and quorum needs 2'],
+    ['remove', 'vvV', 'only 1 of 3 voters are healthy, and quorum needs 2 (unhealthy: s2)'],
+    [
+      'remove',
+      'VVv',
+      'only 1 of the remaining 2 voters would be healthy, and quorum needs 2 (unhealthy: s3)',
+    ],
+    [
+      'remove',
+      'VVVvv',
+      'only 2 of the remaining 4 voters would be healthy, and quorum needs 3 (unhealthy: s4, s5)',
+    ],
+    [
+      'restart',
+      'VVv',
+      'only 1 of 3 voters would be healthy during the restart, and quorum needs 2 (unhealthy: s3)',
+    ],
+    ['add', 'lVL', 's3 is still a learner, and etcd allows only one'],
+    ['add', 'lVVv', 'etcd accepts no new member while a voter is unhealthy: s4'],
+  ])('refuses to %s s1 of %s, and says why', (action, letters, problem) => {
+    expect(quorumProblem(membersOf(letters), { action, name: 's1' })).toBe(problem);
+  });
 });

@@ -1,18 +1,15 @@
 import { describe, expect, it } from 'vitest';
-import type { LiveCluster } from '../../../src/main/orchestrator/engine/phase.ts';
-import {
-  type CompareTools,
-  checkInstalledNodes,
-} from '../../../src/main/orchestrator/phases/installed-nodes.ts';
+import type { LiveCluster, ReadTools } from '../../../src/main/orchestrator/engine/phase.ts';
+import { compareWithActual, readActualState } from '../../../src/main/orchestrator/phases/actual-state.ts';
 import { rootContext } from '../../../src/main/platform/call-context.ts';
 import { type ErrorCode, MusterError } from '../../../src/shared/model/error.ts';
 import type { Node, NodeStatus } from '../../../src/shared/model/node.ts';
 import { clusterRow, nodeRow, sampleFacts } from '../../support/descriptions.ts';
+import { etcdAnswers } from '../../support/etcd-answers.ts';
 
 const version = 'v1.20.2+rke2r1';
 const newer = 'v1.21.3+rke2r1';
-const difference = { setting: 'tlsSans', actual: 'a', desired: 'b', kind: 'file' } as const;
-const labelDifference = { setting: 'labels.zone', actual: 'a', desired: 'b', kind: 'api' } as const;
+const difference = { setting: 'cni', actual: 'a', desired: 'b', kind: 'immutable' } as const;
 
 function serverWith(changes: Partial<Node>, installed: string | null = version): Node {
   const units = installed === null ? [] : [{ name: 'rke2-server', active: 'active', enabled: 'enabled' }];
@@ -59,6 +56,7 @@ async function findingsFor(clusterState: ClusterState): Promise<readonly string[
               deleting: false,
               kubeletVersion: running,
               bootId: 'b',
+              resourceVersion: '1',
               internalIp: node.internalIp,
             },
           ],
@@ -71,25 +69,28 @@ async function findingsFor(clusterState: ClusterState): Promise<readonly string[
     desired: {
       cluster: clusterRow({ installStage, version: clusterState.version ?? version }),
       nodes: [node],
-      targets: new Map([[node.id, {}]]),
+      targets: new Map([[node.id, { name: 's1' }]]),
+      mayCreateCluster: true,
     },
     hosts: { reader: () => Promise.resolve({ read }) },
     vault: { open: () => null },
     liveCluster: () => Promise.resolve(live),
-    compareSettings: (installed: { readonly live: unknown }) =>
-      installed.live === null ? [difference] : [difference, labelDifference],
+    nodeById: () => node,
+    clusterAccess: etcdAnswers({ s1: 'up' }),
+    installedSettings: { compare: () => ({ differences: [difference], managed: node }) },
     // The comparison uses nothing else.
-  } as unknown as CompareTools;
-  const findings = await checkInstalledNodes(rootContext(), [node], tools);
+  } as unknown as ReadTools;
+  const actual = await readActualState(rootContext(), tools, async () => node.facts ?? sampleFacts());
+  const { findings } = await compareWithActual(rootContext(), actual, tools);
   return findings.map(({ rule, severity, subject, fact }) => `${rule} ${severity} ${subject.name}: ${fact}`);
 }
 
-const file = 'F145 block s1: tlsSans is a on the host, but the site file says b';
-const label = 'F145 block s1: labels.zone is a on the node, but the site file says b';
+const file =
+  'F145 block s1: cni cannot change after the install: it is a on the host, but the site file says b';
 
 describe('comparing installed nodes', () => {
-  it('names each setting that differs', async () => {
-    expect(await findingsFor({ node: serverWith({}) })).toEqual([file, label]);
+  it('blocks a setting that cannot be applied', async () => {
+    expect(await findingsFor({ node: serverWith({}) })).toEqual([file]);
   });
 
   it('compares the files if the API is unreachable, and says what is unknown', async () => {
@@ -117,7 +118,8 @@ describe('comparing installed nodes', () => {
 
   it('blocks if the files cannot be read, without showing their content', async () => {
     const findings = await findingsFor({ node: serverWith({}), reading: 'remote-command' });
-    expect(findings).toEqual(['F145 block s1: its settings cannot be read: It failed.']);
+    expect(findings).toContain('F145 block s1: its settings cannot be read: It failed.');
+    expect(findings.join()).not.toContain('secret');
   });
 });
 
