@@ -22,7 +22,7 @@ export const installedSettings: InstalledSettings = {
     const { 'node-label': _labels, 'node-taint': _taints, ...settings } = configOf(desired);
     const kept = Object.fromEntries(Object.entries(main).filter(([key]) => keptKeys.includes(key)));
     return {
-      config: render({ ...settings, ...kept, ...joinSettings(joinAddress(main), desired) }),
+      config: render({ ...settings, ...kept, ...joinSettings(main, desired) }),
       registries: rewriteRegistries(present.registries, desired),
     };
   },
@@ -41,13 +41,14 @@ function parseConfig(text: string): Settings {
   });
 }
 
-function joinSettings(present: string | null, desired: DesiredSettings): Settings {
+function joinSettings(main: Settings, desired: DesiredSettings): Settings {
   const { cluster, node } = desired;
-  if (node.role === 'server' && present === null) return {};
+  if (node.role === 'server' && main.server === undefined) return {};
+  const present = joinAddress(main);
   const servers = stayingServers(desired);
-  const isServer = servers.some((each) =>
-    [each.internalIp, each.externalIp, each.hostname].includes(present),
-  );
+  const isServer =
+    present !== null &&
+    servers.some((each) => [each.internalIp, each.externalIp, each.hostname].includes(present));
   const other = servers
     .filter(({ id }) => id !== node.id)
     .toSorted((a, b) => Number(b.isInitial) - Number(a.isInitial))[0];
