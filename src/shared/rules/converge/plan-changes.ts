@@ -46,7 +46,7 @@ export function planChanges(input: ConvergeInput): Difference {
     .filter(({ hostname }) => limit === undefined || limit.includes(hostname))
     .flatMap((node) => changesOf(node, input))
     .toSorted((one, other) => stages.indexOf(stageOf(one)) - stages.indexOf(stageOf(other)));
-  return withQuorum(withJoinAddressMove(changes, input), actual.members);
+  return withQuorum(withJoinAddressMove(changes, input), actual);
 }
 
 /**
@@ -226,13 +226,15 @@ function withJoinAddressMove(changes: readonly NodeChange[], input: ConvergeInpu
 }
 
 /** Plays the changes through, and notes etcd's voters after each one. */
-function withQuorum(changes: readonly NodeChange[], start: readonly Member[] | null): Difference {
-  if (start === null) return { changes, unsafe: [] };
-  let members = start;
+function withQuorum(changes: readonly NodeChange[], actual: ActualState): Difference {
+  if (actual.members === null) return { changes, unsafe: [] };
+  let members: readonly Member[] = actual.members;
   const unsafe: UnsafeChange[] = [];
   const annotated = changes.map((each): NodeChange => {
     const { action, hostname: name } = each;
     if (each.role !== 'server' || action === 'prepare' || action === 'relabel') return each;
+    // A host that cannot be read cannot be started either, so later changes must not count on its vote.
+    if (action === 'repair' && actual.nodes.get(each.nodeId)?.host.status !== 'read') return each;
     const request: QuorumRequest['action'] | null = isRemoval(each)
       ? 'remove'
       : action === 'restart'
