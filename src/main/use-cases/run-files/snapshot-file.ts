@@ -46,7 +46,8 @@ export async function saveSnapshotFile(
     }
     await rename(part, path);
   } catch (error) {
-    await rm(part, { force: true });
+    // Deleting fails too if the directory is unusable, and must not hide the cause.
+    await rm(part, { force: true }).catch(() => undefined);
     if (error instanceof MusterError || !(error instanceof Error && 'code' in error)) throw error;
     throw new MusterError(
       'disk-full',
