@@ -42,7 +42,8 @@ export const importTable: readonly ImportRule[] = [
   {
     folder: 'src/main/orchestrator/operations',
     imports: [...adapterBase, 'src/main/orchestrator'],
-    packages: ['node:'],
+    // A rollback parses the state that its step saved.
+    packages: ['node:', 'zod'],
   },
   { folder: 'src/main/use-cases', imports: [...adapterBase, 'src/main/orchestrator'], packages: ['node:'] },
 

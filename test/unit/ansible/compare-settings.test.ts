@@ -164,7 +164,10 @@ describe('an installed node differs if the site file was edited', () => {
     ],
     [
       'the server it joined through is about to leave',
-      { node: a1, nodesAfter: [{ ...s1, reassignment: 'spare' }, s2, a1] },
+      {
+        node: a1,
+        nodesAfter: [{ ...s1, isInitial: false, reassignment: 'spare' }, { ...s2, isInitial: true }, a1],
+      },
       ['join address: 10.0.0.1 -> a remaining server'],
     ],
     [
@@ -236,17 +239,17 @@ describe('an installed node differs if the site file was edited', () => {
     [
       'a label',
       { node: { ...s1, labels: { zone: 'a' } }, nodeAfter: { labels: { zone: 'b' } } },
-      ['api labels.zone: "a" -> "b"'],
+      ['set label zone=b'],
     ],
     [
       'a label removed',
       { node: { ...s1, labels: { zone: 'a' } }, nodeAfter: { labels: {} } },
-      ['api labels.zone: "a" -> not set'],
+      ['delete label zone'],
     ],
     [
       'a taint',
       { nodeAfter: { taints: [{ key: 'gpu', value: '', effect: 'NoSchedule' }] } },
-      ['api taints gpu:NoSchedule: not set -> set'],
+      ['set taint gpu:NoSchedule'],
     ],
     [
       'a taint removed',
@@ -254,7 +257,7 @@ describe('an installed node differs if the site file was edited', () => {
         node: { ...s1, taints: [{ key: 'gpu', value: '', effect: 'NoSchedule' }] },
         nodeAfter: { taints: [] },
       },
-      ['api taints gpu:NoSchedule: set -> not set'],
+      ['delete taint gpu:NoSchedule'],
     ],
   ])('%s', (_what, given, expected) => {
     expect(differences(given)).toEqual(expected);
@@ -302,7 +305,7 @@ describe('an installed node differs if the host was changed by hand', () => {
         node: { ...s1, labels: { zone: 'a' } },
         host: (host) => ({ ...host, live: { labels: {}, taints: [] } }),
       },
-      ['api labels.zone: not set -> "a"'],
+      ['set label zone=a'],
     ],
     [
       'a setting of ours in a drop-in file',

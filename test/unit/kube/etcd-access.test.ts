@@ -92,10 +92,10 @@ function access(port: number, files: Readonly<Record<string, string>> = allFiles
     reader: async () => ({
       target: server,
       read: async (_ctx, { argv, sudo }) => {
-        const path = argv.at(-1) ?? '';
-        reads.push(`${sudo === true ? 'sudo ' : ''}${path}`);
-        const stdout = files[path.slice(path.lastIndexOf('/') + 1)];
-        return { exitCode: stdout === undefined ? 1 : 0, stdout: stdout ?? '', stderr: '' };
+        const paths = argv.filter((word) => word.startsWith('/var/'));
+        reads.push(...paths.map((path) => `${sudo === true ? 'sudo ' : ''}${path}`));
+        const texts = paths.map((path) => files[path.slice(path.lastIndexOf('/') + 1)] ?? '');
+        return { exitCode: 0, stdout: texts.join('\0'), stderr: '' };
       },
     }),
     tunnel: (ctx, _target, tunnelPort) =>
@@ -142,7 +142,9 @@ describe('listing etcd members', () => {
     const { etcd } = access(1, { 'server-ca.crt': authority.certificate });
     await expect(etcd.etcdMembers(rootContext(), server, cluster)).rejects.toMatchObject({
       code: 'not-found',
-      message: expect.stringMatching(/^Cannot query etcd on km7-s1: \S+\/client\.\w+ is missing\.$/),
+      message: expect.stringMatching(
+        /^Cannot query etcd on km7-s1: a certificate in \S+\/etcd is missing\.$/,
+      ),
     });
   });
 

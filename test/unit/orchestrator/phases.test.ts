@@ -12,6 +12,7 @@ import { stageBundle } from '../../../src/main/orchestrator/phases/stage-bundle.
 import { rootContext } from '../../../src/main/platform/call-context.ts';
 import type { HostTarget } from '../../../src/main/ports/host-target.ts';
 import { MusterError } from '../../../src/shared/model/error.ts';
+import { commandStep } from '../../../src/shared/model/fix.ts';
 import { stepIdSchema } from '../../../src/shared/model/ids.ts';
 import type { Node } from '../../../src/shared/model/node.ts';
 import { clusterRow, nodeRow } from '../../support/descriptions.ts';
@@ -198,7 +199,7 @@ describe('a gate that keeps nodes from joining', () => {
     expect(await serverMayJoin(rootContext(), [stepOn(joining)], tools)).toMatchObject({
       state: 'pending',
       waitingFor: 's4 to be safe to join etcd',
-      fix: ['Start s1 again.', { action: 'remove', target: 's1' }],
+      fix: ['Start s1 again.', commandStep('If a server is permanently lost', 'remove', 's1')],
     });
   });
 

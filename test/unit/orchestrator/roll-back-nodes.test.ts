@@ -19,6 +19,7 @@ import {
 import { rootContext } from '../../../src/main/platform/call-context.ts';
 import type { ClusterNode, EtcdMember } from '../../../src/main/ports/cluster-api.ts';
 import { MusterError } from '../../../src/shared/model/error.ts';
+import { commandStep } from '../../../src/shared/model/fix.ts';
 import { nodeIdSchema, stepIdSchema } from '../../../src/shared/model/ids.ts';
 import type { Node } from '../../../src/shared/model/node.ts';
 import { clusterRow, nodeRow } from '../../support/descriptions.ts';
@@ -125,7 +126,7 @@ describe('a server may leave etcd', () => {
 
   it('or the fix names the server that prevents it', async () => {
     expect(await mayLeave({ s1: 'up', s2: 'down', s3: 'up' })).toMatchObject({
-      fix: ['Start s2 again.', { action: 'remove', target: 's2' }],
+      fix: ['Start s2 again.', commandStep('If a server is permanently lost', 'remove', 's2')],
     });
   });
 
@@ -193,7 +194,7 @@ function harness(start: LiveCluster, secrets: readonly string[] = [], strays: re
           },
         }),
       etcdMembers: async (_ctx: unknown, { name }: { name: string }) => {
-        const node = state.isReachable ? state.nodes.find((each) => each.name === name) : undefined;
+        const node = start.isReachable ? start.nodes.find((each) => each.name === name) : undefined;
         if (node?.conditions[0]?.status === 'True') return [...members.values()];
         throw new MusterError('cluster-api', `etcd on ${name} does not answer.`, { retryable: true });
       },
@@ -358,16 +359,16 @@ describe('rolling back nodes', () => {
     expect([...kept]).toEqual(['cluster-token']);
   });
   it.each([
-    ['answers', live({ s1: 'up' })],
-    ['does not answer', unreachable],
-  ])('keeps the last server of a cluster that is older than the run and %s', async (_, state) => {
+    ['answers', live({ s1: 'up' }), 'failed'],
+    ['does not answer', unreachable, 'pending'],
+  ])('keeps the last server of a cluster that is older than the run and %s', async (_, state, verdict) => {
     const { tools } = harness(state, ['cluster-token']);
     const rejoined = stepsOf(s1).map((step) => ({
       ...step,
       before: { installed: false, clusterExisted: true },
     }));
     expect(await initialServerRollback.gate?.(ctx, stepsOf(s1), tools)).toMatchObject({ state: 'met' });
-    expect(await initialServerRollback.gate?.(ctx, rejoined, tools)).toMatchObject({ state: 'pending' });
+    expect(await initialServerRollback.gate?.(ctx, rejoined, tools)).toMatchObject({ state: verdict });
   });
   it('never uninstalls the initial server while other servers run the cluster and its API is unreachable', async () => {
     const { tools } = harness(unreachable, ['cluster-token']);

@@ -6,12 +6,20 @@ import { createReportRenderer } from '../../../src/main/reports/report-renderer.
 import type { AppDeps } from '../../../src/main/use-cases/deps.ts';
 import { hostTargets } from '../../../src/main/use-cases/hosts/host-targets.ts';
 import { createActiveRuns } from '../../../src/main/use-cases/runs/active-runs.ts';
-import { planRun, previewRun, requireSecrets, startRun } from '../../../src/main/use-cases/runs/runs.ts';
+import {
+  planRun,
+  previewRun,
+  requireSecrets,
+  type StartRequest,
+  startRun,
+} from '../../../src/main/use-cases/runs/runs.ts';
 import { outlineOf } from '../../../src/shared/contract/runs.ts';
 import { MusterError } from '../../../src/shared/model/error.ts';
+import { commandStep } from '../../../src/shared/model/fix.ts';
 import { clusterIdSchema, nodeIdSchema } from '../../../src/shared/model/ids.ts';
 import { type TestDatabase, testDatabase } from '../../support/database.ts';
 import { clusterRow, nodeRow, siteWith } from '../../support/descriptions.ts';
+import { markInstalled } from '../../support/sample-cluster.ts';
 
 let database: TestDatabase;
 beforeEach(() => {
@@ -31,7 +39,7 @@ function depsWith(given: Partial<AppDeps>): AppDeps {
     logSink: () => undefined,
     crash: () => undefined,
     locks: createClusterLocks({ hosts: { writer: () => Promise.reject(new Error('reached for a host')) } }),
-    vault: { redact: (text: string) => text },
+    vault: { redact: (text: string) => text, requireKey: async () => undefined },
     ...given,
   };
   const trap = new Proxy(
@@ -89,7 +97,8 @@ describe('starting a run', () => {
     const deps = depsWith({
       playbooks: playbooks as AppDeps['playbooks'],
     });
-    const started = startRun(rootContext(), deps, { clusterId: clusterId(), operation: 'install' });
+    database.stores.descriptions.apply(siteWith({ servers: 1, agents: 0 }));
+    const started = startRun(rootContext(), deps, { clusterId: clusterRow().id, operation: 'install' });
     await expect(started).rejects.toBe(missing);
     expect(database.journal.runsOf(null)).toEqual([]);
   });
@@ -116,6 +125,60 @@ describe('starting a plan that was shown', () => {
     const runId = await active.start(rootContext(), { ...request, shown: outlineOf(plan) });
     expect(database.journal.run(runId)).not.toBeNull();
     await active.close();
+  });
+});
+
+describe('a plan that removes a1 and a2', () => {
+  const confirmed = new MusterError('ansible-missing', 'The removals were confirmed.');
+
+  /** All hosts are down. The start ends at the first check after the confirmation. */
+  async function start(confirmation: Partial<StartRequest>, { isShown = false } = {}) {
+    const { stores } = database;
+    stores.descriptions.apply(siteWith({ servers: 1, agents: 2 }));
+    const request = { clusterId: markInstalled(stores).id, operation: 'install' } as const;
+    stores.descriptions.apply(siteWith({ servers: 1, agents: 0 }));
+    const deps = depsWith({
+      hosts: {
+        facts: () => Promise.reject(new MusterError('host-unreachable', 'No answer.', { retryable: true })),
+      },
+      playbooks: { check: () => Promise.reject(confirmed) },
+    } as unknown as Partial<AppDeps>);
+    const shown = isShown && { shown: outlineOf(await previewRun(rootContext(), deps, request)) };
+    return startRun(rootContext(), deps, { ...request, ...shown, ...confirmation });
+  }
+
+  it.each<[Partial<StartRequest>, string]>([
+    [{}, 'a1, a2'],
+    [{ remove: ['a1'] }, 'a2'],
+    [{ remove: ['agents'] }, 'a1, a2'],
+    [{ typedName: 'edge' }, 'a1, a2'],
+  ])('is refused with %j, which does not name %s', async (confirmation, unnamed) => {
+    await expect(start(confirmation)).rejects.toMatchObject({
+      message: `This would remove nodes that you did not name: ${unnamed}. No host was changed.`,
+      fix: [
+        expect.any(String),
+        commandStep('To drain and remove them', 'up', 'site.yaml', '--remove', 'a1,a2'),
+      ],
+    });
+    expect(database.journal.runsOf(null)).toEqual([]);
+  });
+
+  it.each<Partial<StartRequest>>([{}, { typedName: 'Edge' }, { remove: ['a1', 'a2'] }])(
+    'is refused with %j if it was shown, because the name of the cluster must be typed',
+    async (confirmation) => {
+      await expect(start(confirmation, { isShown: true })).rejects.toThrow(
+        'did not confirm with the cluster name',
+      );
+      expect(database.journal.runsOf(null)).toEqual([]);
+    },
+  );
+
+  it('is accepted if both are named', async () => {
+    await expect(start({ remove: ['a2', 'a1'] })).rejects.toBe(confirmed);
+  });
+
+  it('is accepted if it was shown and the name of the cluster is typed', async () => {
+    await expect(start({ typedName: 'edge' }, { isShown: true })).rejects.toBe(confirmed);
   });
 });
 

@@ -1,0 +1,27 @@
+import { expect, it } from 'vitest';
+import { waitUntilMet } from '../../../src/main/orchestrator/engine/checks.ts';
+import { PauseRequest } from '../../../src/main/orchestrator/engine/pause.ts';
+import { rootContext } from '../../../src/main/platform/call-context.ts';
+import { MusterError } from '../../../src/shared/model/error.ts';
+
+const cancel = new MusterError('cancelled', 'Stopped.');
+
+it.each([
+  ['ends at once when the run is cancelled', cancel, true, 'cancelled after 1'],
+  ['continues when the run is paused', new PauseRequest(), true, 'met after 3'],
+  ['continues inside a change, even when the run is cancelled', cancel, false, 'met after 3'],
+])('a wait %s', async (_, reason, isCancellable, expected) => {
+  let checks = 0;
+  const ctx = { ...rootContext(), stopSoon: AbortSignal.abort(reason) };
+  const outcome = await waitUntilMet(ctx, {
+    pollMs: 1,
+    isCancellable,
+    check: async () => {
+      checks += 1;
+      return checks < 3
+        ? { state: 'pending', waitingFor: 'a1', reason: 'slow' }
+        : { state: 'met', evidence: 'met' };
+    },
+  }).catch((error: MusterError) => error.code);
+  expect(`${outcome} after ${checks}`).toBe(expected);
+});
