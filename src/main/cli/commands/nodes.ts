@@ -87,15 +87,16 @@ async function runShortcut(
   const { remove = [], revert } = shortcut;
   const request = { ...requestFrom(cluster, defaultOperation, flags), ...shortcut.request };
   if (flags.dryRun) return showDryRun(command, request, cluster.name);
-  const confirmed = await planAndConfirm(command, request, remove, flags).catch((error: unknown) => {
-    revert?.();
-    throw error;
-  });
-  if (confirmed === null) {
-    revert?.();
-    return exitCodes.cancelled;
+  const lastRun = () => command.app.deps.journal.headers({ clusterId: cluster.id, limit: 1 })[0]?.id;
+  const before = lastRun();
+  let exitCode: ExitCode;
+  try {
+    const confirmed = await planAndConfirm(command, request, remove, flags);
+    if (confirmed === null) return exitCodes.cancelled;
+    exitCode = await followPlan(command, confirmed, remove);
+  } finally {
+    if (lastRun() === before) revert?.();
   }
-  const exitCode = await followPlan(command, confirmed, remove);
   if (shortcut.editsSite)
     command.print(changeText.updateSiteFile(siteFileName(command.app.deps, cluster.siteId)));
   return exitCode;

@@ -86,7 +86,7 @@ export function inversePatch(patch: LabelPatch, live: Labelled): LabelPatch {
 
 /** Kubernetes, RKE2 and K3s set these themselves, according to the host and its role. Users set those of ServiceLB. */
 const automaticKey =
-  /^(?:(?:beta\.|node\.|node\.cloudprovider\.)?kubernetes\.io\/|node-role\.kubernetes\.io\/(?:control-plane|etcd|master)$|(?!svccontroller\.)[\w.-]*(?:cattle|k3s)\.io\/)/;
+  /^(?!.*\/exclude-from-external-load-balancers$)(?:(?:beta\.|node\.|node\.cloudprovider\.)?kubernetes\.io\/|node-role\.kubernetes\.io\/(?:control-plane|etcd|master)$|(?!svccontroller\.)[\w.-]*(?:cattle|k3s)\.io\/)/;
 
 /** The labels and taints that a node would lose with its Node object, as the patch that sets them again. */
 export function customLabels({ labels, taints }: Labelled): LabelPatch {

@@ -61,7 +61,10 @@ export function checkChanges(input: ChangeCheckInput, { changes, unsafe }: Diffe
   });
   const ofQuorum = unsafe.slice(0, 1).map(({ change, problem }) => {
     const verb = isRemoval(change) ? 'removed' : 'restarted';
-    const fix = 'Start the unhealthy servers. If one is permanently lost, remove it first.';
+    const fix =
+      change.etcd?.voters === 0
+        ? 'Add another server first.'
+        : 'Start the unhealthy servers. If one is permanently lost, remove it first.';
     return about(change, rules.quorum, block(`${change.hostname} cannot be ${verb}: ${problem}`, fix));
   });
   const isUnknown = actual.apiProblem !== null && nodes.some((node) => isInstalled(node, cluster));
@@ -167,7 +170,9 @@ function checkCapacity({ nodes, actual }: ConvergeInput, changes: readonly NodeC
   const acceptsPods = ({ id, taints }: Node) => {
     const api = actual.nodes.get(id)?.api;
     const isCordoned = api?.isCordoned === true && !api.isCordonedByMuster;
-    return !isCordoned && taints.every(({ effect }) => effect === 'PreferNoSchedule');
+    return (
+      !isCordoned && api?.ready !== 'Unknown' && taints.every(({ effect }) => effect === 'PreferNoSchedule')
+    );
   };
   const lastAgent = removals.findLast(({ role }) => role === 'agent');
   if (
@@ -175,7 +180,7 @@ function checkCapacity({ nodes, actual }: ConvergeInput, changes: readonly NodeC
     removals.some(({ action }) => action === 'remove') &&
     nodes.some(acceptsPods)
   ) {
-    const fact = `no node would accept pods without ${last.hostname}: all others are tainted or cordoned`;
+    const fact = `no node would accept pods without ${last.hostname}: all others are tainted, cordoned or down`;
     return [about(last, rules.capacity, block(fact, 'Add an agent, or delete the taints of a node.'))];
   }
   if (lastAgent === undefined || remaining.some(({ role }) => role === 'agent')) return [];

@@ -149,6 +149,7 @@ function healthProblem(node: Node, host: HostState, { apiProblem, members }: Act
   if (apiProblem !== null) return `cannot be checked: ${apiProblem}`;
   const member = members?.find(({ name }) => name === node.hostname);
   if (node.role === 'server' && member?.isLearner !== false) return 'it is not an etcd voter';
+  if (member?.isHealthy === false) return 'its etcd member does not respond';
   return node.status === 'active' ? null : 'its last run did not finish';
 }
 
@@ -199,8 +200,9 @@ function restart(
 ): readonly NodeChange[] {
   const role = node.role ?? 'agent';
   const reasons = restartReasons(host);
-  // An agent registers, and looks for current servers, only when it starts (rancher/rke2#6208).
-  const isLost = isHealthy && role === 'agent' && (api === null || api.ready === 'Unknown');
+  // A node registers, and an agent looks for current servers, only when it starts (rancher/rke2#6208).
+  // A server is restarted only if its Node is gone: it may be silent because it has just started.
+  const isLost = isHealthy && (api === null || (role === 'agent' && api.ready === 'Unknown'));
   if (isLost) reasons.push('it does not report to the cluster');
   const restarting = change('restart', node, role, reasons);
   if (isLost || (input.restart === true && host.isUnitActive))
