@@ -10,6 +10,7 @@ import { isMet, type Metric, metricTable } from './bench/metrics.ts';
 import { buildMuster } from './bench/muster.ts';
 import type { BenchOptions, Section } from './bench/section.ts';
 import { canvas } from './bench/sections/canvas.ts';
+import { changes } from './bench/sections/changes.ts';
 import { desktop } from './bench/sections/desktop.ts';
 import { fleet } from './bench/sections/fleet.ts';
 import { install } from './bench/sections/install.ts';
@@ -24,6 +25,7 @@ const sections: readonly Section[] = [
   preflight,
   playbooks,
   install,
+  changes,
   fleet,
   journal,
   logView,

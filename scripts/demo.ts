@@ -15,6 +15,7 @@ import { prepareMachine } from '../test/lab/machine.ts';
 import { cacheRoot, labPaths } from '../test/lab/paths.ts';
 import { acceptOptions } from '../test/support/accepted-site.ts';
 import { labSiteFile } from '../test/support/lab-site.ts';
+import { showDayTwo } from './demo-day-two.ts';
 import { deployWorkload } from './demo-workload.ts';
 
 const VERSION = defaultVersions.k3s;
@@ -25,12 +26,13 @@ const cli = join(root, 'out', 'main', 'cli.js');
 const options = new Command('npm run demo --')
   .description('Boots test hosts on this machine, installs K3s on them, and opens the app. Needs root.')
   .option('--ha', 'install 3 servers instead of 1')
+  .option('--day-two', 'install 3 servers, then remove the initial one, roll back, and replace a dead one')
   .option('--stand-in', "use the lab's stand-in for K3s instead of downloading the real one")
   .option('--name <lab>', 'the name of the lab, to run several demos at once', 'demo')
   .option('--no-build', 'use the existing build of Muster')
   .showHelpAfterError('For usage, run: npm run demo -- --help')
   .parse()
-  .opts<{ ha?: true; standIn?: true; name: string; build: boolean }>();
+  .opts<{ ha?: true; dayTwo?: true; standIn?: true; name: string; build: boolean }>();
 const startedAt = Date.now();
 const interactive = process.stdout.isTTY === true;
 
@@ -104,14 +106,20 @@ async function demo(ctx: CallContext, home: string): Promise<number> {
   const real = options.standIn ? null : await realK3s(ctx);
   if (real === null) log("Using the lab's stand-in for K3s, which runs the real Kubernetes.");
   const pack = (within: CallContext) => packDistribution(within, { distribution: 'k3s', version: VERSION });
-  const servers = options.ha ? 3 : 1;
-  log(`booting ${options.ha ? '3 servers' : '1 server (for 3, add --ha)'} and 2 agents`);
+  const servers = options.ha || options.dayTwo ? 3 : 1;
+  log(`booting ${servers === 3 ? '3 servers' : '1 server (for 3, add --ha)'} and 2 agents`);
   try {
     // A demo that was killed has left its hosts, with a cluster on them.
     await removeLab(options.name, ctx);
-    const lab = await createLab({ name: options.name, servers, agents: 2, context: ctx });
+    const lab = await createLab({
+      name: options.name,
+      servers,
+      agents: 2,
+      bare: options.dayTwo ? 1 : 0,
+      context: ctx,
+    });
     const site = await writeSiteFile(lab, home);
-    if (real === null && interactive && !existsSync(await kubernetesPath())) {
+    if (real === null && interactive && !options.dayTwo && !existsSync(await kubernetesPath())) {
       log('Kubernetes must be compiled first. Meanwhile, import the site in the app and look around.');
       return await openAppDuring(ctx, { home, file: site.path }, async (within) => {
         await symlink(await pack(within), site.bundle);
@@ -123,6 +131,8 @@ async function demo(ctx: CallContext, home: string): Promise<number> {
     const code = await install(home, site, real !== null);
     if (code !== 0) return code;
     await showWorkload(ctx, lab, READY_MINUTES.afterInstall);
+    const muster = (words: readonly string[]) => show(['node', cli, '--home', home, ...words]);
+    if (options.dayTwo) await showDayTwo(ctx, { lab, log, muster });
     return interactive ? await openApp(home) : 0;
   } finally {
     log('removing the hosts and everything else the demo created');
@@ -174,7 +184,7 @@ async function writeSiteFile(lab: Lab, home: string) {
   // A host's root is an overlay, which cannot hold containerd's overlays.
   const variables = { snapshotter: 'native' };
   const cluster = { distribution: 'k3s', version: VERSION, bundle, clusterName: 'demo', variables } as const;
-  const text = labSiteFile(lab, cluster).replace(lab.keyPath, key);
+  const text = labSiteFile(lab, { ...cluster, hasSpares: true }).replace(lab.keyPath, key);
   await writeFile(path, text, { mode: 0o600 });
   return { path, bundle, text };
 }
@@ -201,7 +211,7 @@ async function openAppDuring(
 
 async function showWorkload(ctx: CallContext, lab: Lab, timeoutMinutes: number): Promise<void> {
   const pods = await deployWorkload(ctx, {
-    nodes: lab.hosts.map(({ name }) => name),
+    nodes: lab.hosts.flatMap(({ name, role }) => (role === 'bare' ? [] : [name])),
     kubectl: (args, input = '') =>
       lab.exec('server-1', ['k3s', 'kubectl', ...args], { input, signal: ctx.signal }),
     timeoutMinutes,
@@ -210,7 +220,7 @@ async function showWorkload(ctx: CallContext, lab: Lab, timeoutMinutes: number):
   console.log(pods);
   log('To watch it in the app, open a terminal on server-1 and run: sudo kubectl get pods -o wide --watch');
   log(
-    'To see its pods move, run this in a second terminal: sudo kubectl drain agent-1 --ignore-daemonsets --delete-emptydir-data',
+    'To see its pods move, drag agent-1 out of the cluster on the Topology screen, then review and start the plan.',
   );
   log(`Or cut the power of a host: sudo npm run lab -- kill agent-2 --name ${lab.name}`);
 }

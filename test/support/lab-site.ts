@@ -11,6 +11,8 @@ export interface LabSiteOptions {
   readonly clusterName?: string;
   /** Hosts that take part; all with a role when absent. */
   readonly hosts?: readonly string[];
+  /** Whether the lab's bare hosts are listed, as spare hosts. */
+  readonly hasSpares?: boolean;
   readonly agentBatchSize?: number;
   /** Extra settings for the config.yaml of every node. */
   readonly variables?: Readonly<Record<string, string>>;
@@ -22,7 +24,11 @@ export function labSiteFile(lab: Lab, options: LabSiteOptions): string {
   const hostsWith = (role: string) =>
     lab.hosts.filter((host) => host.role === role && (options.hosts?.includes(host.name) ?? true));
   const jump = lab.hosts.find(({ role }) => role === 'jump');
-  const nodes = [...hostsWith('server'), ...hostsWith('agent')];
+  const nodes = [
+    ...hostsWith('server'),
+    ...hostsWith('agent'),
+    ...(options.hasSpares ? hostsWith('bare') : []),
+  ];
   return stringify({
     muster: 1,
     site: { name: `lab ${lab.name}` },
@@ -33,7 +39,7 @@ export function labSiteFile(lab: Lab, options: LabSiteOptions): string {
         {
           address: host.address,
           ...(jump !== undefined && host !== jump && { jump: jump.name }),
-          ...(host === jump && { credential: 'engineer' }),
+          ...((host === jump || host.role === 'bare') && { credential: 'engineer' }),
           hostKey: host.hostKeys.map(({ publicKey }) => publicKey.split(' ').slice(0, 2).join(' ')),
         },
       ]),

@@ -32,7 +32,7 @@ export const install: Section = {
         baseline === undefined
           ? {
               name: 'plain shell script, same steps',
-              atMost: 1.5,
+              atMost: 1.2,
               install: () => plainInstall(ctx, workspace, lab),
             }
           : {
