@@ -53,7 +53,7 @@ test.describe('system notifications', () => {
     expect(await titles()).toEqual([]);
     served.app.releasePhase();
     await expect(page).toHaveTitle('km7: failed – Muster');
-    expect(await titles()).toEqual(['Install of km7: failed']);
+    expect(await titles()).toEqual(['Apply km7: failed']);
     await page.evaluate(() => Reflect.get(globalThis, 'notifications')[0].click());
     await expect(new MusterPage(page).state('stopped')).toBeVisible();
 

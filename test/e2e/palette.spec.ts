@@ -82,8 +82,8 @@ test.describe('the command palette', () => {
   test('opens with its button and runs the clicked command', async ({ page, served }) => {
     await page.goto(served.server.url);
     await page.getByRole('button', { name: 'Search or run a command' }).click();
-    await page.getByRole('option', { name: /Plan install of km7/ }).click();
-    await expect(page.getByRole('heading', { name: 'Install km7' })).toBeVisible();
+    await page.getByRole('option', { name: /Review plan: Apply km7/ }).click();
+    await expect(page.getByRole('heading', { name: 'Apply km7' })).toBeVisible();
   });
 
   test('the legend opens with one key', async ({ page, served }, info) => {
@@ -124,7 +124,7 @@ test.describe('palette commands', () => {
     await act('undo');
     await expect(page.locator('[data-zone="unassigned"] [data-hostname="km7-h4"]')).toBeVisible();
     await expect(removal).toHaveCount(0);
-    await act('install of km7');
+    await act('apply km7');
     await expect(page.locator('.plan > li')).toHaveCount(13);
     await act('switch plan');
     await expect(page.locator('.first-irreversible')).toBeVisible();

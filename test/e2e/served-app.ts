@@ -19,6 +19,8 @@ export interface ServedOptions {
   readonly holdBefore?: string;
   /** Additional agents in the cluster. */
   readonly moreAgents?: number;
+  /** Whether the cluster is installed. */
+  readonly isRunning?: boolean;
   /** The fixed time of the app's clock, in milliseconds since the epoch. */
   readonly stillAt?: number;
   readonly terminals?: TerminalServices;

@@ -148,7 +148,7 @@ test.describe('the topology of a cluster that is not installed', () => {
 
   test('makes a server the initial one when the flag is dropped on it, with a preview', async ({ page }) => {
     await topology.startFlagDrag('m-s2');
-    await expect(topology.rule('Servers')).toContainText('m-s2 will bootstrap the cluster.');
+    await expect(topology.rule('Servers')).toContainText('m-s2 will be the initial server.');
     await page.keyboard.press('Escape');
     await topology.drop();
     await expect(topology.card('m-s1')).toContainText('initial');
@@ -245,7 +245,7 @@ test.describe('the topology of a cluster that is not installed', () => {
   test('opens the plan for the draft', async ({ page }) => {
     await topology.drag('m-h1', 'Agents');
     await page.keyboard.press('Control+Enter');
-    await expect(page.getByRole('heading', { name: 'Install mill' })).toBeVisible();
+    await expect(page.getByRole('heading', { name: 'Apply mill' })).toBeVisible();
     await expect(page.locator('.plan li').first()).toContainText('6 nodes');
     // The site has no bundle, which is known before any host is checked.
     await expect(page.getByText('no bundle is set')).toBeVisible();

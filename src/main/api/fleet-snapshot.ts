@@ -12,7 +12,7 @@ import type { ClusterId, NodeId } from '../../shared/model/ids.ts';
 import type { Node } from '../../shared/model/node.ts';
 import type { Cleanup, Run } from '../../shared/model/run.ts';
 import { registryHosts } from '../../shared/rules/cluster/registry-hosts.ts';
-import { knownVoters } from '../../shared/rules/cluster/voters.ts';
+import { knownVoters, votersAtStart } from '../../shared/rules/cluster/voters.ts';
 import { withCommand } from '../../shared/rules/runs/cleanup.ts';
 import { type Clock, isoNow } from '../platform/clock.ts';
 import type { Journal } from '../ports/journal.ts';
@@ -53,7 +53,7 @@ export function fleetSnapshot(sources: SnapshotSources, clusterId: ClusterId | n
   const connectionOf = sources.connectionStatuses();
   const runs = clusters.flatMap((cluster) => {
     const shown = journal.currentRun(cluster.id);
-    return shown === null ? [] : [fleetRun(journal, shown)];
+    return shown === null ? [] : [fleetRun(sources, shown)];
   });
   return fleetSnapshotSchema.parse({
     takenAt: isoNow(clock),
@@ -75,10 +75,10 @@ function cleanups({ stores, journal }: SnapshotSources): readonly Cleanup[] {
   });
 }
 
-function fleetRun(journal: ReadJournal, run: Run): FleetRun {
+function fleetRun({ journal, stores }: SnapshotSources, run: Run): FleetRun {
   const titles = new Map(run.plan.phases.map((phase) => [phase.id, phase.title]));
   const steps = journal.steps(run.id);
-  const votes = knownVoters(steps);
+  const votes = knownVoters(steps, votersAtStart(run.plan, stores.nodes.ofCluster(run.clusterId)));
   return {
     run,
     phases: journal

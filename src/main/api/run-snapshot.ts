@@ -5,6 +5,7 @@ import type { RunEvent } from '../../shared/model/event.ts';
 import type { ClusterId, RunId, StepId } from '../../shared/model/ids.ts';
 import type { Node } from '../../shared/model/node.ts';
 import type { Run, RunStep } from '../../shared/model/run.ts';
+import { nodeInRun } from '../../shared/rules/runs/node-in-run.ts';
 import { isoNow } from '../platform/clock.ts';
 import type { ReadJournal, SnapshotSources } from './fleet-snapshot.ts';
 
@@ -55,6 +56,7 @@ function nodesOf(run: Run, nodes: readonly Node[]): readonly Node[] {
   const rank = (node: Node) => (node.isInitial ? 0 : node.role === 'server' ? 1 : 2);
   return nodes
     .filter(({ id }) => planned.has(id))
+    .map((node) => nodeInRun(run.plan, node))
     .toSorted((a, b) => rank(a) - rank(b) || a.hostname.localeCompare(b.hostname, 'en', { numeric: true }));
 }
 

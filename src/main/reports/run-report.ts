@@ -1,3 +1,4 @@
+import { removedNames } from '../../shared/model/change.ts';
 import type { WireError } from '../../shared/model/error.ts';
 import type { Node } from '../../shared/model/node.ts';
 import type { PlannedPhase } from '../../shared/model/plan.ts';
@@ -10,6 +11,7 @@ import {
 } from '../../shared/model/run.ts';
 import { operationInfo } from '../../shared/operations/index.ts';
 import { traitsOf } from '../../shared/rules/cluster/distributions.ts';
+import { changeRows, changeText } from '../../shared/words/changes.ts';
 import { fixLines } from '../../shared/words/fixes.ts';
 import { capitalize, count, sentence } from '../../shared/words/grammar.ts';
 import { AFTER_LIMIT, limitText, NO_CHANGES_IN_LIMIT, restartCommand } from '../../shared/words/limit.ts';
@@ -37,13 +39,14 @@ const outcomeTones: Readonly<Record<RunStatus, Tone>> = {
 export function runPage(input: RunReportInput): Page {
   const { site, cluster, nodes, run, phases, steps, findings } = input;
   return {
-    title: `${operationInfo(run.operation).title} of ${cluster.name}`,
+    title: `${operationInfo(run.operation).title} ${cluster.name}`,
     subtitle: `${subtitleOf(input)} Site ${site.name}.`,
     blocks: [
       outcomeNote(input),
       ...errorSection(input),
       heading(reportText.headings.nextSteps),
       { kind: 'list', ordered: true, items: nextSteps(input) },
+      ...changesSection(input),
       ...rollbackSection(input),
       ...clusterSection(input),
       ...topologySection(input),
@@ -56,9 +59,10 @@ export function runPage(input: RunReportInput): Page {
 }
 
 function subtitleOf({ cluster, nodes: all, run }: RunReportInput): string {
-  const nodes = all.filter(
-    ({ hostname, status }) => status === 'active' || (run.plan.limit?.includes(hostname) ?? true),
-  );
+  const removed = new Set(removedNames(run.plan.changes));
+  const nodes = all
+    .filter(({ hostname, status }) => status !== 'removed' || !removed.has(hostname))
+    .filter(({ hostname, status }) => status === 'active' || (run.plan.limit?.includes(hostname) ?? true));
   const servers = nodes.filter(({ role }) => role === 'server').length;
   const agents = nodes.filter(({ role }) => role === 'agent').length;
   const parts = [
@@ -111,6 +115,19 @@ function errorBlocks(error: WireError, where: string | null): readonly Block[] {
   const note: Block = { kind: 'note', tone: 'bad', title, text: `Error code: ${error.code}.`, steps };
   if (error.detail === undefined || error.detail.trim() === '') return [note];
   return [note, { kind: 'evidence', title: 'Evidence', text: error.detail }];
+}
+
+/** The changes as they were planned. Empty for an install, which has no cluster to compare with. */
+function changesSection({ run }: RunReportInput): readonly Block[] {
+  const rows = changeRows(run.plan.changes ?? []).map(({ hosts, text, details, quorum }): readonly Cell[] => [
+    { machine: hosts.join(', ') },
+    text,
+    details.join('; '),
+    quorum ?? '',
+  ]);
+  if (rows.length === 0) return [];
+  const columns = ['Hosts', 'Planned change', 'Details', 'etcd afterwards'];
+  return [heading(changeText.title), { kind: 'table', columns, rows }];
 }
 
 function notesSection(notes: string): readonly Block[] {

@@ -2,7 +2,7 @@ import type { OperationDeclaration } from './operation.ts';
 
 export const install: OperationDeclaration<'install'> = {
   id: 'install',
-  title: 'Install',
+  title: 'Apply',
   command: 'up',
   argument: 'site-file',
   options: ['limit', 'new-cluster', 'remove', 'force', 'drain-timeout'],
@@ -10,10 +10,10 @@ export const install: OperationDeclaration<'install'> = {
   deletesCluster: false,
   needsBundle: true,
   needsSecrets: true,
-  isOffered: (stage) => stage !== 'completed',
+  isOffered: ({ origin }) => origin === 'created',
   words: {
     help: 'install the cluster that a site file describes, or change a running cluster to match it',
-    resumeTitle: (cluster) => `Resume installing ${cluster}`,
+    resumeTitle: (cluster) => `Resume applying changes to ${cluster}`,
     done: (cluster) => `Cluster ${cluster} is up.`,
     unchanged: (cluster) => `No changes: cluster ${cluster} matches the site file.`,
     nextSteps: [

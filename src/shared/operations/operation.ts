@@ -1,4 +1,4 @@
-import type { InstallStage } from '../model/cluster.ts';
+import type { Cluster } from '../model/cluster.ts';
 import type { FixCommand } from '../model/fix.ts';
 
 /** What the front ends and use cases know about an operation. Its phases are in `main/orchestrator/operations`. */
@@ -19,8 +19,8 @@ export interface OperationDeclaration<Id extends string = string> {
   readonly needsBundle: boolean;
   /** Whether it reads or saves the cluster's secrets, so that it cannot start while they are locked. */
   readonly needsSecrets: boolean;
-  /** Whether the command palette offers it for a cluster at this stage. */
-  isOffered(stage: InstallStage): boolean;
+  /** Whether the command palette offers it for this cluster. */
+  isOffered(cluster: Pick<Cluster, 'installStage' | 'origin'>): boolean;
   readonly words: {
     /** The description in `--help`. */
     readonly help: string;

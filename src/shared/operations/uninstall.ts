@@ -19,7 +19,7 @@ export const uninstall: OperationDeclaration<'uninstall'> = {
   needsBundle: false,
   // It must work on a laptop that does not have the key of the secrets.
   needsSecrets: false,
-  isOffered: (stage) => stage !== 'none',
+  isOffered: ({ installStage }) => installStage !== 'none',
   words: {
     help: 'uninstall a cluster and delete its data; asks for confirmation and cannot be undone',
     resumeTitle: (cluster) => `Resume UNINSTALLING ${cluster}`,

@@ -20,10 +20,11 @@ type RunAction = Exclude<CommandAction, { action: 'command' }>;
 const screenNamed = (title: string) => `the ${title} screen`;
 const FLEET_SCREEN = screenNamed(fleetText.title);
 const PLAN_SCREEN = screenNamed(planText.title);
+const TOPOLOGY_SCREEN = screenNamed(topologyText.title);
 const RUN_SCREEN = screenNamed(runText.nav);
 const HISTORY_SCREEN = `${screenNamed(historyText.title)} ("${historyText.open}" on ${RUN_SCREEN})`;
 const SECRETS_BUTTON = `"${shellText.statusBar.vault}" at the bottom of the window`;
-const CLUSTER_SETTINGS = `"${topologyText.cluster.open}" on ${screenNamed(topologyText.title)}`;
+const CLUSTER_SETTINGS = `"${topologyText.cluster.open}" on ${TOPOLOGY_SCREEN}`;
 
 /** Fixes for settings that can be changed both in the app and in a site file. */
 export const settingFixes = {
@@ -64,9 +65,9 @@ const commandsInApp: Readonly<Record<FixCommand, (step: CommandAction) => string
   'db verify': inTerminal,
   down: uninstallInApp,
   plan: () => `select "${siteFileText.button}" on ${FLEET_SCREEN}`,
-  remove: afterClosing,
-  replace: afterClosing,
-  restart: () => `open ${PLAN_SCREEN} and select "${planText.restart}"`,
+  remove: removeInApp,
+  replace: replaceInApp,
+  restart: restartInApp,
   runs: inTerminal,
   'secret set': () => `select "${secretsText.button}" next to the site on ${FLEET_SCREEN}`,
   serve: afterClosing,
@@ -161,9 +162,30 @@ function isWholeRollback({ action, args }: RunAction): boolean {
 function installInApp(step: CommandAction): string {
   const [, option, hosts] = step.args ?? [];
   const select = `open ${PLAN_SCREEN} and select "${operationInfo('install').title}"`;
-  if (option === undefined) return select;
+  // The Plan screen lists the removals and asks for the cluster's name.
+  if (option === undefined || option === '--remove') return select;
   if (option !== '--limit') return afterClosing(step);
   return `${select}, then "${planText.limit.enable}" (${hosts?.replaceAll(',', ', ')})`;
+}
+
+/** The topology editor can only remove a node that still has a role. A host that was removed while it was down needs the command. */
+function removeInApp(step: CommandAction): string {
+  const [node = 'the node'] = step.args ?? [];
+  const { zones, plan } = topologyText;
+  return `${afterClosing(step)}. If ${node} still has a role on ${TOPOLOGY_SCREEN}, drag it to "${zones.unassigned}" and select "${plan}" instead`;
+}
+
+/** Without another host, the node is reinstalled. The app has no control for that. */
+function replaceInApp(step: CommandAction): string {
+  const [node, option, spare] = step.args ?? [];
+  if (option !== '--with') return afterClosing(step);
+  const { zones, plan } = topologyText;
+  return `give ${spare} the role of ${node} on ${TOPOLOGY_SCREEN}, drag ${node} to "${zones.unassigned}" and select "${plan}"`;
+}
+
+function restartInApp({ args = [] }: CommandAction): string {
+  const select = `open ${PLAN_SCREEN} and select "${planText.restart}"`;
+  return args.length === 0 ? select : `${select}, then "${planText.limit.enable}" (${args.join(', ')})`;
 }
 
 /** Names the cluster, because the Plan screen may open with another one. */

@@ -34,7 +34,8 @@ export const fleetText = {
   install: 'Install…',
   continueInstall: 'Finish install…',
   installPending: 'Install pending hosts…',
-  checkAgain: 'Run install again…',
+  reviewChanges: 'Review changes…',
+  reviewPlan: 'Review plan…',
   openRun: 'Open run',
   serversZone: 'Servers',
   serversHint: 'control plane and etcd',
@@ -143,7 +144,7 @@ export const fleetToolsText = {
   keyChangedHint: 'New connections and logins are blocked until you compare the old and the new key.',
   partlyInstalled: (cluster: string) => `${cluster} is partly installed`,
   partlyInstalledHint:
-    'Its last run ended before the install was complete. The install will not continue automatically. Install the cluster again, or uninstall it.',
+    'Its last run ended before the install was complete. The install will not continue automatically. Apply its plan again, or uninstall it.',
   compare: 'Compare keys…',
   showMore: (n: number) => `Show ${n} more`,
 } as const;

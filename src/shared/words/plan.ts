@@ -6,6 +6,7 @@ export const planText = {
   operationList: 'Operation',
   planned: (at: string) => `planned ${at}`,
   creating: 'Creating the plan and verifying the bundle…',
+  comparing: 'Comparing the hosts with the desired state, and verifying the bundle…',
   summary: (phases: number, steps: number) =>
     `${count(phases, 'phase', 'phases')} · ${count(steps, 'step', 'steps')}`,
   phases: 'Phases',
@@ -27,6 +28,28 @@ export const planText = {
   reason: 'Reason (saved with the run and in the report)',
   pauseBetween: 'Pause after each batch',
   restart: 'Restart the services',
+  restartHint: (isLimited: boolean) =>
+    `On ${isLimited ? 'the selected hosts' : 'all hosts'}, one server at a time. Pods keep running.`,
+  drain: {
+    force: 'Force the drain',
+    forceHint:
+      'Deletes emptyDir data, local volumes and pods without a controller. At the timeout, deletes the remaining pods despite their budgets.',
+    timeout: 'Drain timeout per node',
+  },
+  changes: {
+    nodes: (n: number) => count(n, 'node', 'nodes'),
+    none: 'No changes',
+    noneBody: 'The hosts, their configuration and the cluster match the desired state.',
+    noneInLimit: 'The selected hosts match the desired state. The others may differ.',
+    blocked: 'Nothing can be applied until the blockers are fixed. See the findings.',
+    extraMembers: 'Nothing to apply, but the cluster has members that are not in the site. See the findings.',
+    more: (n: number) => `and ${n} more`,
+    moreRows: (n: number) => `Show ${count(n, 'more change', 'more changes')}`,
+    fewer: 'Show fewer',
+  },
+  /** A longer list would push the Start button out of view. Each removal has its own row under "Changes". */
+  removes: (nodes: readonly string[], cluster: string) =>
+    `This removes ${nodes.length > 6 ? `the ${nodes.length} nodes listed under "Changes"` : nodes.join(', ')} from ${cluster}. Data on a removed node is lost.`,
   limit: {
     enable: 'Change only selected hosts',
     hosts: 'Hosts to change',
@@ -41,13 +64,16 @@ export const planText = {
     `${count(blocks, 'blocker', 'blockers')} · ${count(warns, 'warning', 'warnings')}`,
   noFindings:
     'No problems found so far. Hosts have not been checked yet: start a dry run, or let preflight check them.',
-  noFindingsAfterDryRun: 'No problems found.',
+  noFindingsAfterCheck: 'No problems found.',
   votes: {
     title: 'Quorum during the run',
     columns: { when: 'when', votes: 'voters', quorum: 'quorum', mayFail: 'can lose' },
     now: 'now',
     joins: (host: string) => `${host} joins`,
+    leaves: (host: string) => `${host} leaves`,
     danger: 'needs every voter',
+    noTolerance: (when: string, quorum: number) =>
+      `After ${when}, etcd needs ${quorum} healthy voters and has none to spare. If one fails, etcd loses quorum.`,
     dangerBody: (host: string) =>
       `After ${host} joins, both servers must stay up until a third server is a voter. If either fails, etcd loses quorum.`,
   },

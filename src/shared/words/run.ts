@@ -17,7 +17,7 @@ export const runText = {
   phases: (n: number) => count(n, 'phase', 'phases'),
   wholeCluster: 'Whole cluster',
   servers: 'Servers',
-  serversHint: 'one at a time: each must be Ready and a voter before the next starts',
+  serversHint: 'one at a time: etcd must be healthy before the next starts',
   agents: 'Agents',
   agentsHint: 'a canary first, then batches',
   wait: (host: string) => `Waiting for ${host}:`,

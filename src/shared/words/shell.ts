@@ -61,7 +61,7 @@ export const shellText = {
 
     noCluster: 'spare host',
     topologyOf: (cluster: string) => `Topology of ${cluster}`,
-    plan: (operation: string, cluster: string) => `Plan ${operation.toLowerCase()} of ${cluster}…`,
+    plan: (operation: string, cluster: string) => `Review plan: ${operation} ${cluster}…`,
     switchPlan: (operation: string) => `Switch plan to: ${operation}`,
     start: 'Go to the Start button',
     nextProblem: 'Go to the next problem',
@@ -92,7 +92,7 @@ export const shellText = {
       noProblems: 'nothing needs attention',
       unsaved: 'save the draft first',
       noneSelected: 'no host is selected',
-      hasRole: 'move it to spare hosts first',
+      hasRole: 'only spare hosts that are not installed can be removed',
       alreadyThere: 'already there',
       noTerminal: 'no active terminal',
       onePane: 'needs two panes',

@@ -1,4 +1,4 @@
-import type { NodeStatus } from '../model/node.ts';
+import type { Node, NodeStatus, Reassignment } from '../model/node.ts';
 import {
   isPartlyRolledBack,
   type PhaseStatus,
@@ -51,6 +51,30 @@ export const nodeStatusText: Readonly<Record<NodeStatus, string>> = {
   removed: 'removed',
 };
 
+/** What the next run does to an installed node that has a reassignment; null for any other host. */
+export function describeReassignment({
+  role,
+  reassignment,
+  status,
+}: Pick<Node, 'role' | 'reassignment' | 'status'>): string | null {
+  if (reassignment === null || status === 'removed') return null;
+  if (reassignment === role) return 'will be reinstalled';
+  return reassignmentText[reassignment];
+}
+
+export const reassignmentText: Readonly<Record<Reassignment, string>> = {
+  server: 'becomes a server',
+  agent: 'becomes an agent',
+  spare: 'will be removed',
+  absent: 'will be removed',
+};
+
+/** For example `active`, or `active, will be removed`. */
+export function describeNodeStatus(node: Pick<Node, 'role' | 'reassignment' | 'status'>): string {
+  const next = describeReassignment(node);
+  return next === null ? nodeStatusText[node.status] : `${nodeStatusText[node.status]}, ${next}`;
+}
+
 /** Labels of the marks on the screens. A mark that shows a status has the name and the term of that status. */
 export const markText = {
   ...nodeStatusText,
@@ -60,6 +84,6 @@ export const markText = {
   warns: runStatusText['needs-attention'],
   blocks: 'blocker',
   changes: 'would change',
-  adds: 'draft: add',
-  leaves: 'draft: remove',
+  adds: 'to add',
+  leaves: 'to remove',
 } as const;

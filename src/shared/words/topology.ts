@@ -28,7 +28,7 @@ export const topologyText = {
   showJoinAddress: 'Join address',
   joinInfo: {
     through: (host: string, address: string) => `${host} joins through ${address}, like all other nodes.`,
-    bootstraps: (host: string) => `${host} needs no join address: it bootstraps the cluster.`,
+    bootstraps: (host: string) => `${host} needs no join address: it is the initial server.`,
     spare: (host: string) => `${host} has no join address: it is not in a cluster.`,
     why: 'All nodes use the same join address: the API address if one is set, otherwise the address of the initial server.',
     fixInitial:
@@ -229,7 +229,7 @@ export const topologyText = {
     `${nodes} ${n === 1 ? 'joins' : 'join'} through ${address}`,
   joiners: { agents: 'agents', all: 'servers and agents' },
   dragFlag: 'Drag to another server, or select one and press I',
-  flagTo: (host: string) => `${host} will bootstrap the cluster.`,
+  flagTo: (host: string) => `${host} will be the initial server.`,
   flagHint: 'The other nodes join through it, unless an API address is set.',
   flagNowhere: 'Drop the flag on a server to make it the initial server.',
   menuOf: (hosts: string) => `Move ${hosts}`,

@@ -35,6 +35,8 @@ export const joins: ReadonlySet<string> = new Set([
   'join-agents',
 ]);
 
+const removals: ReadonlySet<string> = new Set(['remove-agents', 'remove-servers']);
+
 /** The install stage after each phase. */
 export const stages: Readonly<Record<string, InstallStage>> = {
   'install-initial-server': 'initial-server',
@@ -118,6 +120,11 @@ async function playPhase(play: Play, phase: PlannedPhase, emit: Emit): Promise<b
       emit({ type: 'phase', phaseId: phase.id, status: 'failed' });
       return false;
     }
+  }
+  for (const { nodeId } of removals.has(phase.id) ? phase.batches.flat() : []) {
+    if (nodeId === null) continue;
+    play.nodes.move(nodeId, 'removed');
+    emit({ type: 'node', nodeId, status: 'removed' });
   }
   emit({ type: 'phase', phaseId: phase.id, status: 'done' });
   const stage = stages[phase.id];

@@ -55,6 +55,7 @@ export interface SampleNodes {
   all(): readonly Node[];
   ofCluster(clusterId: ClusterId): readonly Node[];
   move(nodeId: NodeId, status: NodeStatus): void;
+  edit(nodeId: NodeId, changes: Partial<Node>): void;
   stageOf(cluster: Cluster): InstallStage;
   setStage(clusterId: ClusterId, stage: InstallStage): void;
 }
@@ -82,6 +83,9 @@ export function sampleNodes(nowMs: number = Date.now(), moreAgents = 0): SampleN
     move: (nodeId, status) => {
       nodes = nodes.map((candidate) => (candidate.id === nodeId ? { ...candidate, status } : candidate));
     },
+    edit: (nodeId, changes) => {
+      nodes = nodes.map((candidate) => (candidate.id === nodeId ? { ...candidate, ...changes } : candidate));
+    },
     stageOf: (desiredCluster) => stages.get(desiredCluster.id) ?? desiredCluster.installStage,
     setStage: (clusterId, stage) => stages.set(clusterId, stage),
   };
@@ -105,7 +109,7 @@ function rackAgent(index: number): Node {
 export function samplePlan(
   desiredCluster: Cluster,
   nodes: readonly Node[],
-  { operation, options }: Pick<PlanRequest, 'operation' | 'options'> = {
+  { operation, options, changes }: Pick<PlanRequest, 'operation' | 'options'> & Pick<Plan, 'changes'> = {
     operation: 'install',
     options: defaultRunOptions,
   },
@@ -114,7 +118,7 @@ export function samplePlan(
   const skip = new Map(options.skip.map(({ phaseId, reason }) => [phaseId, reason]));
   return makePlan({
     operation: operations[operation],
-    desired,
+    desired: { ...desired, changes, drain: options.drain },
     findings: [],
     madeAt: new Date().toISOString(),
     options: { ...options, skip },

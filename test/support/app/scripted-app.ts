@@ -12,8 +12,9 @@ import { operations } from '../../../src/main/orchestrator/operations/index.ts';
 import { systemClock } from '../../../src/main/platform/clock.ts';
 import { createListeners } from '../../../src/main/platform/listeners.ts';
 import type { TerminalServices } from '../../../src/main/ports/terminals.ts';
-import { requireShownPlan, skippablePhases } from '../../../src/main/use-cases/runs/runs.ts';
+import { checkTypedName, requireShownPlan, skippablePhases } from '../../../src/main/use-cases/runs/runs.ts';
 import type { VaultStatus } from '../../../src/shared/contract/vault.ts';
+import { removedNames } from '../../../src/shared/model/change.ts';
 import { MusterError } from '../../../src/shared/model/error.ts';
 import { type ClusterId, type RunId, runIdSchema } from '../../../src/shared/model/ids.ts';
 import type { Plan } from '../../../src/shared/model/plan.ts';
@@ -24,6 +25,7 @@ import { type MemoryJournal, memoryJournal } from './memory-journal.ts';
 import { noTerminals } from './no-terminals.ts';
 import { DIED, playInstall, type Script } from './play-install.ts';
 import { playRollback } from './play-rollback.ts';
+import { markInstalled, sampleChanges, saveRoles } from './running-cluster.ts';
 import {
   type SampleNodes,
   sampleDryRun,
@@ -64,6 +66,8 @@ export interface ScriptedAppOptions {
   readonly moreAgents?: number;
   /** Whether the first cluster has an address and registries of its own. */
   readonly hasEndpoints?: boolean;
+  /** Whether the first cluster is installed. Its roles can then be saved, and its plans have changes. */
+  readonly isRunning?: boolean;
   readonly terminals?: TerminalServices;
   /** Answers requests for host keys. By default, no host answers. */
   readonly hostKeys?: Handlers['hosts.keys'];
@@ -79,20 +83,24 @@ export function scriptedApp(options: ScriptedAppOptions): ScriptedApp {
   const { stillAt } = options;
   const nowMs = () => (typeof stillAt === 'function' ? stillAt() : (stillAt ?? Date.now()));
   const nodes = sampleNodes(nowMs(), options.moreAgents);
+  const isRunning = options.isRunning === true;
+  if (isRunning) markInstalled(nodes, clusters[0]);
+  const saves = createListeners<string>();
+  let revision = 1;
   const withFixedTime = (plan: Plan): Plan => ({ ...plan, madeAt: new Date(nowMs()).toISOString() });
   const journal = memoryJournal(nowMs);
   const stops = new Map<RunId, AbortController>();
   const { promise: opened, resolve: releasePhase } = Promise.withResolvers<void>();
   const gate = options.holdBefore === undefined ? {} : { gate: { phaseId: options.holdBefore, opened } };
   const sites = options.empty === true ? [] : [site];
-  const start = (clusterId: ClusterId = clusters[0].id): RunId => {
+  const start = (clusterId: ClusterId = clusters[0].id, plan?: Plan): RunId => {
     const cluster = clusters.find(({ id }) => id === clusterId) ?? clusters[0];
     const run: Run = {
       id: runIdSchema.parse(`run-01kx${String(journal.runsOf(null).length + 1).padStart(4, '0')}t7m`),
       clusterId,
       operation: 'install',
       status: 'running',
-      plan: withFixedTime(samplePlan(cluster, nodes.ofCluster(clusterId))),
+      plan: plan ?? withFixedTime(samplePlan(cluster, nodes.ofCluster(clusterId))),
       owner: { pid: process.pid, startedAt: '', host: 'laptop' },
       startedAt: new Date(nowMs()).toISOString(),
       finishedAt: null,
@@ -120,7 +128,7 @@ export function scriptedApp(options: ScriptedAppOptions): ScriptedApp {
   };
   const sources: SnapshotSources = {
     stores: {
-      sites: { list: () => sites, revision: () => 1 },
+      sites: { list: () => sites, revision: () => revision },
       clusters: {
         list: () =>
           options.empty === true
@@ -146,6 +154,14 @@ export function scriptedApp(options: ScriptedAppOptions): ScriptedApp {
     ...terminalHandlers(options.terminals ?? noTerminals),
     ...vaultHandlers(scriptedVaultKey(options.vault)),
     ...readOnlySite,
+    'sites.saved': ({ ctx }) => followSaves(saves, ctx.signal),
+    'topology.save': ({ input }) => {
+      if (!isRunning) refuseEdit();
+      saveRoles(nodes, input);
+      revision += 1;
+      saves.emit(new Date(nowMs()).toISOString());
+      return { revision };
+    },
     'hosts.keys': options.hostKeys ?? noItems,
     'app.licenses': () => ({ text: 'react 19 (MIT)\n' }),
     'app.about': () => ({
@@ -157,8 +173,9 @@ export function scriptedApp(options: ScriptedAppOptions): ScriptedApp {
       const cluster = clusters.find(({ id }) => id === clusterId);
       if (cluster === undefined)
         throw new MusterError('not-found', `There is no cluster ${clusterId} in the database.`);
-      const plan = withFixedTime(samplePlan(cluster, nodes.ofCluster(clusterId), { operation, options }));
-      return { ...plan, revision: 1 };
+      const members = nodes.ofCluster(clusterId);
+      const changes = isRunning && operation === 'install' ? sampleChanges(members, options) : undefined;
+      return { ...withFixedTime(samplePlan(cluster, members, { operation, options, changes })), revision };
     },
     'runs.start': async ({ ctx, input: { typedName, shown, ...request } }) => {
       const { clusterId, operation } = request;
@@ -171,8 +188,10 @@ export function scriptedApp(options: ScriptedAppOptions): ScriptedApp {
       const cluster = clusters.find(({ id }) => id === clusterId);
       if (operation === 'uninstall' && typedName !== cluster?.name)
         throw new MusterError('bad-input', 'The name of the cluster was not typed.');
-      requireShownPlan(await handlers['runs.plan']({ ctx, input: request }), shown);
-      return { runId: start(clusterId) };
+      const plan = await handlers['runs.plan']({ ctx, input: request });
+      requireShownPlan(plan, shown);
+      if (removedNames(plan.changes).length > 0) checkTypedName(plan.clusterName, typedName);
+      return { runId: start(clusterId, plan.changes === undefined ? undefined : plan) };
     },
     'runs.skippable': ({ input }) => [...skippablePhases(input.operation)],
     'runs.durations': () => ({
@@ -306,14 +325,12 @@ const readOnlySite = {
   'clusters.add': refuseEdit,
   'clusters.edit': refuseEdit,
   'clusters.remove': refuseEdit,
-  'topology.save': refuseEdit,
   'topology.siteFile': () => {
     throw new MusterError('unsupported', 'A script has no site file.');
   },
   'topology.templates': () => ({ templates: [] }),
   'topology.saveTemplate': () => ({}),
   'topology.deleteTemplate': () => ({}),
-  'sites.saved': ({ ctx }) => followSaves(createListeners(), ctx.signal),
 } satisfies Partial<Handlers>;
 
 function clustersOf({ hasEndpoints = false }: ScriptedAppOptions) {

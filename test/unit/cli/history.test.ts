@@ -102,7 +102,7 @@ describe('muster audit', () => {
 describe('muster report', () => {
   it.each([
     ['html', 'html', '<!doctype html>'],
-    ['markdown', 'md', '# Install of lab'],
+    ['markdown', 'md', '# Apply lab'],
     ['pdf', 'pdf', '%PDF-1.7'],
   ])('writes the latest run as %s, readable only by the user', async (format, ending, begin) => {
     stoppedRun();

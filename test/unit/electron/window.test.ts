@@ -45,7 +45,7 @@ describe('system notifications', () => {
     ];
     expect(notificationsOf(bodies.map(event), (id) => app.journal.run(id))).toEqual([
       {
-        title: 'Install of km7: failed',
+        title: 'Apply km7: failed',
         body: 'a[U+001B]]0;x[U+0007]',
         route: `#/run/${runId}`,
       },

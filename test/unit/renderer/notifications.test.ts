@@ -28,9 +28,7 @@ function fleet(status: RunStatus | null, name = 'km7'): FleetSnapshot {
 describe('notifications', () => {
   it('report only runs that ended since the previous snapshot', () => {
     const [running, stopped, none] = [fleet('running'), fleet('stopped'), fleet(null)];
-    expect(notificationsBetween(running, stopped).map(({ title }) => title)).toEqual([
-      'Install of km7: failed',
-    ]);
+    expect(notificationsBetween(running, stopped).map(({ title }) => title)).toEqual(['Apply km7: failed']);
     expect(notificationsBetween(stopped, stopped)).toEqual([]);
     expect(notificationsBetween(null, stopped)).toEqual([]);
     expect(notificationsBetween(none, running)).toEqual([]);

@@ -6,6 +6,7 @@ import { PlanScreen } from '../../../src/renderer/features/plan/plan-screen.tsx'
 import type { Finding } from '../../../src/shared/model/finding.ts';
 import type { OperationId } from '../../../src/shared/operations/index.ts';
 import { sampleDryRun, sampleNodes, samplePlan, sampleSite } from '../../support/app/sample-site.ts';
+import { changeOf } from '../../support/node-change.ts';
 
 const noop = () => undefined;
 const [cluster] = sampleSite.clusters;
@@ -21,6 +22,7 @@ function render(props: Partial<ComponentProps<typeof PlanScreen>>): string {
       clusterName="km7"
       operation="install"
       onOperation={noop}
+      compares={false}
       plan={planFor('install')}
       planKey="s"
       error={null}
@@ -198,5 +200,44 @@ describe('plan rows', () => {
     const output = planAsText(plan, { rows: planRows(plan, null), options: options, hostOf });
     expect(output).toContain('skipped: no time');
     expect(output.match(/pauses before this phase/g)).toHaveLength(1);
+  });
+});
+
+describe('the changes of a running cluster', () => {
+  const planWith = (changes: readonly ReturnType<typeof changeOf>[]) =>
+    samplePlan(cluster, nodes, { operation: 'install', options: defaultRunOptions, changes });
+  const changeTo = (action: Parameters<typeof changeOf>[0], hostname: string) =>
+    changeOf(action, `node-${hostname}`, { hostname });
+
+  it('says "No changes" only without blockers and extra members', () => {
+    const html = (findings: Finding[]) => render({ plan: { ...planWith([]), findings } });
+    expect(html([])).toContain('No changes');
+    expect(html([finding])).not.toContain('No changes');
+    expect(html([{ ...finding, rule: 'F227', severity: 'warn' }])).not.toContain('No changes');
+  });
+
+  it('collapses a long list, but never a removal', () => {
+    const restarts = Array.from({ length: 30 }, (_, n) =>
+      changeOf('restart', `a${n}`, { details: [`d${n}`] }),
+    );
+    const html = render({ plan: { ...planWith([]), changes: [...restarts, changeOf('remove', 'last')] } });
+    expect(html).toContain('Show 18 more changes');
+    expect(html).toContain('data-change="remove"');
+    expect(html.match(startButton)?.[0]).toContain('disabled');
+  });
+
+  it('draws no red line if a phase after an irreversible one can be rolled back', () => {
+    const rows = planRows(planWith([changeTo('remove-dead', 'km7-a1'), changeTo('join', 'km7-a2')]), null);
+    expect(
+      rows.filter(({ phase }) => phase.reversal === 'irreversible').map(({ phase }) => phase.id),
+    ).toEqual(['remove-dead']);
+    expect(rows.some(({ isFirstIrreversible }) => isFirstIrreversible)).toBe(false);
+  });
+
+  it('saves the changes with the plan', () => {
+    const plan = planWith([changeTo('remove', 'km7-a1')]);
+    expect(planAsText(plan, { rows: planRows(plan, null), options: defaultRunOptions, hostOf })).toContain(
+      'Changes:\n  - km7-a1: drain and remove agent\n',
+    );
   });
 });

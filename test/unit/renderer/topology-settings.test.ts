@@ -178,7 +178,7 @@ describe('the join address of a host', () => {
     expect(joinInfo('km7-a1')?.refusal.message).toBe(
       'km7-a1 joins through km7-s1:9345, like all other nodes.',
     );
-    expect(joinInfo('km7-s1')?.refusal.message).toContain('it bootstraps the cluster');
+    expect(joinInfo('km7-s1')?.refusal.message).toContain('it is the initial server');
     expect(joinInfo('km7-h4')).toMatchObject({ zone: 'unassigned' });
   });
 

@@ -46,7 +46,7 @@ describe('the PDF report', () => {
     ];
     expect(Buffer.compare(one, other)).toBe(0);
     expect((await getMeta(await getDocumentProxy(new Uint8Array(one)))).info).toMatchObject({
-      Title: 'Install of km7',
+      Title: 'Apply km7',
       Language: 'en',
     });
   });

@@ -2,6 +2,7 @@ import { lexer, type Token } from 'marked';
 import { describe, expect, it } from 'vitest';
 import type { RunReportInput } from '../../../src/main/ports/reports.ts';
 import { createReportRenderer } from '../../../src/main/reports/report-renderer.ts';
+import { changeOf } from '../../support/node-change.ts';
 import { blocking, doneRun, findings, noRedaction, preflight, stoppedRun } from './sample-run.ts';
 
 const renderer = createReportRenderer();
@@ -209,5 +210,17 @@ describe('the preflight', () => {
     expect(markdown).toContain('1 blocker, 1 warning, 1 check passed.');
     expect(markdown.indexOf('F101 blocker')).toBeLessThan(markdown.indexOf('F203 warning'));
     expect(markdown).toContain('### 1 check passed');
+  });
+});
+
+describe('a run that changes a running cluster', () => {
+  it('lists its changes, which an install does not have', () => {
+    const input = doneRun();
+    const changes = [changeOf('remove', 'km7-a9', { details: ['evict Deployment shop/web'] })];
+    const run = { ...input.run, plan: { ...input.run.plan, changes } };
+    expect(renderer.run({ ...input, run }, noRedaction).markdown).toMatch(
+      /## Changes\n[^#]*km7-a9.*drain and remove agent \| evict Deployment shop\/web/,
+    );
+    expect(renderer.run(input, noRedaction).markdown).not.toContain('## Changes');
   });
 });

@@ -73,17 +73,27 @@ const cases: readonly [step: FixStep, cli: string, app: string][] = [
   [
     restartStep({ operation: 'install', clusterName: 'edge' }),
     'To start a new run, run `muster up site.yaml`.',
-    'To start a new run, open the Plan screen and select "Install".',
+    'To start a new run, open the Plan screen and select "Apply".',
   ],
   [
     restartStep({ operation: 'install', clusterName: 'edge', limit: ['a1', 'a2'] }),
     'To start a new run, run `muster up site.yaml --limit a1,a2`.',
-    'To start a new run, open the Plan screen and select "Install", then "Change only selected hosts" (a1, a2).',
+    'To start a new run, open the Plan screen and select "Apply", then "Change only selected hosts" (a1, a2).',
   ],
   [
     commandStep('If it is new', 'up', 'site.yaml', '--new-cluster', 'edge'),
     'If it is new, run `muster up site.yaml --new-cluster edge`.',
     'If it is new, start the install on the Plan screen. When preflight blocks the run, select "Confirm a new cluster…" on the Run screen.',
+  ],
+  [
+    commandStep('To remove it', 'remove', 'a1'),
+    'To remove it, run `muster remove a1`.',
+    'To remove it, close Muster and run `muster remove a1` in a terminal. If a1 still has a role on the Topology screen, drag it to "Spare hosts" and select "Review plan" instead.',
+  ],
+  [
+    commandStep('To renew them', 'restart', 'a1'),
+    'To renew them, run `muster restart a1`.',
+    'To renew them, open the Plan screen and select "Restart the services", then "Change only selected hosts" (a1).',
   ],
   [
     commandStep('To import it', 'plan', 'site.yaml'),

@@ -7,7 +7,7 @@ import { cleanupText } from '../../../shared/rules/runs/cleanup.ts';
 import { describeLockOwner } from '../../../shared/rules/runs/lock.ts';
 import { oneLine } from '../../../shared/rules/text/plain-text.ts';
 import { clusterText, help, lockText } from '../../../shared/words/cli.ts';
-import { nodeStatusText } from '../../../shared/words/status.ts';
+import { describeNodeStatus } from '../../../shared/words/status.ts';
 import { restrictToOwner } from '../../platform/own-directory.ts';
 import { fleetStatus } from '../../use-cases/clusters/status.ts';
 import { type ClusterLockReport, readClusterLock, unlockCluster } from '../../use-cases/clusters/unlock.ts';
@@ -66,7 +66,7 @@ async function status(command: CommandContext): Promise<ExitCode> {
       const role = node.isInitial ? 'server, initial' : (node.role ?? 'no role');
       const error = node.installationError === null ? '' : `  ${oneLine(node.installationError)}`;
       command.print(
-        `  ${node.hostname.padEnd(20)} ${role.padEnd(16)} ${node.internalIp.padEnd(16)} ${nodeStatusText[node.status]}${error}`,
+        `  ${node.hostname.padEnd(20)} ${role.padEnd(16)} ${node.internalIp.padEnd(16)} ${describeNodeStatus(node)}${error}`,
       );
     }
     for (const cleanup of cleanups) command.print(clusterText.cleanup(oneLine(cleanupText(cleanup))));

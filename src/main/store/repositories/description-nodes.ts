@@ -48,8 +48,11 @@ export function applyNodes(
   const desiredIds = new Set(pairings.map(({ desired }) => String(desired.id)));
   const absent = existing.filter(({ id }) => !desiredIds.has(id));
   dropAbsent(db, absent);
-  const leaving = absent.filter(({ status, clusterId, reassignment }) =>
-    isOccupied(status) ? running.has(clusterId) : reassignment !== null,
+  // A spare host that was once installed keeps its row for the run history, but must no longer be listed.
+  const leaving = absent.filter(({ status, clusterId, reassignment, installationStartedAt }) =>
+    isOccupied(status)
+      ? running.has(clusterId)
+      : reassignment !== null || (clusterId === null && installationStartedAt !== null),
   );
   for (const { id } of leaving)
     db.orm.update(nodes).set({ reassignment: 'absent', isInitial: false }).where(eq(nodes.id, id)).run();

@@ -10,7 +10,7 @@ export interface ClusterStatus {
   readonly cluster: Pick<Cluster, 'id' | 'name' | 'distribution' | 'version' | 'installStage'>;
   readonly nodes: readonly Pick<
     Node,
-    'hostname' | 'role' | 'isInitial' | 'internalIp' | 'status' | 'installationError'
+    'hostname' | 'role' | 'reassignment' | 'isInitial' | 'internalIp' | 'status' | 'installationError'
   >[];
   /** The newest run, even if its row is partly unreadable. */
   readonly run: RunSummary | null;
@@ -28,9 +28,10 @@ export function fleetStatus({
     cluster: { id, name, distribution, version, installStage },
     nodes: stores.nodes
       .ofCluster(id)
-      .map(({ hostname, role, isInitial, internalIp, status, installationError }) => ({
+      .map(({ hostname, role, reassignment, isInitial, internalIp, status, installationError }) => ({
         hostname,
         role,
+        reassignment,
         isInitial,
         internalIp,
         status,

@@ -6,6 +6,7 @@ import type { RunId } from '../../../shared/model/ids.ts';
 import type { Node } from '../../../shared/model/node.ts';
 import { type ReportFormat, reportFiles } from '../../../shared/model/report.ts';
 import type { Run } from '../../../shared/model/run.ts';
+import { nodeInRun } from '../../../shared/rules/runs/node-in-run.ts';
 import { isoNow } from '../../platform/clock.ts';
 import { newId } from '../../platform/ids.ts';
 import type { Document, ReportFile, RunReportInput } from '../../ports/reports.ts';
@@ -77,7 +78,7 @@ function reportInput(deps: ReportDeps, runId: RunId): RunReportInput {
 function nodesOfRun({ stores }: Pick<ReportDeps, 'stores'>, { plan }: Run): readonly Node[] {
   const steps = plan.phases.flatMap(({ batches }) => batches.flat());
   const ids = new Set(steps.flatMap(({ nodeId }) => (nodeId === null ? [] : [nodeId])));
-  return [...ids].flatMap((id) => stores.nodes.byId(id) ?? []);
+  return [...ids].flatMap((id) => stores.nodes.byId(id) ?? []).map((node) => nodeInRun(plan, node));
 }
 
 export async function writeRunReport(deps: ReportDeps, runId: RunId): Promise<void> {

@@ -4,7 +4,7 @@ import { MusterError } from '../../../shared/model/error.ts';
 import type { ClusterId, NodeId } from '../../../shared/model/ids.ts';
 import type { Node } from '../../../shared/model/node.ts';
 import { isBusy } from '../../../shared/model/run.ts';
-import { isOccupied } from '../../../shared/rules/cluster/lifecycle.ts';
+import { isOccupied, isSpare } from '../../../shared/rules/cluster/lifecycle.ts';
 import { addAuditEntry } from '../audit.ts';
 import type { AppDeps } from '../deps.ts';
 import { descriptionOf, requireRevision, saveSite } from './edit-site.ts';
@@ -107,10 +107,12 @@ export function removeHosts(deps: EditDeps, nodeIds: readonly NodeId[]): void {
       fix: 'Remove the hosts of one site at a time.',
     });
   }
-  const busy = hosts.find(({ role, status }) => role !== null || isOccupied(status));
+  const busy = hosts.find((host) => !isSpare(host) || isOccupied(host.status));
   if (busy !== undefined) {
     throw new MusterError('bad-input', `${busy.hostname} has a role in a cluster.`, {
-      fix: 'Remove it from the cluster and save the topology first.',
+      fix: isOccupied(busy.status)
+        ? 'Move it to the spare hosts, and run the plan to uninstall it first.'
+        : 'Remove it from the cluster and save the topology first.',
     });
   }
   // Removed nodes are not in the description, but their rows still refer to their jump hosts.

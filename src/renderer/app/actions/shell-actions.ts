@@ -1,7 +1,8 @@
 import type { FleetCluster, FleetNode, FleetSnapshot } from '../../../shared/contract/fleet.ts';
 import type { ClusterId, NodeId } from '../../../shared/model/ids.ts';
 import { operationList } from '../../../shared/operations/index.ts';
-import { describeRunStatus } from '../../../shared/words/status.ts';
+import { isDeleted, isSpare } from '../../../shared/rules/cluster/lifecycle.ts';
+import { describeNodeStatus, describeRunStatus } from '../../../shared/words/status.ts';
 import { text } from '../../../shared/words/text.ts';
 import { themes, type ViewStore } from '../../stores/view/view-store.ts';
 import { goToTerminal, navigate, planRoute } from '../route.ts';
@@ -33,7 +34,9 @@ export function shellActions(request: ShellActionsRequest): readonly Action[] {
     ...displayActions(request),
     ...pageActions(request),
     ...(fleet?.clusters ?? []).flatMap((cluster) => clusterActions(cluster, request)),
-    ...(fleet?.nodes ?? []).flatMap((node) => [hostAction(node, request) ?? [], terminalAction(node)].flat()),
+    ...(fleet?.nodes ?? [])
+      .filter((node) => !isDeleted(node))
+      .flatMap((node) => [hostAction(node, request) ?? [], terminalAction(node)].flat()),
   ];
 }
 
@@ -102,7 +105,7 @@ function pageActions({ onLegend }: ShellActionsRequest): readonly Action[] {
 }
 
 function clusterActions(
-  { id, name, siteId, installStage }: FleetCluster,
+  { id, name, siteId, installStage, origin }: FleetCluster,
   { fleet }: ShellActionsRequest,
 ): readonly Action[] {
   const site = fleet?.sites.find((one) => one.id === siteId)?.name ?? '';
@@ -127,7 +130,7 @@ function clusterActions(
           },
         ];
   const plans = operationList
-    .filter((operation) => operation.isOffered(installStage))
+    .filter((operation) => operation.isOffered({ installStage, origin }))
     .map(
       (operation): Action => ({
         id: `${operation.id} ${id}`,
@@ -141,15 +144,13 @@ function clusterActions(
 }
 
 /** A spare host appears in the topology of every cluster at its site, so the first cluster is used. */
-function hostAction(
-  { id, hostname, clusterId, siteId, internalIp, status, facts }: FleetNode,
-  { fleet, onHost }: ShellActionsRequest,
-): Action | null {
+function hostAction(node: FleetNode, { fleet, onHost }: ShellActionsRequest): Action | null {
+  const { id, hostname, clusterId, siteId, internalIp, status, facts } = node;
   const clusters = fleet?.clusters ?? [];
-  const own = clusters.find((cluster) => cluster.id === clusterId);
+  const own = isSpare(node) ? undefined : clusters.find((cluster) => cluster.id === clusterId);
   const target = own ?? clusters.find((cluster) => cluster.siteId === siteId);
   if (target === undefined) return null;
-  const where = own === undefined ? text.palette.noCluster : `${own.name} · ${text.nodeStatus[status]}`;
+  const where = own === undefined ? text.palette.noCluster : `${own.name} · ${describeNodeStatus(node)}`;
   return {
     id: `host ${id}`,
     group: 'node',

@@ -13,6 +13,7 @@ import type { ClusterId, NodeId, RunId } from '../../../shared/model/ids.ts';
 import type { Plan } from '../../../shared/model/plan.ts';
 import { isBusy as isBusyRun } from '../../../shared/model/run.ts';
 import { type OperationId, operationInfo } from '../../../shared/operations/index.ts';
+import { isBootstrapped } from '../../../shared/rules/cluster/lifecycle.ts';
 import { plannedVoters, type VotersRow } from '../../../shared/rules/cluster/voters.ts';
 import type { QuickFix } from '../../../shared/rules/runs/quick-fix.ts';
 import { text } from '../../../shared/words/text.ts';
@@ -38,7 +39,7 @@ export interface PlanPageProps {
   readonly onOperation: (operation: OperationId) => void;
   readonly fleet: FleetSnapshot | null;
   readonly connection: Connection;
-  /** The hosts selected for the next install. Undefined means all. */
+  /** The hosts selected for the next run. Undefined means all. */
   readonly limit: RunOptionsInput['limit'];
   readonly onLimit: (limit: RunOptionsInput['limit']) => void;
   readonly onStarted: (runId: RunId) => void;
@@ -106,7 +107,7 @@ export function PlanPage({
       if (mounted.current) onStarted(runId);
     }, reportFailure);
   };
-  const { name, hosts, hostOf, votes, isBusy, isGone } = clusterSummary(fleet, clusterId, plan);
+  const { name, hosts, hostOf, votes, isBusy, isRunning, isGone } = clusterSummary(fleet, clusterId, plan);
   const onSave = (content: string) =>
     saveText(content, { fileName: fileNameOf(name, operation), type: 'text/plain' });
   useActions(() =>
@@ -136,6 +137,7 @@ export function PlanPage({
       clusterName={name}
       operation={operation}
       onOperation={onOperation}
+      compares={isRunning && !operationInfo(operation).deletesCluster}
       plan={plan}
       planKey={planKey}
       error={error ?? startError}
@@ -171,6 +173,7 @@ interface ClusterSummary {
   readonly hostOf: (id: NodeId) => string;
   readonly votes: readonly VotersRow[];
   readonly isBusy: boolean;
+  readonly isRunning: boolean;
   /** The cluster does not exist. */
   readonly isGone: boolean;
 }
@@ -190,6 +193,7 @@ function clusterSummary(
     hostOf,
     votes: plan === null ? [] : plannedVoters(plan, new Set(voting.map(({ id }) => id)), hostOf),
     isBusy: isLocked(fleet, clusterId),
+    isRunning: cluster !== undefined && isBootstrapped(cluster),
     isGone: plan === null && fleet !== null && cluster === undefined,
   };
 }

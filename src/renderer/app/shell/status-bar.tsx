@@ -2,6 +2,7 @@ import { useStore } from 'zustand';
 import type { FleetNode, FleetSnapshot } from '../../../shared/contract/fleet.ts';
 import type { VaultStatus } from '../../../shared/contract/vault.ts';
 import type { ClusterId } from '../../../shared/model/ids.ts';
+import { desiredRoleOf } from '../../../shared/model/node.ts';
 import { isBusy } from '../../../shared/model/run.ts';
 import { toleranceOf } from '../../../shared/rules/cluster/quorum.ts';
 import { blockingSkewMs, warningSkewMs } from '../../../shared/rules/preflight/clocks.ts';
@@ -126,7 +127,9 @@ function votersCell({ fleet, clusterId, nowMs }: StatusBarInput, nodes: readonly
     .toSorted((a, b) => a.count - b.count);
   const [least] = votes;
   if (least === undefined) return { name: labels.voters, value: labels.none, mark: null };
-  const desired = nodes.filter(({ role, clusterId: of }) => role === 'server' && of === clusterId).length;
+  const desired = nodes.filter(
+    (node) => desiredRoleOf(node) === 'server' && node.clusterId === clusterId,
+  ).length;
   const mark = least.count === 0 ? 'blocks' : clusterId !== null && least.count < desired ? 'warns' : null;
   const source = least.at === null ? labels.saved : labels.seenAt(formatTime(least.at, nowMs));
   return {

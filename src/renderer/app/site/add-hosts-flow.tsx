@@ -39,8 +39,8 @@ export function AddHostsFlow({ connection, fleet, view, onAdded, onClose, onFail
   const client = state.status === 'open' ? state.client : null;
   const bySite = useMemo(() => {
     const hosts = new Map<SiteId, { hostname: string; address: string }[]>();
-    for (const { siteId, hostname, internalIp, status } of fleet?.nodes ?? []) {
-      if (status === 'removed') continue;
+    for (const { siteId, hostname, internalIp, status, reassignment } of fleet?.nodes ?? []) {
+      if (status === 'removed' && reassignment !== 'spare') continue;
       const known = hosts.get(siteId) ?? [];
       known.push({ hostname, address: internalIp });
       hosts.set(siteId, known);

@@ -4,6 +4,7 @@ import type { ClusterId, RunId } from '../../../shared/model/ids.ts';
 import { sshAddressOf } from '../../../shared/model/node.ts';
 import { isBusy } from '../../../shared/model/run.ts';
 import { operationInfo } from '../../../shared/operations/index.ts';
+import { describeNodeStatus } from '../../../shared/words/status.ts';
 import { text } from '../../../shared/words/text.ts';
 import { HostName } from '../../ui/hosts/host-name.tsx';
 import { hostSize } from '../../ui/hosts/host-size.ts';
@@ -123,7 +124,7 @@ function NodeCard({ node, onTerminal }: { node: FleetNode } & Pick<ClusterCardPr
       <div className="mono">{sshAddressOf(node)}</div>
       <div className="small muted">{hostSize(node.facts)}</div>
       <div className="small">
-        {text.nodeStatus[status]}
+        {describeNodeStatus(node)}
         {node.jumpHostId === null ? '' : `, ${text.fleet.via}`}
       </div>
     </article>
@@ -176,7 +177,7 @@ function Actions({ row, onOpenRun, onInstall, onTopology, onVerifyKeys }: Cluste
       {onlyRun || cluster.origin === 'registered' || row.servers.length === 0 ? null : (
         <button
           type="button"
-          className={`btn ${cluster.installStage === 'completed' && !hasPendingHosts(row) ? '' : 'primary'}`}
+          className={`btn ${cluster.installStage === 'completed' && !hasPendingHosts(row) && !hasReassignments(row) ? '' : 'primary'}`}
           onClick={() => onInstall(cluster.id)}
         >
           {installLabel(row)}
@@ -196,10 +197,15 @@ function hasPendingHosts({ servers, agents }: ClusterRow): boolean {
   return [...servers, ...agents].some(({ status }) => status === 'pending');
 }
 
+function hasReassignments({ servers, agents }: ClusterRow): boolean {
+  return [...servers, ...agents].some(({ reassignment }) => reassignment !== null);
+}
+
 function installLabel(row: ClusterRow): string {
   const { cluster, run } = row;
+  if (hasReassignments(row)) return text.fleet.reviewChanges;
   if (cluster.installStage === 'completed')
-    return hasPendingHosts(row) ? text.fleet.installPending : text.fleet.checkAgain;
+    return hasPendingHosts(row) ? text.fleet.installPending : text.fleet.reviewPlan;
   return run === null || run.run.status === 'rolled-back' ? text.fleet.install : text.fleet.continueInstall;
 }
 

@@ -2,6 +2,7 @@ import type { FleetCluster, FleetNode, FleetRun, FleetSnapshot } from '../../../
 import type { NodeId } from '../../../shared/model/ids.ts';
 import { isBusy, needsAttention } from '../../../shared/model/run.ts';
 import type { Site } from '../../../shared/model/site.ts';
+import { isSpare } from '../../../shared/rules/cluster/lifecycle.ts';
 import { type Health, healthStatuses } from '../../stores/view/fleet-filter.ts';
 import type { MarkName } from '../../ui/mark.tsx';
 
@@ -31,10 +32,10 @@ export interface FleetRows {
   readonly cleanups: FleetSnapshot['cleanups'];
 }
 
-/** Groups the fleet by site and cluster. Omits removed nodes. */
+/** Groups the fleet by site and cluster. A removed node is a spare host if it stays in the site, and is omitted otherwise. */
 export function fleetRows(fleet: FleetSnapshot): FleetRows {
-  const nodes = fleet.nodes.filter(({ status, clusterId }) => clusterId === null || status !== 'removed');
-  const byCluster = Map.groupBy(nodes, ({ clusterId }) => clusterId ?? spareKey);
+  const nodes = fleet.nodes.filter((node) => isSpare(node) || node.status !== 'removed');
+  const byCluster = Map.groupBy(nodes, (node) => (isSpare(node) ? spareKey : node.clusterId));
   const sites = fleet.sites.map((site) => ({
     site,
     clusters: fleet.clusters

@@ -4,7 +4,7 @@ import type { FleetNode } from '../../../shared/contract/fleet.ts';
 import type { ClusterId, RunId } from '../../../shared/model/ids.ts';
 import { isBusy } from '../../../shared/model/run.ts';
 import type { Site } from '../../../shared/model/site.ts';
-import { describeRunStatus } from '../../../shared/words/status.ts';
+import { describeNodeStatus, describeRunStatus } from '../../../shared/words/status.ts';
 import { text } from '../../../shared/words/text.ts';
 import { formatDuration } from '../../../shared/words/units.ts';
 import type { ViewStore } from '../../stores/view/view-store.ts';
@@ -222,8 +222,13 @@ function NodeMarks({ nodes }: { nodes: readonly FleetNode[] }) {
   if (nodes.length <= MARK_LIMIT) {
     return (
       <span className="mark-strip">
-        {nodes.map(({ id, status, hostname }) => (
-          <Mark key={id} name={status} size={16} label={`${hostname} ${text.nodeStatus[status]}`} />
+        {nodes.map((node) => (
+          <Mark
+            key={node.id}
+            name={node.status}
+            size={16}
+            label={`${node.hostname} ${describeNodeStatus(node)}`}
+          />
         ))}
       </span>
     );

@@ -2,10 +2,13 @@ import type { RunDurations, RunOptionsInput } from '../../../shared/contract/run
 import type { NodeId } from '../../../shared/model/ids.ts';
 import type { Plan, PlannedPhase } from '../../../shared/model/plan.ts';
 import { operationInfo } from '../../../shared/operations/index.ts';
+import { EXTRA_MEMBER_RULE } from '../../../shared/rules/converge/check-changes.ts';
 import { visible } from '../../../shared/rules/text/plain-text.ts';
+import { changeLines, changeText } from '../../../shared/words/changes.ts';
 import { fixLines } from '../../../shared/words/fixes.ts';
 import { limitText } from '../../../shared/words/limit.ts';
 import { text } from '../../../shared/words/text.ts';
+import { formatDuration } from '../../../shared/words/units.ts';
 import { clockDuration } from '../../ui/time.ts';
 
 export interface PlanRow {
@@ -16,13 +19,15 @@ export interface PlanRow {
   readonly where: string;
   /** The range of earlier runs; null if there are none. */
   readonly time: string | null;
-  /** Whether this is the first irreversible phase. */
+  /** Whether this phase is irreversible and no later phase can be rolled back. True for one row at most. */
   readonly isFirstIrreversible: boolean;
 }
 
 export function planRows({ phases }: Plan, durations: RunDurations | null): readonly PlanRow[] {
   const times = new Map(durations?.phases.map((range) => [range.phaseId, range]));
-  const first = phases.find(({ reversal, skip }) => reversal === 'irreversible' && skip === null);
+  const running = phases.filter(({ skip }) => skip === null);
+  const lastReversible = running.findLastIndex(({ reversal }) => reversal === 'reversible');
+  const first = running.slice(lastReversible + 1).find(({ reversal }) => reversal === 'irreversible');
   return phases.map((phase, index) => ({
     phase,
     number: index + 1,
@@ -60,6 +65,30 @@ export function stepLines(
   );
 }
 
+/** Explains an empty list of changes. A setting that cannot be applied is a blocker and not a change, so the list alone proves no match. */
+export function describeNoChanges({ findings, limit }: Plan): {
+  readonly isMatch: boolean;
+  readonly body: string;
+} {
+  const words = text.plan.changes;
+  if (findings.some(({ severity }) => severity === 'block')) return { isMatch: false, body: words.blocked };
+  if (findings.some(({ rule }) => rule === EXTRA_MEMBER_RULE))
+    return { isMatch: false, body: words.extraMembers };
+  return { isMatch: true, body: limit === undefined ? words.noneBody : words.noneInLimit };
+}
+
+function changesAsText(plan: Plan): readonly string[] {
+  if (plan.changes === undefined) return [];
+  const lines = plan.changes.length === 0 ? [`  ${describeNoChanges(plan).body}`] : changeLines(plan.changes);
+  const { force, timeout, forceHint } = text.plan.drain;
+  const drain = [
+    `${timeout}: ${formatDuration(plan.drain.timeoutSeconds * 1000)}`,
+    ...(plan.drain.force ? [`${force}: ${forceHint}`] : []),
+  ];
+  const drains = plan.changes.some(({ action }) => action === 'remove');
+  return [`${changeText.title}:`, ...lines, ...(drains ? drain : []), ''];
+}
+
 export interface PlanTextInput {
   readonly rows: readonly PlanRow[];
   readonly options: RunOptionsInput;
@@ -85,7 +114,7 @@ export function planAsText(plan: Plan, { rows, options, hostOf }: PlanTextInput)
       [`${rule} ${subject.name}: ${fact} ${why}`, ...fixLines(fix, 'cli')].join('\n   '),
     );
   // Findings and reasons can contain output from hosts, so escape control characters.
-  return visible(`${[head, ...limit, ...phases, '', ...findings].join('\n')}\n`);
+  return visible(`${[head, ...limit, ...changesAsText(plan), ...phases, '', ...findings].join('\n')}\n`);
 }
 
 function optionLines(phaseId: string, { pauseBefore, skip }: RunOptionsInput): readonly string[] {

@@ -12,6 +12,7 @@ import { timeOfDay } from '../../ui/time.ts';
 import { DryRunPanel } from './dry-run-panel.tsx';
 import type { DryRunState } from './dry-run-verdict.ts';
 import type { HostSelectionProps } from './host-selection.tsx';
+import { PlanChanges } from './plan-changes.tsx';
 import { PlanPhases } from './plan-phases.tsx';
 import { planAsText, planRows } from './plan-rows.ts';
 import { PlanSide, PlanStart } from './plan-side.tsx';
@@ -21,6 +22,8 @@ export interface PlanScreenProps {
   readonly clusterName: string;
   readonly operation: OperationId;
   readonly onOperation: (operation: OperationId) => void;
+  /** Whether the plan compares a running cluster with its desired state. */
+  readonly compares: boolean;
   /** Null while it is being created. */
   readonly plan: Plan | null;
   /** Changes whenever the plan does, which clears the typed cluster name. */
@@ -63,8 +66,12 @@ export function PlanScreen(props: PlanScreenProps) {
         <PlanHead {...props} />
         <section className="plan-body" data-region="plan" aria-label={text.plan.phases}>
           {plan === null && error === null ? (
-            <p className="prose plan-loading">{text.plan.creating}</p>
+            <p className="prose plan-loading">{props.compares ? text.plan.comparing : text.plan.creating}</p>
           ) : null}
+          {plan === null ? null : <PlanChanges plan={plan} />}
+          {plan?.changes === undefined ? null : (
+            <h2 className="caption plan-phases-title">{text.plan.phases}</h2>
+          )}
           {plan === null ? null : (
             <PlanPhases
               rows={rows}
@@ -98,6 +105,7 @@ export function PlanScreen(props: PlanScreenProps) {
             error={error}
             dryRun={props.dryRun}
             busy={props.busy}
+            compares={props.compares}
             hosts={props.hosts}
             options={options}
             onOptions={onOptions}

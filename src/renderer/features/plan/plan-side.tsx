@@ -1,4 +1,5 @@
 import type { RunDurations, RunOptionsInput } from '../../../shared/contract/runs.ts';
+import { removedNames } from '../../../shared/model/change.ts';
 import type { WireError } from '../../../shared/model/error.ts';
 import type { Plan } from '../../../shared/model/plan.ts';
 import { operationInfo } from '../../../shared/operations/index.ts';
@@ -12,6 +13,7 @@ import { Mark } from '../../ui/mark.tsx';
 import { FindingNote, groupFindings } from '../../ui/notes/finding-note.tsx';
 import { FixButton } from '../../ui/notes/fix-button.tsx';
 import { ErrorNote } from '../../ui/notes/note.tsx';
+import { ChangeOptions } from './change-options.tsx';
 import type { DryRunState } from './dry-run-verdict.ts';
 import { dryRunVerdict, mergeFindings } from './dry-run-verdict.ts';
 import { HostSelection, type HostSelectionProps } from './host-selection.tsx';
@@ -28,6 +30,7 @@ export interface PlanSideProps {
 export function PlanSide({ plan, error, durations, votes, dryRun, onFix }: PlanSideProps) {
   const dryRunResult = dryRun?.end ?? null;
   const findings = mergeFindings(plan?.findings ?? [], dryRunResult?.findings ?? []);
+  const isChecked = dryRunResult !== null || plan?.changes !== undefined;
   const blocks = findings.filter(({ severity }) => severity === 'block').length;
   const words = text.plan;
   return (
@@ -39,9 +42,7 @@ export function PlanSide({ plan, error, durations, votes, dryRun, onFix }: PlanS
             {words.findings} <span className="push" /> {words.findingCount(blocks, findings.length - blocks)}
           </h2>
           {findings.length === 0 ? (
-            <p className="prose muted">
-              {dryRunResult === null ? words.noFindings : words.noFindingsAfterDryRun}
-            </p>
+            <p className="prose muted">{isChecked ? words.noFindingsAfterCheck : words.noFindings}</p>
           ) : null}
           {groupFindings(findings).map((same) => {
             const [finding] = same;
@@ -61,11 +62,19 @@ export function PlanSide({ plan, error, durations, votes, dryRun, onFix }: PlanS
         </section>
       )}
       <Votes rows={votes} />
-      <section>
-        <h2 className="caption">{words.time.title}</h2>
-        <p className="prose">{estimateText(durations)}</p>
-      </section>
+      <Estimate plan={plan} durations={durations} />
     </>
+  );
+}
+
+/** Not shown for a running cluster: earlier runs made other changes, so their total says nothing about this one. */
+function Estimate({ plan, durations }: Pick<PlanSideProps, 'plan' | 'durations'>) {
+  if (plan?.changes !== undefined) return null;
+  return (
+    <section>
+      <h2 className="caption">{text.plan.time.title}</h2>
+      <p className="prose">{estimateText(durations)}</p>
+    </section>
   );
 }
 
@@ -94,9 +103,9 @@ function Votes({ rows }: { readonly rows: readonly VotersRow[] }) {
           </tr>
         </thead>
         <tbody>
-          {rows.map(({ host, votes, quorum, mayFail, isDangerous }) => (
-            <tr key={host ?? ''} className={isDangerous ? 'danger' : ''}>
-              <th scope="row">{host === null ? words.now : words.joins(host)}</th>
+          {rows.map(({ host, leaves, votes, quorum, mayFail, isDangerous }) => (
+            <tr key={whenText({ host, leaves })} className={isDangerous ? 'danger' : ''}>
+              <th scope="row">{whenText({ host, leaves })}</th>
               <td>{votes}</td>
               <td>{quorum}</td>
               <td>
@@ -106,9 +115,23 @@ function Votes({ rows }: { readonly rows: readonly VotersRow[] }) {
           ))}
         </tbody>
       </table>
-      {danger?.host == null ? null : <p className="small">{words.dangerBody(danger.host)}</p>}
+      {danger === undefined ? null : <p className="small">{dangerText(danger)}</p>}
     </section>
   );
+}
+
+function whenText({ host, leaves }: Pick<VotersRow, 'host' | 'leaves'>): string {
+  const words = text.plan.votes;
+  if (host === null) return words.now;
+  return leaves ? words.leaves(host) : words.joins(host);
+}
+
+function dangerText(row: VotersRow): string {
+  const words = text.plan.votes;
+  if (row.host === null) return '';
+  return row.votes === 2 && !row.leaves
+    ? words.dangerBody(row.host)
+    : words.noTolerance(whenText(row), row.quorum);
 }
 
 export interface PlanStartProps {
@@ -119,6 +142,8 @@ export interface PlanStartProps {
   readonly error: WireError | null;
   /** Whether another run is in progress on the cluster. */
   readonly busy: boolean;
+  /** Whether the plan compares a running cluster with its desired state. */
+  readonly compares: boolean;
   /** Hosts that the run can be limited to. */
   readonly hosts: HostSelectionProps['hosts'];
   readonly options: RunOptionsInput;
@@ -129,13 +154,21 @@ export interface PlanStartProps {
   readonly onLeave: () => void;
 }
 
-/** Asks for the cluster's name only if the operation deletes data. */
+/** Why the cluster's name must be typed; null if the plan deletes no data. */
+function warningOf({ operation, clusterName, changes }: Plan): string | null {
+  const { confirmation } = operationInfo(operation);
+  if (confirmation !== null) return confirmation.warning(clusterName);
+  const removed = removedNames(changes);
+  return removed.length === 0 ? null : text.plan.removes(removed, clusterName);
+}
+
+/** Asks for the cluster's name only if the plan deletes data. */
 export function PlanStart(props: PlanStartProps) {
   const { plan, options, onOptions, starting, onStart, onLeave } = props;
   const [typed, onTyped] = useKeyedState(props.planKey, '');
   const words = text.plan;
-  const confirmation = plan === null ? null : operationInfo(plan.operation).confirmation;
-  const asksName = plan !== null && confirmation !== null;
+  const warning = plan === null ? null : warningOf(plan);
+  const asksName = plan !== null && warning !== null;
   const isTyped = !asksName || isNameTyped(typed, plan.clusterName);
   const blocker = whyCannotStart(props);
   const disabled = blocker !== null || starting || !isTyped;
@@ -143,35 +176,36 @@ export function PlanStart(props: PlanStartProps) {
     <form
       className="plan-start"
       onKeyDown={(event) => {
-        // Browsers submit a form on Enter in a checkbox. That would start a run on the host that the user meant to deselect.
+        // Browsers submit a form on Enter in a checkbox or list. That would start a run on the host that the user meant to deselect.
         const { key, target } = event;
-        if (key === 'Enter' && target instanceof HTMLInputElement && target.type === 'checkbox')
-          event.preventDefault();
+        const isCheckbox = target instanceof HTMLInputElement && target.type === 'checkbox';
+        if (key === 'Enter' && (isCheckbox || target instanceof HTMLSelectElement)) event.preventDefault();
       }}
       onSubmit={(event) => {
         event.preventDefault();
         if (!disabled) onStart(typed.trim());
       }}
     >
-      <HostSelection
-        hosts={props.hosts}
-        limit={options.limit}
-        onLimit={(limit) => onOptions({ ...options, limit })}
-      />
-      <label className="checkbox">
-        <input
-          type="checkbox"
-          checked={options.pauseBetween}
-          onChange={() => onOptions({ ...options, pauseBetween: !options.pauseBetween })}
+      <div className="plan-run-options">
+        <HostSelection
+          hosts={props.hosts}
+          limit={options.limit}
+          onLimit={(limit) => onOptions({ ...options, limit })}
         />
-        {words.pauseBetween}
-      </label>
-      <p className="prose">
-        {starting ? words.starting : (blocker ?? (asksName ? '' : startHint(props.dryRun)))}
-      </p>
+        <label className="checkbox">
+          <input
+            type="checkbox"
+            checked={options.pauseBetween}
+            onChange={() => onOptions({ ...options, pauseBetween: !options.pauseBetween })}
+          />
+          {words.pauseBetween}
+        </label>
+        {props.compares ? <ChangeOptions plan={plan} options={options} onOptions={onOptions} /> : null}
+      </div>
+      <p className="prose">{starting ? words.starting : (blocker ?? startHint(props.dryRun, asksName))}</p>
       {asksName ? (
         <ConfirmName
-          label={words.typeName(confirmation.warning(plan.clusterName))}
+          label={words.typeName(warning)}
           typed={typed}
           onTyped={onTyped}
           isDestructive
@@ -212,7 +246,8 @@ export function whyCannotStart({
   return updating ? words.updating : null;
 }
 
-function startHint(dryRun: DryRunState | null): string {
+function startHint(dryRun: DryRunState | null, asksName: boolean): string {
   const isBad = dryRun !== null && dryRun.endedAtMs !== null && dryRunVerdict(dryRun, '').tone === 'red';
-  return isBad ? text.plan.dryRunFailed : text.plan.safe;
+  if (isBad) return text.plan.dryRunFailed;
+  return asksName ? '' : text.plan.safe;
 }

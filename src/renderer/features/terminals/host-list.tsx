@@ -2,6 +2,7 @@ import { useVirtualizer } from '@tanstack/react-virtual';
 import { type ReactNode, useRef, useState } from 'react';
 import type { FleetNode } from '../../../shared/contract/fleet.ts';
 import type { NodeId } from '../../../shared/model/ids.ts';
+import { isSpare } from '../../../shared/rules/cluster/lifecycle.ts';
 import { text } from '../../../shared/words/text.ts';
 import { HostName } from '../../ui/hosts/host-name.tsx';
 import { Mark } from '../../ui/mark.tsx';
@@ -126,7 +127,7 @@ function HostRow({ host, panes, hidden, onOpen, onShow }: HostListProps & { read
         title={words.openHint}
         onClick={(event) => onOpen(host, event.shiftKey || event.ctrlKey || event.metaKey)}
       >
-        {host.clusterId === null ? <span className="no-mark" /> : <Mark name={host.status} label="" />}
+        {isSpare(host) ? <span className="no-mark" /> : <Mark name={host.status} label="" />}
         <HostName name={host.hostname} />
         <span className="small muted host-pane">{shown.map(words.pane).join(', ')}</span>
       </button>

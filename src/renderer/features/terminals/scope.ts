@@ -1,4 +1,5 @@
 import type { FleetNode, FleetSnapshot } from '../../../shared/contract/fleet.ts';
+import { isDeleted, isSpare } from '../../../shared/rules/cluster/lifecycle.ts';
 
 /** A cluster or a site, with the hosts on which terminals can be opened. */
 export interface Scope {
@@ -13,17 +14,19 @@ export interface Scope {
 export function scopeOf(fleet: FleetSnapshot, id: string): Scope | null {
   const cluster = fleet.clusters.find((one) => one.id === id);
   if (cluster !== undefined) {
-    const nodes = fleet.nodes.filter(({ clusterId }) => clusterId === cluster.id);
+    const nodes = fleet.nodes.filter(
+      (node) => node.clusterId === cluster.id && !isSpare(node) && !isDeleted(node),
+    );
     const others = jumpHostsOf(nodes, fleet.nodes).filter((host) => !nodes.includes(host));
     return { name: cluster.name, nodes: inOrder(nodes), others };
   }
   const site = fleet.sites.find((one) => one.id === id);
   if (site === undefined) return null;
-  const hosts = fleet.nodes.filter(({ siteId }) => siteId === site.id);
+  const hosts = fleet.nodes.filter((node) => node.siteId === site.id && !isDeleted(node));
   return {
     name: site.name,
-    nodes: inOrder(hosts.filter(({ clusterId }) => clusterId !== null)),
-    others: inOrder(hosts.filter(({ clusterId }) => clusterId === null)),
+    nodes: inOrder(hosts.filter((host) => !isSpare(host))),
+    others: inOrder(hosts.filter(isSpare)),
   };
 }
 

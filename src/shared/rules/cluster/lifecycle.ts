@@ -1,5 +1,5 @@
 import { type InstallStage, installStageSchema } from '../../model/cluster.ts';
-import type { NodeStatus } from '../../model/node.ts';
+import type { Node, NodeStatus } from '../../model/node.ts';
 
 /**
  * The allowed status transitions of a node. Some exist for interrupted work: a crashed install leaves `installing`, an abandoned
@@ -21,6 +21,17 @@ export function canTransition(from: NodeStatus, to: NodeStatus): boolean {
 /** Whether the host may have cluster software or data. If so, only a run can change its role. */
 export function isOccupied(status: NodeStatus): boolean {
   return status !== 'pending' && status !== 'removed';
+}
+
+/** Whether a host is in the site but in no cluster. A removed node keeps its cluster and role until the site is saved again. */
+export function isSpare(node: Pick<Node, 'clusterId' | 'status' | 'reassignment'>): boolean {
+  if (isDeleted(node)) return false;
+  return node.clusterId === null || (node.status === 'removed' && node.reassignment === 'spare');
+}
+
+/** Whether a host was deleted from the site. Its row is kept for the runs that name it. */
+export function isDeleted({ status, reassignment }: Pick<Node, 'status' | 'reassignment'>): boolean {
+  return status === 'removed' && reassignment === 'absent';
 }
 
 /** Whether the initial server has created the cluster. From then on, nodes can be removed and any server can take over its duties. */

@@ -3,6 +3,7 @@ import type { NodeId } from '../../model/ids.ts';
 import type { NodeRole } from '../../model/node.ts';
 import { gib } from '../../words/units.ts';
 import { hardwareShortfalls, type Shortfall, traitsOf } from '../cluster/distributions.ts';
+import { isOccupied } from '../cluster/lifecycle.ts';
 import { MAX_RECOMMENDED_SERVERS, toleranceOf } from '../cluster/quorum.ts';
 import {
   isMoved,
@@ -10,6 +11,7 @@ import {
   type PlacedHost,
   type PlacementCluster,
   type PlacementNode,
+  withTakeover,
 } from './placement.ts';
 import { moveRefusal, type Refusal } from './refusal.ts';
 
@@ -42,12 +44,14 @@ export function dropOutcome<N extends PlacementNode>(
   before: readonly PlacedHost<N>[],
   drop: { readonly ids: ReadonlySet<NodeId>; readonly role: NodeRole | null },
 ): DropOutcome<N> {
-  const hosts = moveHosts(before, drop.ids, drop.role);
-  const moving = hosts.filter((host, index) => host !== before[index]);
-  const servers = serversOf(hosts).length;
-  if (moving.length === 0) return { refusal: null, moving: 0, statements: [], servers, hosts };
+  const moved = moveHosts(before, drop.ids, drop.role);
+  const moving = moved.filter((host, index) => host !== before[index]);
+  const servers = serversOf(moved).length;
+  if (moving.length === 0) return { refusal: null, moving: 0, statements: [], servers, hosts: moved };
+  const hosts = withTakeover(cluster, moved, new Set(moving.map(({ node }) => node.id)));
   const refusal = moveRefusal(cluster, { before, after: hosts });
   const statements = [
+    ...installedStatements(moving, drop.role),
     ...toleranceStatements(serversOf(before).length, servers, drop.role),
     ...roleStatements(cluster, hosts, moving, drop.role),
     ...initialStatements(before, hosts),
@@ -65,6 +69,32 @@ function toleranceStatements(before: number, after: number, role: NodeRole | nul
   return before === after && role !== 'server' ? [] : [describeFaultTolerance(after, before)];
 }
 
+function subjectOf(hosts: readonly PlacedHost[], noun: string): string {
+  return hosts.length === 1 ? (hosts[0]?.node.hostname ?? '') : `${hosts.length} ${noun}`;
+}
+
+/** Describes what a run will do to the installed nodes. A node that returns to its installed role is left alone. */
+function installedStatements(moving: readonly PlacedHost[], role: NodeRole | null): readonly Statement[] {
+  const installed = moving.filter(({ node }) => isOccupied(node.status));
+  const staying = installed.filter(({ node }) => node.role === role);
+  const drained = installed.filter(({ node }) => node.role !== role);
+  const kept: readonly Statement[] =
+    staying.length === 0
+      ? []
+      : [
+          {
+            severity: 'ok',
+            message: `${subjectOf(staying, 'nodes')} will not be drained or removed.`,
+            detail: null,
+          },
+        ];
+  if (drained.length === 0) return kept;
+  const message = `${subjectOf(drained, 'nodes')} will be drained and removed when the plan runs.`;
+  const rejoin = drained.length === 1 ? 'It rejoins' : 'They rejoin';
+  const detail = role === null ? null : `${rejoin} with the ${role} role.`;
+  return [{ severity: 'warn', message, detail }, ...kept];
+}
+
 function roleStatements(
   cluster: PlacementCluster,
   hosts: readonly PlacedHost[],
@@ -72,23 +102,18 @@ function roleStatements(
   role: NodeRole | null,
 ): readonly Statement[] {
   if (role === 'server') return [];
-  const subject = moving.length === 1 ? (moving[0]?.node.hostname ?? '') : `${moving.length} hosts`;
   if (role === 'agent') {
     const agents = hosts.filter(({ desired }) => desired.role === 'agent').length;
     const message =
       agents === 1 ? `${cluster.name} will have 1 agent.` : `${cluster.name} will have ${agents} agents.`;
     return [{ severity: 'ok', message, detail: null }];
   }
-  return [
-    {
-      severity: 'ok',
-      message: `${subject} will be removed from cluster ${cluster.name}.`,
-      detail:
-        moving.length === 1
-          ? 'It stays in the site as a spare host.'
-          : 'They stay in the site as spare hosts.',
-    },
-  ];
+  const planned = moving.filter(({ node }) => !isOccupied(node.status));
+  if (planned.length === 0) return [];
+  const message = `${subjectOf(planned, 'hosts')} will be removed from cluster ${cluster.name}.`;
+  const detail =
+    planned.length === 1 ? 'It stays in the site as a spare host.' : 'They stay in the site as spare hosts.';
+  return [{ severity: 'ok', message, detail }];
 }
 
 function initialStatements(
@@ -96,7 +121,12 @@ function initialStatements(
   after: readonly PlacedHost[],
 ): readonly Statement[] {
   const lost = before.find(({ desired }) => desired.isInitial);
-  if (serversOf(after).length === 0 || after.some(({ desired }) => desired.isInitial)) return [];
+  const next = after.find(({ desired }) => desired.isInitial);
+  if (serversOf(after).length === 0 || (next !== undefined && next.node.id === lost?.node.id)) return [];
+  if (next !== undefined)
+    return [
+      { severity: 'ok', message: `${next.node.hostname} takes over as the initial server.`, detail: null },
+    ];
   const message =
     lost === undefined
       ? 'No initial server is selected yet.'

@@ -1,7 +1,8 @@
 import type { Cluster } from '../../model/cluster.ts';
 import type { HostFacts } from '../../model/facts.ts';
 import type { ClusterId, NodeId } from '../../model/ids.ts';
-import type { Node, NodeRole } from '../../model/node.ts';
+import { desiredRoleOf, type Node, type NodeRole } from '../../model/node.ts';
+import { isBootstrapped, isDeleted, isOccupied } from '../cluster/lifecycle.ts';
 
 /** A host's role in one cluster. A null role means that it is not in the cluster. */
 export interface HostPlacement {
@@ -14,14 +15,26 @@ export const unassigned: HostPlacement = { role: null, isInitial: false };
 /** The fields of a host that placement needs. */
 export type PlacementNode = Pick<
   Node,
-  'id' | 'siteId' | 'clusterId' | 'hostname' | 'internalIp' | 'jumpHostId' | 'role' | 'isInitial' | 'status'
+  | 'id'
+  | 'siteId'
+  | 'clusterId'
+  | 'hostname'
+  | 'internalIp'
+  | 'jumpHostId'
+  | 'role'
+  | 'reassignment'
+  | 'isInitial'
+  | 'status'
 > & {
   /** Null if the host has not been inspected yet. */
   readonly facts: Pick<HostFacts, 'cpus' | 'memoryBytes' | 'architecture'> | null;
 };
 
 /** The fields of a cluster that placement needs. */
-export type PlacementCluster = Pick<Cluster, 'id' | 'siteId' | 'name' | 'distribution' | 'origin'> & {
+export type PlacementCluster = Pick<
+  Cluster,
+  'id' | 'siteId' | 'name' | 'distribution' | 'origin' | 'installStage'
+> & {
   /** Whether a run is in progress. */
   readonly busy: boolean;
 };
@@ -35,9 +48,11 @@ export interface PlacedHost<N extends PlacementNode = PlacementNode> {
 /** The unsaved placements, only for the hosts that change. */
 export type PlacementChanges = ReadonlyMap<NodeId, HostPlacement>;
 
+/** For an installed node, this is what it becomes when the plan runs. */
 export function savedPlacement(node: PlacementNode, clusterId: ClusterId): HostPlacement {
   if (node.clusterId !== clusterId || node.status === 'removed') return unassigned;
-  return { role: node.role, isInitial: node.isInitial };
+  const role = desiredRoleOf(node);
+  return { role, isInitial: role === 'server' && node.isInitial };
 }
 
 export function isSamePlacement(one: HostPlacement, other: HostPlacement): boolean {
@@ -50,13 +65,13 @@ export function isMoved({ saved, desired }: PlacedHost): boolean {
 
 /**
  * The hosts that can be placed in a cluster, sorted by hostname: its nodes, and the site's hosts without a cluster. A removed host
- * is included unless another host now has its name.
+ * is included unless it was deleted from the site, or another host now has its name.
  */
 export function eligibleHosts<N extends PlacementNode>(
   nodes: readonly N[],
   cluster: PlacementCluster,
 ): readonly N[] {
-  const ofSite = nodes.filter(({ siteId }) => siteId === cluster.siteId);
+  const ofSite = nodes.filter((node) => node.siteId === cluster.siteId && !isDeleted(node));
   const currentNames = new Set(
     ofSite.filter(({ status }) => status !== 'removed').map(({ hostname }) => hostname),
   );
@@ -104,6 +119,31 @@ export function withInitial<N extends PlacementNode>(
     const isInitial = host.node.id === id && host.desired.role === 'server';
     return host.desired.isInitial === isInitial ? host : { ...host, desired: { ...host.desired, isInitial } };
   });
+}
+
+/** An installed agent must be removed before it joins as a server, so other nodes cannot rely on it. */
+export function canBeInitial({ node }: PlacedHost): boolean {
+  return !isOccupied(node.status) || node.role === 'server';
+}
+
+/**
+ * Keeps an initial server in a bootstrapped cluster. A running server takes over from one that leaves, and the saved initial server
+ * gets its flag back when it returns.
+ * @param movedIds the hosts that were just moved.
+ */
+export function withTakeover<N extends PlacementNode>(
+  cluster: PlacementCluster,
+  hosts: readonly PlacedHost<N>[],
+  movedIds: ReadonlySet<NodeId>,
+): readonly PlacedHost<N>[] {
+  if (!isBootstrapped(cluster)) return hosts;
+  const servers = hosts.filter((host) => host.desired.role === 'server' && canBeInitial(host));
+  const next =
+    servers.find(({ node, saved }) => saved.isInitial && movedIds.has(node.id)) ??
+    servers.find(({ desired }) => desired.isInitial) ??
+    servers.find(({ node }) => node.status === 'active') ??
+    servers[0];
+  return next === undefined ? hosts : withInitial(hosts, next.node.id);
 }
 
 export function changedPlacements(hosts: readonly PlacedHost[]): PlacementChanges {

@@ -1,8 +1,7 @@
-import { isOccupied } from '../cluster/lifecycle.ts';
-import { quorumOf } from '../cluster/quorum.ts';
+import { isBootstrapped, isOccupied } from '../cluster/lifecycle.ts';
 import { findDuplicates, initialServerProblem } from '../cluster/topology.ts';
 import { normalizeAddress } from '../hosts/addresses.ts';
-import { isMoved, type PlacedHost, type PlacementCluster } from './placement.ts';
+import { canBeInitial, isMoved, type PlacedHost, type PlacementCluster } from './placement.ts';
 
 /** Why an edit is refused, in full sentences. */
 export interface Refusal {
@@ -30,25 +29,31 @@ export function clusterRefusal(cluster: PlacementCluster): Refusal | null {
       };
 }
 
-/** Returns why a host cannot have its desired placement, or null. The editor cannot move installed nodes. */
+/** Returns why a host cannot have its desired placement, or null. Installed nodes can move once the cluster is bootstrapped. */
 export function hostRefusal(cluster: PlacementCluster, host: PlacedHost): Refusal | null {
   const { node, saved, desired } = host;
   if (!isMoved(host) || !isOccupied(node.status)) return null;
+  if (isBootstrapped(cluster)) {
+    if (!desired.isInitial || canBeInitial(host)) return null;
+    return {
+      message: `${node.hostname} is still installed as an agent.`,
+      why: 'It must join again as a server before it can be the initial server.',
+      fix: 'Run the plan first, or make another server the initial server.',
+    };
+  }
   if (saved.role === desired.role) {
     return {
       message: saved.isInitial
         ? `${node.hostname} is the initial server of ${cluster.name} (status: ${node.status}).`
         : `${node.hostname} is already in ${cluster.name} (status: ${node.status}).`,
-      why: 'The initial server cannot change once its install has started. A second bootstrap would create a second cluster.',
-      fix: 'Keep the current initial server.',
+      why: 'The initial server cannot change while it bootstraps the cluster. A second bootstrap would create a second cluster.',
+      fix: 'Keep the current initial server until the cluster is installed.',
     };
   }
-  const move =
-    desired.role === null ? 'remove a node from a cluster' : `change a node into ${article(desired.role)}`;
   return {
     message: `${node.hostname} is ${saved.role === null ? 'a host' : article(saved.role)} of ${cluster.name} (status: ${node.status}).`,
-    why: `Muster cannot ${move} yet.`,
-    fix: 'Keep its current role, or remove the whole cluster first: select "Uninstall" on its Plan screen.',
+    why: 'Installed nodes cannot move before the initial server has created the cluster.',
+    fix: 'Keep its current role. To move it, first resume the run or roll it back.',
   };
 }
 
@@ -56,16 +61,22 @@ function article(role: 'server' | 'agent'): string {
   return role === 'server' ? 'a server' : 'an agent';
 }
 
-/** Refuses to remove so many voters at once that etcd would lose quorum. */
-export function quorumRefusal(cluster: PlacementCluster, hosts: readonly PlacedHost[]): Refusal | null {
-  const voters = hosts.filter(({ node, saved }) => saved.role === 'server' && node.status === 'active');
-  const staying = voters.filter(({ desired }) => desired.role === 'server').length;
-  const needed = quorumOf(voters.length);
-  if (voters.length < 2 || staying >= needed) return null;
+/** A running cluster keeps a server. Quorum is not checked here: a run removes servers one at a time, and asks etcd before each. */
+function lastServerRefusal(cluster: PlacementCluster, hosts: readonly PlacedHost[]): Refusal | null {
+  if (!isBootstrapped(cluster)) return null;
+  const servers = hosts.filter(({ desired }) => desired.role === 'server');
+  if (servers.some(canBeInitial)) return null;
+  if (servers.length > 0) {
+    return {
+      message: `${cluster.name} would have no initial server.`,
+      why: 'A node that is still installed as an agent cannot take over.',
+      fix: 'Keep one of the current servers until the plan has run, or add a spare host as a server.',
+    };
+  }
   return {
-    message: `This would leave ${cluster.name} with ${staying} of its ${voters.length} voters.`,
-    why: `etcd needs ${needed} of ${voters.length} voters for quorum.`,
-    fix: 'Remove servers one at a time, and keep enough voters for quorum.',
+    message: `${cluster.name} would have no server.`,
+    why: 'The last server cannot be removed.',
+    fix: 'Add another server first. To remove the whole cluster, select "Uninstall" on its Plan screen.',
   };
 }
 
@@ -93,8 +104,8 @@ export function moveRefusal(
 ): Refusal | null {
   const moving = after.filter((host, index) => host !== before[index]);
   const address = addressRefusal(before) === null ? addressRefusal(after) : null;
-  const quorum = quorumRefusal(cluster, before) === null ? quorumRefusal(cluster, after) : null;
-  return clusterRefusal(cluster) ?? quorum ?? firstRefusal(cluster, moving) ?? address;
+  const servers = lastServerRefusal(cluster, before) === null ? lastServerRefusal(cluster, after) : null;
+  return clusterRefusal(cluster) ?? servers ?? firstRefusal(cluster, moving) ?? address;
 }
 
 function firstRefusal(cluster: PlacementCluster, hosts: readonly PlacedHost[]): Refusal | null {
@@ -107,7 +118,11 @@ function firstRefusal(cluster: PlacementCluster, hosts: readonly PlacedHost[]): 
 
 /** Returns why a draft cannot be saved, or null. Besides the checks for a drop, it requires an initial server. */
 export function saveRefusal(cluster: PlacementCluster, hosts: readonly PlacedHost[]): Refusal | null {
-  const refusal = clusterRefusal(cluster) ?? firstRefusal(cluster, hosts) ?? addressRefusal(hosts);
+  const refusal =
+    clusterRefusal(cluster) ??
+    lastServerRefusal(cluster, hosts) ??
+    firstRefusal(cluster, hosts) ??
+    addressRefusal(hosts);
   if (refusal !== null) return refusal;
   const problem = initialServerProblem(
     hosts

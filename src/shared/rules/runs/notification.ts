@@ -27,7 +27,7 @@ export function runNotification({ operation, status, clusterName, reason }: Idle
   const body = notificationText[status];
   if (body === null) return null;
   return {
-    title: truncate(`${operationInfo(operation).title} of ${clusterName}: ${describeRunStatus(outcome)}`),
+    title: truncate(`${operationInfo(operation).title} ${clusterName}: ${describeRunStatus(outcome)}`),
     body: truncate(reason ?? body),
   };
 }

@@ -1,6 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { nodeIdSchema } from '../../../../src/shared/model/ids.ts';
-import { knownVoters, type VoterStep, votersAfter } from '../../../../src/shared/rules/cluster/voters.ts';
+import {
+  knownVoters,
+  type VoterStep,
+  votersAfter,
+  votersAtStart,
+} from '../../../../src/shared/rules/cluster/voters.ts';
+import { changeOf } from '../../../support/node-change.ts';
 
 const [one, two] = ['node-1', 'node-2'].map((name) => nodeIdSchema.parse(name));
 const step = (phaseId: string, nodeId: VoterStep['nodeId'] = null, status: VoterStep['status'] = 'done') => ({
@@ -38,6 +44,24 @@ describe('knownVoters', () => {
       ).toBeNull();
     },
   );
+
+  it('keeps the servers of a running cluster that have no step, and drops a removed one', () => {
+    const nodes = ['s1', 's2', 's3', 's4'].map(
+      (name) => ({ id: nodeIdSchema.parse(name), role: 'server', status: 'active' }) as const,
+    );
+    const changes = [
+      changeOf('join', 's4', { role: 'server' }),
+      changeOf('remove', 's1', { role: 'server' }),
+    ];
+    const atStart = votersAtStart({ changes, madeAt: '0' }, nodes);
+    expect(knownVoters([], atStart)).toEqual({ nodeIds: ['s1', 's2', 's3'], at: '0' });
+    const steps = [
+      { ...step('join-servers', nodeIdSchema.parse('s4')), finishedAt: '1' },
+      { ...step('remove-servers', nodeIdSchema.parse('s1')), finishedAt: '2' },
+    ];
+    expect(knownVoters(steps, atStart)?.nodeIds).toEqual(['s2', 's3', 's4']);
+    expect(votersAtStart({ madeAt: '0' }, nodes)).toBeNull();
+  });
 
   it('returns null if no join step is done', () => {
     expect(knownVoters([])).toBeNull();

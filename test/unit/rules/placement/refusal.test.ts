@@ -19,19 +19,17 @@ describe('moveRefusal', () => {
     },
   );
 
-  it('explains that an installed node cannot be moved', () => {
+  it('explains that an installed node cannot be moved before the cluster is bootstrapped', () => {
     const before = savedHosts([host('a1', 'agent', { status: 'active' })]);
     const after = moveHosts(before, ids('a1'), null);
     expect(moveRefusal(cluster(), { before, after })).toEqual({
       message: 'a1 is an agent of edge (status: active).',
-      why: 'Muster cannot remove a node from a cluster yet.',
-      fix: 'Keep its current role, or remove the whole cluster first: select "Uninstall" on its Plan screen.',
+      why: 'Installed nodes cannot move before the initial server has created the cluster.',
+      fix: 'Keep its current role. To move it, first resume the run or roll it back.',
     });
-    const asServer = moveHosts(before, ids('a1'), 'server');
-    expect(moveRefusal(cluster(), { before, after: asServer })?.why).toContain('change a node into a server');
   });
 
-  it('refuses to change the initial server once it is installed', () => {
+  it('refuses to change the initial server while it bootstraps the cluster', () => {
     const before = savedHosts([
       host('s1', 'server', { isInitial: true, status: 'active' }),
       host('s2', 'server'),
@@ -90,26 +88,5 @@ describe('saving', () => {
     );
     expect(saveRefusal(cluster(), draft)).toBeNull();
     expect(saveRefusal(cluster(), since)?.message).toBe('a1 is an agent of edge (status: active).');
-  });
-});
-
-describe('quorum', () => {
-  const voters = (count: number) =>
-    hosts({ servers: count }).map((node) => ({ ...node, status: 'active' as const }));
-
-  it('refuses a move that would lose quorum, with the numbers', () => {
-    const before = savedHosts(voters(3));
-    const after = moveHosts(before, ids('s2', 's3'), null);
-    expect(moveRefusal(cluster(), { before, after })?.message).toBe(
-      'This would leave edge with 1 of its 3 voters.',
-    );
-  });
-
-  it('does not mention quorum if enough voters remain', () => {
-    const before = savedHosts(voters(3));
-    const after = moveHosts(before, ids('s3'), null);
-    expect(moveRefusal(cluster(), { before, after })?.message).toBe(
-      's3 is a server of edge (status: active).',
-    );
   });
 });

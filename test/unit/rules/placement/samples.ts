@@ -13,7 +13,16 @@ const siteId = siteIdSchema.parse('site');
 /** An RKE2 cluster that is not installed yet. */
 export function cluster(changes: Partial<PlacementCluster> = {}): PlacementCluster {
   const id = clusterIdSchema.parse('edge');
-  return { id, siteId, name: 'edge', distribution: 'rke2', origin: 'created', busy: false, ...changes };
+  return {
+    id,
+    siteId,
+    name: 'edge',
+    distribution: 'rke2',
+    origin: 'created',
+    installStage: 'none',
+    busy: false,
+    ...changes,
+  };
 }
 
 let address = 0;
@@ -33,6 +42,7 @@ export function host(
     internalIp: `10.0.${Math.floor(address / 250)}.${(address % 250) + 1}`,
     jumpHostId: null,
     role,
+    reassignment: null,
     isInitial: false,
     status: 'pending',
     facts: { cpus: 8, memoryBytes: 32 * GIB, architecture: 'amd64' },

@@ -5,7 +5,7 @@ import type { ClusterId, NodeId } from '../../../../shared/model/ids.ts';
 import { isBusy } from '../../../../shared/model/run.ts';
 import type { Site } from '../../../../shared/model/site.ts';
 import { traitsOf } from '../../../../shared/rules/cluster/distributions.ts';
-import { isOccupied } from '../../../../shared/rules/cluster/lifecycle.ts';
+import { isBootstrapped, isOccupied } from '../../../../shared/rules/cluster/lifecycle.ts';
 import { hostStatements, ordinal, type Statement } from '../../../../shared/rules/placement/drop-outcome.ts';
 import {
   type HostPlacement,
@@ -23,6 +23,7 @@ import {
   settingNames,
   withSettings,
 } from '../../../../shared/rules/placement/settings.ts';
+import { describeReassignment, reassignmentText } from '../../../../shared/words/status.ts';
 import { text } from '../../../../shared/words/text.ts';
 import type { DraftState, Edit, Zone } from '../../../stores/view/topology-store.ts';
 import type { MarkName } from '../../../ui/mark.tsx';
@@ -112,7 +113,7 @@ function zonesOf({ cluster, hosts, nodes, edits }: ZonesInput): Canvas['zones'] 
       .filter(({ desired }) => desired.role === null)
       .map((host) => withEdits(unassignedCard(host, jumps), edits)),
     server: [
-      ...members(servers, (host, index) => serverCaption(host, index + (hasInitial ? 0 : 1))),
+      ...members(servers, (host, index) => serverCaption(cluster, host, index + (hasInitial ? 0 : 1))),
       ...ghosts('server'),
     ],
     agent: [...members(agents, agentCaption), ...ghosts('agent')],
@@ -128,9 +129,17 @@ function withEdits(card: Card, edits: DraftState['edits']): Card {
 }
 
 /** The initial server is not counted: the next one "joins 1st". */
-function serverCaption({ node, desired }: Host, position: number): string {
+function serverCaption(cluster: PlacementCluster, { node, desired }: Host, position: number): string {
   if (isOccupied(node.status)) return text.nodeStatus[node.status];
-  return desired.isInitial ? text.topology.isInitial : text.topology.joins(ordinal(position));
+  if (!desired.isInitial) return text.topology.joins(ordinal(position));
+  return isBootstrapped(cluster) ? text.topology.roles.initial : text.topology.isInitial;
+}
+
+/** What a run will do to an installed node to give it its desired role; null if it stays as it is. */
+export function pendingChangeOf({ node, saved, desired }: Host): string | null {
+  if (!isOccupied(node.status)) return null;
+  if (desired.role !== node.role) return reassignmentText[desired.role ?? 'spare'];
+  return saved.role === desired.role ? describeReassignment(node) : null;
 }
 
 function agentCaption({ node }: Host, index: number): string {
@@ -141,11 +150,13 @@ function agentCaption({ node }: Host, index: number): string {
 function memberCard(cluster: PlacementCluster, host: Host, caption: string): Card {
   const moved = isMoved(host);
   const { status } = host.node;
+  const pending = pendingChangeOf(host);
+  const draftMark = isOccupied(status) ? 'changes' : 'adds';
   return {
     host,
     kind: moved ? 'draft' : 'saved',
-    mark: moved ? 'adds' : status,
-    caption,
+    mark: moved || pending !== null ? draftMark : status,
+    caption: pending ?? caption,
     statements: hostStatements(cluster, host),
   };
 }
@@ -153,11 +164,14 @@ function memberCard(cluster: PlacementCluster, host: Host, caption: string): Car
 function unassignedCard(host: Host, jumps: ReadonlySet<NodeId | null>): Card {
   const { node } = host;
   const moved = isMoved(host);
+  const kind = moved ? 'draft' : 'saved';
+  const pending = pendingChangeOf(host);
+  if (pending !== null) return { host, kind, mark: 'leaves', caption: pending, statements: [] };
   const removed = node.status === 'removed';
   const caption = removed ? text.topology.wasRemoved : jumps.has(node.id) ? text.topology.jump : '';
   return {
     host,
-    kind: moved ? 'draft' : 'saved',
+    kind,
     mark: moved ? 'leaves' : removed ? 'removed' : node.facts === null ? 'unseen' : 'pending',
     caption: moved ? text.topology.savedAs(roleText(host.saved)) : caption,
     statements: [],
@@ -275,9 +289,11 @@ export function describeHosts(hosts: readonly Host[]): string {
   return second === undefined ? (first?.node.hostname ?? '') : text.topology.hosts(hosts.length);
 }
 
-/** Hosts can be removed only if they have no role, saved or in the draft. */
+/** Hosts can be removed only if they have no role, saved or in the draft, and are not installed. */
 export function areRemovable(hosts: readonly Host[]): boolean {
-  return hosts.every(({ saved, desired }) => saved.role === null && desired.role === null);
+  return hosts.every(
+    ({ node, saved, desired }) => saved.role === null && desired.role === null && !isOccupied(node.status),
+  );
 }
 
 /** The last three characters, which usually tell hosts apart. */

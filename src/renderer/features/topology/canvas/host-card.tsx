@@ -5,7 +5,7 @@ import { text } from '../../../../shared/words/text.ts';
 import { HostName } from '../../../ui/hosts/host-name.tsx';
 import { hostSize } from '../../../ui/hosts/host-size.ts';
 import { InitialFlag, Mark } from '../../../ui/mark.tsx';
-import { type Card, roleText } from './canvas.ts';
+import { type Card, pendingChangeOf, roleText } from './canvas.ts';
 
 /** A click selects only this host, toggles it, or selects the range up to it. */
 export type SelectMode = 'one' | 'beside' | 'up-to';
@@ -31,6 +31,7 @@ export const HostCard = memo(function HostCard(props: HostCardProps) {
   const { node } = host;
   if (kind === 'ghost') return <Ghost card={card} />;
   const caption = dragged ? text.topology.dragging(1) : card.caption;
+  const isChanging = dragged || willChange(card);
   const classes = [
     'host-card',
     `is-${kind}`,
@@ -62,7 +63,7 @@ export const HostCard = memo(function HostCard(props: HostCardProps) {
         <span className="mono">{sshAddressOf(node)}</span>
         <span className="mono host-size">{hostSize(node.facts)}</span>
         <span className="host-caption">
-          <span className={kind === 'draft' || dragged ? 'plum' : ''}>{caption}</span>
+          <span className={isChanging ? 'plum' : ''}>{caption}</span>
           {statements.length > 0 ? (
             <Mark name={worst(card)} size={16} label={statements[0]?.message ?? ''} />
           ) : null}
@@ -72,6 +73,10 @@ export const HostCard = memo(function HostCard(props: HostCardProps) {
     </li>
   );
 });
+
+function willChange({ kind, host }: Card): boolean {
+  return kind === 'draft' || pendingChangeOf(host) !== null;
+}
 
 function selectModeOf({ shiftKey, ctrlKey, metaKey }: MouseEvent): SelectMode {
   if (shiftKey) return 'up-to';

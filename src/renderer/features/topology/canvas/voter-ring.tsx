@@ -91,10 +91,10 @@ function ringServer({ node }: Host, voter: Voter): RingServer {
   return { id: node.id, name: shortName(node.hostname), voter };
 }
 
-/** A server votes once it is active. */
+/** A server votes once it is active, and until a run has removed it. */
 function voterOf({ node, saved }: Host): Voter {
-  if (saved.role !== 'server') return 'draft';
-  return node.status === 'active' ? 'voting' : 'saved';
+  if (node.role === 'server' && node.status === 'active') return 'voting';
+  return saved.role === 'server' ? 'saved' : 'draft';
 }
 
 const dotStyles: Readonly<Record<Voter, { fill: string; stroke: string; ink: string; dash?: string }>> = {

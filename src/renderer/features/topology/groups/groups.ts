@@ -32,6 +32,7 @@ const worstFirst: readonly MarkName[] = [
   'interrupted',
   'waiting',
   'leaves',
+  'changes',
   'draining',
   'installing',
   'running',

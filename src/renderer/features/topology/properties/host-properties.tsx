@@ -10,6 +10,7 @@ import {
 } from '../../../../shared/rules/placement/parse-settings.ts';
 import { isSameSetting } from '../../../../shared/rules/placement/settings.ts';
 import { visible } from '../../../../shared/rules/text/plain-text.ts';
+import { describeNodeStatus } from '../../../../shared/words/status.ts';
 import { text } from '../../../../shared/words/text.ts';
 import type { TopologyStore } from '../../../stores/view/topology-store.ts';
 import { TerminalButton } from '../../../ui/hosts/terminal-button.tsx';
@@ -146,7 +147,7 @@ function rowsOf({ host, savedNode, details, variables }: RowsInput): readonly Ro
   ];
   const shown = given.filter(([, before, after]) => before !== '' || after !== '');
   const filled = shown.map(([name, before, after]): Row => [name, before || none, after || none]);
-  return [...always, ...filled, [names.status, text.nodeStatus[node.status], '']];
+  return [...always, ...filled, [names.status, describeNodeStatus(node), '']];
 }
 
 function sshText({ useExternalIp, sshPort }: FleetNode): string {

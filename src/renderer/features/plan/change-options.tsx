@@ -1,0 +1,62 @@
+import type { RunOptionsInput } from '../../../shared/contract/runs.ts';
+import { type DrainOptions, defaultDrain } from '../../../shared/model/change.ts';
+import type { Plan } from '../../../shared/model/plan.ts';
+import { text } from '../../../shared/words/text.ts';
+import { formatDuration } from '../../../shared/words/units.ts';
+import { Choice } from '../../ui/forms/field.tsx';
+
+/** A list, because each new value compares the hosts again, and a text field would do that for every digit. */
+const timeouts = [60, 300, 600, 1800, 3600, 14_400].map(
+  (seconds) => [String(seconds), formatDuration(seconds * 1000)] as const,
+);
+
+export interface ChangeOptionsProps {
+  readonly plan: Plan | null;
+  readonly options: RunOptionsInput;
+  readonly onOptions: (options: RunOptionsInput) => void;
+}
+
+/** The options that only a running cluster has. */
+export function ChangeOptions({ plan, options, onOptions }: ChangeOptionsProps) {
+  const words = text.plan;
+  const { restart = false, drain = defaultDrain } = options;
+  const drains = plan?.changes?.some(({ action }) => action === 'remove') ?? false;
+  const onDrain = (edit: Partial<DrainOptions>) => onOptions({ ...options, drain: { ...drain, ...edit } });
+  return (
+    <>
+      <label className="checkbox">
+        <input
+          type="checkbox"
+          checked={restart}
+          onChange={() => onOptions({ ...options, restart: !restart })}
+        />
+        {words.restart}
+      </label>
+      {restart ? (
+        <p className="small muted plan-hint">{words.restartHint(options.limit !== undefined)}</p>
+      ) : null}
+      {drains ? (
+        <>
+          <label className="checkbox">
+            <input
+              type="checkbox"
+              checked={drain.force}
+              aria-describedby="force-drain-hint"
+              onChange={() => onDrain({ force: !drain.force })}
+            />
+            {words.drain.force}
+          </label>
+          <p className="small muted plan-hint" id="force-drain-hint">
+            {words.drain.forceHint}
+          </p>
+          <Choice
+            label={words.drain.timeout}
+            value={String(drain.timeoutSeconds)}
+            options={timeouts}
+            onChoose={(seconds) => onDrain({ timeoutSeconds: Number(seconds) })}
+          />
+        </>
+      ) : null}
+    </>
+  );
+}
