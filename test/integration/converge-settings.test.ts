@@ -134,6 +134,18 @@ describe.skipIf(process.getuid?.() !== 0)(
       await edge.expectMembers(nodes);
     });
 
+    test('does not report a restart as done while the kubelet cannot start', async () => {
+      const site = await siteWith((file) =>
+        file.setIn(['hosts', 'agent-1', 'variables'], { 'kubelet-arg': ['no-such-flag=1'] }),
+      );
+      const run = edge.cli.start(['--json', 'up', site]);
+      await run.event(({ body }) => body.type === 'step' && body.waitingFor === 'the kubelet on agent-1');
+      run.signal('SIGINT');
+      expect((await run.ended).code).toBe(130);
+      await edge.rollBack();
+      await edge.expectMembers(nodes);
+    });
+
     test('joins an agent with a short-lived token if the cluster has no agent token', async () => {
       await edge.lab.sh(
         'server-1',

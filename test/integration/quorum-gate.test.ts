@@ -10,6 +10,7 @@ import {
 } from '../../src/main/orchestrator/waits/etcd.ts';
 import { rootContext } from '../../src/main/platform/call-context.ts';
 import type { ClusterAccess } from '../../src/main/ports/cluster-api.ts';
+import type { HostTarget } from '../../src/main/ports/host-target.ts';
 import type { NodeId } from '../../src/shared/model/ids.ts';
 import type { QuorumRequest } from '../../src/shared/rules/cluster/quorum.ts';
 import { clusterRow, nodeRow } from '../support/descriptions.ts';
@@ -69,7 +70,8 @@ function requestsOf(state: State): readonly QuorumRequest[] {
 /** The documented cases in which the gate allows a request although etcd accepts no writes meanwhile. */
 function isAcceptedOutage(state: State, { action, name }: QuorumRequest): boolean {
   if (action !== 'restart') return false;
-  return !hasQuorum(state) || (state.voters <= 2 && namesOf(state).healthy.includes(name));
+  const { healthy, stopped } = namesOf(state);
+  return hasQuorum(state) ? state.voters <= 2 && healthy.includes(name) : stopped.includes(name);
 }
 
 let home: string;
@@ -104,8 +106,16 @@ async function gateAllows(etcd: LocalEtcd, state: State, request: QuorumRequest)
   );
   const { site } = sampleDescription();
   const desired: Desired = { site, cluster: clusterRow(), nodes, bundle: null, targets };
-  // The gate uses only the etcd part.
-  const tools = { desired, nodeById, clusterAccess: createEtcdAccess(etcdHosts(home)) as ClusterAccess };
+  const unit = `ActiveState=${namesOf(state).stopped.includes(request.name) ? 'inactive' : 'active'}`;
+  const read = async () => ({ exitCode: 0, stdout: unit, stderr: '' });
+  const hosts = { ...etcdHosts(home), reader: async (_: unknown, target: HostTarget) => ({ target, read }) };
+  // The gate uses only the etcd part, and the state of the unit.
+  const tools = {
+    desired,
+    nodeById,
+    hosts,
+    clusterAccess: createEtcdAccess(etcdHosts(home)) as ClusterAccess,
+  };
   const ctx = rootContext();
   const node = nodes.find(({ hostname }) => hostname === request.name) ?? nodeRow(request.name, 'server');
   const gates = {

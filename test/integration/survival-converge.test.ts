@@ -21,7 +21,7 @@ function waitsFor(text: string) {
 describe.skipIf(!isRoot)(
   'changes that are killed, resumed and rolled back (skipped without root: hosts need it)',
   () => {
-    const name = `test-survive-changes-${process.pid}`;
+    const name = `test-killed-${process.pid}`;
     let edge: RunningCluster;
 
     /** Kills the command at the first place and each resume at the next, then resumes to the end. */
@@ -150,7 +150,7 @@ describe.skipIf(!isRoot)(
 
 /** The tests build on each other. */
 describe.skipIf(!isRoot)('faults during a change (skipped without root: hosts need it)', () => {
-  const name = `test-survive-faults-${process.pid}`;
+  const name = `test-mishaps-${process.pid}`;
   let edge: RunningCluster;
   const blockDrain = () =>
     edge.apply(`
@@ -172,6 +172,22 @@ spec: {maxUnavailable: 0, selector: {matchLabels: {app: web}}}`);
     edge = await RunningCluster.install({ name, distribution: 'k3s', hosts, anchor: 'server-2' }, base);
   });
   afterAll(() => RunningCluster.remove(name, edge));
+
+  test('starts all servers together after they were all stopped', async () => {
+    await Promise.all(servers.map((server) => edge.lab.sh(server, 'systemctl stop k3s')));
+    await edge.muster('up', await edge.site(base));
+    await edge.expectMembers(base);
+  });
+
+  test('a rollback does not wipe a node whose drain failed, even if its service is stopped', async () => {
+    await edge.runWorkloadOn('agent-1');
+    await blockDrain();
+    await edge.exitsWith(4, 'remove', 'agent-1', '--yes', 'edge', '--drain-timeout', '2');
+    await edge.lab.sh('agent-1', 'touch /var/lib/rancher/k3s/agent/proof; systemctl stop k3s-agent');
+    await edge.rollBack();
+    await edge.lab.sh('agent-1', 'test -e /var/lib/rancher/k3s/agent/proof; systemctl start k3s-agent');
+    await edge.kubectl('delete pdb strict');
+  });
 
   test('a second laptop cannot change the cluster meanwhile, and a drain that was killed is uncordoned by the next run', async () => {
     const other = await cliFor(edge.lab);

@@ -174,20 +174,30 @@ function settingName(key: string, { distribution }: Cluster): string {
   return imageKey(distribution, key) === key ? `imageOverrides.${key}` : `variables.${key}`;
 }
 
-/** Compares only the names from the site file; the servers' own names change whenever one joins. */
+/** Ignores the servers' own names, which change whenever one joins. */
 function compareTlsNames(files: Files, desired: DesiredSettings): readonly SettingDifference[] {
   if (desired.node.role !== 'server') return [];
   const expected = desired.cluster.tlsSans;
   const present = tlsNames(files);
-  const former = desired
-    .earlier()
-    .flatMap((settings) => listOf(parseSettings(`names: ${settings['cluster.tlsSans']}`)?.names));
-  const removed = [...new Set(former)].filter((name) => isLeftOver(name, files, desired));
+  const extra = listOf(files.main['tls-san']).filter((name) => isLeftOver(name, files, desired));
+  const known = extra.length === 0 ? new Set() : automaticNames(desired);
+  const removed = extra.filter((name) => !known.has(name));
   const actual = [...expected.filter((name) => present.has(name)), ...removed];
   if (removed.length === 0 && actual.length === expected.length) return [];
   return [
     { setting: 'tlsSans', actual: formatValues(actual), desired: formatValues(expected), kind: 'file' },
   ];
+}
+
+/** The names that Muster itself has put into `tls-san`, now or earlier: those of the nodes, and the API address. */
+function automaticNames(desired: DesiredSettings): ReadonlySet<string> {
+  const former = desired
+    .earlier()
+    .flatMap((settings) => [
+      settings['cluster.apiAddress'] ?? [],
+      Object.keys(settings).flatMap((name) => /^nodes\.(.*)\.internalIp$/.exec(name)?.[1] ?? []),
+    ]);
+  return new Set([...serverAddresses(desired), ...former.flat()]);
 }
 
 /** Nodes join through this address, and servers have it in their certificate. Without one, nodes join through any server. */

@@ -50,10 +50,12 @@ function joinSettings(main: Settings, desired: DesiredSettings): Settings {
     present !== null &&
     servers.some((each) => [each.internalIp, each.externalIp, each.hostname].includes(present));
   const other = servers
-    .filter(({ id }) => id !== node.id)
+    .filter(({ id }) => id !== node.id && desired.unavailable?.has(id) !== true)
     .toSorted((a, b) => Number(b.isInitial) - Number(a.isInitial))[0];
   const keeps = isServer && (node.role === 'server' || cluster.apiAddress === null);
   const address = keeps ? present : (cluster.apiAddress ?? other?.internalIp ?? null);
+  if (address === null && node.role === 'agent')
+    return main.server === undefined ? {} : { server: main.server };
   // The only server left is configured like an initial server. Both keys are ignored while it has its data.
   if (address === null) return cluster.distribution === 'k3s' ? { 'cluster-init': true } : {};
   const host = address.includes(':') ? `[${address}]` : address;

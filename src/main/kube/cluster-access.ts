@@ -206,6 +206,7 @@ const conditionSchema = z.object({
 const nodeObjectSchema = z.object({
   metadata: z.object({
     name: z.string(),
+    uid: z.string().default(''),
     resourceVersion: z.string().default(''),
     labels: z.record(z.string(), z.string()).default({}),
     annotations: z.record(z.string(), z.string()).default({}),
@@ -242,6 +243,7 @@ const endpointSliceSchema = z.object({
 function clusterNodeOf({ metadata, spec, status }: z.infer<typeof nodeObjectSchema>): ClusterNode {
   return {
     name: metadata.name,
+    uid: metadata.uid,
     resourceVersion: metadata.resourceVersion,
     labels: metadata.labels,
     annotations: metadata.annotations,

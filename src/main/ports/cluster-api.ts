@@ -15,6 +15,8 @@ export interface NodeCondition {
 /** The fields of a Node object that Muster reads. */
 export interface ClusterNode {
   readonly name: string;
+  /** A node that registers again gets a new one. */
+  readonly uid: string;
   readonly resourceVersion: string;
   readonly labels: Readonly<Record<string, string>>;
   readonly annotations: Readonly<Record<string, string>>;

@@ -41,10 +41,11 @@ const NODE_STATE_SCRIPT = `
 exec 2>/dev/null
 unit=$1 certificate=$2 prepared=$3 config=$4 registries=$5
 shift 5
-systemctl show --property ActiveState,InvocationID -- "$unit"; printf '\\0'
 age=$(ps -o etimes= -p "$(systemctl show --property MainPID --value -- "$unit")")
+started=$(($(date +%s) - \${age:-0} - 2))
+systemctl show --property ActiveState,InvocationID -- "$unit"; printf 'Started=%s\\0' "$started"
 [ -n "$age" ] && find "$config" "$config.d" "$registries" "$@" -maxdepth 1 -type f ! -name '.*' \\
-  -newer "/run/systemd/units/invocation:$unit" -newermt "@$(($(date +%s) - age - 2))" ! -newermt now
+  -newer "/run/systemd/units/invocation:$unit" -newermt "@$started" ! -newermt now
 printf '\\0'
 [ -e "$prepared" ] && cat /proc/sys/net/ipv4/ip_forward; printf '\\0'
 cat /etc/hosts; printf '\\0'

@@ -1,4 +1,5 @@
 import type { Cluster } from '../../shared/model/cluster.ts';
+import type { NodeId } from '../../shared/model/ids.ts';
 import type { Node } from '../../shared/model/node.ts';
 import type { Plan } from '../../shared/model/plan.ts';
 import type { Labelled } from '../../shared/rules/cluster/labels.ts';
@@ -9,9 +10,11 @@ export interface DesiredSettings {
   readonly node: Node;
   /** All nodes of the cluster, including those that are about to leave. */
   readonly nodes: readonly Node[];
+  /** Hosts that no node can join through now, because they are down or have not joined. */
+  readonly unavailable?: ReadonlySet<NodeId>;
   /** The saved passwords of private registries, by host. */
   readonly registryPasswords: Readonly<Record<string, string>>;
-  /** The desired state of earlier runs. A TLS name counts as removed only if one of them had it. */
+  /** The desired state of earlier runs. It tells the addresses of former servers from unknown ones. */
   readonly earlier: () => readonly Plan['desired'][];
 }
 

@@ -92,7 +92,7 @@ export interface Journal {
   currentRun(clusterId: ClusterId): Run | null;
   /** Newest first, including runs that cannot be read. Fast, because plans are not read. */
   headers(filter?: RunFilter): readonly SavedRunHeader[];
-  /** The timestamps of completed runs, newest first. Fast, because plans are not read. */
+  /** The timestamps of completed runs, newest first, without those that changed a running cluster. */
   pastRuns(request: PastRunsRequest): readonly PastRun[];
   /** One line for each damaged row that `phases` and `steps` leave out. */
   unreadableRows(runId: RunId): readonly string[];

@@ -10,7 +10,7 @@ interface PhaseText {
 const NO_CHANGE = 'Nothing was changed.';
 const DATA_IS_DELETED = "Cannot be rolled back: the node's data is deleted.";
 const REJOINS =
-  'Installs the node again and joins it, with its labels and taints. Its local data does not come back.';
+  'Installs the node again with the current settings, and restores its labels and taints. Its local data does not come back.';
 const RESTORES_SETTINGS = 'Restores the previous configuration and restarts the service.';
 const RESTORES_LABELS = 'Restores the previous labels and taints.';
 const REMOVES_AGENTS = 'Removes the agents from the cluster and uninstalls them.';

@@ -56,6 +56,7 @@ async function findingsFor(clusterState: ClusterState): Promise<readonly string[
               deleting: false,
               kubeletVersion: running,
               bootId: 'b',
+              uid: 'u1',
               resourceVersion: '1',
               internalIp: node.internalIp,
             },

@@ -48,6 +48,7 @@ function shown({ hostname, internalIp }: Node, ready: boolean): ClusterNode {
     deleting: false,
     kubeletVersion: cluster.version,
     bootId: 'boot',
+    uid: 'u1',
     resourceVersion: '1',
     internalIp,
   };

@@ -64,6 +64,7 @@ function shown(name: string, health: Health): ClusterNode {
     deleting: health === 'deleting',
     kubeletVersion: cluster.version,
     bootId: 'boot',
+    uid: 'u1',
     resourceVersion: '1',
     internalIp: null,
   };

@@ -46,6 +46,7 @@ function live(changes: Partial<ClusterNode> = {}): LiveCluster {
     deleting: false,
     kubeletVersion: cluster.version,
     bootId: 'boot',
+    uid: 'u1',
     resourceVersion: '1',
     internalIp: server.internalIp,
     ...changes,

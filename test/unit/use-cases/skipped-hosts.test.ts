@@ -42,6 +42,7 @@ function clusterNode(name: string, ready: boolean): ClusterNode {
     deleting: false,
     kubeletVersion: clusterRow().version,
     bootId: '',
+    uid: 'u1',
     resourceVersion: '1',
     internalIp: null,
   };

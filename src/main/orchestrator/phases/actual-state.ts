@@ -156,6 +156,7 @@ export async function readSettings(
     status: 'read',
     isUnitActive: properties.get('ActiveState') === 'active',
     invocationId: properties.get('InvocationID') ?? '',
+    startedAt: Number(properties.get('Started') ?? 0) * 1000,
     // The service ignores other files in its drop-in directory, such as an editor's backup.
     changedFiles: changed
       .split('\n')
@@ -198,7 +199,21 @@ function expiryOf(pem: string): string | null {
 export function desiredSettingsOf(node: Node, tools: ReadTools): DesiredSettings {
   const { cluster } = tools.desired;
   const nodes = currentNodes(tools);
-  return { cluster, node, nodes, registryPasswords: knownPasswords(tools), earlier: tools.earlierSettings };
+  const unavailable = new Set(
+    nodes.flatMap(({ id, role }) =>
+      role === 'server' && (isSkipped(tools.desired, id) || tools.nodeById(id).status !== 'active')
+        ? [id]
+        : [],
+    ),
+  );
+  return {
+    cluster,
+    node,
+    nodes,
+    unavailable,
+    registryPasswords: knownPasswords(tools),
+    earlier: tools.earlierSettings,
+  };
 }
 
 /** A laptop without the vault key cannot compare passwords. It cannot start a run either. */

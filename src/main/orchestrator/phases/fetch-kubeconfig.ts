@@ -1,8 +1,8 @@
 import { MusterError } from '../../../shared/model/error.ts';
 import type { Node } from '../../../shared/model/node.ts';
 import { phaseText } from '../../../shared/words/phases.ts';
-import type { CallContext } from '../../platform/call-context.ts';
-import type { ChangingPhase, CheckResult, ReadTools, Step } from '../engine/phase.ts';
+import { type CallContext, withDeadline } from '../../platform/call-context.ts';
+import type { ChangingPhase, CheckResult, ReadTools, Step, WriteTools } from '../engine/phase.ts';
 import { allApplied, clusterStep, initialServerOf, targetOf } from './steps.ts';
 
 /** The kubeconfig is read over SSH into memory, gets the cluster's name and address, and is saved encrypted. */
@@ -38,6 +38,24 @@ export const fetchKubeconfig: ChangingPhase = {
     },
   },
 };
+
+const REFRESH_MS = 30_000;
+
+/** After a rollback, the saved kubeconfig may name a server that has left. If it cannot be replaced now, the next run does it. */
+export async function refreshKubeconfig(ctx: CallContext, tools: WriteTools): Promise<void> {
+  const name = { kind: 'cluster-kubeconfig', id: tools.desired.cluster.id } as const;
+  if (!tools.vault.has(name)) return;
+  try {
+    const limit = { ms: REFRESH_MS, what: 'Fetching the kubeconfig' };
+    tools.vault.seal(
+      name,
+      await withDeadline(ctx, limit, (limited) => readPortableKubeconfig(limited, tools)),
+    );
+  } catch (error) {
+    if (!(error instanceof MusterError)) throw error;
+    ctx.log.warn(`The saved kubeconfig may name a removed server: ${error.message}`);
+  }
+}
 
 type KubeconfigTools = Pick<ReadTools, 'desired' | 'vault' | 'clusterAccess' | 'portableKubeconfig'>;
 

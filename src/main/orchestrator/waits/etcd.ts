@@ -1,6 +1,7 @@
 import { MusterError } from '../../../shared/model/error.ts';
 import { commandStep, type Fix } from '../../../shared/model/fix.ts';
 import type { Node } from '../../../shared/model/node.ts';
+import { traitsOf } from '../../../shared/rules/cluster/distributions.ts';
 import {
   type Member,
   type QuorumRequest,
@@ -11,6 +12,7 @@ import { type CallContext, withDeadline } from '../../platform/call-context.ts';
 import type { EtcdMember } from '../../ports/cluster-api.ts';
 import type { CheckResult, Desired, LiveCluster, ReadTools } from '../engine/phase.ts';
 import { isSkipped } from '../engine/run-state.ts';
+import { unitActive } from './distribution-running.ts';
 import { conditionOf, findNode } from './node-conditions.ts';
 
 /** etcd responds immediately, or never if it has no quorum. */
@@ -22,11 +24,16 @@ export async function etcdMembers(
   tools: Pick<ReadTools, 'clusterAccess' | 'desired'>,
   via: Node,
 ): Promise<readonly EtcdMember[]> {
-  const { cluster, targets } = tools.desired;
-  const target = targets.get(via.id);
-  if (target === undefined) throw new Error(`no SSH target for ${via.hostname}`);
+  const { cluster } = tools.desired;
+  const target = targetFor(tools.desired, via);
   const limit = { ms: TIMEOUT_MS, what: `Listing etcd members on ${via.hostname}` };
   return withDeadline(ctx, limit, (limited) => tools.clusterAccess.etcdMembers(limited, target, cluster));
+}
+
+function targetFor({ targets }: Desired, server: Node) {
+  const target = targets.get(server.id);
+  if (target === undefined) throw new Error(`no SSH target for ${server.hostname}`);
+  return target;
 }
 
 /** The member's name without its hex suffix. Empty for a member that never started. */
@@ -165,15 +172,21 @@ export async function serverMayLeave(ctx: CallContext, server: Node, tools: Etcd
   );
 }
 
-/** Without quorum there is none to lose, and starting a server may be what brings it back. */
+/** If etcd does not answer, only a server whose service is down may be restarted: the cause could be this laptop's connection. */
 export async function serverMayRestart(
   ctx: CallContext,
   server: Node,
-  tools: EtcdTools,
+  tools: EtcdTools & { readonly hosts: Pick<ReadTools['hosts'], 'reader'> },
 ): Promise<CheckResult> {
+  const { desired } = tools;
   const members = await readMembers(ctx, tools);
-  if (members === null) return { state: 'met', evidence: 'etcd has no quorum to lose' };
-  return checkQuorum(members, { action: 'restart', name: server.hostname }, tools.desired);
+  if (members === null) {
+    const runner = await tools.hosts.reader(ctx, targetFor(desired, server));
+    const unit = traitsOf(desired.cluster.distribution).units.server;
+    const state = await unitActive(ctx, { runner, node: server, unit, since: null });
+    if (state.state !== 'met') return { state: 'met', evidence: 'etcd has no quorum to lose' };
+  }
+  return checkQuorum(members, { action: 'restart', name: server.hostname }, desired);
 }
 
 /** Met when the Node object is gone. Kubernetes removes its etcd member before that. */

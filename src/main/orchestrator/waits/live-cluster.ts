@@ -19,7 +19,7 @@ export interface LiveClusterOptions {
   readonly nodeById: (id: Node['id']) => Node;
 }
 
-/** Creates the reader for one run. It tries the initial server first, then the other joined servers, and last those that are about to leave. */
+/** Creates the reader for one run. It tries the initial server first, then the other joined servers, and last those that are leaving or have failed. */
 export function createLiveCluster(options: LiveClusterOptions): LiveClusterReader {
   let cached: { readonly at: number; readonly answer: Promise<LiveCluster> } | undefined;
   return (ctx, notBefore = 0) => {
@@ -44,7 +44,10 @@ function mayServeApi({ status, facts }: Node, distribution: Distribution): boole
 async function queryServers(ctx: CallContext, options: LiveClusterOptions): Promise<LiveCluster> {
   const { desired, clusterAccess, nodeById } = options;
   let reason = 'no server has been installed yet';
-  const isLeaving = ({ id }: Node) => Number(nodeById(id).reassignment !== null);
+  const isLeaving = ({ id }: Node) => {
+    const { reassignment, status } = nodeById(id);
+    return Number(reassignment !== null || ['draining', 'failed', 'removed'].includes(status));
+  };
   const servers = desired.nodes.filter(({ id }) => nodeById(id).role === 'server');
   for (const server of servers.toSorted((one, other) => isLeaving(one) - isLeaving(other))) {
     if (desired.skippedHosts?.has(server.id) === true) continue;

@@ -119,7 +119,13 @@ export function pastRuns({ orm }: MusterDatabase, request: PastRunsRequest): rea
     .select({ id: runs.id, startedAt: runs.startedAt, finishedAt: runs.finishedAt })
     .from(runs)
     .where(
-      and(eq(runs.status, 'done'), eq(runs.operation, operation), inArray(runs.clusterId, [...clusterIds])),
+      and(
+        eq(runs.status, 'done'),
+        eq(runs.operation, operation),
+        inArray(runs.clusterId, [...clusterIds]),
+        // A change to a running cluster says nothing about how long the next run takes.
+        sql`json_extract(${runs.plan}, '$.changes') IS NULL`,
+      ),
     )
     .orderBy(newestFirst)
     .limit(limit)

@@ -17,6 +17,7 @@ import { isSelected } from '../../orchestrator/engine/limit.ts';
 import type { ChangingPhase, Desired, Phase, ReadTools, UndoStep } from '../../orchestrator/engine/phase.ts';
 import { isSkipped } from '../../orchestrator/engine/run-state.ts';
 import { operations } from '../../orchestrator/operations/index.ts';
+import { refreshKubeconfig } from '../../orchestrator/phases/fetch-kubeconfig.ts';
 import { serversOf, targetOf } from '../../orchestrator/phases/steps.ts';
 import { playbookFinished } from '../../orchestrator/waits/playbook-finished.ts';
 import { type CallContext, withDeadline } from '../../platform/call-context.ts';
@@ -132,7 +133,10 @@ export async function startRollback(
   const finished = withRunTools(ctx, deps, { run, reading, rollsBack: true }, async (working, execution) => {
     const result = await executeRollback(working, work, execution);
     removeDoneCleanups(deps, run.id);
-    if (result.status === 'rolled-back') keepInitialServer(deps, run);
+    if (result.status === 'rolled-back' && run.plan.changes?.some(({ role }) => role === 'server')) {
+      keepInitialServer(deps, run);
+      await refreshKubeconfig(ctx, execution.tools);
+    }
     return result;
   });
   const started = Promise.race([ready, finished.then(() => undefined)]);
@@ -278,7 +282,7 @@ async function readForRollback(
     const message = `Nothing was rolled back, because a removed node needs the bundle to rejoin: ${blocker.fact}.`;
     throw new MusterError('bundle-incomplete', message, { fix: blocker.fix });
   }
-  return { ...reading, desired: withChanges(reading.desired, plan.changes) };
+  return { ...reading, desired: withChanges({ ...reading.desired, drain: plan.drain }, plan.changes) };
 }
 
 /** Rolling back the join of a new initial server leaves the cluster without one. */

@@ -12,6 +12,8 @@ export interface HostState {
   readonly isUnitActive: boolean;
   /** systemd's id of the current start of the unit. */
   readonly invocationId: string;
+  /** By the host's clock, in milliseconds. Up to three seconds early. */
+  readonly startedAt: number;
   /** Configuration, environment, audit and admission files that changed after the service started. */
   readonly changedFiles: readonly string[];
   /** Between the effective configuration and the desired one. Empty if nothing is installed. */

@@ -42,8 +42,14 @@ const rules = {
   address: { number: 'F226', why: 'Nodes contact the join address when they start.' },
   extra: { number: EXTRA_MEMBER_RULE, why: 'Muster never removes a node that you did not name.' },
   certificate: { number: 'F228', why: 'A node with an expired certificate cannot reach the cluster.' },
+  shared: { number: 'F230', why: 'Some settings must be the same on all servers.' },
   unplanned: { number: 'F229', why: 'A run makes only the changes that its plan shows.' },
 } as const;
+
+const installedFirst = withCliHint(
+  'Apply the change to the installed nodes first',
+  'name them with `--limit`',
+);
 
 /** RKE2 and K3s renew a certificate at a start within this time of its expiry. Newer releases allow 120 days. */
 const RENEWAL_DAYS = 90;
@@ -74,6 +80,7 @@ export function checkChanges(input: ChangeCheckInput, { changes, unsafe }: Diffe
     ...checkOutage(input, changes),
     ...checkCapacity(input, changes),
     ...checkJoinAddress(input, changes),
+    ...checkSharedSettings(input, changes),
     ...checkExtraMembers(input),
     ...(isUnknown ? [unknownSettings(cluster, actual.apiProblem ?? '')] : []),
   ];
@@ -207,8 +214,7 @@ function checkJoinAddress(input: ConvergeInput, changes: readonly NodeChange[]):
     nodes.some((node) => node.role === 'server' && differs(node, 'apiAddress'))
   ) {
     const fact = `${joining.hostname} cannot join through ${cluster.apiAddress} before the servers have this address in their certificates`;
-    const fix = withCliHint('Apply the change to the installed nodes first', 'name them with `--limit`');
-    return [about(joining, rules.address, block(fact, fix))];
+    return [about(joining, rules.address, block(fact, installedFirst))];
   }
   const leaving = nodes.filter(
     (node) =>
@@ -241,6 +247,23 @@ function checkJoinAddress(input: ConvergeInput, changes: readonly NodeChange[]):
     : stranded.map((node) =>
         about(node, rules.address, block('it joins through a server that would be removed', fix)),
       );
+}
+
+/** A server whose values differ from the running servers' cannot join (K3s: CriticalControlArgs). */
+const sharedSetting =
+  /^variables\.(?:disable-(?:cloud-controller|helm-controller|kube-proxy|network-policy)|egress-selector-mode|embedded-registry|flannel-(?:ipv6-masq|external-ip)|supervisor-metrics)$/;
+
+function checkSharedSettings({ nodes, actual }: ConvergeInput, changes: readonly NodeChange[]): Finding[] {
+  const joining = changes.find(({ action, role }) => action === 'join' && role === 'server');
+  const changed = nodes
+    .flatMap(({ id }) => {
+      const host = actual.nodes.get(id)?.host;
+      return host?.status === 'read' ? host.differences : [];
+    })
+    .find(({ setting }) => sharedSetting.test(setting));
+  if (joining === undefined || changed === undefined) return [];
+  const fact = `${joining.hostname} cannot join before the other servers have the new value of ${changed.setting}`;
+  return [about(joining, rules.shared, block(fact, installedFirst))];
 }
 
 function checkExtraMembers({ nodes, actual, unwiped }: ChangeCheckInput): Finding[] {

@@ -64,6 +64,7 @@ function stateOf(node: Node, sample: NodeSample, hostsFile: string): NodeState {
     status: 'read',
     facts: factsWith(version),
     isUnitActive: true,
+    startedAt: 0,
     invocationId: `start-${node.hostname}`,
     changedFiles: [],
     differences: [],

@@ -27,7 +27,7 @@ const FORCE_GRACE_MS = 60_000;
 
 const forceFix = withCliHint(
   'To remove the node anyway, start a new run and force the drain',
-  'add `--force`',
+  '`muster remove NODE --force`',
 );
 
 /**
@@ -98,13 +98,15 @@ async function readPods(ctx: CallContext, api: ClusterApi, { node, evicted, wait
   const pods = listed.filter(
     ({ nodeName, isTerminating }) => waitsForExit || nodeName !== node.hostname || !isTerminating,
   );
-  return { pods, left: podsToEvict(node.hostname, pods) };
+  // A pod that tolerates the cordon may be recreated here. Evicting it again would never end.
+  const uids = new Set(evicted.map(({ uid }) => uid));
+  return { pods, left: podsToEvict(node.hostname, pods).filter(({ uid }) => uids.has(uid)) };
 }
 
 async function evictPods(ctx: CallContext, api: ClusterApi, state: Drain): Promise<CheckResult> {
   const { node, evicted } = state;
   const { pods, left } = await readPods(ctx, api, state);
-  const next = nextEvictions(node.hostname, pods);
+  const next = nextEvictions(node.hostname, pods).filter((pod) => left.includes(pod));
   const refused: Pod[] = [];
   for (const pod of next) {
     if ((await api.evict(ctx, pod)) === 'refused') refused.push(pod);

@@ -1,13 +1,18 @@
 import { isRemoval } from '../../../../shared/model/change.ts';
+import type { StepId } from '../../../../shared/model/ids.ts';
 import type { Node } from '../../../../shared/model/node.ts';
+import { traitsOf } from '../../../../shared/rules/cluster/distributions.ts';
+import { clusterDataOf } from '../../../../shared/rules/cluster/existing-cluster.ts';
 import { count } from '../../../../shared/words/grammar.ts';
 import { phaseText } from '../../../../shared/words/phases.ts';
 import type { CallContext } from '../../../platform/call-context.ts';
 import { isSelected } from '../../engine/limit.ts';
 import type {
+  ApplyResult,
   ChangingPhase,
   CheckResult,
   Desired,
+  PhaseRollback,
   ReadOnlyPhase,
   ReadTools,
   Step,
@@ -38,19 +43,23 @@ import {
 } from '../../phases/roll-back-nodes.ts';
 import { stageBundle, uploadBundle } from '../../phases/stage-bundle.ts';
 import {
+  applyEach,
   changedNodes,
   clusterStep,
   currentNodes,
   inBatches,
   initialServerOf,
   type Named,
+  nodeOf,
   oneByOne,
   selectedAgentsOf,
   serversOf,
+  targetOf,
 } from '../../phases/steps.ts';
-import { serverVotes } from '../../waits/etcd.ts';
+import { readMembers, serverVotes } from '../../waits/etcd.ts';
 import { firstUnmet } from '../../waits/first-unmet.ts';
 import { findNode, nodeReady } from '../../waits/node-conditions.ts';
+import { drain, uncordonAfterFailure } from './drain.ts';
 
 const joining = {
   kind: 'change',
@@ -100,6 +109,7 @@ export const installInitialServer: ChangingPhase = {
     return previewPlaybook(ctx, batch, tools, { ...options, ...tokens, needs: stageBundle.title });
   },
   run: async (ctx, batch, tools) => {
+    await startStoppedServers(ctx, batch, tools);
     const options = await initialServerPlaybook(ctx, batch, tools);
     if (options.playbook === 'install_joining_servers') await removeReplacedNodes(ctx, batch, tools);
     if (options.token !== undefined) return runPlaybook(ctx, batch, tools, options);
@@ -112,7 +122,7 @@ export const installInitialServer: ChangingPhase = {
     ...(await installedBefore(ctx, step, tools)),
     clusterExisted: (await tools.liveCluster(ctx)).isReachable || wasInstalled(tools.desired),
   }),
-  rollback: { ...initialServerRollback, installStage: 'none' },
+  rollback: { ...withDrain(initialServerRollback), installStage: 'none' },
 };
 
 /** By typing its name, the user has confirmed that the earlier cluster no longer exists. */
@@ -120,7 +130,63 @@ function wasInstalled({ cluster, mayCreateCluster }: Desired): boolean {
   return cluster.installStage !== 'none' && mayCreateCluster !== true;
 }
 
+/** Without quorum, a server that is started alone waits for the others forever (k3s-io/k3s#4746), so they are started with it. */
+async function startStoppedServers(
+  ctx: CallContext,
+  batch: readonly Step[],
+  tools: WriteTools,
+): Promise<void> {
+  const { desired } = tools;
+  const stopped = (desired.changes ?? [])
+    .filter(
+      ({ action, role, nodeId }) => action === 'repair' && role === 'server' && !isSkipped(desired, nodeId),
+    )
+    .filter(({ nodeId }) => !batch.some((step) => step.nodeId === nodeId))
+    .map(({ nodeId }) => tools.nodeById(nodeId))
+    .filter(
+      ({ facts }) => facts !== null && clusterDataOf(desired.cluster.distribution, facts)?.hasDatastore,
+    );
+  if (stopped.length === 0 || (await readMembers(ctx, tools)) !== null) return;
+  const argv = [
+    'systemctl',
+    'start',
+    '--no-block',
+    '--',
+    `${traitsOf(desired.cluster.distribution).units.server}.service`,
+  ];
+  for (const server of stopped) {
+    ctx.log.info(`Starting ${server.hostname} too, because etcd has no quorum without it`);
+    await (await tools.hosts.writer(ctx, targetOf(desired, server))).exec(ctx, { argv, sudo: true });
+  }
+}
+
+/** A node that joined a running cluster may have workloads by now, so its rollback starts with a drain. */
+function withDrain(rollback: PhaseRollback): PhaseRollback {
+  return {
+    ...rollback,
+    undo: async (ctx, batch, tools) => {
+      const live = tools.desired.changes === undefined ? null : await tools.liveCluster(ctx);
+      const ready = batch.filter(
+        (step) => live !== null && nodeReady(live, nodeOf(step), tools.desired.cluster).state === 'met',
+      );
+      const results = new Map<StepId, ApplyResult>();
+      try {
+        for (const [id, result] of await applyEach(ready, 1, (step) => drain(ctx, step, tools)))
+          if (!result.ok) results.set(id, result);
+        const drained = batch.filter(({ id }) => !results.has(id));
+        for (const [id, result] of drained.length === 0 ? [] : await rollback.undo(ctx, drained, tools))
+          results.set(id, result);
+        return results;
+      } finally {
+        for (const step of ready)
+          if (results.get(step.id)?.ok !== true) await uncordonAfterFailure(ctx, nodeOf(step), tools);
+      }
+    },
+  };
+}
+
 export async function installServers(ctx: CallContext, batch: readonly Step[], tools: WriteTools) {
+  await startStoppedServers(ctx, batch, tools);
   await removeReplacedNodes(ctx, batch, tools);
   const access = await serverAccess(ctx, batch, tools);
   return runPlaybook(ctx, batch, tools, { playbook: 'install_joining_servers', ...access });
@@ -152,7 +218,7 @@ export const joinServers: ChangingPhase = {
       needs: stageBundle.title,
     }),
   run: installServers,
-  rollback: { ...joiningServersRollback, installStage: 'joining-servers' },
+  rollback: { ...withDrain(joiningServersRollback), installStage: 'joining-servers' },
 };
 
 const joiningAgents = {
@@ -165,7 +231,7 @@ const joiningAgents = {
       needs: stageBundle.title,
     }),
   run: installAgents,
-  rollback: { ...agentsRollback, installStage: 'agents' },
+  rollback: { ...withDrain(agentsRollback), installStage: 'agents' },
 } as const satisfies Partial<ChangingPhase>;
 
 const agentTitle = (node: Named) => `Join agent ${node.hostname}`;

@@ -20,7 +20,13 @@ import type {
 } from '../../engine/phase.ts';
 import { isSkipped } from '../../engine/run-state.ts';
 import { apiIsReady, nodeJoined, runPlaybook, serverMayJoin } from '../../phases/distribution-node.ts';
-import { leaveAndStop, readNode, removeNode, removeUnreachableNode } from '../../phases/leave-cluster.ts';
+import {
+  leaveAndStop,
+  readNode,
+  removedFromCluster,
+  removeNode,
+  removeUnreachableNode,
+} from '../../phases/leave-cluster.ts';
 import { hostIsClean } from '../../phases/roll-back-nodes.ts';
 import { uploadBundle } from '../../phases/stage-bundle.ts';
 import {
@@ -32,7 +38,7 @@ import {
   previewChanges,
   targetOf,
 } from '../../phases/steps.ts';
-import { readMembers, serverMayLeave } from '../../waits/etcd.ts';
+import { serverMayLeave } from '../../waits/etcd.ts';
 import { firstUnmet } from '../../waits/first-unmet.ts';
 import { conditionOf, isCordonedByMuster, nodeReady } from '../../waits/node-conditions.ts';
 import { drain, uncordon, uncordonAfterFailure } from './drain.ts';
@@ -61,7 +67,7 @@ function removalPhase(stage: Stage, text: typeof phaseText.removeAgents): Changi
     preview: async (_ctx, batch, { desired }) => previewChanges(desired, batch, 'remove', 'remove-dead'),
     before: async (ctx, step, tools) => {
       const found = await readNode(ctx, nodeOf(step), tools);
-      return { patch: customLabels(found ?? { labels: {}, taints: [] }) };
+      return { patch: customLabels(found ?? { labels: {}, taints: [] }), uid: found?.uid ?? null };
     },
     run: (ctx, batch, tools) =>
       applyEach(batch, 1, (step) => remove(withFields(ctx, { node: nodeOf(step).hostname }), step, tools)),
@@ -171,8 +177,11 @@ async function uninstall(
 ): Promise<void> {
   const node = nodeOf(step);
   requireApplied(await runPlaybook(ctx, [step], tools, { playbook }));
-  // Its service may have registered the node again before it stopped.
-  await removeNode(ctx, node, tools);
+  // Its service may have registered the node again before it stopped, and the API may have been unreachable until now.
+  await waitFor(ctx, step, tools, async (checking) => {
+    await removeNode(checking, node, tools);
+    return removedFromCluster(checking, node, tools, await tools.liveCluster(checking));
+  });
   await waitFor(ctx, step, tools, (checking) => hostIsClean(checking, step, tools));
   // Later phases decide from the facts whether the host has the cluster's data.
   tools.saveFacts(
@@ -221,11 +230,9 @@ async function bringBack(ctx: CallContext, step: UndoStep, tools: WriteTools): P
   }
   const placement = { clusterId: desired.cluster.id, role };
   const node = { ...saved, role };
-  const members = role === 'server' ? await readMembers(ctx, tools) : null;
-  const hasMember = members === null || members.some(({ name }) => name === node.hostname);
-  const neverLeft =
-    saved.reassignment !== null && hasMember && (await readNode(ctx, node, tools))?.deleting === false;
-  if (neverLeft && isOccupied(saved.status) && (await isInstalledNow(ctx, { ...step, node }, tools))) {
+  const found = await readNode(ctx, node, tools);
+  // Whatever state its service is in: the host still has the data that the drain protected.
+  if (found !== undefined && found.uid === step.before.uid && !found.deleting) {
     await uncordon(ctx, node, tools);
     return nodeStatuses.place(node.id, { ...placement, status: 'active' });
   }
@@ -239,11 +246,6 @@ async function bringBack(ctx: CallContext, step: UndoStep, tools: WriteTools): P
   await reinstall(ctx, { ...step, node: tools.nodeById(node.id) }, tools);
   await applyPatch(ctx, step, labelPatchSchema.parse(step.before.patch), tools);
   nodeStatuses.finish(node.id, 'active');
-}
-
-/** A service can register its node again just before it is stopped, so a Node object alone proves nothing. */
-async function isInstalledNow(ctx: CallContext, step: Step, tools: ReadTools): Promise<boolean> {
-  return (await nodeJoined(ctx, step, tools)).state === 'met';
 }
 
 async function reinstall(ctx: CallContext, step: Step, tools: WriteTools): Promise<void> {

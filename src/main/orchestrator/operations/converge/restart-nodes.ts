@@ -10,6 +10,7 @@ import type { WriteRunner } from '../../../ports/hosts.ts';
 import type { ChangingPhase, CheckResult, ReadTools, Step, WriteTools } from '../../engine/phase.ts';
 import { desiredSettingsOf, readSettings } from '../../phases/actual-state.ts';
 import { nodeJoined } from '../../phases/distribution-node.ts';
+import { readNode } from '../../phases/leave-cluster.ts';
 import {
   applyEach,
   changedNodes,
@@ -22,7 +23,7 @@ import {
 } from '../../phases/steps.ts';
 import { serverMayRestart } from '../../waits/etcd.ts';
 import { firstUnmet } from '../../waits/first-unmet.ts';
-import { nodeReady } from '../../waits/node-conditions.ts';
+import { conditionOf, nodeReady } from '../../waits/node-conditions.ts';
 
 /** The batch size limits the agents. */
 const PARALLEL_NODES = 50;
@@ -97,7 +98,23 @@ function isBack(ctx: CallContext, step: Step, tools: ReadTools): Promise<CheckRe
   return firstUnmet([
     () => nodeJoined(ctx, step, tools),
     async () => nodeReady(await tools.liveCluster(ctx), nodeOf(step), tools.desired.cluster),
+    () => kubeletHasReported(ctx, nodeOf(step), tools),
   ]);
+}
+
+/** A node stays Ready for most of a minute after its kubelet has died, and the unit of RKE2 is active without one. */
+async function kubeletHasReported(ctx: CallContext, node: Node, tools: ReadTools): Promise<CheckResult> {
+  const { startedAt } = await readSettings(ctx, node, tools);
+  const found = await readNode(ctx, node, tools);
+  const heartbeat = found === undefined ? null : (conditionOf(found, 'Ready')?.lastHeartbeatTime ?? null);
+  if (heartbeat !== null && Date.parse(heartbeat) >= startedAt)
+    return { state: 'met', evidence: 'restarted, Ready' };
+  return {
+    state: 'pending',
+    waitingFor: `the kubelet on ${node.hostname}`,
+    reason: 'it has not reported since the restart',
+    fix: `Check the kubelet's arguments, and its log on ${node.hostname}.`,
+  };
 }
 
 /** A server may keep its stored certificate although `tls-san` has changed (k3s-io/k3s#4149). */
