@@ -106,18 +106,8 @@ async function demo(ctx: CallContext, home: string): Promise<number> {
   const real = options.standIn ? null : await realK3s(ctx);
   if (real === null) log("Using the lab's stand-in for K3s, which runs the real Kubernetes.");
   const pack = (within: CallContext) => packDistribution(within, { distribution: 'k3s', version: VERSION });
-  const servers = options.ha || options.dayTwo ? 3 : 1;
-  log(`booting ${servers === 3 ? '3 servers' : '1 server (for 3, add --ha)'} and 2 agents`);
   try {
-    // A demo that was killed has left its hosts, with a cluster on them.
-    await removeLab(options.name, ctx);
-    const lab = await createLab({
-      name: options.name,
-      servers,
-      agents: 2,
-      bare: options.dayTwo ? 1 : 0,
-      context: ctx,
-    });
+    const lab = await bootHosts(ctx);
     const site = await writeSiteFile(lab, home);
     if (real === null && interactive && !options.dayTwo && !existsSync(await kubernetesPath())) {
       log('Kubernetes must be compiled first. Meanwhile, import the site in the app and look around.');
@@ -139,6 +129,14 @@ async function demo(ctx: CallContext, home: string): Promise<number> {
     // Cleanup needs its own context, because the other one may be aborted.
     await removeLab(options.name);
   }
+}
+
+async function bootHosts(ctx: CallContext): Promise<Lab> {
+  const servers = options.ha || options.dayTwo ? 3 : 1;
+  log(`booting ${servers === 3 ? '3 servers' : '1 server (for 3, add --ha)'} and 2 agents`);
+  // A demo that was killed has left its hosts, with a cluster on them.
+  await removeLab(options.name, ctx);
+  return createLab({ name: options.name, servers, agents: 2, bare: options.dayTwo ? 1 : 0, context: ctx });
 }
 
 async function install(home: string, site: { path: string; text: string }, isReal: boolean): Promise<number> {

@@ -239,7 +239,7 @@ export function stayingServers({ nodes }: DesiredSettings): readonly Node[] {
   return stayingNodes(nodes).filter(({ role }) => role === 'server');
 }
 
-function addressesOf({ internalIp, externalIp, hostname }: Node): readonly string[] {
+export function addressesOf({ internalIp, externalIp, hostname }: Node): readonly string[] {
   return [internalIp, externalIp ?? [], hostname].flat();
 }
 

@@ -2,6 +2,7 @@ import { MusterError } from '../../shared/model/error.ts';
 import { traitsOf } from '../../shared/rules/cluster/distributions.ts';
 import type { DesiredSettings, InstalledSettings } from '../ports/installed-settings.ts';
 import {
+  addressesOf,
   asSettings,
   compareSettings,
   configOf,
@@ -44,22 +45,25 @@ function parseConfig(text: string): Settings {
 function joinSettings(main: Settings, desired: DesiredSettings): Settings {
   const { cluster, node } = desired;
   if (node.role === 'server' && main.server === undefined) return {};
-  const present = joinAddress(main);
-  const servers = stayingServers(desired);
-  const isServer =
-    present !== null &&
-    servers.some((each) => [each.internalIp, each.externalIp, each.hostname].includes(present));
-  const other = servers
-    .filter(({ id }) => id !== node.id && desired.unavailable?.has(id) !== true)
-    .toSorted((a, b) => Number(b.isInitial) - Number(a.isInitial))[0];
-  const keeps = isServer && (node.role === 'server' || cluster.apiAddress === null);
-  const address = keeps ? present : (cluster.apiAddress ?? other?.internalIp ?? null);
-  if (address === null && node.role === 'agent')
-    return main.server === undefined ? {} : { server: main.server };
+  const address = chooseJoinAddress(joinAddress(main), desired);
+  if (address !== null) {
+    const host = address.includes(':') ? `[${address}]` : address;
+    return { server: `https://${host}:${traitsOf(cluster.distribution).supervisorPort}` };
+  }
+  if (node.role === 'agent') return { server: main.server ?? null };
   // The only server left is configured like an initial server. Both keys are ignored while it has its data.
-  if (address === null) return cluster.distribution === 'k3s' ? { 'cluster-init': true } : {};
-  const host = address.includes(':') ? `[${address}]` : address;
-  return { server: `https://${host}:${traitsOf(cluster.distribution).supervisorPort}` };
+  return cluster.distribution === 'k3s' ? { 'cluster-init': true } : {};
+}
+
+/** Null if there is no other server to join through. */
+function chooseJoinAddress(present: string | null, desired: DesiredSettings): string | null {
+  const { cluster, node, unavailable } = desired;
+  const servers = stayingServers(desired);
+  const isServer = present !== null && servers.some((each) => addressesOf(each).includes(present));
+  if (isServer && (node.role === 'server' || cluster.apiAddress === null)) return present;
+  const others = servers.filter(({ id }) => id !== node.id && unavailable?.has(id) !== true);
+  const other = others.find(({ isInitial }) => isInitial) ?? others[0];
+  return cluster.apiAddress ?? other?.internalIp ?? null;
 }
 
 /** A file from another source is never changed. */

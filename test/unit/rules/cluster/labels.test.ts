@@ -50,7 +50,7 @@ describe('a label patch', () => {
       ['set label zone=a', 'set taint gpu:NoSchedule'],
     ],
     ['sets a label with an empty value', 'edge=', '', '', ['set label edge=']],
-  ])('%s', (_, desired, managed, live, lines) => {
+  ])('%s', (_, ...[desired, managed, live, lines]) => {
     expect(describePatch(labelPatch(labelled(desired), labelled(managed), labelled(live)))).toEqual(lines);
   });
 
