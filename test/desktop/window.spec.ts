@@ -77,7 +77,7 @@ test.describe('closing the window', () => {
     await requestClose(desktop);
     process.kill((await desktop.window(QUESTION)).pid, 'SIGTERM');
     await exited(desktop);
-    expect(await status(desktop)).toContain('uninstall cancelled');
+    expect(await status(desktop)).toContain('Uninstall, cancelled');
   });
 
   test('a second Ctrl-C ends an app that does not finish quitting', async ({ desktop }) => {
@@ -157,7 +157,7 @@ test('a crashed page returns to its screen, and the dialog after a second crash 
   process.kill(second, 'SIGKILL');
   const question = await desktop.window(/^Muster crashed$/);
   host.fail();
-  await expect.poll(() => status(desktop)).toContain('uninstall failed');
+  await expect.poll(() => status(desktop)).toContain('Uninstall, failed');
   await desktop.press(question, 'Return');
   await desktop.window(/^edge: failed/);
 });

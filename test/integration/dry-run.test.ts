@@ -104,7 +104,7 @@ describe.skipIf(!isRoot)('a dry run (skipped without root: hosts need it)', () =
   test('prints the same result as text', async () => {
     const { code, stdout } = await cli.run(['up', site, '--dry-run']);
     expect(code).toBe(0);
-    expect(stdout).toMatch(/^Dry run: install of cluster edge\. Nothing will be changed\.$/m);
+    expect(stdout).toMatch(/^Dry run: Apply edge\. Nothing will be changed\.$/m);
     expect(stdout).toMatch(/^ {6}server-1 {2}would change: .*Set kernel parameters at boot/m);
     expect(stdout).toMatch(/^ {10}\+-net\.ipv4\.ip_forward = 1$/m);
     expect(stdout).toMatch(/^ {6}agent-1 {2}unknown until "Install initial server" is done$/m);

@@ -11,6 +11,11 @@ export type OperationInfo = OperationDeclaration<OperationId>;
 /** Used when a request or a link names no operation. */
 export const defaultOperation: OperationId = install.id;
 
+/** The name that users see. A saved run may have an id that this version does not know. */
+export function operationTitle(id: string): string {
+  return operationList.find((candidate) => candidate.id === id)?.title ?? id;
+}
+
 export function operationInfo(id: OperationId): OperationInfo {
   const operation = operationList.find((candidate) => candidate.id === id);
   if (operation === undefined) throw new Error(`Unknown operation: ${id}`);

@@ -217,7 +217,7 @@ const dryRunStatus: Readonly<Record<DryRunStatus, string>> = {
 export const dryRunText = {
   status: dryRunStatus,
   heading: (operation: string, cluster: string) =>
-    `Dry run: ${operation} of cluster ${cluster}. Nothing will be changed.`,
+    `Dry run: ${operation} ${cluster}. Nothing will be changed.`,
   sameDiff: (host: string) => `(same diff as on ${host})`,
   nothingToDo: (steps: number) => `Nothing to do: no change in ${count(steps, 'step', 'steps')}.`,
   summary: ({ wouldChange, unknown, unchanged }: DryRunSummary) => {

@@ -141,7 +141,7 @@ function instructionInApp(step: CommandAction, shownRun: RunId | undefined): str
 function confirmNewCluster(shownRun: RunId | undefined): string {
   const select = `select "${fixText.labels['new-cluster']}" on ${RUN_SCREEN}`;
   return shownRun === undefined
-    ? `start the install on ${PLAN_SCREEN}. When preflight blocks the run, ${select}`
+    ? `start the run on ${PLAN_SCREEN}. When preflight blocks the run, ${select}`
     : select;
 }
 

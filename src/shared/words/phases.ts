@@ -41,7 +41,7 @@ const phases = {
     purpose: 'Save an etcd snapshot on a server, and an encrypted copy with the server token on this laptop.',
     undo: 'The snapshot is kept.',
     skipWarning:
-      'If you skip this phase and the change costs etcd its data, only an older snapshot can restore it.',
+      'If you skip this phase and etcd loses its data, only an older snapshot can restore the data.',
   },
   removeDeadNodes: {
     title: 'Remove dead nodes',

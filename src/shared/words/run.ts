@@ -204,7 +204,7 @@ export const notificationText: Readonly<Record<RunStatus, string | null>> = {
   'rolling-back': null,
   done: 'All phases are done.',
   unchanged: 'No changes were needed.',
-  'rolled-back': 'Everything that existed before this run is kept.',
+  'rolled-back': 'The rollback is done.',
   cancelled: 'You can resume the run.',
   paused: 'Resume the run to continue.',
   stopped: 'You can resume the run.',

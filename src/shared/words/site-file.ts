@@ -29,7 +29,7 @@ export const siteFileText = {
     adds: 'new',
     changes: 'changed',
     leaves: 'removed',
-    stays: 'kept (no longer in the file, but still installed)',
+    stays: 'no longer in the file (kept until it is uninstalled)',
     trusts: 'to accept',
   },
   subjects: { site: 'site', host: 'host', cluster: 'cluster', credential: 'login', 'host-key': 'host key' },

@@ -129,8 +129,8 @@ describe('muster runs', () => {
     database.journal.setPhase(sampleRunId('run-2'), 'prepare', 'running');
     expect((await muster('runs')).out.split('\n')).toEqual([
       'run    cluster  operation  status   started                   took  stopped at',
-      'run-2  lab      install    running  2026-03-01T08:01:13.400Z  -     Do prepare',
-      'run-1  lab      install    failed   2026-03-01T08:00:00.000Z  13 s  Do prepare: server-2 broke [U+001B][2J',
+      'run-2  lab      Apply      running  2026-03-01T08:01:13.400Z  -     Do prepare',
+      'run-1  lab      Apply      failed   2026-03-01T08:00:00.000Z  13 s  Do prepare: server-2 broke [U+001B][2J',
       '',
     ]);
     expect((await muster('runs', 'lab', '--limit', '1')).out).not.toContain('run-1');
@@ -168,7 +168,7 @@ describe('muster show', () => {
     stoppedRun();
     const owner = currentHolder();
     expect((await muster('show', 'run-1')).out.split('\n')).toEqual([
-      'Run run-1: install of cluster lab, failed',
+      'Run run-1: Apply lab, failed',
       `  started 2026-03-01T08:00:00.000Z, by process ${owner.pid} on ${owner.host}; took 13 s`,
       '  server-2 broke [U+001B][2J',
       '  -> Fix it.',
@@ -288,8 +288,8 @@ describe('the process of a run', () => {
     ['it is running', {}, 'running'],
   ])('is reported correctly when %s', async (_what, owner, words) => {
     database.journal.begin(sampleRun('run-1', { owner: { ...currentHolder(), ...owner } }));
-    expect((await muster('status')).out).toContain(`last run: install ${words}, 2026`);
-    expect((await muster('show')).out).toContain(`install of cluster lab, ${words}\n`);
+    expect((await muster('status')).out).toContain(`last run: Apply, ${words}, 2026`);
+    expect((await muster('show')).out).toContain(`Apply lab, ${words}\n`);
     expect((await muster('runs')).out).toContain(`  ${words}  2026`);
     const result = JSON.parse((await muster('--json', 'status')).out);
     expect(result.clusters[0].run.status).toBe(words.split(/[ ,]/)[0]);

@@ -198,7 +198,7 @@ describe('a gate that keeps nodes from joining', () => {
     });
     expect(await serverMayJoin(rootContext(), [stepOn(joining)], tools)).toMatchObject({
       state: 'pending',
-      waitingFor: 's4 to be safe to join etcd',
+      waitingFor: 'a safe time for s4 to join etcd',
       fix: ['Start s1 again.', commandStep('If a server is permanently lost', 'remove', 's1')],
     });
   });

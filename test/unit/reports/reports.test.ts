@@ -197,12 +197,12 @@ describe('the preflight', () => {
   const verdict = (found: Parameters<typeof preflight>[0]) =>
     renderer.preflight(preflight(found), noRedaction).markdown.split('\n')[4];
 
-  it('starts with whether the hosts are ready to install', () => {
+  it('starts with whether the hosts are ready', () => {
     const [ok, warn] = findings;
     if (ok === undefined || warn === undefined) throw new Error('the sample lacks findings');
-    expect(verdict([ok, warn, blocking])).toBe('> **Not ready to install**');
-    expect(verdict([ok, warn])).toBe('> **Ready to install, with warnings**');
-    expect(verdict([ok])).toBe('> **Ready to install**');
+    expect(verdict([ok, warn, blocking])).toBe('> **Not ready to apply**');
+    expect(verdict([ok, warn])).toBe('> **Ready to apply, with warnings**');
+    expect(verdict([ok])).toBe('> **Ready to apply**');
   });
 
   it('lists blockers before warnings, and passed checks in one table', () => {

@@ -71,15 +71,15 @@ describe('a damaged row of the journal', () => {
     damage(`UPDATE runs SET plan = ${plan} WHERE id = 'run-2'`);
     const runs = await muster('runs');
     expect(runs.code).toBe(0);
-    expect(runs.out).toMatch(/run-2 +lab +install +failed .*unreadable: /);
-    expect(runs.out).toMatch(/run-1 +lab +install +done/);
+    expect(runs.out).toMatch(/run-2 +lab +Apply +failed .*unreadable: /);
+    expect(runs.out).toMatch(/run-1 +lab +Apply +done/);
     const show = await muster('show', 'run-2');
     expect(show.out).toMatch(/1\. prepare +failed/);
     expect(show.out).toMatch(/server-1 +failed .*It broke\./);
     expect(show.out).toMatch(/run: plan[\s\S]*-> .*`muster db verify`/);
     expect((await muster('show', 'run-1')).out).not.toContain('cannot be read');
     expect((await muster('logs', 'run-2')).out).toContain('step failed: It broke.');
-    expect((await muster('status')).out).toContain('last run: install failed');
+    expect((await muster('status')).out).toContain('last run: Apply, failed');
     const verify = await muster('db', 'verify');
     expect(verify).toMatchObject({ code: 6, out: expect.stringContaining('runs run-2') });
     expect(count('runs')).toBe(2);
@@ -117,7 +117,7 @@ describe('a damaged row of the journal', () => {
     expect(database.journal.headers({ runId: sampleRunId('run-3') })).toMatchObject([
       { status: 'interrupted', owner: null },
     ]);
-    expect((await muster('runs')).out).toMatch(/run-3 +lab +install +interrupted .*unreadable: owner/);
+    expect((await muster('runs')).out).toMatch(/run-3 +lab +Apply +interrupted .*unreadable: owner/);
   });
 
   it('is copied aside if the database is writable', () => {
@@ -150,7 +150,7 @@ it('setting the clock back does not reorder runs or make durations negative', as
   journal.begin(sampleRun('run-a', { startedAt: at(), owner: currentHolder() }));
   expect(journal.runsOf(null).map(({ id }) => id)).toEqual(['run-a', 'run-b']);
   expect(journal.headers().map(({ id }) => id)).toEqual(['run-a', 'run-b']);
-  expect((await muster('status')).out).toContain('last run: install running');
+  expect((await muster('status')).out).toContain('last run: Apply, running');
   const { out } = await muster('show', 'run-b');
   expect(out).not.toMatch(/-\d+(?:\.\d)? (?:s|min|h)\b/);
   expect(out).toContain("took 0.0 s (the laptop's clock was set back during the run)");

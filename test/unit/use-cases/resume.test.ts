@@ -226,7 +226,7 @@ describe('resuming', () => {
     const resume = ['resume', 'edge', '--accept', 'laptop'];
     const unconfirmed = await runCliInProcess(database.directory, resume);
     expect(unconfirmed).toMatchObject({ code: 2, err: expect.stringContaining('--yes edge') });
-    expect(unconfirmed.out).toContain(`Run ${id}: uninstall of cluster edge, started `);
+    expect(unconfirmed.out).toContain(`Run ${id}: Uninstall edge, started `);
     expect(unconfirmed.out).toContain('Resuming UNINSTALLS cluster edge and deletes its data.');
     const wrong = await runCliInProcess(database.directory, [...resume, '--yes', 'harbour']);
     expect(wrong).toMatchObject({ code: 130, out: expect.stringContaining('Nothing was changed.') });

@@ -266,7 +266,7 @@ describe('while a dead server is skipped', () => {
     expect(await apiIsReady(ctx, joining('a1'), tools)).toMatchObject({ state: 'met' });
     const verdict = await serverMayJoin(ctx, joining('s4'), tools);
     expect(verdict.state === 'failed' ? verdict.error.message : '').toBe(
-      's4 is not safe to join etcd: etcd accepts no new member while a voter is unhealthy: s3.',
+      's4 cannot safely join etcd: etcd accepts no new member while a voter is unhealthy: s3.',
     );
   });
 });

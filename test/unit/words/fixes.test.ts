@@ -83,7 +83,7 @@ const cases: readonly [step: FixStep, cli: string, app: string][] = [
   [
     commandStep('If it is new', 'up', 'site.yaml', '--new-cluster', 'edge'),
     'If it is new, run `muster up site.yaml --new-cluster edge`.',
-    'If it is new, start the install on the Plan screen. When preflight blocks the run, select "Confirm a new cluster…" on the Run screen.',
+    'If it is new, start the run on the Plan screen. When preflight blocks the run, select "Confirm a new cluster…" on the Run screen.',
   ],
   [
     commandStep('To remove it', 'remove', 'a1'),
@@ -113,7 +113,7 @@ const cases: readonly [step: FixStep, cli: string, app: string][] = [
   [
     { action: 'resume', args: ['--new-cluster', 'edge'] },
     'To continue, run `muster resume --new-cluster edge`.',
-    'To continue, start the install on the Plan screen. When preflight blocks the run, select "Confirm a new cluster…" on the Run screen.',
+    'To continue, start the run on the Plan screen. When preflight blocks the run, select "Confirm a new cluster…" on the Run screen.',
   ],
   [
     { action: 'resume', args: ['--without', 's3'] },

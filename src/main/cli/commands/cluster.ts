@@ -3,6 +3,7 @@ import { resolve } from 'node:path';
 import type { Command } from 'commander';
 import { MusterError } from '../../../shared/model/error.ts';
 import { commandStep } from '../../../shared/model/fix.ts';
+import { operationTitle } from '../../../shared/operations/index.ts';
 import { cleanupText } from '../../../shared/rules/runs/cleanup.ts';
 import { describeLockOwner } from '../../../shared/rules/runs/lock.ts';
 import { oneLine } from '../../../shared/rules/text/plain-text.ts';
@@ -70,7 +71,8 @@ async function status(command: CommandContext): Promise<ExitCode> {
       );
     }
     for (const cleanup of cleanups) command.print(clusterText.cleanup(oneLine(cleanupText(cleanup))));
-    if (run !== null) command.print(`  last run: ${run.operation} ${runStatusLine(run)}, ${run.startedAt}`);
+    if (run !== null)
+      command.print(`  last run: ${operationTitle(run.operation)}, ${runStatusLine(run)}, ${run.startedAt}`);
   }
   return exitCodes.ok;
 }

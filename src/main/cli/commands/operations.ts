@@ -2,7 +2,12 @@ import { type Command, InvalidArgumentError, Option } from 'commander';
 import { drainOptionsSchema } from '../../../shared/model/change.ts';
 import type { Cluster } from '../../../shared/model/cluster.ts';
 import type { Plan } from '../../../shared/model/plan.ts';
-import { type OperationId, type OperationInfo, operationList } from '../../../shared/operations/index.ts';
+import {
+  type OperationId,
+  type OperationInfo,
+  operationList,
+  operationTitle,
+} from '../../../shared/operations/index.ts';
 import type { ConfirmationText, OperationOption } from '../../../shared/operations/operation.ts';
 import { LAST_AGENT_RULE } from '../../../shared/rules/converge/check-changes.ts';
 import { isBlocked } from '../../../shared/rules/preflight/preflight.ts';
@@ -220,7 +225,7 @@ export async function showDryRun(
   const { hostKeys } = app.deps.stores;
   const known = hostKeys.all().length;
   const formatLine = createDryRunFormatter();
-  command.print(dryRunText.heading(request.operation, clusterName));
+  command.print(dryRunText.heading(operationTitle(request.operation), clusterName));
   const result = await dryRun(ctx, app.deps, request, (line) => {
     command.print(...formatLine(line));
     command.json({ type: 'dry-run-line', line });

@@ -2,6 +2,7 @@ import { resolve } from 'node:path';
 import type { Command } from 'commander';
 import type { Finding } from '../../../shared/model/finding.ts';
 import type { Plan } from '../../../shared/model/plan.ts';
+import { operationTitle } from '../../../shared/operations/index.ts';
 import { help, preflightText } from '../../../shared/words/cli.ts';
 import { readDesired } from '../../use-cases/clusters/desired.ts';
 import { preflightReport, runPreflight } from '../../use-cases/runs/preflight.ts';
@@ -82,7 +83,7 @@ async function check(command: CommandContext, args: CheckArguments): Promise<Exi
 }
 
 function planLines(plan: Plan): string[] {
-  const lines = [`Plan: ${plan.operation} of cluster ${plan.clusterName}`];
+  const lines = [`Plan: ${operationTitle(plan.operation)} ${plan.clusterName}`];
   for (const [index, phase] of plan.phases.entries()) {
     lines.push('', `${String(index + 1).padStart(2)}. ${phase.title}: ${phase.purpose}`);
     for (const batch of phase.batches) {

@@ -1,5 +1,6 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { type ResumeChangeName, resumeChangeNameSchema } from '../../../shared/model/run.ts';
+import { operationTitle } from '../../../shared/operations/index.ts';
 import { oneLine } from '../../../shared/rules/text/plain-text.ts';
 import { confirmText, help, resumeText } from '../../../shared/words/cli.ts';
 import { describeRunStatus } from '../../../shared/words/status.ts';
@@ -74,7 +75,7 @@ async function resume(command: CommandContext, args: ResumeArguments): Promise<E
 
 function resumeLines({ run, point, changes, uninstalls }: ResumeOffer): string[] {
   return [
-    `Run ${run.id}: ${run.operation} of cluster ${run.plan.clusterName}, started ${run.startedAt}.`,
+    `Run ${run.id}: ${operationTitle(run.operation)} ${run.plan.clusterName}, started ${run.startedAt}.`,
     resumeText.status(describeRunStatus(run), stopReason(run)),
     ...pointLines(point, run.plan.phases.length),
     ...changes.map((change) => `Accepted (${change.name}): ${oneLine(change.what)}`),

@@ -6,6 +6,7 @@ import {
   type RollbackPlan,
   stepsToUndo,
 } from '../../../shared/model/rollback.ts';
+import { operationTitle } from '../../../shared/operations/index.ts';
 import { cleanupText } from '../../../shared/rules/runs/cleanup.ts';
 import { oneLine } from '../../../shared/rules/text/plain-text.ts';
 import { help, rollbackText, runEndText } from '../../../shared/words/cli.ts';
@@ -68,7 +69,7 @@ async function rollback(command: CommandContext, args: RollbackArguments): Promi
   const offer = readRollback(command.app.deps, args);
   const { run, plan } = offer;
   command.print(
-    `Rollback plan for run ${run.id} (${run.operation}, ${describeRunStatus(run)}) of cluster ${plan.clusterName}:`,
+    `Rollback plan for run ${run.id} (${operationTitle(run.operation)}, ${describeRunStatus(run)}) of cluster ${plan.clusterName}:`,
     '',
   );
   if (args.dryRun) return dryRun(command, offer);

@@ -1,5 +1,6 @@
 import type { WireError } from '../../../shared/model/error.ts';
 import { runStatusSchema } from '../../../shared/model/run.ts';
+import { operationTitle } from '../../../shared/operations/index.ts';
 import { oneLine } from '../../../shared/rules/text/plain-text.ts';
 import { historyText } from '../../../shared/words/cli.ts';
 import { fixLines } from '../../../shared/words/fixes.ts';
@@ -32,7 +33,7 @@ export function runLines(runs: readonly RunSummary[]): string[] {
   const rows = runs.map((run) => [
     oneLine(run.id),
     oneLine(run.clusterName),
-    oneLine(run.operation),
+    oneLine(operationTitle(run.operation)),
     runStatusLine(run),
     oneLine(run.startedAt),
     durationOrDash(run.tookMs),
@@ -51,7 +52,7 @@ export function timelineLines(timeline: Timeline): string[] {
   const { run, startedBy, phases, unreadable } = timeline;
   const by = startedBy === null ? '' : `, by process ${startedBy.pid} on ${oneLine(startedBy.host)}`;
   return [
-    `Run ${oneLine(run.id)}: ${oneLine(run.operation)} of cluster ${oneLine(run.clusterName)}, ${runStatusLine(run)}`,
+    `Run ${oneLine(run.id)}: ${oneLine(operationTitle(run.operation))} ${oneLine(run.clusterName)}, ${runStatusLine(run)}`,
     `  started ${oneLine(run.startedAt)}${by}; took ${durationOrDash(run.tookMs)}${clockNote(run)}`,
     ...(run.error === null ? [] : errorLines(run.error, '  ')),
     ...(run.owner === 'gone' ? ['  -> To continue, run `muster resume`.'] : []),

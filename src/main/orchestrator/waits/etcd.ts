@@ -123,7 +123,7 @@ export async function serverVotes(ctx: CallContext, server: Node, tools: EtcdToo
   };
 }
 
-const verbs = { add: 'join etcd', remove: 'remove from etcd', restart: 'restart' } as const;
+const verbs = { add: 'join etcd', remove: 'leave etcd', restart: 'restart' } as const;
 
 /** The quorum gate as a check. It fails at once if waiting cannot help: for the last server, and if a skipped host is in the way. */
 export function checkQuorum(
@@ -132,7 +132,7 @@ export function checkQuorum(
   desired: Desired,
 ): CheckResult {
   const { action, name } = request;
-  const waitingFor = `${name} to be safe to ${verbs[action]}`;
+  const waitingFor = `a safe time for ${name} to ${verbs[action]}`;
   const down = commandStep('To remove the whole cluster instead', 'down', desired.cluster.name);
   if (members === null) {
     const fix = ['Start a majority of the servers.', down];
@@ -150,7 +150,7 @@ export function checkQuorum(
       ? [
           others.length === 0
             ? down
-            : 'Wait until the learner is a voter. The cluster removes one that makes no progress after five minutes.',
+            : 'Wait until the learner is a voter. The cluster removes a learner that makes no progress for five minutes.',
         ]
       : [
           `Start ${unhealthy.join(' and ')} again.`,
@@ -160,7 +160,7 @@ export function checkQuorum(
     desired.nodes.some(({ id, hostname }) => hostname === host && isSkipped(desired, id));
   const isHopeless = others.length === 0 || (unhealthy.length > 0 && unhealthy.every(isSkippedHost));
   if (!isHopeless) return { state: 'pending', waitingFor, reason: problem, fix };
-  const message = `${name} is not safe to ${verbs[action]}: ${problem}.`;
+  const message = `${name} cannot safely ${verbs[action]}: ${problem}.`;
   return { state: 'failed', error: new MusterError('cluster-api', message, { fix }) };
 }
 

@@ -31,11 +31,14 @@ const rules = {
     number: 'F220',
     why: 'Without quorum, the cluster accepts no changes until enough servers are back.',
   },
-  removal: { number: 'F221', why: 'A node is only removed when Muster can tell what happens to it.' },
+  removal: {
+    number: 'F221',
+    why: 'To remove a node safely, Muster must know the status of the node and the cluster.',
+  },
   data: { number: 'F222', why: 'Removing a node deletes the data on it.' },
   budget: {
     number: 'F223',
-    why: 'A drain waits until the budget allows the eviction, or until its time is up.',
+    why: 'A drain waits until the budget allows the eviction, or until the drain timeout.',
   },
   capacity: { number: 'F224', why: 'Evicted pods need another node to run on.' },
   lastAgent: { number: LAST_AGENT_RULE, why: 'Workloads will share the servers with etcd and the API.' },
@@ -132,7 +135,11 @@ function checkRemoval(removal: NodeChange, { api, drain }: NodeState, input: Cha
           )
         : warn(
             `${hostname} is down, so it is not uninstalled and may rejoin when it starts`,
-            commandStep('Wipe its disk. Or, when it is reachable again', 'remove', hostname),
+            commandStep(
+              'Wipe its disk before you start it. If it starts with its old data',
+              'remove',
+              hostname,
+            ),
           );
     return [about(removal, rules.removal, violation)];
   }
@@ -187,7 +194,7 @@ function checkCapacity({ nodes, actual }: ConvergeInput, changes: readonly NodeC
     removals.some(({ action }) => action === 'remove') &&
     nodes.some(acceptsPods)
   ) {
-    const fact = `no node would accept pods without ${last.hostname}: all others are tainted, cordoned or down`;
+    const fact = `after ${last.hostname} is removed, no node would accept pods: all others are tainted, cordoned or down`;
     return [about(last, rules.capacity, block(fact, 'Add an agent, or delete the taints of a node.'))];
   }
   if (lastAgent === undefined || remaining.some(({ role }) => role === 'agent')) return [];
@@ -231,7 +238,7 @@ function checkJoinAddress(input: ConvergeInput, changes: readonly NodeChange[]):
       about(
         owner,
         rules.address,
-        block(fact, 'Set apiAddress to an address that stays, or delete the setting.'),
+        block(fact, 'Set apiAddress to a load balancer or a remaining server, or delete the setting.'),
       ),
     ];
   }

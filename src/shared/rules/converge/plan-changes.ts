@@ -222,7 +222,7 @@ function withJoinAddressMove(changes: readonly NodeChange[], input: ConvergeInpu
   const serversLeave = changes.some((each) => stageOf(each) === 'remove-servers');
   if (first === undefined || hasStayingServer || !serversLeave || input.cluster.apiAddress !== null)
     return changes;
-  const details = ['it joins through a server that is removed afterwards'];
+  const details = ['it needs a new join address before the old servers are removed'];
   const at = changes.findIndex((each) => stages.indexOf(stageOf(each)) >= stages.indexOf('restart-servers'));
   return changes.toSpliced(at, 0, { ...first, action: 'restart', details });
 }

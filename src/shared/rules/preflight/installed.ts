@@ -161,7 +161,7 @@ function settingViolation(
     setting === 'address'
       ? 'etcd knows a server by its address. To change it, remove the server from the cluster, then add it again.'
       : commandStep(
-          'Changing it takes a new cluster. To delete this one with its data',
+          'To change it, you need a new cluster. To delete this cluster and its data',
           'down',
           cluster.name,
         );

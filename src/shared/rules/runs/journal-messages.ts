@@ -27,13 +27,13 @@ const tokens: readonly Row[] = [
     'token-missing',
     /token must not be empty|--token is required/i,
     'The node was started without a join token.',
-    'Run the install again to write the token to the configuration.',
+    'Start a new run to write the token to the configuration.',
   ],
   [
     'token-malformed',
     /invalid token CA hash length|invalid token format|invalid token:/i,
     'The join token has an invalid format.',
-    'Copy the complete token from the file server/token on the initial server, then run the install again.',
+    'Copy the complete token from the file server/token on the initial server, then start a new run.',
   ],
   [
     'token-forbidden',
@@ -45,7 +45,7 @@ const tokens: readonly Row[] = [
     'token-wrong',
     /\/v1-(?:rke2|k3s)\/(?!readyz)\S*: 401 Unauthorized|not authorized to (?:join|access)|(?:configuration from server|bootstrap cluster data): not authorized/i,
     'The cluster rejected the join token: its password is wrong.',
-    'Compare the token with the file server/token on the initial server, then run the install again.',
+    'Compare the token with the file server/token on the initial server, then start a new run.',
   ],
   [
     'token-differs-from-data',
@@ -102,7 +102,7 @@ const identity: readonly Row[] = [
     'settings-differ',
     /critical configuration (?:value )?mismatch/i,
     'A setting that must match on all servers differs on this one (for example a CIDR, the DNS address or the cluster domain).',
-    "Compare this server's configuration with the initial server's, then run the install again.",
+    "Compare this server's configuration with the initial server's, then start a new run.",
   ],
   [
     'disk-newer',
@@ -159,7 +159,7 @@ const host: readonly Row[] = [
     'runtime-image',
     /failed to get runtime image/i,
     'The images for this version are not on the node, and no registry provides them.',
-    'Check that the bundle has the image archive for exactly this version, then run the install again.',
+    'Check that the bundle has the image archive for exactly this version, then start a new run.',
   ],
 ];
 
@@ -174,7 +174,7 @@ const certificates: readonly Row[] = [
     'certificate-name',
     /x509: certificate is valid for .*, not /i,
     "The join address is not in the server's certificate.",
-    'Add the address to tlsSans in the site file, then run the install again.',
+    'Add the address to tlsSans in the site file, then start a new run.',
   ],
   [
     'tls-in-between',

@@ -117,7 +117,7 @@ async function isLabelled(
   const { managed } = await readSettings(ctx, node, tools);
   const [reason] = [
     ...describePatch(remainingPatch(patch, live)).map((change) => `still to do: ${change}`),
-    ...(hasLabelsOf(file, managed) ? [] : ['its configuration file lists others']),
+    ...(hasLabelsOf(file, managed) ? [] : ['its configuration file has different labels or taints']),
     ...(isCordonedByMuster(live) ? ['it is still cordoned'] : []),
   ];
   if (reason === undefined) return { state: 'met', evidence: 'labels and taints are set' };

@@ -110,7 +110,7 @@ async function mayLeave(ctx: CallContext, step: Step, tools: ReadTools): Promise
   const node = tools.nodeById(nodeOf(step).id);
   const removal = removalOf(step, tools);
   if (node.reassignment === null || desiredRoleOf(node) !== (removal.nextRole ?? null)) {
-    const message = `${node.hostname} was not removed, because the site no longer asks for this change.`;
+    const message = `${node.hostname} was not removed, because its desired role has changed since the plan was made.`;
     const fix = [commandStep('To make a new plan', 'up', 'site.yaml')];
     return { state: 'failed', error: new MusterError('run-mismatch', message, { fix }) };
   }
@@ -211,7 +211,7 @@ async function isMemberAgain(ctx: CallContext, step: UndoStep, tools: ReadTools)
   if (isSaved && found !== undefined && !isCordonedByMuster(found))
     return { state: 'met', evidence: `a member of ${tools.desired.cluster.name} again` };
   const reason = found === undefined ? 'it is not in the cluster' : 'its removal was started';
-  return { state: 'pending', waitingFor: `${node.hostname} to return`, reason };
+  return { state: 'pending', waitingFor: `${node.hostname} to rejoin`, reason };
 }
 
 /** Uncordons a node that never left. One that did is installed again, with the labels and taints it had. */
