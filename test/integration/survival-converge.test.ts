@@ -206,12 +206,12 @@ spec: {maxUnavailable: 0, selector: {matchLabels: {app: web}}}`);
   test('a drain continues through another server when a cable is cut, and force ends it at the deadline', async () => {
     const run = await startBlockedRemoval('agent-1', '--force', '--drain-timeout', '20');
     await edge.lab.cut('server-1');
-    const { code, stdout } = await run.ended;
+    await run.event(({ body }) => body.type === 'phase' && body.phaseId === 'verify-cluster');
     await edge.lab.heal('server-1');
+    const { code, stdout } = await run.ended;
+    expect(code).toBe(0);
     expect(stdout).toContain('because the forced drain ran out of time');
     await edge.kubectl('delete pdb strict');
-    await expect.poll(() => edge.state(), { timeout: 120_000 }).toContain('server-1 Ready server');
-    if (code !== 0) await edge.muster('resume', 'edge');
     await edge.expectMembers({ servers, agents: [] });
   });
 

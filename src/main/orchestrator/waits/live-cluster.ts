@@ -12,6 +12,9 @@ const CACHE_MS = 700;
 /** A frozen API server, or one without quorum, accepts a request and never responds. After this time the next server is tried. */
 const READINESS_MS = 10_000;
 
+/** A server that did not answer is tried last for this long. Each attempt on a dead host takes seconds. */
+const AVOID_MS = 30_000;
+
 export interface LiveClusterOptions {
   readonly desired: Desired;
   readonly clusterAccess: ClusterAccess;
@@ -22,10 +25,11 @@ export interface LiveClusterOptions {
 /** Creates the reader for one run. It tries the initial server first, then the other joined servers, and last those that are leaving or have failed. */
 export function createLiveCluster(options: LiveClusterOptions): LiveClusterReader {
   let cached: { readonly at: number; readonly answer: Promise<LiveCluster> } | undefined;
+  const unreachableAt = new Map<Node['id'], number>();
   return (ctx, notBefore = 0) => {
     const now = ctx.clock.now();
     if (cached === undefined || now - cached.at > CACHE_MS || cached.at < notBefore) {
-      const answer = queryServers(ctx, options);
+      const answer = queryServers(ctx, options, unreachableAt);
       cached = { at: now, answer };
       // Errors are not cached.
       answer.catch(() => {
@@ -41,17 +45,30 @@ function mayServeApi({ status, facts }: Node, distribution: Distribution): boole
   return status === 'active' || (facts !== null && clusterDataOf(distribution, facts)?.hasDatastore === true);
 }
 
-async function queryServers(ctx: CallContext, options: LiveClusterOptions): Promise<LiveCluster> {
-  const { desired, clusterAccess, nodeById } = options;
-  let reason = 'no server has been installed yet';
+function serversToAsk(
+  { desired, nodeById }: LiveClusterOptions,
+  unreachableAt: ReadonlyMap<Node['id'], number>,
+  now: number,
+): readonly Node[] {
+  const isAvoided = ({ id }: Node) => Number(now - (unreachableAt.get(id) ?? -AVOID_MS) < AVOID_MS);
   const isLeaving = ({ id }: Node) => {
     const { reassignment, status } = nodeById(id);
     return Number(reassignment !== null || ['draining', 'failed', 'removed'].includes(status));
   };
-  const servers = desired.nodes.filter(({ id }) => nodeById(id).role === 'server');
-  for (const server of servers.toSorted((one, other) => isLeaving(one) - isLeaving(other))) {
-    if (desired.skippedHosts?.has(server.id) === true) continue;
-    if (!server.isInitial && !mayServeApi(nodeById(server.id), desired.cluster.distribution)) continue;
+  return desired.nodes
+    .filter(({ id }) => nodeById(id).role === 'server' && desired.skippedHosts?.has(id) !== true)
+    .filter(({ id, isInitial }) => isInitial || mayServeApi(nodeById(id), desired.cluster.distribution))
+    .toSorted((one, other) => isLeaving(one) - isLeaving(other) || isAvoided(one) - isAvoided(other));
+}
+
+async function queryServers(
+  ctx: CallContext,
+  options: LiveClusterOptions,
+  unreachableAt: Map<Node['id'], number>,
+): Promise<LiveCluster> {
+  const { desired, clusterAccess } = options;
+  let reason = 'no server has been installed yet';
+  for (const server of serversToAsk(options, unreachableAt, ctx.clock.now())) {
     const target = desired.targets.get(server.id);
     if (target === undefined) continue;
     try {
@@ -64,6 +81,8 @@ async function queryServers(ctx: CallContext, options: LiveClusterOptions): Prom
       ctx.signal.throwIfAborted();
       // An unreachable server is skipped, but a changed host key stops the run.
       if (!(error instanceof MusterError) || error.code === 'host-key-changed') throw error;
+      if (error.code === 'deadline' || error.code === 'host-unreachable')
+        unreachableAt.set(server.id, ctx.clock.now());
       reason = error.message;
     }
   }

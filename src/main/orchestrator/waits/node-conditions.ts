@@ -28,6 +28,18 @@ export function nodeReady(live: LiveCluster, node: Node, cluster: Cluster): Chec
     state: 'pending',
     waitingFor: `node ${node.hostname} to be Ready`,
     reason: reasonOf(ready, 'Ready'),
+    fix:
+      ready?.status === 'Unknown'
+        ? [
+            `Check that ${node.hostname} is switched on and can reach the servers.`,
+            {
+              action: 'resume',
+              target: cluster.name,
+              args: ['--without', node.hostname],
+              purpose: 'To continue without it',
+            },
+          ]
+        : `Check the pod network and the kubelet's log on ${node.hostname}.`,
   };
 }
 
