@@ -21,6 +21,7 @@ const extended = [
   'data-directory',
   'distribution-*',
   'limit',
+  'quorum-gate',
   'rollback-continue',
   'rollback-hosts',
 ].map((name) => `test/integration/${name}.test.ts`);
