@@ -169,10 +169,9 @@ describe.skipIf(!isRoot)('a dry run (skipped without root: hosts need it)', () =
     await lab.sh('agent-1', `cat >> ${agentEdit} <<'EOF'\n${settings.join('\n')}\nEOF`);
     await lab.sh('agent-1', 'systemctl stop k3s-agent');
     const result = await cli.run(['--json', 'up', site, '--dry-run']);
-    // Settings of an installed node that the site file does not have block the run.
-    expect(result.code, result.stdout.slice(-2000) + result.stderr).toBe(3);
-    expect(result.stdout).toContain('etcd-s3-secret-key is (hidden) on the host');
-    expect(result.stdout).toContain('kubelet-arg is max-pods=90, --token=(hidden) on the host');
+    expect(result.code, result.stdout.slice(-2000) + result.stderr).toBe(0);
+    expect(result.stdout).toContain('etcd-s3-secret-key: (hidden) → not set');
+    expect(result.stdout).toContain('kubelet-arg: max-pods=90, --token=(hidden) → not set');
     for (const secret of [...(await secretsOf(lab)), 'hunter2hunter2'])
       expect(result.stdout).not.toContain(secret);
   });

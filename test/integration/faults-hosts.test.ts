@@ -101,7 +101,7 @@ describe.skipIf(!isRoot)('faults of hosts and artifacts (skipped without root: h
         file.deleteIn([...credential, 'sudoPassword']);
       },
       code: 3,
-      message: /^muster: 2 findings block the install: F102 server-1: sudo is denied for this user$/,
+      message: /^muster: 2 findings block the run: F102 server-1: sudo is denied for this user$/,
       fix: /-> Fix the problems in the findings\. Nothing was changed on any host\./,
     },
     {
@@ -234,7 +234,7 @@ describe.skipIf(!isRoot)('faults of hosts and artifacts (skipped without root: h
         without,
         /^muster: \d findings block .* F310 \S+\/without-images: the image archive for amd64 is missing: /,
       ],
-      [other, /^muster: \d findings block the install: F352 \S+: the bundle has no .+ for amd64/],
+      [other, /^muster: \d findings block the run: F352 \S+: the bundle has no .+ for amd64/],
     ] as const;
     for (const [path, message] of cases) {
       const edit = (file: Document) => file.setIn(['clusters', 'edge', 'bundle'], path);

@@ -108,13 +108,16 @@ describe.skipIf(!isRoot)('an RKE2 cluster of five hosts (skipped without root: h
     expect(end?.status).toBe('done');
     runId = end?.runId ?? '';
     const outcomes = outcomesOf(events);
-    for (const host of hosts) {
+    for (const host of hosts.filter((each) => each !== 'server-1')) {
       expect(outcomes).toMatchObject({
         [`stage-bundle/${host}`]: 'unchanged',
         [`prepare-hosts/${host}`]: 'unchanged',
       });
     }
-    expect(statusesOf(events, 'install-initial-server/server-1')).toEqual(['unchanged']);
+    expect(Object.keys(outcomes).filter((id) => id.endsWith('/server-1'))).toEqual([
+      'connect/server-1',
+      'gather-facts/server-1',
+    ]);
     expect(await serviceHistory(lab, 'server-1', 'rke2-server')).toBe(before);
     expect(await processesOf(cli)).toEqual([]);
   });

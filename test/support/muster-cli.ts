@@ -4,6 +4,7 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { z } from 'zod';
+import { nodeChangeSchema } from '../../src/shared/model/change.ts';
 import { dryRunLineSchema, dryRunSummarySchema } from '../../src/shared/model/dry-run.ts';
 import { wireErrorSchema } from '../../src/shared/model/error.ts';
 import { type RunEvent, runEventSchema } from '../../src/shared/model/event.ts';
@@ -51,6 +52,7 @@ const lineSchema = z.discriminatedUnion('type', [
   z.object({ type: z.literal('rollback-plan'), plan: rollbackPlanSchema }),
   z.object({ type: z.literal('rollback-preview'), stepId: z.string(), status: z.string(), text: z.string() }),
   z.object({ type: z.literal('error'), error: wireErrorSchema }),
+  z.object({ type: z.literal('changes'), changes: z.array(nodeChangeSchema) }),
   z.object({ type: z.literal('finding'), finding: findingSchema }),
   z.object({ type: z.literal('status'), clusters: z.array(clusterStatusLine) }),
   z.object({ type: z.literal('bundle'), findings: z.array(findingSchema) }),

@@ -163,6 +163,6 @@ export const sampleFindings: Finding[] = (
   severity: 'block',
   subject: { kind: 'node', name },
   fact: seen,
-  why: 'This blocks the install.',
+  why: 'This blocks the run.',
   fix: ['Check the host.'],
 }));

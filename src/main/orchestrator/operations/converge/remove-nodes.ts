@@ -142,6 +142,9 @@ async function remove(ctx: CallContext, step: Step, tools: WriteTools): Promise<
   nodeStatuses.start(node.id, 'draining');
   try {
     await drain(ctx, step, tools);
+    // A drain can take minutes, and another server may have failed since the gate.
+    if (role === 'server')
+      await waitFor(ctx, step, tools, (checking) => serverMayLeave(checking, node, tools));
     await leaveAndStop(ctx, node, tools);
   } catch (error) {
     await uncordonAfterFailure(ctx, node, tools);
