@@ -13,7 +13,7 @@ const isRoot = process.getuid?.() === 0;
 
 // Phases have their own deadlines. This timeout only allows for a busy machine.
 vi.setConfig({ testTimeout: 900_000 });
-const tokenFile = '/var/lib/rancher/k3s/server/token';
+const tokenFile = '/var/lib/rancher/k3s/server/agent-token';
 
 /** One cluster behind a jump host, with a sudo password. The tests build on each other. */
 describe.skipIf(!isRoot)('a K3s cluster behind a jump host (skipped without root: hosts need it)', () => {
@@ -89,7 +89,7 @@ describe.skipIf(!isRoot)('a K3s cluster behind a jump host (skipped without root
     const result = await command.ended;
     expect(result.code, result.stdout.slice(-800)).toBe(0);
     expect(linesOf(result.stdout).at(-1)).toMatchObject({ type: 'end', status: 'done' });
-    expect(statusesOf(command.events, 'install-initial-server/server-1')).toEqual(['unchanged']);
+    expect(statusesOf(command.events, 'install-initial-server/server-1')).toEqual([]);
     expect(statusesOf(command.events, 'stage-bundle/agent-1')).toEqual(['unchanged']);
     const nodes = await lab.sh('server-1', 'k3s kubectl get nodes --no-headers');
     for (const host of ['server-1', 'agent-1']) {

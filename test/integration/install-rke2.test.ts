@@ -10,7 +10,7 @@ import { ensureKubernetes } from '../lab/kubernetes/build.ts';
 import { createLab, type Lab, removeLab } from '../lab/lab.ts';
 import { run } from '../lab/run-command.ts';
 import { cliFor, leftoversOn, processesOf, siteFor, stackOf } from '../support/cli-lab.ts';
-import { hostState, isTaskIn, outcomesOf, serviceHistory, statusesOf } from '../support/install-state.ts';
+import { hostState, isTaskIn, outcomesOf, serviceHistory } from '../support/install-state.ts';
 import { type LeakWatch, watchForLeaks } from '../support/leak-watch.ts';
 import { eventsOf, linesOf, type MusterCli } from '../support/muster-cli.ts';
 

@@ -104,7 +104,7 @@ describe.skipIf(!isRoot)('rolling back on a running cluster (skipped without roo
     await up(site, 'done');
     expect(await readyNodes()).toEqual(['agent-1', 'agent-2', 'server-1']);
     const undone = await rollback();
-    expect(undone).toEqual(expect.arrayContaining(['join-agents/agent-2', 'prepare-hosts/server-1']));
+    expect(undone).toEqual(expect.arrayContaining(['join-first-agent/agent-2', 'prepare-hosts/server-1']));
     expect(undone).not.toContain('install-initial-server/server-1');
     await expectUntouched();
   });
@@ -117,7 +117,10 @@ describe.skipIf(!isRoot)('rolling back on a running cluster (skipped without roo
   });
 
   test('removes the agent of a run that was killed and resumed', async () => {
-    const options = { entry: crashingEntry, env: { MUSTER_TEST_CRASH: 'step-applied@join-agents/agent-2' } };
+    const options = {
+      entry: crashingEntry,
+      env: { MUSTER_TEST_CRASH: 'step-applied@join-first-agent/agent-2' },
+    };
     expect((await cli.run(['up', site], options)).code).toBe(137);
     const resumed = await cli.run(['resume', 'edge']);
     expect(resumed.code, resumed.stdout.slice(-2000) + resumed.stderr).toBe(0);
