@@ -86,7 +86,7 @@ test.describe('verifying the keys of real hosts', () => {
     await expect(keysDialog.locator('.host-key-panel')).toContainText('Cannot log in to server-1');
     await shot('wrong-password');
     await page.keyboard.press('Escape');
-    await page.getByRole('button', { name: 'Secrets…' }).click();
+    await page.getByRole('button', { name: 'Enter secrets…' }).click();
     await secrets.getByLabel('Password for field', { exact: true }).fill(lab.passwords.worded);
     await page.keyboard.press('Enter');
     await secrets.getByRole('button', { name: 'Done' }).click();

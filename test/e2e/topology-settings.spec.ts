@@ -110,7 +110,7 @@ test.describe('saved clusters and hosts', () => {
   test('can be edited and removed on the topology screen', async ({ page, mill }, info) => {
     const topology = new TopologyPage(page);
     await topology.open(mill.server.url);
-    await page.getByRole('button', { name: 'Settings…', exact: true }).click();
+    await page.getByRole('button', { name: 'Edit cluster…', exact: true }).click();
     const dialog = page.getByRole('dialog', { name: 'Settings for mill' });
     await expect(dialog.getByLabel('Version')).toBeFocused();
     await dialog.getByLabel('Bundle directory').fill('stick/rke2');
@@ -128,7 +128,7 @@ test.describe('saved clusters and hosts', () => {
     await expect(topology.card('m-h3')).toHaveCount(0);
     expect(mill.siteFile()).not.toContain('m-h3');
 
-    await page.getByRole('button', { name: 'Settings…', exact: true }).click();
+    await page.getByRole('button', { name: 'Edit cluster…', exact: true }).click();
     await dialog.getByRole('button', { name: 'Remove cluster…' }).click();
     await page
       .getByRole('dialog', { name: 'Remove cluster mill?' })
@@ -145,7 +145,7 @@ test.describe('saved clusters and hosts', () => {
     await topology.open(mill.server.url);
     const { promise, resolve } = Promise.withResolvers<void>();
     wire.before = (message) => (message.includes('clusters.remove') ? promise : Promise.resolve());
-    await page.getByRole('button', { name: 'Settings…', exact: true }).click();
+    await page.getByRole('button', { name: 'Edit cluster…', exact: true }).click();
     await page.getByRole('button', { name: 'Remove cluster…' }).click();
     await page.getByRole('button', { name: 'Remove', exact: true }).click();
     await expect(page.getByRole('button', { name: 'Remove', exact: true })).toBeDisabled();

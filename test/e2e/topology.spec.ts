@@ -229,7 +229,7 @@ test.describe('the topology of a cluster that is not installed', () => {
     await topology.drag('m-h1', 'Agents');
     await expect(page.locator('.joins .join.join-draft')).toHaveCount(1);
     await topology.card('m-s1').getByRole('button').first().click();
-    await expect(page.locator('.properties')).toContainText('grid A1');
+    await expect(page.locator('.properties')).toContainText('position A1');
   });
 
   test('is not saved without an initial server, and says so', async ({ page }) => {
@@ -251,7 +251,7 @@ test.describe('the topology of a cluster that is not installed', () => {
     await expect(page.getByText('no bundle is set')).toBeVisible();
     await expect(page.getByRole('button', { name: 'Start', exact: true })).toBeDisabled();
     await page.getByRole('link', { name: 'Topology' }).click();
-    await page.getByRole('button', { name: 'Settings…', exact: true }).click();
+    await page.getByRole('button', { name: 'Edit cluster…', exact: true }).click();
     const settings = page.getByRole('dialog', { name: 'Settings for mill' });
     await settings.getByLabel('Bundle directory').fill('/nowhere');
     await settings.getByRole('button', { name: 'Save' }).click();

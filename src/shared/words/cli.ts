@@ -24,7 +24,7 @@ For the options of a command, run \`muster COMMAND --help\`.`,
   options: {
     cluster: 'cluster to use, if the site file has more than one',
     accept:
-      'accept new or changed settings without a prompt; KIND is hosts, host-keys, logins or clusters; to get DIGEST, run `echo no | muster check site.yaml` (repeatable)',
+      'accept new or changed settings without a prompt (repeatable); KIND is hosts, host-keys, logins or clusters; to print DIGEST without accepting anything, run `echo no | muster check site.yaml`',
     pauseBefore: 'pause before this phase (repeatable)',
     pauseBetween: 'pause after each batch that changed hosts',
     skip: 'skip an optional phase; the reason is saved with the run (repeatable)',
@@ -38,7 +38,7 @@ For the options of a command, run \`muster COMMAND --help\`.`,
     remove:
       'confirm that these nodes are drained and removed (comma-separated); also needed to change the role of a node',
     force:
-      'let a drain delete local data and pods without a controller, and ignore disruption budgets after the drain timeout',
+      'when draining, delete local data and pods that have no controller; after the drain timeout, ignore PodDisruptionBudgets',
     drainTimeout: 'time limit for draining one node (default: 600)',
     savedCluster: 'cluster to use, if there is more than one',
   },
@@ -152,7 +152,7 @@ export const confirmText = {
   notInstalledHere: 'not installed from this laptop: check its address',
   skippedEarlier: 'skipped by an earlier run; cleaned up now if it is reachable',
   skipped: (hosts: readonly string[]) =>
-    `Skipped: ${hosts.join(', ')}. Nothing is removed from these hosts. If they are still up, their part of the cluster keeps running.`,
+    `Skipped: ${hosts.join(', ')}. Nothing is removed from these hosts. If they are still up, RKE2 or K3s keeps running on them.`,
 } as const;
 
 /** `site` is the site file and its options, as they are typed. */

@@ -38,7 +38,8 @@ const phases = {
   },
   saveSnapshot: {
     title: 'Save snapshot',
-    purpose: 'Save an etcd snapshot on a server, and an encrypted copy with the server token on this laptop.',
+    purpose:
+      'Save an etcd snapshot on a server. Save an encrypted copy of the snapshot and the server token on this laptop.',
     undo: 'The snapshot is kept.',
     skipWarning:
       'If you skip this phase and etcd loses its data, only an older snapshot can restore the data.',
@@ -110,12 +111,13 @@ const phases = {
   },
   removeServers: {
     title: 'Remove servers',
-    purpose: 'Drain one server at a time, remove it from etcd if quorum is kept, and clean its host.',
+    purpose:
+      'Drain one server at a time, remove it from etcd and clean its host. Stop if etcd would lose quorum.',
     undo: REJOINS,
   },
   joinFormerServers: {
     title: 'Join former servers',
-    purpose: 'Join the removed servers that become agents.',
+    purpose: 'Join the former servers again, as agents.',
     undo: REMOVES_AGENTS,
   },
   relabelFormerServers: {

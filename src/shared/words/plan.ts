@@ -33,7 +33,7 @@ export const planText = {
   drain: {
     force: 'Force the drain',
     forceHint:
-      'Deletes emptyDir data, local volumes and pods without a controller. At the timeout, deletes the remaining pods despite their budgets.',
+      'Deletes emptyDir data, local volumes and pods that have no controller. After the timeout, ignores PodDisruptionBudgets and deletes the remaining pods.',
     timeout: 'Drain timeout per node',
   },
   changes: {
@@ -73,7 +73,7 @@ export const planText = {
     leaves: (host: string) => `${host} leaves`,
     danger: 'needs every voter',
     noTolerance: (when: string, quorum: number) =>
-      `After ${when}, etcd needs ${quorum} healthy voters and has none to spare. If one fails, etcd loses quorum.`,
+      `After ${when}, etcd needs all ${quorum} healthy voters. If one fails, etcd loses quorum.`,
     dangerBody: (host: string) =>
       `After ${host} joins, both servers must stay up until a third server is a voter. If either fails, etcd loses quorum.`,
   },

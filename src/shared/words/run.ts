@@ -135,7 +135,7 @@ export const rollbackText = {
   nothingYet: 'rollback not started yet',
   loading: 'Listing what this run changed…',
   scopes: {
-    legend: 'What to roll back',
+    legend: 'Rollback scope',
     onlyFailedName: ONLY_FAILED,
     onlyFailed: (hosts: readonly string[]) => `${ONLY_FAILED}: ${hosts.join(', ')}`,
     onlyFailedHint: 'Other hosts are not changed.',
@@ -177,7 +177,7 @@ export const fixText = {
   },
   hints: {
     contact: 'To verify a key, you compare its fingerprint with the one on the host.',
-    secrets: 'Secrets are saved in the vault. No host is changed.',
+    secrets: 'Secrets stay on this laptop. No host is changed.',
     host: 'Edits go into the topology draft. No host is changed.',
     topology: 'Edits go into the topology draft. No host is changed.',
     without: 'Only a host that is down can be skipped.',

@@ -1,7 +1,7 @@
 import { count } from './grammar.ts';
 
 export const secretsText = {
-  button: 'Secrets…',
+  button: 'Enter secrets…',
   title: (site: string) => `Secrets for ${site}`,
   intro: 'Secrets you enter here go only to Muster on this laptop. They are never shown again.',
   kinds: {

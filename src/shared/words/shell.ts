@@ -1,3 +1,5 @@
+import { count } from './grammar.ts';
+
 /** Text shown around every screen: title bar, command palette, status bar, legend and connection errors. */
 export const shellText = {
   product: 'Muster',
@@ -49,12 +51,12 @@ export const shellText = {
     keys: 'Ctrl K',
     count: (found: number, total: number) => `${found} of ${total}`,
     none: 'No results. Try part of a host name, an address or a command.',
-    groups: { node: 'Hosts', square: 'Grid squares', do: 'Commands', go: 'Go to', read: 'Help' },
+    groups: { node: 'Hosts', square: 'Canvas positions', do: 'Commands', go: 'Go to', read: 'Help' },
     hints: [
       [['↑', '↓'], 'select'],
       [['>'], 'commands'],
       [['@'], 'hosts'],
-      [['#'], 'grid squares'],
+      [['#'], 'canvas positions'],
     ],
     safetyNote: 'you review the plan before any run starts',
     showHost: 'show in topology',
@@ -112,13 +114,14 @@ export const shellText = {
     seen: 'Hosts seen',
     of: (n: number | string, all: number | string) => `${n} of ${all}`,
     voters: 'Voters',
-    tolerance: (voters: number, failures: number) => `${voters}, can lose ${failures}`,
+    tolerance: (voters: number, failures: number) =>
+      `${voters}, tolerates ${count(failures, 'failure', 'failures')}`,
     seenAt: (at: string) => `seen ${at}`,
     saved: 'last known',
     none: 'none',
     failed: 'Failed',
     lock: 'Lock',
-    free: 'free',
+    free: 'not locked',
     lockedBy: (run: string) => `locked by ${run}`,
     lockedByRuns: (n: number) => `locked by ${n} runs`,
     bundle: 'Bundle',

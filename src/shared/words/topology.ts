@@ -60,10 +60,10 @@ export const topologyText = {
   votes: 'voters',
   quorum: 'quorum',
   mayFail: 'can lose',
-  rows: { now: 'now', saved: 'saved', draft: 'draft', drop: 'drop' },
+  rows: { now: 'now', saved: 'saved', draft: 'draft', drop: 'after move' },
   ring: 'etcd voters',
   cluster: {
-    open: 'Settings…',
+    open: 'Edit cluster…',
     title: (name: string) => `Settings for ${name}`,
     safe: 'Saved on this laptop. No host is changed.',
     save: 'Save',
@@ -206,7 +206,7 @@ export const topologyText = {
   plan: 'Review plan',
   siteFileOutdated:
     'If you use a site file, it is now out of date. Select "Save site file" before you import or apply the file again.',
-  square: (name: string) => `grid ${name}`,
+  square: (name: string) => `position ${name}`,
   groups: {
     groupedBy: 'Group by',
     nothing: 'none',

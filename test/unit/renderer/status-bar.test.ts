@@ -42,9 +42,9 @@ describe('the status bar', () => {
     const healthy = withStatus({ 'km7-s1': 'active', 'km7-s2': 'active', 'km7-s3': 'active' });
     expect(cells(healthy)).toEqual({
       'Hosts seen': ['8 of 8', null],
-      Voters: ['3, can lose 1 (last known)', null],
+      Voters: ['3, tolerates 1 failure (last known)', null],
       Failed: ['0', null],
-      Lock: ['free', null],
+      Lock: ['not locked', null],
       Bundle: ['rke2', null],
       Clocks: ['in sync', null],
       Secrets: ['encrypted', null],
@@ -55,7 +55,7 @@ describe('the status bar', () => {
   it('marks cells that have a problem', () => {
     const degraded = withStatus({ 'km7-s1': 'active', 'km7-s2': 'active', 'km7-s3': 'failed' });
     expect(cells(degraded, { vault: { state: 'locked', keyStorage: ['passphrase'] } })).toMatchObject({
-      Voters: ['2, can lose 0 (last known)', 'warns'],
+      Voters: ['2, tolerates 0 failures (last known)', 'warns'],
       Failed: ['1', 'failed'],
       Secrets: ['locked', 'blocks'],
     });
@@ -92,17 +92,23 @@ describe('the status bar', () => {
 
   it('shows the weakest of several clusters, and the run that has the lock', () => {
     const two = withStatus({ 'km7-s1': 'active', 'km7-s2': 'active', 'km7-s3': 'active' });
-    expect(cells(two, { clusterId: null }).Voters).toEqual(['1, can lose 0 (last known)', null]);
-    expect(cells(two, { clusterId: cam }).Voters).toEqual(['1, can lose 0 (last known)', null]);
+    expect(cells(two, { clusterId: null }).Voters).toEqual(['1, tolerates 0 failures (last known)', null]);
+    expect(cells(two, { clusterId: cam }).Voters).toEqual(['1, tolerates 0 failures (last known)', null]);
     const runId = app.start();
     expect(cells(fleetSnapshot(app.sources, null)).Lock).toEqual([`locked by ${runId}`, 'running']);
   });
 
   it('counts an installed cluster without voters, but not one that is not installed', () => {
     const lost = withStatus({ 'cam-s1': 'failed' });
-    expect(cells(lost, { clusterId: null }).Voters).toEqual(['0, can lose 0 (last known)', 'blocks']);
-    expect(cells(lost, { clusterId: cam }).Voters).toEqual(['0, can lose 0 (last known)', 'blocks']);
-    expect(cells(fleet, { clusterId: null }).Voters).toEqual(['1, can lose 0 (last known)', null]);
+    expect(cells(lost, { clusterId: null }).Voters).toEqual([
+      '0, tolerates 0 failures (last known)',
+      'blocks',
+    ]);
+    expect(cells(lost, { clusterId: cam }).Voters).toEqual([
+      '0, tolerates 0 failures (last known)',
+      'blocks',
+    ]);
+    expect(cells(fleet, { clusterId: null }).Voters).toEqual(['1, tolerates 0 failures (last known)', null]);
   });
 
   it('prefers the voters that a run saw to the saved servers, and shows when', () => {
@@ -112,7 +118,7 @@ describe('the status bar', () => {
     const at = new Date(2026, 10, 19, 14, 3).toISOString();
     const nodeIds = three.nodes.filter(({ hostname }) => /s[12]$/.test(hostname)).map(({ id }) => id);
     const seen = { ...three, runs: [{ ...run, votes: { nodeIds, at } }] };
-    expect(cells(seen).Voters).toEqual(['2, can lose 0 (seen 19 Nov 14:03)', 'warns']);
+    expect(cells(seen).Voters).toEqual(['2, tolerates 0 failures (seen 19 Nov 14:03)', 'warns']);
   });
 
   it('shows file transfers', () => {

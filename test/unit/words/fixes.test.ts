@@ -103,7 +103,7 @@ const cases: readonly [step: FixStep, cli: string, app: string][] = [
   [
     commandStep('To enter it', 'secret set', 'KIND', 'NAME'),
     'To enter it, run `muster secret set KIND NAME`.',
-    'To enter it, select "Secrets…" next to the site on the Fleet screen.',
+    'To enter it, select "Enter secrets…" next to the site on the Fleet screen.',
   ],
   [
     { action: 'resume', args: ['--accept', 'version'] },
