@@ -271,6 +271,7 @@ const harmless = [
   'runtime core not ready',
   'Failed to check local etcd status for learner management',
   'Failed to list nodes with etcd role',
+  'rejected connection on client endpoint',
 ];
 
 const noise = [
