@@ -110,7 +110,7 @@ test.describe('palette commands', () => {
     await act('add hosts');
     await expect(page.getByRole('dialog', { name: 'Add hosts' })).toBeVisible();
     await page.keyboard.press('Escape');
-    await act('cluster settings');
+    await act('edit cluster');
     await expect(page.getByRole('dialog', { name: 'Settings for km7' })).toBeVisible();
     await page.keyboard.press('Escape');
     await act('@km7-h4 show');
