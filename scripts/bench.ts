@@ -15,6 +15,7 @@ import { desktop } from './bench/sections/desktop.ts';
 import { fleet } from './bench/sections/fleet.ts';
 import { install } from './bench/sections/install.ts';
 import { journal } from './bench/sections/journal.ts';
+import { k3sAnsible } from './bench/sections/k3s-ansible.ts';
 import { logView } from './bench/sections/log-view.ts';
 import { playbooks } from './bench/sections/playbooks.ts';
 import { preflight } from './bench/sections/preflight.ts';
@@ -25,6 +26,7 @@ const sections: readonly Section[] = [
   preflight,
   playbooks,
   install,
+  k3sAnsible,
   changes,
   fleet,
   journal,
@@ -38,6 +40,7 @@ const usage = `npm run bench [-- [--repeat N] [--patience S] section …]   (met
   --repeat N     measure everything N times (default: short measurements 5 times, installs 3 times)
   --patience S   wait up to S seconds each time for the machine to become idle (default 180)
   --baseline DIR compare the install with another built checkout of Muster, instead of the shell script
+  --k3s-ansible DIR  a checkout of k3s-ansible to compare the install with
 ${sections.map(({ name, title }) => `  ${name.padEnd(14)} ${title}`).join('\n')}
 Exits with 0 if every target is met, 1 if one is missed, and 2 if something could not be measured.`;
 
@@ -61,6 +64,7 @@ async function main(): Promise<number> {
       repeat: { type: 'string' },
       patience: { type: 'string', default: '180' },
       baseline: { type: 'string' },
+      'k3s-ansible': { type: 'string' },
       help: { type: 'boolean', default: false },
     },
   });
@@ -80,6 +84,7 @@ async function main(): Promise<number> {
     longRepeats: repeat ?? 3,
     maxWaitSeconds,
     baseline: values.baseline,
+    k3sAnsible: values['k3s-ansible'],
   });
 }
 
@@ -100,7 +105,7 @@ async function measureAll(
     console.log(await describeMachine());
     for (const section of chosen) {
       ctx.progress({ text: section.title });
-      metrics.push(...(await section.measure(ctx, { directory, bundle }, options)));
+      metrics.push(...(await section.measure(ctx, { directory, bundle, distribution: 'rke2' }, options)));
     }
   } finally {
     if (metrics.length > 0) console.log(`\n${metricTable(metrics)}\n\nload at the end: ${loadText()}`);

@@ -31,7 +31,11 @@ export async function runOnControlNode(
   ctx: CallContext,
   { directory }: Workspace,
   lab: Lab,
-  command: { readonly argv: readonly string[]; readonly inventory: string },
+  command: {
+    readonly argv: readonly string[];
+    readonly inventory: string;
+    readonly env?: Readonly<Record<string, string>>;
+  },
 ): Promise<Timing> {
   const own = await mkdtemp(join(directory, 'a-'));
   const sockets = join(own, 'cp');
@@ -50,6 +54,7 @@ export async function runOnControlNode(
       argv: [...command.argv, '-i', inventory, '-f', String(lab.hosts.length)],
       cwd: own,
       env: {
+        ...command.env,
         ANSIBLE_CONFIG: config,
         ANSIBLE_HOME: join(own, 'home'),
         ANSIBLE_LOCAL_TEMP: join(own, 'tmp'),

@@ -13,7 +13,8 @@ const root = join(import.meta.dirname, '..', '..');
 export interface Workspace {
   /** Removed at the end. */
   readonly directory: string;
-  /** Artifact directory of the stand-in for RKE2. */
+  readonly distribution: 'rke2' | 'k3s';
+  /** Artifact directory of its stand-in. */
   readonly bundle: string;
 }
 
@@ -29,15 +30,15 @@ export interface Muster {
 
 /** Muster with an empty data directory. */
 export async function newMuster(
-  { directory, bundle }: Workspace,
+  { directory, bundle, distribution }: Workspace,
   lab: Lab,
   checkout = root,
 ): Promise<Muster> {
   const own = await mkdtemp(join(directory, 'm-'));
   const site = join(own, 'site.yaml');
   const text = labSiteFile(lab, {
-    distribution: 'rke2',
-    version: defaultVersions.rke2,
+    distribution,
+    version: defaultVersions[distribution],
     bundle,
     clusterName: 'bench',
   });

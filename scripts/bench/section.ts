@@ -21,6 +21,8 @@ export interface BenchOptions {
   readonly maxWaitSeconds: number;
   /** Another built checkout of Muster to compare the install with. */
   readonly baseline?: string | undefined;
+  /** A checkout of k3s-ansible. */
+  readonly k3sAnsible?: string | undefined;
 }
 
 const IDLE_LOAD = 3;

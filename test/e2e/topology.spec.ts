@@ -297,7 +297,7 @@ test.describe('a draft', () => {
     const topology = new TopologyPage(page);
     await topology.open(mill.server.url);
     const templates = page.getByRole('region', { name: 'Start from a template' });
-    await templates.getByRole('button', { name: '1 server can lose 0' }).click();
+    await templates.getByRole('button', { name: '1 server tolerance 0' }).click();
     await expect(topology.zone('Servers').locator('[data-card]')).toHaveCount(1);
     await templates.getByRole('button', { name: 'Save as template…' }).click();
     await templates.getByLabel('Template name').fill('mast');

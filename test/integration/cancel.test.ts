@@ -109,7 +109,7 @@ describe.skipIf(!isRoot)('a run that is stopped (skipped without root: hosts nee
 
   test('by one Ctrl-C finishes the current steps, starts no others, and can be resumed', async () => {
     const running = await startedUntil('sending artifacts');
-    const stopping = running.waitForStderr('Stopping after the current steps');
+    const stopping = running.waitForStderr('Cancelling after the current steps');
     running.signal('SIGINT');
     await stopping;
     // Speeds up the current steps.
@@ -124,7 +124,7 @@ describe.skipIf(!isRoot)('a run that is stopped (skipped without root: hosts nee
 
   test.each(places)('by two Ctrl-Cs during %s leaves nothing running, and can be resumed', async (where) => {
     const running = await startedUntil(where, pauseEarly);
-    const stopping = running.waitForStderr('Stopping after the current steps');
+    const stopping = running.waitForStderr('Cancelling after the current steps');
     running.signal('SIGINT');
     await stopping;
     expect(await processesOf(cli)).not.toEqual([]);

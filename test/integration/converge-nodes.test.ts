@@ -135,6 +135,26 @@ describe.skipIf(process.getuid?.() !== 0)(
       expect(await edge.exitsWith(3, 'restart', 'server-1')).toContain('would be healthy during the restart');
     });
 
+    test('restarts it if the quorum check is overridden with a reason and confirmed', async () => {
+      const start = await edge.startOf('server-1');
+      const words = [
+        'restart',
+        'server-1',
+        '--without',
+        'server-3',
+        '--override-quorum',
+        'certificate expires',
+      ];
+      expect(await edge.exitsWith(2, ...words)).toContain('API will be down while server-1 restarts');
+      await edge.muster(...words, '--yes', 'edge');
+      expect(await edge.startOf('server-1')).not.toBe(start);
+      const reports = (await readdir(edge.cli.home, { recursive: true })).filter((path) =>
+        path.endsWith('report.md'),
+      );
+      const newest = await readFile(join(edge.cli.home, reports.toSorted().at(-1) ?? ''), 'utf8');
+      expect(newest).toContain('quorum check overridden: certificate expires');
+    });
+
     const replaced = { servers: ['server-2', 'server-1', 'agent-2'], agents: ['agent-1'] };
 
     test('replaces a dead server with a former agent, removing the dead member first', async () => {

@@ -50,6 +50,12 @@ describe.skipIf(process.getuid?.() !== 0)(
       expect(output).not.toMatch(/Stage bundle|Prepare hosts|Join|Restart|Save snapshot/);
     });
 
+    test('needs no bundle for a change that installs nothing', async () => {
+      const site = await siteWith((file) => file.setIn(setting('bundle'), '/media/unplugged'));
+      expect(await edge.muster('up', site)).toContain('No changes');
+      await edge.muster('plan', await siteWith());
+    });
+
     test('changes labels and taints without a restart, keeps those of others, and rolls back', async () => {
       await edge.kubectl('label node agent-1 own=kept');
       const [before, filesBefore] = [await starts(), await files()];
@@ -134,14 +140,11 @@ describe.skipIf(process.getuid?.() !== 0)(
       await edge.expectMembers(nodes);
     });
 
-    test('does not report a restart as done while the kubelet cannot start', async () => {
+    test('ends the wait when the kubelet keeps exiting, although its unit is active', async () => {
       const site = await siteWith((file) =>
         file.setIn(['hosts', 'agent-1', 'variables'], { 'kubelet-arg': ['no-such-flag=1'] }),
       );
-      const run = edge.cli.start(['--json', 'up', site]);
-      await run.event(({ body }) => body.type === 'step' && body.waitingFor === 'the kubelet on agent-1');
-      run.signal('SIGINT');
-      expect((await run.ended).code).toBe(130);
+      expect(await edge.exitsWith(4, 'up', site)).toContain('The kubelet is in a crash loop');
       await edge.rollBack();
       await edge.expectMembers(nodes);
     });

@@ -38,15 +38,15 @@ describe.skipIf(!isRoot)('a K3s cluster behind a jump host (skipped without root
   test('stops at the second Ctrl-C in the middle of a join, and leaves nothing running', async () => {
     const command = up();
     await command.event(isTaskIn('join-first-agent'));
-    const stopping = command.waitForStderr('Stopping after the current steps');
+    const stopping = command.waitForStderr('Cancelling after the current steps');
     command.signal('SIGINT');
     // Two signals at the same time would be merged into one.
     await stopping;
     command.signal('SIGINT');
     const result = await command.ended;
     expect(result.code, result.stdout.slice(-800)).toBe(130);
-    expect(result.stderr).toContain('Stopping after the current steps');
-    expect(result.stderr).toContain('Stopping now');
+    expect(result.stderr).toContain('Cancelling after the current steps');
+    expect(result.stderr).toContain('Cancelling now');
     expect(stackOf(result)).toEqual([]);
     const ends = linesOf(result.stdout).flatMap((line) => (line.type === 'end' ? [line.status] : []));
     expect(ends).toEqual(['cancelled']);

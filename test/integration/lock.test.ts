@@ -51,7 +51,7 @@ describe.skipIf(!isRoot)('a cluster for one laptop at a time (skipped without ro
     const refused = await two.run(['up', await site(two)]);
     expect(refused.code, refused.stdout + refused.stderr).toBe(4);
     expect(refused.stderr).toMatch(
-      /^muster: Cluster edge is locked by \S+ at \S+ \(install, run-\S+\), since \S+, last renewed \d+ s ago\.$/m,
+      /^muster: Cluster edge is locked by \S+ at \S+ \(Apply, run-\S+\), since \S+, last renewed \d+ s ago\.$/m,
     );
     expect(refused.stderr).toMatch(/-> Wait for that run to finish\.\n.*muster unlock edge/);
     expect(await readLease()).toContain(/"id": "(.*)"/.exec(lease)?.[1] ?? 'no id');
@@ -88,7 +88,7 @@ describe.skipIf(!isRoot)('a cluster for one laptop at a time (skipped without ro
     const file = await site(one);
     const refused = await one.run(['up', file]);
     expect(refused.code, refused.stdout + refused.stderr).toBe(4);
-    expect(refused.stderr).toContain('Cluster edge is locked by anna at laptop-7 (install, run-7)');
+    expect(refused.stderr).toContain('Cluster edge is locked by anna at laptop-7 (Apply, run-7)');
     expect(refused.stderr).toMatch(fix);
 
     const unconfirmed = await one.run(['unlock', 'edge']);

@@ -94,7 +94,7 @@ describe.skipIf(!isRoot)('resuming a run (skipped without root: hosts need it)',
     const stopped = await command.ended;
     expect(stopped.code, stopped.stdout.slice(-800)).toBe(130);
     expect(stopped.stderr).toContain(
-      'Stopping after the current steps. Press Ctrl-C again to stop them now.',
+      'Cancelling after the current steps. Press Ctrl-C again to cancel them now.',
     );
     expect(endOf(stopped)).toMatchObject({ status: 'cancelled', resumeCommand: 'muster resume edge' });
     expect(journal().get('uninstall-agents/agent-1')).toBe('done 1');

@@ -252,3 +252,65 @@ spec: {maxUnavailable: 0, selector: {matchLabels: {app: web}}}`);
     await edge.expectMembers({ servers: ['server-2', 'server-3'], agents: [] });
   });
 });
+
+describe.skipIf(!isRoot)('hosts that get a new address (skipped without root: hosts need it)', () => {
+  const name = `test-moved-${process.pid}`;
+  const addresses = new Map<string, string>();
+  let edge: RunningCluster;
+
+  /** @returns the site file with all new addresses so far. */
+  async function move(host: string, lastPart: number): Promise<string> {
+    const old = edge.lab.host(host).address;
+    const address = old.replace(/\d+$/, String(lastPart));
+    addresses.set(host, address);
+    await edge.lab.sh(
+      host,
+      `set -- $(ip -o -4 address show to ${old})
+      sysctl -qw net.ipv4.conf.$2.promote_secondaries=1; ip address add ${address}/\${4#*/} dev $2
+      systemd-run -q --on-active=1 --timer-property=AccuracySec=1ms ip address del $4 dev $2`,
+    );
+    await expect
+      .poll(() => edge.lab.sh('server-2', `curl -sm 1 telnet://${old}:22 </dev/null || true`))
+      .toBe('');
+    return edge.site({
+      ...base,
+      edit: (file) => {
+        for (const [each, value] of addresses) file.setIn(['hosts', each, 'address'], value);
+      },
+    });
+  }
+
+  const addressOf = (host: string) =>
+    edge.kubectl(`get node ${host} -o jsonpath={.status.addresses[0].address}`);
+
+  beforeAll(async () => {
+    const options = {
+      name,
+      distribution: 'k3s',
+      hosts: { servers: 3, agents: 1 },
+      anchor: 'server-2',
+    } as const;
+    edge = await RunningCluster.install(options, base);
+  });
+  afterAll(() => RunningCluster.remove(name, edge));
+
+  test('an agent is restarted with its new address', async () => {
+    await edge.muster('up', await move('agent-1', 201));
+    await edge.expectMembers(base);
+    await expect.poll(() => addressOf('agent-1')).toBe(addresses.get('agent-1'));
+  });
+
+  test('a server is not restarted, but leaves etcd and joins again', async () => {
+    const start = await edge.startOf('server-2');
+    const site = await move('server-1', 202);
+    expect(await edge.exitsWith(3, 'up', site)).toContain('run `muster replace server-1`');
+    expect(await edge.startOf('server-2')).toBe(start);
+    await edge.muster('replace', 'server-1');
+    await edge.expectMembers(base);
+    expect(await addressOf('server-1')).toBe(addresses.get('server-1'));
+    for (const host of ['server-2', 'server-3'])
+      expect(await edge.configOf(host)).not.toContain(`${edge.lab.host('server-1').address}:`);
+    expect(await edge.muster('kubeconfig')).not.toContain(`${edge.lab.host('server-1').address}:`);
+    expect(await edge.muster('up', site)).toContain('No changes');
+  });
+});

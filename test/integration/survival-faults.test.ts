@@ -204,7 +204,7 @@ describe.skipIf(!isRoot)('a run with faults (skipped without root: hosts need it
       const asked = await cli.run(['resume'], { through });
       expect(asked.code).not.toBe(0);
       expect(asked.stderr).toMatch(
-        /The run was last active on \S+, but this computer is laptop-2\. Make sure that it is not also/,
+        /The run was last active on \S+, but this laptop is laptop-2\. Make sure that it is not also/,
       );
       expect(asked.stderr).toContain('--accept laptop');
       expect((await cli.run(['db', 'verify'])).code).toBe(0);

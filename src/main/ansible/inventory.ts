@@ -159,7 +159,6 @@ export function renderInventory(request: InventoryRequest): string {
   };
   const children = {
     k8s_cluster: { children: { servers, agents: { hosts: groups.agents } } },
-    ...(request.joinsRunningCluster === true && newNodeGroups(groups)),
   };
   return toUnsafeYaml({ all: { vars: { ...request.variables }, hosts, children } });
 }
@@ -168,14 +167,6 @@ function groupOf(node: Node, joinsRunningCluster: boolean): Group | null {
   if (node.role === null) return null;
   if (node.role === 'agent') return 'agents';
   return node.isInitial && !joinsRunningCluster ? 'initial_server' : 'joining_servers';
-}
-
-/** Extra groups for the nodes being added. The playbooks act on the role groups. */
-function newNodeGroups(groups: Record<Group, Record<string, JsonValue>>): Record<string, JsonValue> {
-  const servers = groups.joining_servers;
-  return {
-    new_nodes: { children: { new_servers: { hosts: servers }, new_agents: { hosts: groups.agents } } },
-  };
 }
 
 /**

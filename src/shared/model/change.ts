@@ -48,6 +48,8 @@ export const nodeChangeSchema = z.object({
   patch: labelPatchSchema.optional(),
   /** For a restart that no setting requires: systemd's id of the start that must end. */
   invocationId: z.string().optional(),
+  /** For a restart that the quorum gate would refuse: the user's reason for doing it anyway. */
+  quorumOverride: z.string().optional(),
 });
 export type NodeChange = z.infer<typeof nodeChangeSchema>;
 
@@ -58,6 +60,16 @@ export function isRemoval({ action }: Pick<NodeChange, 'action'>): boolean {
 /** Names of the nodes that a plan removes. The user must confirm each. */
 export function removedNames(changes: readonly NodeChange[] = []): readonly string[] {
   return changes.filter(isRemoval).map(({ hostname }) => hostname);
+}
+
+/** Whether a plan installs on any host, and so needs the bundle. Without changes there was no cluster, and every node is installed. */
+export function installsNodes(changes: readonly NodeChange[] | undefined): boolean {
+  return changes?.some(({ action }) => action === 'join' || action === 'repair') ?? true;
+}
+
+/** The reason for overriding the quorum gate, if any change does. */
+export function quorumOverrideOf(changes: readonly NodeChange[] = []): string | undefined {
+  return changes.find(({ quorumOverride }) => quorumOverride !== undefined)?.quorumOverride;
 }
 
 export const DEFAULT_DRAIN_SECONDS = 600;

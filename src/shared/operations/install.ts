@@ -5,7 +5,7 @@ export const install: OperationDeclaration<'install'> = {
   title: 'Apply',
   command: 'up',
   argument: 'site-file',
-  options: ['limit', 'new-cluster', 'remove', 'force', 'drain-timeout'],
+  options: ['limit', 'new-cluster', 'remove', 'force', 'drain-timeout', 'override-quorum'],
   confirmation: null,
   deletesCluster: false,
   needsBundle: true,

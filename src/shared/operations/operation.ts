@@ -36,7 +36,13 @@ export interface OperationDeclaration<Id extends string = string> {
  * `limit`: change only some hosts. `new-cluster`: create the cluster although a skipped host may already run it. `remove`: the nodes
  * that may be removed. `force` and `drain-timeout`: how they are drained.
  */
-export type OperationOption = 'limit' | 'new-cluster' | 'remove' | 'force' | 'drain-timeout';
+export type OperationOption =
+  | 'limit'
+  | 'new-cluster'
+  | 'remove'
+  | 'force'
+  | 'drain-timeout'
+  | 'override-quorum';
 
 export interface ConfirmationText {
   /** One sentence, shown above the field for the name. */

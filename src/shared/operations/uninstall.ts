@@ -12,7 +12,7 @@ export const uninstall: OperationDeclaration<'uninstall'> = {
       `This uninstalls ${distribution} from ${hosts} and deletes the data of cluster ${name}:`,
     details: ({ name, dataDir }) => [
       `The data includes etcd and local volumes in ${dataDir}. To list every path first, run \`muster down ${name} --dry-run\`.`,
-      'This cannot be undone.',
+      'This cannot be rolled back.',
     ],
   },
   deletesCluster: true,
@@ -21,7 +21,7 @@ export const uninstall: OperationDeclaration<'uninstall'> = {
   needsSecrets: false,
   isOffered: ({ installStage }) => installStage !== 'none',
   words: {
-    help: 'uninstall a cluster and delete its data; asks for confirmation and cannot be undone',
+    help: 'uninstall a cluster and delete its data; asks for confirmation and cannot be rolled back',
     resumeTitle: (cluster) => `Resume UNINSTALLING ${cluster}`,
     done: (cluster) => `Cluster ${cluster} is uninstalled.`,
     unchanged: (cluster) => `No changes: cluster ${cluster} is not installed on its hosts.`,

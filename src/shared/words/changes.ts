@@ -3,7 +3,7 @@ import { count } from './grammar.ts';
 
 const actions: Readonly<Record<ChangeAction, (change: NodeChange) => string>> = {
   join: ({ role }) => `join as ${role}`,
-  repair: () => 'check, and start if necessary',
+  repair: () => 'check the service, and start it if necessary',
   prepare: () => 'prepare host',
   relabel: () => 'update labels and taints',
   restart: () => 'restart',
@@ -37,7 +37,11 @@ export interface ChangeRow {
 export function changeRows(changes: readonly NodeChange[]): readonly ChangeRow[] {
   const rows: ChangeRow[] = [];
   for (const change of changes) {
-    const { action, hostname, details } = change;
+    const { action, hostname, quorumOverride } = change;
+    const details = [
+      ...change.details,
+      ...(quorumOverride === undefined ? [] : [`quorum check overridden: ${quorumOverride}`]),
+    ];
     const row = {
       action,
       mark: marks[action],

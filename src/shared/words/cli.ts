@@ -40,6 +40,7 @@ For the options of a command, run \`muster COMMAND --help\`.`,
     force:
       'when draining, delete local data and pods that have no controller; after the drain timeout, ignore PodDisruptionBudgets',
     drainTimeout: 'time limit for draining one node (default: 600)',
+    overrideQuorum: 'restart servers even if etcd loses quorum meanwhile; the reason is saved in the report',
     savedCluster: 'cluster to use, if there is more than one',
   },
 
@@ -131,15 +132,15 @@ For the options of a command, run \`muster COMMAND --help\`.`,
     verify: 'check the integrity, references and saved JSON of the database',
   },
   serve: {
-    command: 'serve the app to a browser on this computer',
+    command: 'serve the app to a browser on this laptop',
     port: 'loopback port; 0 picks a free port',
   },
 } as const;
 
 export const interruptText = {
-  stopSoon: 'Stopping after the current steps. Press Ctrl-C again to stop them now.',
-  stopNow: 'Stopping now. Press Ctrl-C again to exit immediately.',
-  shutdown: 'Shutdown requested. Stopping now.',
+  stopSoon: 'Cancelling after the current steps. Press Ctrl-C again to cancel them now.',
+  stopNow: 'Cancelling now. Press Ctrl-C again to exit immediately.',
+  shutdown: 'Shutdown requested. Cancelling now.',
 } as const;
 
 export const confirmText = {
@@ -148,7 +149,7 @@ export const confirmText = {
   addYes: (cluster: string) => `To confirm, add \`--yes ${cluster}\`.`,
   wrongName: 'The name does not match. Nothing was changed.',
   newCluster: 'If the cluster does not exist, type its name to create it. Press Enter to cancel: ',
-  irreversible: 'This cannot be undone.',
+  irreversible: 'This cannot be rolled back.',
   notInstalledHere: 'not installed from this laptop: check its address',
   skippedEarlier: 'skipped by an earlier run; cleaned up now if it is reachable',
   skipped: (hosts: readonly string[]) =>
@@ -237,7 +238,7 @@ export const vaultText = {
   newPassphrase: 'New passphrase: ',
   repeatPassphrase: 'Repeat the passphrase: ',
   passphrase:
-    'Passphrase: requested when a command needs a secret. It also decrypts a backup on another computer.',
+    'Passphrase: requested when a command needs a secret. It also decrypts a backup on another laptop.',
   keychain: 'System keychain: used by the desktop app.',
   keyFile: (path: string) => `Key file ${path}: anyone who can read this file can read the secrets.`,
   noSecrets: 'No secrets are stored yet.',
@@ -255,13 +256,13 @@ export const vaultText = {
 
 export const dbText = {
   backedUp: (path: string) =>
-    `Backed up to ${path}. To use it on another computer, copy it into Muster's data directory there as muster.db.`,
+    `Backed up to ${path}. To use it on another laptop, copy it into Muster's data directory there as muster.db.`,
   noSecrets: 'It contains no stored secrets.',
   needsPassphrase: 'Your passphrase decrypts its stored secrets.',
   needsKeyFile: (path: string) =>
     `Its stored secrets need the key file. To restore them, copy ${path} into that data directory too. Until then, keep the key file and the backup in different places.`,
   needsKeychain:
-    'Its stored secrets can be decrypted only on this computer. To change that, set a passphrase in the desktop app ("Secrets" at the bottom of the window), then back up again.',
+    'Its stored secrets can be decrypted only on this laptop. To change that, set a passphrase in the desktop app ("Secrets" at the bottom of the window), then back up again.',
   noProblems: 'No problems found in the database.',
   problems: (problems: string) => `The database has ${problems}:`,
   restore:
@@ -279,7 +280,7 @@ export const lockText = {
   notLocked: (cluster: string) => `Cluster ${cluster} is not locked.`,
   unlocked: (cluster: string) => `Cluster ${cluster} is unlocked.`,
   changed: (servers: string, cluster: string) =>
-    `The lock changed in the meantime. Unlocked: ${servers}. To see the current lock, run \`muster unlock ${cluster}\`.`,
+    `The lock changed before it was fully released. Released on: ${servers}. To see the current lock, run \`muster unlock ${cluster}\`.`,
   lockedBy: (cluster: string, owner: string) => `Cluster ${cluster} is locked by ${owner}.`,
   servers: (servers: string) => `Locked servers: ${servers}.`,
   stale:

@@ -172,7 +172,7 @@ function installInApp(step: CommandAction): string {
 function removeInApp(step: CommandAction): string {
   const [node = 'the node'] = step.args ?? [];
   const { zones, plan } = topologyText;
-  return `${afterClosing(step)}. If ${node} still has a role on ${TOPOLOGY_SCREEN}, drag it to "${zones.unassigned}" and select "${plan}" instead`;
+  return `drag ${node} to "${zones.unassigned}" on ${TOPOLOGY_SCREEN} and select "${plan}". If it has no role there, ${afterClosing(step)}`;
 }
 
 /** Without another host, the node is reinstalled. The app has no control for that. */

@@ -10,7 +10,7 @@ interface PhaseText {
 const NO_CHANGE = 'Nothing was changed.';
 const DATA_IS_DELETED = "Cannot be rolled back: the node's data is deleted.";
 const REJOINS =
-  'Installs the node again with the current settings, and restores its labels and taints. Its local data does not come back.';
+  'Installs the node again with the current settings, and restores its labels and taints. Its local data is not restored.';
 const RESTORES_SETTINGS = 'Restores the previous configuration and restarts the service.';
 const RESTORES_LABELS = 'Restores the previous labels and taints.';
 const REMOVES_AGENTS = 'Removes the agents from the cluster and uninstalls them.';
@@ -106,13 +106,13 @@ const phases = {
   },
   removeAgents: {
     title: 'Remove agents',
-    purpose: 'Drain one agent at a time, remove it from the cluster and clean its host.',
+    purpose: 'Drain one agent at a time, remove it from the cluster and uninstall it.',
     undo: REJOINS,
   },
   removeServers: {
     title: 'Remove servers',
     purpose:
-      'Drain one server at a time, remove it from etcd and clean its host. Stop if etcd would lose quorum.',
+      'Drain one server at a time, remove it from etcd and uninstall it. Stop if etcd would lose quorum.',
     undo: REJOINS,
   },
   joinFormerServers: {

@@ -67,13 +67,13 @@ export const planText = {
   noFindingsAfterCheck: 'No problems found.',
   votes: {
     title: 'Quorum during the run',
-    columns: { when: 'when', votes: 'voters', quorum: 'quorum', mayFail: 'can lose' },
+    columns: { when: 'when', votes: 'voters', quorum: 'quorum', mayFail: 'tolerance' },
     now: 'now',
     joins: (host: string) => `${host} joins`,
     leaves: (host: string) => `${host} leaves`,
     danger: 'needs every voter',
     noTolerance: (when: string, quorum: number) =>
-      `After ${when}, etcd needs all ${quorum} healthy voters. If one fails, etcd loses quorum.`,
+      `After ${when}, all ${quorum} healthy voters must stay up. If one fails, etcd loses quorum.`,
     dangerBody: (host: string) =>
       `After ${host} joins, both servers must stay up until a third server is a voter. If either fails, etcd loses quorum.`,
   },

@@ -113,7 +113,7 @@ export const resumeText = {
     `${done} of ${total} steps are done and will not be repeated. Hosts are checked again.`,
   onlyEnd: 'All steps are done. Resuming only saves the result of the run.',
   uninstalls: (cluster: string) => `This uninstalls cluster ${cluster} and deletes its data`,
-  uninstallsBody: 'It cannot be undone. Hosts left to uninstall:',
+  uninstallsBody: 'It cannot be rolled back. Hosts left to uninstall:',
   changes: {
     'site-file': "The site's settings have changed",
     version: 'The Muster version has changed',
@@ -180,7 +180,7 @@ export const fixText = {
     secrets: 'Secrets stay on this laptop. No host is changed.',
     host: 'Edits go into the topology draft. No host is changed.',
     topology: 'Edits go into the topology draft. No host is changed.',
-    without: 'Only a host that is down can be skipped.',
+    without: 'Only an unreachable host can be skipped.',
     'new-cluster': 'Confirm only if no earlier cluster with this name still exists.',
   },
 } as const;
@@ -194,7 +194,7 @@ export const withoutText = {
 /** Creating a cluster that may already exist on one of the hosts. */
 export const createClusterText = {
   title: (cluster: string) => `Continue with ${cluster} as a new cluster`,
-  body: 'An earlier cluster with this name may still exist. A second cluster at the same address takes over its nodes, and their data is lost.',
+  body: 'An earlier cluster with this name may still exist. If you create a new cluster at the same address, it takes over the nodes of the earlier cluster, and their data is lost.',
   start: 'Confirm and resume',
 } as const;
 

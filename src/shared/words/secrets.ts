@@ -30,22 +30,22 @@ export const vaultText = {
   title: 'Stored secrets',
   open: 'Unlock or protect stored secrets…',
   empty: 'No secrets are stored yet.',
-  opensWith: 'Passwords, keys and tokens are encrypted in the database. They can be unlocked with:',
+  opensWith: 'Passwords, keys and tokens are encrypted in the database. They can be decrypted with:',
   storage: {
-    keychain: ['System keychain', 'on this computer, while you are logged in'],
-    passphrase: ['Passphrase', 'here, and from a backup on another computer'],
+    keychain: ['System keychain', 'on this laptop, while you are logged in'],
+    passphrase: ['Passphrase', 'on this laptop, and on another laptop after you restore a backup'],
     'key-file': ['Key file', 'Anyone who can read this file can read the secrets:'],
   },
   noKeychain:
     'No system keychain is used here. Only the desktop app can use one; on Linux it needs GNOME Keyring or KWallet.',
   moveToKeychain: 'Set a passphrase first. Muster then replaces the key file with the system keychain.',
   oldKeyFile:
-    'The old key file could not be deleted. Delete it manually: it can unlock older copies of the database.',
+    'The old key file could not be deleted. Delete it manually: it can decrypt older copies of the database.',
   unlock: { field: 'Passphrase', button: 'Unlock', busy: 'Unlocking' },
   set: {
     first: 'Set a passphrase',
     change: 'Change the passphrase',
-    why: 'You need it to unlock backups on another computer. Muster cannot recover a forgotten passphrase.',
+    why: 'You need it to decrypt backups on another laptop. Muster cannot recover a forgotten passphrase.',
     field: (length: number) => `New passphrase (at least ${length} characters)`,
     again: 'Repeat the passphrase',
     differs: 'The two passphrases differ.',

@@ -59,7 +59,7 @@ export const topologyText = {
   voters: (n: number) => (n === 1 ? 'server' : 'servers'),
   votes: 'voters',
   quorum: 'quorum',
-  mayFail: 'can lose',
+  mayFail: 'tolerance',
   rows: { now: 'now', saved: 'saved', draft: 'draft', drop: 'after move' },
   ring: 'etcd voters',
   cluster: {
@@ -159,7 +159,7 @@ export const topologyText = {
     delete: (name: string) => `Delete template ${name}`,
     deleted: (name: string) => `Deleted ${name}.`,
     restore: 'Restore',
-    tolerance: (n: number) => `can lose ${n}`,
+    tolerance: (n: number) => `tolerance ${n}`,
     shape: (servers: number, agents: number | null) =>
       `${count(servers, 'server', 'servers')}, ${agents === null ? 'all other hosts as agents' : count(agents, 'agent', 'agents')}`,
   },

@@ -66,12 +66,9 @@ describe('an inventory', () => {
     expect(render()).toMatchObject({ vars: { v: 1 }, hosts: { a1: { id: 'node-a1' } } });
   });
 
-  test('lets the initial server join a running cluster, and groups the new nodes', () => {
+  test('lets the initial server join a running cluster', () => {
     const all = render({ joinsRunningCluster: true });
     expect(groups(all)).toEqual([[], ['s1', 's2'], ['a1']]);
-    const { new_servers, new_agents } = all.children.new_nodes.children;
-    expect(Object.keys(new_servers.hosts)).toEqual(['s1', 's2']);
-    expect(Object.keys(new_agents.hosts)).toEqual(['a1']);
   });
 
   test.each([

@@ -284,7 +284,7 @@ describe('the process of a run', () => {
   it.each([
     ['its pid does not exist', { pid: 2 ** 22 + 1 }, 'interrupted, its process has exited'],
     ['its pid was reused', { pid: 1 }, 'interrupted, its process has exited'],
-    ['it is on another computer', { host: 'elsewhere' }, 'running on another computer (last saved status)'],
+    ['it is on another laptop', { host: 'elsewhere' }, 'running on another laptop (last saved status)'],
     ['it is running', {}, 'running'],
   ])('is reported correctly when %s', async (_what, owner, words) => {
     database.journal.begin(sampleRun('run-1', { owner: { ...currentHolder(), ...owner } }));

@@ -29,8 +29,8 @@ describe('Ctrl-C', () => {
       expect(exits).toEqual([130]);
     });
     expect(printed).toEqual([
-      'Stopping after the current steps. Press Ctrl-C again to stop them now.',
-      'Stopping now. Press Ctrl-C again to exit immediately.',
+      'Cancelling after the current steps. Press Ctrl-C again to cancel them now.',
+      'Cancelling now. Press Ctrl-C again to exit immediately.',
     ]);
     expect(interrupts.signal.reason).toMatchObject({ code: 'cancelled' });
   });

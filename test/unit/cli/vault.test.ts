@@ -86,7 +86,7 @@ it('shows the status while Muster is running, but refuses changes and names the 
   }
 });
 
-it('opens a backup on another computer with the passphrase alone', async () => {
+it('opens a backup on another laptop with the passphrase alone', async () => {
   await muster(stored, ['sudo password']);
   await muster(['vault', 'passphrase', 'set'], [PASSPHRASE, PASSPHRASE]);
   const backup = join(home, '..', 'backup.db');

@@ -116,7 +116,7 @@ describe('the resume check', () => {
       '/sites/edge.yaml was edited after the last import; resuming uses the imported version',
     ]);
     expect(changes[1]?.what).toMatch(/^The run was planned with Muster .+, but this is 9\.9\.9\.$/);
-    expect(changes[2]?.what).toContain('last active on test, but this computer is other');
+    expect(changes[2]?.what).toContain('last active on test, but this laptop is other');
   });
 
   it('ignores a node that this run removed', async () => {

@@ -77,7 +77,7 @@ describe('a unit that is starting', () => {
         running,
       );
     const unexplained = { state: 'pending', waitingFor: 'rke2-server on s2', reason: message };
-    expect(await at(0, 1, 2, 3, 4, 5)).toEqual(unexplained);
+    expect(await at(0, 1, 2, 3, 4)).toEqual(unexplained);
     expect(await at(0, 60)).toEqual(unexplained);
     expect(await at(0, 30, 60)).toMatchObject({
       reason: expect.stringContaining(fix),
@@ -91,6 +91,18 @@ describe('a unit that is starting', () => {
   ])('prefers %s to an older error', async (_what, message, second) => {
     const journal = [logged('error', refused), logged('info', message, second)];
     expect(await check(journal, running)).toMatchObject({ reason: message });
+  });
+
+  it('fails when its kubelet keeps exiting, but not once that has stopped', async () => {
+    const exits = [0, 5, 10, 15, 20, 25].map((second) =>
+      logged('error', 'Kubelet exited: exit status 1', second),
+    );
+    expect(await check(exits, running)).toMatchObject(
+      failedWith('kubelet is in a crash loop', 'exit status 1'),
+    );
+    expect(await check([...exits, logged('info', 'Running kubelet', 70)], running)).toMatchObject({
+      state: 'pending',
+    });
   });
 
   it('shows its state if it has logged only normal warnings', async () => {

@@ -208,7 +208,7 @@ describe('a lock on one server', () => {
     const error = await errorOf(lockOf(laptop('two')).acquire(ctx, on(server)));
     expect(error.code).toBe('cluster-locked');
     expect(error.message).toMatch(
-      /^Cluster edge is locked by anna "of" one at one \(install, run-1\), since 20\S+Z, last renewed \d s ago\.$/,
+      /^Cluster edge is locked by anna "of" one at one \(Apply, run-1\), since 20\S+Z, last renewed \d s ago\.$/,
     );
     expect(error.fix?.at(-1)).toMatchObject({ command: 'unlock', args: ['edge'] });
   });

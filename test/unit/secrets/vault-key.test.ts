@@ -233,7 +233,7 @@ describe('the system keychain', () => {
     expect(start(({ vault }) => vault.open(sudo), { keychain: fakeKeychain() })).toBe(SECRET);
   });
 
-  test('gets the key again after the recovery passphrase is entered, if it was reset or is on another computer', () => {
+  test('gets the key again after the recovery passphrase is entered, if it was reset or is on another laptop', () => {
     storeUnder('keychain+passphrase');
     const other = { keychain: fakeKeychain('another laptop') };
     expect(start(({ key }) => key.status(), other)).toMatchObject({

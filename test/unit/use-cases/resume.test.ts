@@ -330,7 +330,7 @@ describe('changes since the plan was made', () => {
     const deps = depsWith({ owner: { ...owner, host: 'other' } });
     await expect(readResume(rootContext(), deps, resumeRequest(null))).rejects.toMatchObject({
       code: 'run-mismatch',
-      message: expect.stringContaining('The run was last active on test, but this computer is other'),
+      message: expect.stringContaining('The run was last active on test, but this laptop is other'),
       fix: expect.arrayContaining([
         expect.objectContaining({ action: 'resume', args: ['--accept', 'laptop'] }),
       ]),

@@ -88,7 +88,7 @@ const cases: readonly [step: FixStep, cli: string, app: string][] = [
   [
     commandStep('To remove it', 'remove', 'a1'),
     'To remove it, run `muster remove a1`.',
-    'To remove it, close Muster and run `muster remove a1` in a terminal. If a1 still has a role on the Topology screen, drag it to "Spare hosts" and select "Review plan" instead.',
+    'To remove it, drag a1 to "Spare hosts" on the Topology screen and select "Review plan". If it has no role there, close Muster and run `muster remove a1` in a terminal.',
   ],
   [
     commandStep('To renew them', 'restart', 'a1'),

@@ -63,17 +63,20 @@ export function addNodeCommands(program: Command, run: CommandRunner): void {
         editsSite: flags.with !== undefined,
       })),
   );
-  addRunOptions(define('restart [nodes...]', help.restart), []).action((names: string[], flags: Flags) =>
-    start(flags, ({ stores }, cluster) => {
-      if (!isBootstrapped(cluster)) {
-        const fix = [commandStep('To install it', 'up', 'site.yaml')];
-        throw new MusterError('bad-input', `Cluster ${cluster.name} is not installed.`, { fix });
-      }
-      const nodes = stores.nodes.ofCluster(cluster.id);
-      const running = nodes.filter(({ status, reassignment }) => isOccupied(status) && reassignment === null);
-      const all = running.length === nodes.length ? undefined : running.map(({ hostname }) => hostname);
-      return { request: { restart: true, limit: names.length > 0 ? names : all } };
-    }),
+  addRunOptions(define('restart [nodes...]', help.restart), ['override-quorum']).action(
+    (names: string[], flags: Flags) =>
+      start(flags, ({ stores }, cluster) => {
+        if (!isBootstrapped(cluster)) {
+          const fix = [commandStep('To install it', 'up', 'site.yaml')];
+          throw new MusterError('bad-input', `Cluster ${cluster.name} is not installed.`, { fix });
+        }
+        const nodes = stores.nodes.ofCluster(cluster.id);
+        const running = nodes.filter(
+          ({ status, reassignment }) => isOccupied(status) && reassignment === null,
+        );
+        const all = running.length === nodes.length ? undefined : running.map(({ hostname }) => hostname);
+        return { request: { restart: true, limit: names.length > 0 ? names : all } };
+      }),
   );
 }
 

@@ -1,5 +1,5 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
-import { drainOptionsSchema } from '../../../shared/model/change.ts';
+import { drainOptionsSchema, quorumOverrideOf } from '../../../shared/model/change.ts';
 import type { Cluster } from '../../../shared/model/cluster.ts';
 import type { Plan } from '../../../shared/model/plan.ts';
 import {
@@ -9,7 +9,7 @@ import {
   operationTitle,
 } from '../../../shared/operations/index.ts';
 import type { ConfirmationText, OperationOption } from '../../../shared/operations/operation.ts';
-import { LAST_AGENT_RULE } from '../../../shared/rules/converge/check-changes.ts';
+import { LAST_AGENT_RULE, QUORUM_RULE } from '../../../shared/rules/converge/check-changes.ts';
 import { isBlocked } from '../../../shared/rules/preflight/preflight.ts';
 import { visible } from '../../../shared/rules/text/plain-text.ts';
 import { changeLines, changeText } from '../../../shared/words/changes.ts';
@@ -47,6 +47,7 @@ export interface Flags extends SiteOptions {
   readonly remove?: readonly string[];
   readonly force?: boolean;
   readonly drainTimeout?: number;
+  readonly overrideQuorum?: string;
 }
 
 export const withoutOption = () =>
@@ -59,6 +60,8 @@ export const operationOptions: Readonly<Record<OperationOption, () => Option>> =
   force: () => new Option('--force', help.options.force),
   'drain-timeout': () =>
     new Option('--drain-timeout <seconds>', help.options.drainTimeout).argParser(parseSeconds),
+  'override-quorum': () =>
+    new Option('--override-quorum <reason>', help.options.overrideQuorum).argParser(parseReason),
 };
 
 /** Adds one command for each operation in the registry, such as `muster up` and `muster down`. */
@@ -91,6 +94,11 @@ function parseSeconds(value: string): number {
   const seconds = drainOptionsSchema.shape.timeoutSeconds.safeParse(Number(value));
   if (seconds.success) return seconds.data;
   throw new InvalidArgumentError('Expected a number of seconds from 1 to 86400.');
+}
+
+function parseReason(value: string): string {
+  if (value.trim() !== '') return value.trim();
+  throw new InvalidArgumentError('Expected a reason, which is saved in the report.');
 }
 
 /** Parser for a repeatable option. */
@@ -148,6 +156,7 @@ export function requestFrom(cluster: Cluster, operation: OperationId, flags: Fla
     limit,
     without,
     drain: drainOptionsSchema.parse({ force, timeoutSeconds: drainTimeout }),
+    quorumOverride: flags.overrideQuorum,
     ...(newCluster !== undefined && { newCluster }),
   };
 }
@@ -170,15 +179,18 @@ export function printChanges(command: CommandContext, { changes = [] }: Plan): v
   command.json({ type: 'changes', changes });
 }
 
-/** Naming a node is enough to remove it, unless it is the last agent. */
+/** The cluster's name must be typed to remove the last agent or to override the quorum gate. Other removals only need to be named. */
 export async function confirmPlan(
   command: CommandContext,
   { plan }: PlannedReading,
   { yes }: Flags,
 ): Promise<boolean> {
-  const lastAgent = plan.findings.find(({ rule }) => rule === LAST_AGENT_RULE);
-  if (lastAgent === undefined || isBlocked(plan.findings)) return true;
-  const warning = sentence(lastAgent.fact);
+  const isOverridden = quorumOverrideOf(plan.changes) !== undefined;
+  const serious = plan.findings.filter(
+    ({ rule }) => rule === LAST_AGENT_RULE || (isOverridden && rule === QUORUM_RULE),
+  );
+  if (serious.length === 0 || isBlocked(plan.findings)) return true;
+  const warning = serious.map(({ fact }) => sentence(fact)).join(' ');
   command.print(warning);
   return confirmName(command, { clusterName: plan.clusterName, yes: yes ?? null, warning });
 }

@@ -18,7 +18,7 @@ import { table } from './table.ts';
 export function runStatusLine(run: RunSummary): string {
   const status = statusText(run);
   if (run.owner === null || run.owner === 'alive') return status;
-  if (run.owner === 'elsewhere') return `${status} on another computer (last saved status)`;
+  if (run.owner === 'elsewhere') return `${status} on another laptop (last saved status)`;
   return `${status}, its process has exited`;
 }
 

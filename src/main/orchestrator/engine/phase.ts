@@ -52,6 +52,8 @@ export interface Desired {
   readonly drain?: DrainOptions | undefined;
   /** Restart the nodes although no setting requires it. */
   readonly restart?: boolean | undefined;
+  /** The user's reason for restarting servers although etcd loses quorum meanwhile. */
+  readonly quorumOverride?: string | undefined;
   /** Names of the hosts that were removed while they were down, and have not been wiped. */
   readonly unwiped?: readonly string[];
 }

@@ -181,7 +181,7 @@ function versionChange({ run, here }: ResumeContext): readonly ResumeChange[] {
 
 function laptopChange({ run, here }: ResumeContext): readonly ResumeChange[] {
   if (run.owner.host === here.host) return [];
-  const what = `The run was last active on ${run.owner.host}, but this computer is ${here.host}. Make sure that it is not also resumed there.`;
+  const what = `The run was last active on ${run.owner.host}, but this laptop is ${here.host}. Make sure that it is not also resumed there.`;
   return [{ name: 'laptop', what, details: [] }];
 }
 

@@ -83,8 +83,26 @@ export async function compareWithActual(
   actual: ActualState,
   tools: ReadTools,
 ): Promise<Observation> {
-  const { cluster, nodes, limit, restart, drain, unwiped = [], mayCreateCluster } = tools.desired;
-  const input = { cluster, nodes, actual, limit, restart, unwiped, force: drain?.force === true };
+  const {
+    cluster,
+    nodes,
+    limit,
+    restart,
+    quorumOverride,
+    drain,
+    unwiped = [],
+    mayCreateCluster,
+  } = tools.desired;
+  const input = {
+    cluster,
+    nodes,
+    actual,
+    limit,
+    restart,
+    quorumOverride,
+    unwiped,
+    force: drain?.force === true,
+  };
   const difference = planChanges(input);
   const unread = nodes.filter(({ id }) => (actual.nodes.get(id)?.host.status ?? 'read') !== 'read');
   const live = actual.apiProblem === null ? await queryApi(ctx, withoutHosts(tools, unread)) : null;

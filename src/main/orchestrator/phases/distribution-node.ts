@@ -12,7 +12,7 @@ import type { PlaybookName, PlaybookRequest, TaskEvent } from '../../ports/playb
 import { isSelected } from '../engine/limit.ts';
 import type { ApplyResult, CheckResult, ReadTools, Step, WriteTools } from '../engine/phase.ts';
 import { isSkipped } from '../engine/run-state.ts';
-import { installedVersion, unitActive } from '../waits/distribution-running.ts';
+import { explainWait, installedVersion, unitActive } from '../waits/distribution-running.ts';
 import { checkQuorum, readMembers, serverMayRestart, serverVotes } from '../waits/etcd.ts';
 import { firstUnmet } from '../waits/first-unmet.ts';
 import { nodeRegistered } from '../waits/node-conditions.ts';
@@ -29,12 +29,35 @@ export async function nodeJoined(ctx: CallContext, step: Step, tools: ReadTools)
   const unit = traitsOf(desired.cluster.distribution).units[node.role ?? 'agent'];
   // Once this run has changed the host, its facts are out of date.
   const factsSince = step.appliedAt === null ? tools.startedAt : null;
-  return firstUnmet([
+  const running = await firstUnmet([
     () => installedVersion(ctx, { runner, node, cluster: desired.cluster, factsSince }),
     () => unitActive(ctx, { runner, node, unit, since: step.appliedAt }),
+  ]);
+  if (running.state !== 'met') return running;
+  const joined = await firstUnmet([
+    () => running,
     async () => nodeRegistered(await tools.liveCluster(ctx), node, desired.cluster),
     ...(node.role === 'server' ? [() => serverVotes(ctx, node, tools)] : []),
   ]);
+  return withJournal(ctx, step, tools, joined);
+}
+
+/** A healthy node is done by then, so most waits never read its journal. */
+const QUIET_MS = 10_000;
+
+/** Adds the cause from the journal to a wait for a node whose unit is active. */
+export async function withJournal(
+  ctx: CallContext,
+  step: Step,
+  tools: ReadTools,
+  result: CheckResult,
+): Promise<CheckResult> {
+  const since = step.appliedAt;
+  if (result.state !== 'pending' || since === null || ctx.clock.now() - since < QUIET_MS) return result;
+  const node = tools.nodeById(nodeOf(step).id);
+  const runner = await tools.hosts.reader(ctx, targetOf(tools.desired, node));
+  const unit = traitsOf(tools.desired.cluster.distribution).units[node.role ?? 'agent'];
+  return explainWait(ctx, { runner, node, unit, since }, result);
 }
 
 /** An agent only needs the API. */

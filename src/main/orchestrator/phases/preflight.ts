@@ -1,3 +1,4 @@
+import { installsNodes } from '../../../shared/model/change.ts';
 import { fromWireError, MusterError } from '../../../shared/model/error.ts';
 import type { Finding } from '../../../shared/model/finding.ts';
 import { desiredRoleOf, type Node } from '../../../shared/model/node.ts';
@@ -74,7 +75,9 @@ export async function checkHosts(
   );
   const findings = [
     ...tools.bundleFindings,
-    ...checkPreflight(input).filter(({ subject }) => subject.kind !== 'node' || !ignored.has(subject.name)),
+    ...checkPreflight(input).filter(({ subject: { kind, name } }) =>
+      kind === 'bundle' ? installsNodes(desired.changes) : kind !== 'node' || !ignored.has(name),
+    ),
     ...(ofRun ?? []),
     ...(await checkSpareHosts(ctx, input, tools)),
     ...(await checkInstalledNodes(ctx, input, tools, ofRun !== null)),

@@ -6,6 +6,7 @@ import {
   describeWait,
   findCrashLoop,
   findFatal,
+  findKubeletLoop,
   findStop,
   type UnitExit,
 } from '../../../shared/rules/runs/explain-journal.ts';
@@ -41,16 +42,43 @@ export async function unitActive(ctx: CallContext, request: UnitRequest): Promis
   if (state.get('LoadState') !== 'loaded') return { state: 'pending', waitingFor, reason: 'not installed' };
   if (since === null) return { state: 'pending', waitingFor, reason: activity };
   const attempt = isBetweenStarts(state) ? await readJournal(ctx, request, { lines: ATTEMPT_LINES }) : [];
-  // A stuck agent keeps logging errors until its unit restarts. Those lines belong to the earlier attempt too.
+  const lines = await readCurrentStart(ctx, request, state);
+  const fatal = findFatal(lines);
+  if (fatal !== null) return failure(request, fatal.meaning, fatal);
+  const ended = checkKubelet(request, lines) ?? (await checkExits(ctx, request, state, attempt));
+  return ended ?? { state: 'pending', waitingFor, ...(describeWait(lines) ?? { reason: activity }) };
+}
+
+/** For a unit that is active although its node is not usable yet: adds a known problem from the journal, or ends the wait. */
+export async function explainWait(
+  ctx: CallContext,
+  request: UnitRequest,
+  wait: Extract<CheckResult, { readonly state: 'pending' }>,
+): Promise<CheckResult> {
+  const { stdout } = await request.runner.read(ctx, unitCommand(`${request.unit}.service`));
+  const lines = await readCurrentStart(ctx, request, parseProperties(stdout));
+  const cause = describeWait(lines);
+  const explained =
+    cause?.fix === undefined ? wait : { ...wait, reason: `${wait.reason}; ${cause.reason}`, fix: cause.fix };
+  return checkKubelet(request, lines) ?? explained;
+}
+
+function checkKubelet(request: UnitRequest, lines: readonly string[]): CheckResult | null {
+  const loop = findKubeletLoop(lines);
+  return loop && failure(request, `The kubelet is in a crash loop: it has exited ${loop.count} times.`, loop);
+}
+
+/** A stuck agent keeps logging errors until its unit restarts. Those lines belong to the earlier attempt. */
+function readCurrentStart(
+  ctx: CallContext,
+  request: UnitRequest,
+  state: UnitState,
+): Promise<readonly string[]> {
   const invocation = state.get('InvocationID') ?? '';
-  const lines = await readJournal(ctx, request, {
+  return readJournal(ctx, request, {
     lines: JOURNAL_LINES,
     ...(/^[0-9a-f]{32}$/.test(invocation) && { invocation }),
   });
-  const fatal = findFatal(lines);
-  if (fatal !== null) return failure(request, fatal.meaning, fatal);
-  const ended = await checkExits(ctx, request, state, attempt);
-  return ended ?? { state: 'pending', waitingFor, ...(describeWait(lines) ?? { reason: activity }) };
 }
 
 type UnitState = ReadonlyMap<string, string>;

@@ -49,10 +49,13 @@ export function membersOf(
   members: readonly EtcdMember[],
   { hostname, internalIp }: Node,
 ): readonly EtcdMember[] {
-  return members.filter(
-    (member) =>
-      nodeNameOf(member) === hostname || member.peerUrls.some((url) => addressOf(url) === internalIp),
-  );
+  return members.filter((member) => nodeNameOf(member) === hostname || hasAddress(member, internalIp));
+}
+
+/** Parses both sides, because an IPv6 address has several spellings. */
+function hasAddress({ peerUrls }: EtcdMember, address: string): boolean {
+  const expected = addressOf(`https://${address.includes(':') ? `[${address}]` : address}`);
+  return peerUrls.some((url) => addressOf(url) === expected);
 }
 
 function addressOf(url: string): string | null {
@@ -100,8 +103,11 @@ export async function readMembers(ctx: CallContext, tools: EtcdTools): Promise<r
     longest?.members.map((member) => {
       const server = servers.find((each) => membersOf([member], each).length > 0);
       const own = answers.find((answer) => answer.server === server);
+      const address = addressOf(member.peerUrls[0] ?? '');
+      const hasMoved = server !== undefined && address !== null && !hasAddress(member, server.internalIp);
       return {
-        name: server?.hostname ?? (nodeNameOf(member) || (addressOf(member.peerUrls[0] ?? '') ?? member.id)),
+        name: server?.hostname ?? (nodeNameOf(member) || (address ?? member.id)),
+        ...(hasMoved && { formerAddress: address }),
         isLearner: member.isLearner,
         isHealthy: own?.members.some(({ id }) => id === member.id) === true,
       };

@@ -59,7 +59,7 @@ export const environmentName = matching('the name of an environment variable', /
 
 export const sha256 = matching('64 lowercase hex digits, as printed by sha256sum', /^[0-9a-f]{64}$/);
 
-export const laptopPath = matching('a path on this computer', /^[^\r\n]{1,1024}$/);
+export const laptopPath = matching('a path on this laptop', /^[^\r\n]{1,1024}$/);
 
 export const nodePath = checked('an absolute path such as /var/lib/rancher/rke2', (text) => {
   if (!text.startsWith('/')) return 'it does not start with "/"';

@@ -13,6 +13,7 @@ import {
   type RunStatus,
   type StepStatus,
 } from '../../../shared/model/run.ts';
+import { operationTitle } from '../../../shared/operations/index.ts';
 import { redactError } from '../../../shared/rules/runs/redact-event.ts';
 import { describeRunStatus } from '../../../shared/words/status.ts';
 import type { MusterDatabase } from '../database.ts';
@@ -200,7 +201,7 @@ function lockedError(db: ChangeDeps['db'], run: Run): MusterError {
   const { id, operation, startedAt, owner } = runById(db, runIdSchema.parse(row.id));
   return new MusterError(
     'run-locked',
-    `${cluster} is locked by run ${id} (${operation}), started ${startedAt} by process ${owner.pid} on ${owner.host}.`,
+    `${cluster} is locked by run ${id} (${operationTitle(operation)}), started ${startedAt} by process ${owner.pid} on ${owner.host}.`,
     { fix, retryable: true },
   );
 }

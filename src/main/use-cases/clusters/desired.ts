@@ -94,18 +94,29 @@ export async function readDesired(
   const unwiped = deps.stores.cleanups
     .list()
     .flatMap(({ clusterName, hostname }) => (clusterName === cluster.name ? [hostname] : []));
-  const spareHosts = options.withoutBundle === true ? [] : spareHostsOf(deps, sources);
-  const reading =
-    cluster.bundlePath === null || options.withoutBundle === true
+  const desired = { site, cluster, nodes, bundle: null, targets, unwiped };
+  return options.withoutBundle === true ? { desired, bundleFindings: [] } : withBundle(ctx, deps, desired);
+}
+
+/**
+ * Adds what only an install needs: the verified bundle, and the spare hosts that could already run the cluster.
+ * @throws MusterError `bundle-unreadable`.
+ */
+export async function withBundle(
+  ctx: CallContext,
+  deps: Pick<AppDeps, 'stores' | 'bundles'>,
+  desired: Desired,
+): Promise<DesiredReading> {
+  const { site, cluster } = desired;
+  const spareHosts = spareHostsOf(deps, targetSourcesOf(deps, site.id));
+  const { bundle, findings } =
+    cluster.bundlePath === null
       ? { bundle: null, findings: [] }
       : await deps.bundles.verify(ctx, pathsOfSite(deps, site.id)(cluster.bundlePath), {
           registryServesImages: cluster.registry.systemDefault !== null,
           checksums: cluster.bundleChecksums,
         });
-  return {
-    desired: { site, cluster, nodes, bundle: reading.bundle, targets, spareHosts, unwiped },
-    bundleFindings: reading.findings,
-  };
+  return { desired: { ...desired, bundle, spareHosts }, bundleFindings: findings };
 }
 
 /** The initial server first, then servers, then agents. */

@@ -3,6 +3,7 @@ import { commandStep, RUN_PLACEHOLDER } from '../../../shared/model/fix.ts';
 import { type NodeId, runIdSchema } from '../../../shared/model/ids.ts';
 import type { RollbackLimit, RollbackPlan } from '../../../shared/model/rollback.ts';
 import type { Run } from '../../../shared/model/run.ts';
+import { operationTitle } from '../../../shared/operations/index.ts';
 import { hasChanges, planRollback } from '../../orchestrator/engine/plan-rollback.ts';
 import { operations } from '../../orchestrator/operations/index.ts';
 import type { SavedRunHeader } from '../../ports/journal.ts';
@@ -108,7 +109,7 @@ function requireNoNewerChange(deps: ChooseDeps, run: Run): void {
   const isIrreversible = newer.plan.phases.every(({ reversal }) => reversal !== 'reversible');
   throw new MusterError(
     'run-mismatch',
-    `Run ${newer.id} (${newer.operation}) changed the cluster after run ${run.id}. Nothing was rolled back.`,
+    `Run ${newer.id} (${operationTitle(newer.operation)}) changed the cluster after run ${run.id}. Nothing was rolled back.`,
     {
       fix: isIrreversible
         ? [

@@ -1,10 +1,12 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { ResumePreview } from '../../../shared/contract/runs.ts';
+import { installsNodes } from '../../../shared/model/change.ts';
 import { MusterError } from '../../../shared/model/error.ts';
 import { commandStep, type FixStep } from '../../../shared/model/fix.ts';
 import { type NodeId, type RunId, runIdSchema } from '../../../shared/model/ids.ts';
 import type { Node } from '../../../shared/model/node.ts';
 import type { ResumeChangeName, Run, RunStatus, SavedStep } from '../../../shared/model/run.ts';
+import { operationTitle } from '../../../shared/operations/index.ts';
 import { restartStep } from '../../../shared/words/limit.ts';
 import { describeRunStatus } from '../../../shared/words/status.ts';
 import { statusBeforeRollback } from '../../orchestrator/engine/execute.ts';
@@ -118,7 +120,7 @@ export async function inspectResume(
   const revision = deps.stores.sites.revision(siteId);
   const returning = returningNodes(deps, run, siteSavedAt(deps, siteId));
   const read = await readDesired(ctx, deps, run.clusterId, {
-    withoutBundle: !operations[run.operation].needsBundle,
+    withoutBundle: !operations[run.operation].needsBundle || !installsNodes(run.plan.changes),
     returning,
   });
   const { limit, drain } = run.plan;
@@ -262,7 +264,7 @@ function chooseRunToResume(deps: ChooseDeps, target: string | null): Run {
   if (newest !== undefined && newest.id !== run.id) {
     throw new MusterError(
       'run-mismatch',
-      `Run ${run.id} is not the newest run of cluster ${run.plan.clusterName}: ${newest.id} (${newest.operation}) came after it.`,
+      `Run ${run.id} is not the newest run of cluster ${run.plan.clusterName}: ${newest.id} (${operationTitle(newest.operation)}) came after it.`,
       { fix: ['Its completed steps may no longer be valid.', nextStep(newest)] },
     );
   }

@@ -5,7 +5,13 @@ import {
   type PlanRequest,
   type ShownPlan,
 } from '../../../shared/contract/runs.ts';
-import { type DrainOptions, type NodeChange, removedNames } from '../../../shared/model/change.ts';
+import {
+  type DrainOptions,
+  installsNodes,
+  type NodeChange,
+  quorumOverrideOf,
+  removedNames,
+} from '../../../shared/model/change.ts';
 import { MusterError } from '../../../shared/model/error.ts';
 import type { Finding } from '../../../shared/model/finding.ts';
 import { commandStep } from '../../../shared/model/fix.ts';
@@ -23,7 +29,7 @@ import { operations } from '../../orchestrator/operations/index.ts';
 import type { CallContext } from '../../platform/call-context.ts';
 import { isoNow } from '../../platform/clock.ts';
 import { newId } from '../../platform/ids.ts';
-import { type DesiredReading, readDesired } from '../clusters/desired.ts';
+import { type DesiredReading, readDesired, withBundle } from '../clusters/desired.ts';
 import type { AppDeps } from '../deps.ts';
 import { clusterById } from '../sites/sites.ts';
 import { nodesToClean } from './cleanups.ts';
@@ -53,6 +59,8 @@ export interface StartRequest {
   readonly drain?: DrainOptions | undefined;
   /** Restart the nodes although no setting requires it. */
   readonly restart?: boolean | undefined;
+  /** The user's reason for restarting servers although etcd loses quorum meanwhile. */
+  readonly quorumOverride?: string | undefined;
   /** The plan that the user confirmed. If absent, the current plan is started without a comparison. */
   readonly shown?: PlanOutline;
   /** The cluster's name, typed to confirm the removals in `shown`. */
@@ -116,7 +124,12 @@ export interface PlannedReading extends DesiredReading {
 export function withChanges(desired: Desired, changes: readonly NodeChange[] | undefined): Desired {
   const dead = (changes ?? []).flatMap(({ action, nodeId }) => (action === 'remove-dead' ? [nodeId] : []));
   const skippedHosts = new Set([...(desired.skippedHosts ?? []), ...dead]);
-  return { ...desired, changes, ...(dead.length > 0 && { skippedHosts }) };
+  return {
+    ...desired,
+    changes,
+    quorumOverride: quorumOverrideOf(changes),
+    ...(dead.length > 0 && { skippedHosts }),
+  };
 }
 
 /** Plans an operation from the current desired state. The hosts of a running cluster are read, but not changed. */
@@ -126,9 +139,8 @@ export async function planRun(
   request: StartRequest,
 ): Promise<PlannedReading> {
   const operation = operations[request.operation];
-  const withoutBundle = !operation.needsBundle;
   const returning = operation.deletesCluster ? await nodesToClean(ctx, deps, request.clusterId) : [];
-  const read = await readDesired(ctx, deps, request.clusterId, { withoutBundle, returning });
+  const read = await readDesired(ctx, deps, request.clusterId, { withoutBundle: true, returning });
   const limit = request.limit && resolveLimit(operation, read.desired, request.limit);
   const desired = await withoutHosts(ctx, deps, read.desired, {
     names: request.without ?? [],
@@ -137,10 +149,20 @@ export async function planRun(
   });
   const { newCluster } = request;
   if (newCluster !== undefined) checkTypedName(desired.cluster.name, newCluster);
-  const { drain, restart } = request;
-  const requested = { ...desired, limit, drain, restart, mayCreateCluster: newCluster !== undefined };
+  const { drain, restart, quorumOverride } = request;
+  const requested = {
+    ...desired,
+    limit,
+    drain,
+    restart,
+    quorumOverride,
+    mayCreateCluster: newCluster !== undefined,
+  };
   const found = await operation.observe?.(ctx, previewTools(deps, { ...read, desired: requested }).tools);
-  const reading = { ...read, desired: { ...withChanges(requested, found?.changes), actual: found?.actual } };
+  const { changes, actual, findings = [] } = found ?? {};
+  const planned = { ...withChanges(requested, changes), actual };
+  const withoutBundle = !operation.needsBundle || !installsNodes(changes);
+  const reading = withoutBundle ? { ...read, desired: planned } : await withBundle(ctx, deps, planned);
   const unchecked = desired.nodes.map((node) => ({ node, facts: null, error: null }));
   const plan = makePlan({
     operation,
@@ -149,7 +171,7 @@ export async function planRun(
       ...reading.bundleFindings,
       ...missingBundle(reading, withoutBundle),
       ...checkLimit({ ...desired, nodes: unchecked }, limit),
-      ...(found?.findings ?? []),
+      ...findings,
     ],
     madeAt: isoNow(deps.clock),
     options: request.options ?? defaultRunOptions,

@@ -7,7 +7,7 @@ export interface ConfirmNameProps extends Omit<ComponentProps<'input'>, 'onChang
   readonly label: string;
   readonly typed: string;
   readonly onTyped: (typed: string) => void;
-  /** The action cannot be undone. */
+  /** The action cannot be rolled back. */
   readonly isDestructive?: boolean;
   readonly field?: Ref<HTMLInputElement>;
 }

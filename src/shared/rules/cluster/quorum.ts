@@ -33,6 +33,8 @@ export interface Member {
   readonly isLearner: boolean;
   /** Whether it has just answered a request that needs quorum. */
   readonly isHealthy: boolean;
+  /** Its peer address, if that is not the address of its node. */
+  readonly formerAddress?: string;
 }
 
 export interface Voters {

@@ -2,16 +2,18 @@ import { isRemoval, type NodeChange } from '../../model/change.ts';
 import type { Finding } from '../../model/finding.ts';
 import { commandStep, withCliHint } from '../../model/fix.ts';
 import { desiredRoleOf, type Node, stayingNodes } from '../../model/node.ts';
+import { clusterDataOf } from '../cluster/existing-cluster.ts';
 import { isOccupied } from '../cluster/lifecycle.ts';
 import {
   checkInstalledVersion,
   checkSettings,
   isInstalled,
+  newAddressFix,
   unknownSettings,
   unreadableSettings,
 } from '../preflight/installed.ts';
 import { block, findingOf, nodeSubject, type Violation, warn } from '../preflight/rule.ts';
-import type { NodeState } from './actual-state.ts';
+import type { HostState, NodeState } from './actual-state.ts';
 import { type ConvergeInput, type Difference, stageOf } from './plan-changes.ts';
 
 export interface ChangeCheckInput extends ConvergeInput {
@@ -21,6 +23,7 @@ export interface ChangeCheckInput extends ConvergeInput {
   readonly unwiped: readonly string[];
 }
 
+export const QUORUM_RULE = 'F220';
 /** The user confirms this warning by typing the cluster's name. */
 export const LAST_AGENT_RULE = 'F225';
 /** A run with this warning must not report that the cluster matches the site file. */
@@ -28,7 +31,7 @@ export const EXTRA_MEMBER_RULE = 'F227';
 
 const rules = {
   quorum: {
-    number: 'F220',
+    number: QUORUM_RULE,
     why: 'Without quorum, the cluster accepts no changes until enough servers are back.',
   },
   removal: {
@@ -46,6 +49,7 @@ const rules = {
   extra: { number: EXTRA_MEMBER_RULE, why: 'Muster never removes a node that you did not name.' },
   certificate: { number: 'F228', why: 'A node with an expired certificate cannot reach the cluster.' },
   shared: { number: 'F230', why: 'Some settings must be the same on all servers.' },
+  memberAddress: { number: 'F231', why: 'A server cannot change its address while it is an etcd member.' },
   unplanned: { number: 'F229', why: 'A run makes only the changes that its plan shows.' },
 } as const;
 
@@ -68,18 +72,10 @@ export function checkChanges(input: ChangeCheckInput, { changes, unsafe }: Diffe
     if (removal !== undefined) return checkRemoval(removal, state, input);
     return node.reassignment === null ? checkStaying(node, state, input) : [];
   });
-  const ofQuorum = unsafe.slice(0, 1).map(({ change, problem }) => {
-    const verb = isRemoval(change) ? 'removed' : 'restarted';
-    const fix =
-      change.etcd?.voters === 0
-        ? 'Add another server first.'
-        : 'Start the unhealthy servers. If one is permanently lost, remove it first.';
-    return about(change, rules.quorum, block(`${change.hostname} cannot be ${verb}: ${problem}`, fix));
-  });
   const isUnknown = actual.apiProblem !== null && nodes.some((node) => isInstalled(node, cluster));
   return [
     ...ofNodes,
-    ...ofQuorum,
+    ...checkQuorum(unsafe),
     ...checkOutage(input, changes),
     ...checkCapacity(input, changes),
     ...checkJoinAddress(input, changes),
@@ -97,7 +93,53 @@ function about(
   return findingOf(rule, { ...violation, subject: nodeSubject(node) });
 }
 
-function checkStaying(node: Node, { host, api }: NodeState, { cluster, actual }: ConvergeInput): Finding[] {
+/** Only the first refusal is reported, because the later ones follow from it. */
+function checkQuorum(unsafe: Difference['unsafe']): Finding[] {
+  const first = unsafe.find(({ change }) => change.quorumOverride === undefined) ?? unsafe[0];
+  if (first === undefined) return [];
+  const { change, problem } = first;
+  const { action, hostname } = change;
+  if (change.quorumOverride !== undefined) {
+    const fact = `the API will be down while ${hostname} restarts: ${problem}`;
+    return [
+      about(
+        change,
+        rules.quorum,
+        warn(fact, 'Running pods are not affected. If the server does not start again, the API stays down.'),
+      ),
+    ];
+  }
+  const fact = `${hostname} cannot ${action === 'join' ? 'join' : isRemoval(change) ? 'be removed' : 'be restarted'}: ${problem}`;
+  const fix =
+    change.etcd?.voters === 0
+      ? 'Add another server first.'
+      : 'Start the unhealthy servers. If one is permanently lost, remove it first.';
+  const override = commandStep(
+    'To restart it anyway, with the API down meanwhile',
+    'restart',
+    hostname,
+    '--override-quorum',
+    'REASON',
+  );
+  return [about(change, rules.quorum, block(fact, fix, ...(action === 'restart' ? [override] : [])))];
+}
+
+/** etcd knows its members by address, and a server that starts with another one never rejoins (rancher/rke2#5651). */
+function checkMemberAddress(
+  node: Node,
+  { differences, facts }: HostState,
+  { cluster, actual }: ConvergeInput,
+): Finding[] {
+  // The old member of a rebuilt host is removed anyway.
+  if (clusterDataOf(cluster.distribution, facts) === null) return [];
+  const former = actual.members?.find(({ name }) => name === node.hostname)?.formerAddress;
+  if (former === undefined || differences.some(({ setting }) => setting === 'address')) return [];
+  const fact = `its address is ${node.internalIp}, but etcd knows it as ${former}`;
+  return [about(node, rules.memberAddress, block(fact, newAddressFix(node)))];
+}
+
+function checkStaying(node: Node, { host, api }: NodeState, input: ConvergeInput): Finding[] {
+  const { cluster, actual } = input;
   if (host.status !== 'read')
     return host.status === 'unreadable' && isInstalled(node, cluster)
       ? [unreadableSettings(node, host.reason)]
@@ -108,6 +150,7 @@ function checkStaying(node: Node, { host, api }: NodeState, { cluster, actual }:
   const findings = [
     ...(version ? [version] : []),
     ...(hasJoined ? checkSettings(node, cluster, host.differences) : []),
+    ...checkMemberAddress(node, host, input),
   ];
   const expiry = host.certificateExpiresAt;
   if (expiry === null || Date.parse(expiry) - actual.readAt > RENEWAL_DAYS * DAY_MS) return findings;

@@ -24,9 +24,11 @@ export interface ConvergeInput {
   readonly limit?: readonly string[] | undefined;
   /** Restart the nodes although no setting requires it. */
   readonly restart?: boolean | undefined;
+  /** The user's reason for restarting servers although etcd loses quorum meanwhile. */
+  readonly quorumOverride?: string | undefined;
 }
 
-/** A change that the quorum gate would refuse. */
+/** A change that the quorum gate would refuse, unless it has an override. */
 export interface UnsafeChange {
   readonly change: NodeChange;
   /** A clause with the arithmetic. */
@@ -41,12 +43,18 @@ export interface Difference {
 
 /** Turns the difference between desired and actual state into changes. Pure. `check-changes.ts` says what cannot be done. */
 export function planChanges(input: ConvergeInput): Difference {
-  const { nodes, limit, actual } = input;
+  const { nodes, limit } = input;
+  // Stopped servers start before new ones join, which etcd would refuse. The initial server has an earlier phase of its own.
+  const rank = (change: NodeChange) => {
+    const isInitial = nodes.some((node) => node.id === change.nodeId && node.isInitial);
+    const isLate = change.action === 'join' && change.role === 'server' && !isInitial;
+    return stages.indexOf(stageOf(change)) + (isLate ? 0.5 : 0);
+  };
   const changes = nodes
     .filter(({ hostname }) => limit === undefined || limit.includes(hostname))
     .flatMap((node) => changesOf(node, input))
-    .toSorted((one, other) => stages.indexOf(stageOf(one)) - stages.indexOf(stageOf(other)));
-  return withQuorum(withJoinAddressMove(changes, input), actual);
+    .toSorted((one, other) => rank(one) - rank(other));
+  return withQuorum(withJoinAddressMove(changes, input), input);
 }
 
 /**
@@ -107,7 +115,7 @@ function changesOf(node: Node, input: ConvergeInput): readonly NodeChange[] {
     const details = api === null ? [] : ['the host was rebuilt, so its old node is removed first'];
     return [change('join', node, role, details), ...keepLabels(node, role, state)];
   }
-  const problem = healthProblem(node, host, input.actual);
+  const problem = healthProblem(node, { host, api }, input.actual);
   return [
     ...(problem === null ? prepare(node, host, input.nodes) : [change('repair', node, role, [problem])]),
     ...(api === null ? [] : relabel(node, host, api)),
@@ -144,13 +152,23 @@ function withPatch(relabelling: NodeChange, patch: LabelPatch): readonly NodeCha
   return details.length === 0 ? [] : [{ ...relabelling, details, patch }];
 }
 
-function healthProblem(node: Node, host: HostState, { apiProblem, members }: ActualState): string | null {
+function healthProblem(
+  node: Node,
+  { host, api }: { host: HostState; api: ApiState | null },
+  { apiProblem, members }: ActualState,
+): string | null {
   if (!host.isUnitActive) return 'its service is not running';
   if (apiProblem !== null) return `cannot be checked: ${apiProblem}`;
   const member = members?.find(({ name }) => name === node.hostname);
   if (node.role === 'server' && member?.isLearner !== false) return 'it is not an etcd voter';
   if (member?.isHealthy === false) return 'its etcd member does not respond';
+  if (isNotReady(node, api)) return 'it is NotReady';
   return node.status === 'active' ? null : 'its last run did not finish';
+}
+
+/** An agent that is silent is restarted instead. */
+function isNotReady({ role }: Node, api: ApiState | null): boolean {
+  return api?.ready === 'False' || (api?.ready === 'Unknown' && role === 'server');
 }
 
 function prepare(node: Node, host: HostState, nodes: readonly Node[]): readonly NodeChange[] {
@@ -227,26 +245,40 @@ function withJoinAddressMove(changes: readonly NodeChange[], input: ConvergeInpu
   return changes.toSpliced(at, 0, { ...first, action: 'restart', details });
 }
 
+const requests: Partial<Record<ChangeAction, QuorumRequest['action']>> = {
+  join: 'add',
+  restart: 'restart',
+  remove: 'remove',
+  'remove-dead': 'remove',
+};
+
+function affectsEtcd({ action, role, nodeId }: NodeChange, actual: ActualState): boolean {
+  // A host that cannot be read cannot be started either, so later changes must not count on its vote.
+  const isStarted = action === 'repair' && actual.nodes.get(nodeId)?.host.status === 'read';
+  return role === 'server' && (isStarted || action in requests);
+}
+
 /** Plays the changes through, and notes etcd's voters after each one. */
-function withQuorum(changes: readonly NodeChange[], actual: ActualState): Difference {
+function withQuorum(changes: readonly NodeChange[], { actual, quorumOverride }: ConvergeInput): Difference {
   if (actual.members === null) return { changes, unsafe: [] };
   let members: readonly Member[] = actual.members;
   const unsafe: UnsafeChange[] = [];
+  const isRebuilt = ({ name, isHealthy }: Member) =>
+    !isHealthy && changes.some(({ action, hostname }) => action === 'join' && hostname === name);
   const annotated = changes.map((each): NodeChange => {
     const { action, hostname: name } = each;
-    if (each.role !== 'server' || action === 'prepare' || action === 'relabel') return each;
-    // A host that cannot be read cannot be started either, so later changes must not count on its vote.
-    if (action === 'repair' && actual.nodes.get(each.nodeId)?.host.status !== 'read') return each;
-    const request: QuorumRequest['action'] | null = isRemoval(each)
-      ? 'remove'
-      : action === 'restart'
-        ? action
-        : null;
-    const problem = request === null ? null : quorumProblem(members, { action: request, name });
-    if (problem !== null) unsafe.push({ change: each, problem });
+    if (!affectsEtcd(each, actual)) return each;
+    const request = requests[action];
+    // The old members of all rebuilt servers are removed before the first server joins.
+    if (request === 'add') members = members.filter((member) => !isRebuilt(member));
+    const problem = request === undefined ? null : quorumProblem(members, { action: request, name });
     const others = members.filter((member) => member.name !== name);
     members = isRemoval(each) ? others : [...others, { name, isLearner: false, isHealthy: true }];
-    return { ...each, etcd: votersOf(members) };
+    // Quorum returns after a restart. After a removal it would not, so that has no override.
+    const isOverridden = problem !== null && action === 'restart' && quorumOverride !== undefined;
+    const planned = { ...each, etcd: votersOf(members), ...(isOverridden && { quorumOverride }) };
+    if (problem !== null) unsafe.push({ change: planned, problem });
+    return planned;
   });
   return { changes: annotated, unsafe };
 }

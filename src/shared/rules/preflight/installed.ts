@@ -1,7 +1,7 @@
 import type { Cluster } from '../../model/cluster.ts';
 import type { InstalledDistribution } from '../../model/facts.ts';
 import type { Finding } from '../../model/finding.ts';
-import { commandStep, type Fix } from '../../model/fix.ts';
+import { commandStep, type Fix, type FixStep } from '../../model/fix.ts';
 import type { Node } from '../../model/node.ts';
 import { traitsOf } from '../cluster/distributions.ts';
 import { isBootstrapped } from '../cluster/lifecycle.ts';
@@ -112,7 +112,9 @@ export function checkSettings(
   const subject = nodeSubject(node);
   return differences
     .filter((difference) => !isApplicable(difference))
-    .map((difference) => findingOf(settingsRule, { ...settingViolation(difference, cluster), subject }));
+    .map((difference) =>
+      findingOf(settingsRule, { ...settingViolation(difference, node, cluster), subject }),
+    );
 }
 
 /** Warns that labels, taints and running versions could not be read. */
@@ -133,8 +135,13 @@ export function unreadableSettings(node: Node, reason: string): Finding {
   return findingOf(settingsRule, { ...violation, subject: nodeSubject(node) });
 }
 
+export function newAddressFix({ hostname }: Node): FixStep {
+  return commandStep('To remove the server from etcd and join it with the new address', 'replace', hostname);
+}
+
 function settingViolation(
   { setting, actual, desired, kind }: SettingDifference,
+  node: Node,
   cluster: Cluster,
 ): Violation {
   const { configDirectory } = traitsOf(cluster.distribution);
@@ -159,7 +166,7 @@ function settingViolation(
   }
   const change =
     setting === 'address'
-      ? 'etcd knows a server by its address. To change it, remove the server from the cluster, then add it again.'
+      ? newAddressFix(node)
       : commandStep(
           'To change it, you need a new cluster. To delete this cluster and its data',
           'down',

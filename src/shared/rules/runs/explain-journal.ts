@@ -17,6 +17,8 @@ export interface JournalExplanation {
 const MAX_LINE_LENGTH = 500;
 /** A unit may exit once or twice while etcd recovers. */
 const CRASH_LOOP_EXITS = 3;
+/** RKE2 starts its kubelet every 5 seconds, so this allows half a minute for a container runtime that is slow to start. */
+const KUBELET_EXITS = 6;
 /** For causes that may resolve themselves. With RestartSec=5s, they get at least two and a half minutes. */
 const TEMPORARY_EXITS = 30;
 /** A healthy start repeats some messages in bursts, so a message persists only if it also spans some time. */
@@ -80,6 +82,14 @@ export function explainJournal(lines: readonly string[]): readonly JournalExplan
 /** The latest fatal explanation, or null. */
 export function findFatal(lines: readonly string[]): JournalExplanation | null {
   return explainJournal(lines).find((explanation) => explanation.fatal) ?? null;
+}
+
+/** Null unless the kubelet has exited repeatedly, and did so recently. Its unit stays active meanwhile. */
+export function findKubeletLoop(lines: readonly string[]): JournalExplanation | null {
+  const loop = explainJournal(lines).find(({ id }) => id === 'kubelet-exits');
+  return loop !== undefined && loop.count >= KUBELET_EXITS && lastRelevantLine(lines) === loop.line
+    ? loop
+    : null;
 }
 
 /** The latest recent warning, error or known problem, or else the last line. Never a warning of a healthy start. */

@@ -1,4 +1,5 @@
 import type { HostTime, Lease, LeaseAge, ProcessIdentity } from '../../model/lease.ts';
+import { operationTitle } from '../../operations/index.ts';
 import { quorumOf } from '../cluster/quorum.ts';
 import { oneLine } from '../text/plain-text.ts';
 
@@ -56,13 +57,13 @@ function isAbandoned({ pid, start, space }: ProcessIdentity, view: LaptopState):
   return isThisProcess || view.startOfHolder !== start;
 }
 
-/** Formats `anna at laptop-7 (install, run-01k…), since 2026-…, last renewed 12 s ago`. Safe to print. */
+/** Formats `anna at laptop-7 (Apply, run-01k…), since 2026-…, last renewed 12 s ago`. Safe to print. */
 export function describeLockOwner({ lease, ageSeconds }: LeaseAge): string {
   const age = formatAge(ageSeconds);
   if (lease === null) return `an unknown owner (the lock file cannot be read), last written ${age} ago`;
   const { person, laptop, operation, runId } = lease.owner;
   return oneLine(
-    `${person} at ${laptop.name} (${operation}, ${runId}), since ${lease.since}, last renewed ${age} ago`,
+    `${person} at ${laptop.name} (${operationTitle(operation)}, ${runId}), since ${lease.since}, last renewed ${age} ago`,
   );
 }
 

@@ -30,6 +30,17 @@ const voter = (name: string) => ({ name, isLearner: false, isHealthy: true });
 describe('a plan is blocked', () => {
   it.each<[string, Sample, string]>([
     ['when a removal would lose quorum', { nodes: { s2: down, s3: leaving } }, 'F220 block s3'],
+    [
+      'when a removal would lose quorum, even with an override',
+      { nodes: { s1: edited, s2: down, s3: leaving }, quorumOverride: 'urgent' },
+      'F220 block s3',
+    ],
+    ['when a server would join while a dead one stays', { nodes: { s3: down, s4: added } }, 'F220 block s4'],
+    [
+      'when etcd knows a server by another address',
+      { actual: { members: [voter('s1'), voter('s2'), { ...voter('s3'), formerAddress: '10.9.9.9' }] } },
+      'F231 block s3',
+    ],
     ['when a restart would lose quorum', { nodes: { s2: down, s3: edited } }, 'F220 block s3'],
     [
       'when the only server would be reinstalled',
@@ -130,6 +141,11 @@ describe('a plan is blocked', () => {
 
 describe('a plan has a warning', () => {
   it.each<[string, Sample, string]>([
+    [
+      'when the quorum gate is overridden for a restart',
+      { nodes: { s2: down, s3: edited }, quorumOverride: 'urgent' },
+      'F220 warn s3',
+    ],
     ['when a dead host is left as it is', { nodes: { s3: dead } }, 'F221 warn s3'],
     ['when a forced drain deletes data', { nodes: { a1: withData }, force: true }, 'F222 warn a1'],
     [

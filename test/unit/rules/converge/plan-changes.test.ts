@@ -29,6 +29,7 @@ const differences: Readonly<Record<string, NodeSample>> = {
   'rejects the login': { unread: 'unknown' },
   'cannot be read': { unread: 'unreadable' },
   'was rebuilt': rebuilt,
+  'is NotReady': { api: { ready: 'False' } },
   'is stopped': { host: { isUnitActive: false } },
   'did not finish its last run': { node: { status: 'failed' } },
   'has another setting': edited,
@@ -299,8 +300,26 @@ describe('the quorum in a plan', () => {
       { nodes: { s1: edited, s2: { host: { isUnitActive: false }, member: 'unhealthy' } } },
       [],
     ],
+    [
+      'allows rebuilding two servers of five',
+      { names: 's1 s2 s3 s4 s5', nodes: { s1: rebuilt, s4: rebuilt } },
+      [],
+    ],
+    [
+      'allows a new server once a stopped one is started again',
+      {
+        names: 's1 s2 s3 s4',
+        nodes: { s2: added, s4: { host: { isUnitActive: false }, member: 'unhealthy' } },
+      },
+      [],
+    ],
+    ['refuses a new server while a dead one stays', { nodes: { s3: down, s4: added } }, ['s4']],
     ['refuses removing the last server', { nodes: { s1: leaving, s2: leaving, s3: leaving } }, ['s3']],
-    ['refuses reinstalling the only server', { names: 's1', nodes: { s1: becoming('server') } }, ['s1']],
+    [
+      'refuses reinstalling the only server',
+      { names: 's1', nodes: { s1: becoming('server') } },
+      ['s1', 's1'],
+    ],
     ['refuses removing a dead server of two', { names: 's1 s2', nodes: { s2: dead } }, ['s2']],
     [
       'refuses a removal while a server outside the limit is down',

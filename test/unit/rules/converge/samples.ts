@@ -23,7 +23,8 @@ export interface NodeSample {
   readonly member?: 'unhealthy' | 'learner' | 'none';
 }
 
-export interface Sample extends Partial<Pick<ChangeCheckInput, 'limit' | 'restart' | 'force' | 'unwiped'>> {
+export interface Sample
+  extends Partial<Pick<ChangeCheckInput, 'limit' | 'restart' | 'quorumOverride' | 'force' | 'unwiped'>> {
   /** The nodes of the cluster; `s1 s2 s3 a1 a2` by default. A name with `s` is a server. */
   readonly names?: string;
   /** Nodes that are not in `names` are added. */

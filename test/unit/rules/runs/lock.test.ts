@@ -117,7 +117,7 @@ describe('a lease left by a dead process of this laptop', () => {
 describe('describeLockOwner', () => {
   it('includes the run, start time and age', () => {
     expect(describeLockOwner({ lease, ageSeconds: 12, stale: false })).toBe(
-      'anna at laptop-7 (install, run-1), since 2026-03-01T08:00:00Z, last renewed 12 s ago',
+      'anna at laptop-7 (Apply, run-1), since 2026-03-01T08:00:00Z, last renewed 12 s ago',
     );
   });
 

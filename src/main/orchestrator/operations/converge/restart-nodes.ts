@@ -9,7 +9,7 @@ import { catEachCommand, existsCommand } from '../../../ports/commands.ts';
 import type { WriteRunner } from '../../../ports/hosts.ts';
 import type { ChangingPhase, CheckResult, ReadTools, Step, WriteTools } from '../../engine/phase.ts';
 import { desiredSettingsOf, readSettings } from '../../phases/actual-state.ts';
-import { nodeJoined } from '../../phases/distribution-node.ts';
+import { nodeJoined, withJournal } from '../../phases/distribution-node.ts';
 import { readNode } from '../../phases/leave-cluster.ts';
 import {
   applyEach,
@@ -81,7 +81,10 @@ export const restartAgents: ChangingPhase = {
 };
 
 function mayRestart(ctx: CallContext, batch: readonly Step[], tools: ReadTools): Promise<CheckResult> {
-  const servers = batch.map(nodeOf).filter(({ role }) => role === 'server');
+  const servers = batch
+    .filter((step) => changeOf(tools.desired, step, 'restart').quorumOverride === undefined)
+    .map(nodeOf)
+    .filter(({ role }) => role === 'server');
   return firstUnmet(servers.map((server) => () => serverMayRestart(ctx, server, tools)));
 }
 
@@ -94,12 +97,18 @@ async function isReconfigured(ctx: CallContext, step: Step, tools: ReadTools): P
   return firstUnmet([() => isBack(ctx, step, tools), () => hasTlsNames(ctx, node, tools)]);
 }
 
-function isBack(ctx: CallContext, step: Step, tools: ReadTools): Promise<CheckResult> {
-  return firstUnmet([
-    () => nodeJoined(ctx, step, tools),
-    async () => nodeReady(await tools.liveCluster(ctx), nodeOf(step), tools.desired.cluster),
-    () => kubeletHasReported(ctx, nodeOf(step), tools),
-  ]);
+async function isBack(ctx: CallContext, step: Step, tools: ReadTools): Promise<CheckResult> {
+  const joined = await nodeJoined(ctx, step, tools);
+  if (joined.state !== 'met') return joined;
+  return withJournal(
+    ctx,
+    step,
+    tools,
+    await firstUnmet([
+      async () => nodeReady(await tools.liveCluster(ctx), nodeOf(step), tools.desired.cluster),
+      () => kubeletHasReported(ctx, nodeOf(step), tools),
+    ]),
+  );
 }
 
 /** A node stays Ready for most of a minute after its kubelet has died, and the unit of RKE2 is active without one. */

@@ -37,7 +37,7 @@ class Process:
     def tend(self):
         """Starts it again when it died. Call about once a second."""
         if not self.alive:
-            journal.warning(f"{self.name} is not running, starting it again")
+            journal.error(f"{self.name.capitalize()} exited: exit status {self.process.returncode}")
             self.start()
 
     def stop(self):
