@@ -250,7 +250,7 @@ describe('resuming', () => {
     const second = await stoppedRun(deps);
     await expect(readResume(rootContext(), deps, resumeRequest(first))).rejects.toMatchObject({
       code: 'run-mismatch',
-      message: expect.stringContaining(`${second} (uninstall) came after it`),
+      message: expect.stringContaining(`${second} (Uninstall) came after it`),
       fix: [expect.stringContaining('no longer be valid'), { action: 'resume', target: 'edge' }],
     });
     database.journal.claim(second, 'running', owner);

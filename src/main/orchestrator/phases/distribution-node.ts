@@ -30,8 +30,9 @@ export async function nodeJoined(ctx: CallContext, step: Step, tools: ReadTools)
   // Once this run has changed the host, its facts are out of date.
   const factsSince = step.appliedAt === null ? tools.startedAt : null;
   const running = await firstUnmet([
-    () => installedVersion(ctx, { runner, node, cluster: desired.cluster, factsSince }),
     () => unitActive(ctx, { runner, node, unit, since: step.appliedAt }),
+    // Second, because running the binary at every poll would slow a starting node down.
+    () => installedVersion(ctx, { runner, node, cluster: desired.cluster, factsSince }),
   ]);
   if (running.state !== 'met') return running;
   const joined = await firstUnmet([

@@ -5,6 +5,7 @@ import { desiredRoleOf, type Node } from '../../../shared/model/node.ts';
 import { clusterDataOf } from '../../../shared/rules/cluster/existing-cluster.ts';
 import { isOccupied } from '../../../shared/rules/cluster/lifecycle.ts';
 import { checkUnplanned } from '../../../shared/rules/converge/check-changes.ts';
+import { MISSING_BUNDLE_RULE } from '../../../shared/rules/preflight/bundle.ts';
 import { isInstalled } from '../../../shared/rules/preflight/installed.ts';
 import { checkLimit } from '../../../shared/rules/preflight/limit.ts';
 import { checkNewCluster, spareHostsFinding } from '../../../shared/rules/preflight/membership.ts';
@@ -75,9 +76,9 @@ export async function checkHosts(
   );
   const findings = [
     ...tools.bundleFindings,
-    ...checkPreflight(input).filter(({ subject: { kind, name } }) =>
-      kind === 'bundle' ? installsNodes(desired.changes) : kind !== 'node' || !ignored.has(name),
-    ),
+    ...checkPreflight(input)
+      .filter(({ subject }) => subject.kind !== 'node' || !ignored.has(subject.name))
+      .filter(({ rule }) => rule !== MISSING_BUNDLE_RULE || installsNodes(desired.changes)),
     ...(ofRun ?? []),
     ...(await checkSpareHosts(ctx, input, tools)),
     ...(await checkInstalledNodes(ctx, input, tools, ofRun !== null)),

@@ -19,6 +19,7 @@ import { type ClusterId, type NodeId, type RunId, runIdSchema } from '../../../s
 import type { Plan } from '../../../shared/model/plan.ts';
 import type { Run } from '../../../shared/model/run.ts';
 import type { OperationId } from '../../../shared/operations/index.ts';
+import { MISSING_BUNDLE_RULE } from '../../../shared/rules/preflight/bundle.ts';
 import { checkLimit } from '../../../shared/rules/preflight/limit.ts';
 import { checkPreflight } from '../../../shared/rules/preflight/preflight.ts';
 import { executeRun, type RunResult } from '../../orchestrator/engine/execute.ts';
@@ -207,7 +208,7 @@ function missingBundle(
 ): readonly Finding[] {
   if (withoutBundle || cluster.bundlePath !== null) return [];
   return checkPreflight({ cluster, nodes: [], bundle }).filter(
-    ({ rule, severity }) => rule === 'F350' && severity === 'block',
+    ({ rule, severity }) => rule === MISSING_BUNDLE_RULE && severity === 'block',
   );
 }
 

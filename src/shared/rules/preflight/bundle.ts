@@ -5,8 +5,10 @@ import { traitsOf } from '../cluster/distributions.ts';
 import type { PreflightInput, Rule, SubjectViolation, Violation } from './rule.ts';
 import { block, clusterSubject, inspectedNodes } from './rule.ts';
 
+export const MISSING_BUNDLE_RULE = 'F350';
+
 const present: Rule = {
-  number: 'F350',
+  number: MISSING_BUNDLE_RULE,
   title: 'A bundle is available',
   why: 'The hosts have no internet access, so everything is installed from the bundle.',
   needs: 'bundle',
