@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { loadavg } from 'node:os';
 import type { CallContext } from '../../src/main/platform/call-context.ts';
 import { loadText } from './describe-machine.ts';
@@ -52,4 +53,22 @@ export async function alternate(
     for (const which of order) values[which].push(await (which === 'first' ? first : second)());
   }
   return values;
+}
+
+/** Appends the CPU seconds that this process and its finished children use during each call. Lab hosts are not counted. */
+export function addCpuTime(samples: number[], work: () => Promise<number>): () => Promise<number> {
+  const used = () => {
+    // Fields 14 to 17 of proc_pid_stat(5), in hundredths of a second.
+    const ticks = readFileSync('/proc/self/stat', 'utf8')
+      .replace(/^.*\) /, '')
+      .split(' ')
+      .slice(11, 15);
+    return ticks.reduce((sum, each) => sum + Number(each), 0) / 100;
+  };
+  return async () => {
+    const before = used();
+    const result = await work();
+    samples.push(used() - before);
+    return result;
+  };
 }

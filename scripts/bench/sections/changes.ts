@@ -5,7 +5,7 @@ import { acceptOptions } from '../../../test/support/accepted-site.ts';
 import { withHosts } from '../bench-lab.ts';
 import { type Metric, ratios } from '../metrics.ts';
 import { type Muster, newMuster } from '../muster.ts';
-import { type BenchOptions, type Section, waitForIdle } from '../section.ts';
+import { addCpuTime, type BenchOptions, type Section, waitForIdle } from '../section.ts';
 
 const SERVERS = 3;
 const AGENTS = 47;
@@ -33,23 +33,26 @@ export const changes: Section = {
         await save(agents);
         await muster.run(ctx, ['up', muster.site]);
       };
-      const unchanged = async (agents: number, atMost: number): Promise<Metric> => {
+      const unchanged = async (agents: number, atMost: number): Promise<readonly Metric[]> => {
         await growTo(agents);
         await waitForIdle(ctx, options);
-        const values: number[] = [];
-        for (let round = 0; round < options.shortRepeats; round += 1)
-          values.push((await muster.run(ctx, ['up', muster.site])).seconds);
-        return {
-          name: `muster up without changes, ${SERVERS + agents} hosts`,
-          unit: 's',
-          values,
-          target: { atMost },
-        };
+        const [values, cpu]: [number[], number[]] = [[], []];
+        const up = addCpuTime(cpu, async () => (await muster.run(ctx, ['up', muster.site])).seconds);
+        for (let round = 0; round < options.shortRepeats; round += 1) values.push(await up());
+        return [
+          {
+            name: `muster up without changes, ${SERVERS + agents} hosts`,
+            unit: 's',
+            values,
+            target: { atMost },
+          },
+          { name: '  CPU time on the laptop', unit: 's', values: cpu },
+        ];
       };
       const small = await unchanged(2, 2);
       await growTo(MEASURED_AGENT - 1);
       const added = await addAgent(ctx, muster, options, () => save(MEASURED_AGENT));
-      return [small, await unchanged(AGENTS, 4), ...added];
+      return [...small, ...(await unchanged(AGENTS, 4)), ...added];
     }),
 };
 

@@ -14,7 +14,7 @@ import { withHosts } from '../bench-lab.ts';
 import { runOnControlNode } from '../comparisons.ts';
 import { type Metric, ratios } from '../metrics.ts';
 import type { Workspace } from '../muster.ts';
-import { alternate, type BenchOptions, type Section, waitForIdle } from '../section.ts';
+import { addCpuTime, alternate, type BenchOptions, type Section, waitForIdle } from '../section.ts';
 
 const LAPTOP_CORES = 4;
 
@@ -124,22 +124,4 @@ async function withOwnCores<T>(lab: Lab, work: () => Promise<T>): Promise<T> {
     // Removing the lab kills every process in its groups.
     await writeFile(join(hierarchy, original, 'cgroup.procs'), String(process.pid));
   }
-}
-
-/** Appends the CPU seconds that this process and its finished children use during each call. Lab hosts are not counted. */
-function addCpuTime(samples: number[], work: () => Promise<number>): () => Promise<number> {
-  const used = () => {
-    // Fields 14 to 17 of proc_pid_stat(5), in hundredths of a second.
-    const ticks = readFileSync('/proc/self/stat', 'utf8')
-      .replace(/^.*\) /, '')
-      .split(' ')
-      .slice(11, 15);
-    return ticks.reduce((sum, each) => sum + Number(each), 0) / 100;
-  };
-  return async () => {
-    const before = used();
-    const result = await work();
-    samples.push(used() - before);
-    return result;
-  };
 }

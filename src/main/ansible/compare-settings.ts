@@ -258,15 +258,23 @@ function isLeftOver(name: string, files: Files, desired: DesiredSettings): boole
   return tlsNames(files).has(name) && !listOf(configOf(desired)['tls-san']).includes(name);
 }
 
+/** Every node is compared with the same history, which grows with each run. */
+const formerAddresses = new WeakMap<object, ReadonlySet<string>>();
+
 /** Addresses and names of all servers, those that have left the site file included. */
 function serverAddresses({ nodes, earlier }: DesiredSettings): ReadonlySet<string> {
-  const present = nodes.flatMap(addressesOf);
-  const former = earlier().flatMap((settings) =>
-    Object.entries(settings).flatMap(([name, value]) =>
-      /^nodes\..*\.(internal|external)Ip$/.test(name) ? [value] : [],
-    ),
-  );
-  return new Set([...present, ...former]);
+  const history = earlier();
+  const former =
+    formerAddresses.get(history) ??
+    new Set(
+      history.flatMap((settings) =>
+        Object.entries(settings).flatMap(([name, value]) =>
+          /^nodes\..*\.(internal|external)Ip$/.test(name) ? [value] : [],
+        ),
+      ),
+    );
+  formerAddresses.set(history, former);
+  return new Set([...nodes.flatMap(addressesOf), ...former]);
 }
 
 function compareRegistries(

@@ -1,5 +1,5 @@
 import type { Bundle } from '../../../shared/model/bundle.ts';
-import type { NodeChange } from '../../../shared/model/change.ts';
+import { isRemoval, type NodeChange } from '../../../shared/model/change.ts';
 import { MusterError } from '../../../shared/model/error.ts';
 import { commandStep } from '../../../shared/model/fix.ts';
 import { type StepId, stepIdSchema } from '../../../shared/model/ids.ts';
@@ -105,7 +105,10 @@ export function currentNodes({
   desired,
   nodeById,
 }: Pick<ReadTools, 'desired' | 'nodeById'>): readonly Node[] {
+  const removed = new Set(desired.changes?.filter(isRemoval).map(({ nodeId }) => nodeId));
   return desired.nodes.map((node) => {
+    // This is called for each host, so reading every node from the database would take quadratic time.
+    if (node.reassignment === null && !removed.has(node.id)) return node;
     const { role, reassignment } = nodeById(node.id);
     return { ...node, role, reassignment };
   });

@@ -106,7 +106,7 @@ const traceUnits = Object.values(traceOf)
 /**
  * A POSIX sh script that prints a host's facts. Without root it prints fewer, and a missing program leaves its section empty.
  * Each section starts with the line `<marker> <name>`. The marker is random, so content cannot be mistaken for a section.
- * It prefers shell builtins, because starting programs is slow on small hosts.
+ * It prefers shell builtins, because starting programs is slow on small hosts. It prints once, because each write becomes an SSH packet.
  * Arguments: the marker, and optionally the cluster's data directory.
  */
 export const PROBE_SCRIPT = `
@@ -116,6 +116,7 @@ data=
 named=$2
 [ -n "$2" ] && data=$(realpath -m -- "$2")
 s() { printf '\\n%s %s\\n' "$m" "$1"; }
+probe() {
 s begin; date +%s%N
 s hostname; uname -n
 s machine-id; cat /etc/machine-id
@@ -200,6 +201,8 @@ s boot-id; cat /proc/sys/kernel/random/boot_id
 s uptime; cat /proc/uptime
 s end; date +%s%N
 s done
+}
+printf '%s\\n' "$(probe)"
 exit 0
 `;
 
