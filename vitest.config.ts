@@ -97,6 +97,7 @@ export default defineConfig({
           include: ['test/integration/survival-*.test.ts'],
           testTimeout: 900_000,
           hookTimeout: 600_000,
+          expect: patient,
           fileParallelism: false,
         },
       },

@@ -67,7 +67,7 @@ test.describe('appearance', () => {
   test('the status bar highlights only problems', async ({ page, served }) => {
     await page.goto(served.server.url);
     const cell = (name: string) => page.locator('.status-bar dl > div').filter({ hasText: name });
-    await expect(cell('Hosts seen')).toContainText(/\d+ of \d+/);
+    await expect(cell('Hosts checked')).toContainText(/\d+ of \d+/);
     await expect(cell('Failed')).toHaveClass('ok');
     served.app.start();
     await expect(cell('Failed')).toContainText('1');

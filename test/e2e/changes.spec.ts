@@ -49,7 +49,7 @@ test.describe('a running cluster', () => {
     await expect(page.getByRole('region', { name: 'Spare hosts' })).toContainText('km7-a2');
   });
 
-  test('can lose a node without a mouse', async ({ page, served }) => {
+  test('removes a node without a mouse', async ({ page, served }) => {
     const { keyboard } = page;
     await page.goto(served.server.url);
     await page.getByRole('link', { name: 'Topology' }).press('Enter');

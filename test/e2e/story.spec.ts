@@ -25,7 +25,7 @@ test.describe('a complete install on real hosts', () => {
     await acquired?.release();
   });
 
-  test('goes from an empty app to a cluster, survives a dead host, and rolls back', async ({
+  test('goes from an empty app to a cluster, survives a dead host, removes a node, and rolls back', async ({
     page: browserPage,
   }, info) => {
     test.setTimeout(2 * INSTALL_MS);
@@ -86,6 +86,23 @@ test.describe('a complete install on real hosts', () => {
       for (const { name } of lab.hosts)
         await expect(screen.node(name)).toHaveAttribute('data-status', 'active');
       await page.getByRole('button', { name: 'Open run' }).click();
+      const installRun = page.url();
+
+      await page.getByRole('link', { name: 'Topology' }).click();
+      await new TopologyPage(page).drag(agent, 'Spare hosts');
+      await page.getByRole('button', { name: /^Review plan/ }).click();
+      await page.getByLabel(`This removes ${agent} from edge.`).fill('edge');
+      await shot('removal-planned');
+      await page.getByRole('button', { name: 'Start', exact: true }).click();
+      await expect(screen.state('done')).toBeVisible({ timeout: INSTALL_MS });
+      await shot('removed');
+      const nodes = () => lab.sh(server, 'rke2 kubectl --cache-dir=/tmp/kubectl get nodes -o name');
+      expect(await nodes()).not.toContain(agent);
+      await screen.rollBack('edge', INSTALL_MS);
+      await expect(screen.state('rolled-back')).toBeVisible({ timeout: INSTALL_MS });
+      expect(await nodes()).toContain(agent);
+
+      await page.goto(installRun);
       await screen.rollBack('edge', INSTALL_MS);
       await expect(screen.state('rolled-back')).toBeVisible({ timeout: INSTALL_MS });
       await shot('rolled-back');

@@ -136,6 +136,7 @@ describe.skipIf(process.getuid?.() !== 0)(
     });
 
     test('restarts it if the quorum check is overridden with a reason and confirmed', async () => {
+      await expect.poll(() => edge.state()).toContain('server-3 NotReady server');
       const start = await edge.startOf('server-1');
       const words = [
         'restart',
@@ -158,7 +159,6 @@ describe.skipIf(process.getuid?.() !== 0)(
     const replaced = { servers: ['server-2', 'server-1', 'agent-2'], agents: ['agent-1'] };
 
     test('replaces a dead server with a former agent, removing the dead member first', async () => {
-      await expect.poll(() => edge.state()).toContain('server-3 NotReady server');
       const output = await edge.muster('up', await edge.site(replaced), '--remove', 'server-3,agent-2');
       expect(output).toMatch(
         /- server-3: remove dead server.*- agent-2: drain and remove agent.*\+ agent-2: join as server/s,

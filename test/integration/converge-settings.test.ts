@@ -154,6 +154,8 @@ describe.skipIf(process.getuid?.() !== 0)(
         'server-1',
         "sed -i '/^agent-token/d' /etc/rancher/rke2/config.yaml; rm /var/lib/rancher/rke2/server/agent-token; systemctl restart rke2-server",
       );
+      // kube-proxy has lost its watch. Reaching new pods shows that it is up to date again.
+      await edge.runWorkloadOn('agent-1');
       await edge.muster('plan', await siteWith());
       await edge.whileServing(() => edge.muster('replace', 'agent-1', '--with', 'agent-2'));
       await edge.expectMembers({ ...nodes, agents: ['agent-2'] });

@@ -182,7 +182,7 @@ export class RunningCluster {
   async whileServing(work: () => Promise<unknown>): Promise<void> {
     const sh = (line: string) => this.lab.sh(this.#options.anchor, line);
     const request = `curl -sf -m 10 -o /dev/null http://${SERVICE_IP}/`;
-    await sh(`for try in $(seq 60); do ${request} && break; sleep 0.5; done; : > /run/requests`);
+    await sh(`for try in $(seq 60); do ${request} -m 1 && break; sleep 0.5; done; : > /run/requests`);
     await sh(
       `systemd-run -q --collect --unit client sh -c 'while :; do ${request} && echo ok || echo failed $(date); sleep 0.3; done >> /run/requests'`,
     );

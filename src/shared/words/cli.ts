@@ -24,7 +24,7 @@ For the options of a command, run \`muster COMMAND --help\`.`,
   options: {
     cluster: 'cluster to use, if the site file has more than one',
     accept:
-      'accept new or changed settings without a prompt (repeatable); KIND is hosts, host-keys, logins or clusters; to print DIGEST without accepting anything, run `echo no | muster check site.yaml`',
+      'accept new or changed settings without a prompt (repeatable). <kind> is hosts, host-keys, logins or clusters. <digest> is a checksum of those settings. To print it, run `echo no | muster check site.yaml`; this accepts nothing',
     pauseBefore: 'pause before this phase (repeatable)',
     pauseBetween: 'pause after each batch that changed hosts',
     skip: 'skip an optional phase; the reason is saved with the run (repeatable)',
@@ -38,7 +38,7 @@ For the options of a command, run \`muster COMMAND --help\`.`,
     remove:
       'confirm that these nodes are drained and removed (comma-separated); also needed to change the role of a node',
     force:
-      'when draining, delete local data and pods that have no controller; after the drain timeout, ignore PodDisruptionBudgets',
+      'when draining, delete local data, and delete pods that have no controller; after the drain timeout, ignore PodDisruptionBudgets',
     drainTimeout: 'time limit for draining one node (default: 600)',
     overrideQuorum: 'restart servers even if etcd loses quorum meanwhile; the reason is saved in the report',
     savedCluster: 'cluster to use, if there is more than one',
@@ -148,7 +148,8 @@ export const confirmText = {
   noTerminal: 'Cannot ask for confirmation without a terminal.',
   addYes: (cluster: string) => `To confirm, add \`--yes ${cluster}\`.`,
   wrongName: 'The name does not match. Nothing was changed.',
-  newCluster: 'If the cluster does not exist, type its name to create it. Press Enter to cancel: ',
+  newCluster:
+    'If you are sure that no earlier cluster with this name still exists, type the name to create a new one. To cancel, press Enter: ',
   irreversible: 'This cannot be rolled back.',
   notInstalledHere: 'not installed from this laptop: check its address',
   skippedEarlier: 'skipped by an earlier run; cleaned up now if it is reachable',

@@ -68,8 +68,7 @@ const phases = {
   },
   installInitialServer: {
     title: 'Install initial server',
-    purpose:
-      'Create the cluster on the initial server, or join that server to the cluster if the cluster already exists.',
+    purpose: 'Create the cluster on the initial server. If the cluster already exists, this server joins it.',
     undo: 'Uninstalls the initial server. If no other server has joined, this deletes the cluster.',
   },
   joinServers: {

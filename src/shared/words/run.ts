@@ -180,7 +180,7 @@ export const fixText = {
     secrets: 'Secrets stay on this laptop. No host is changed.',
     host: 'Edits go into the topology draft. No host is changed.',
     topology: 'Edits go into the topology draft. No host is changed.',
-    without: 'Only an unreachable host can be skipped.',
+    without: 'This works only if the host is unreachable.',
     'new-cluster': 'Confirm only if no earlier cluster with this name still exists.',
   },
 } as const;

@@ -111,12 +111,12 @@ export const shellText = {
   },
   statusBar: {
     title: 'Status bar',
-    seen: 'Hosts seen',
+    seen: 'Hosts checked',
     of: (n: number | string, all: number | string) => `${n} of ${all}`,
     voters: 'Voters',
     tolerance: (voters: number, failures: number) =>
       `${voters}, tolerates ${count(failures, 'failure', 'failures')}`,
-    seenAt: (at: string) => `seen ${at}`,
+    seenAt: (at: string) => `checked ${at}`,
     saved: 'last known',
     none: 'none',
     failed: 'Failed',

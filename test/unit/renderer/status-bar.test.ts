@@ -32,7 +32,7 @@ function cells(snapshot: FleetSnapshot, more: Partial<Parameters<typeof statusCe
 describe('the status bar', () => {
   it('always has the same cells in the same order', () => {
     const empty: FleetSnapshot = { ...fleet, sites: [], clusters: [], nodes: [], runs: [] };
-    const names = ['Hosts seen', 'Voters', 'Failed', 'Lock', 'Bundle', 'Clocks', 'Secrets', 'Transfers'];
+    const names = ['Hosts checked', 'Voters', 'Failed', 'Lock', 'Bundle', 'Clocks', 'Secrets', 'Transfers'];
     expect(Object.keys(cells(empty, { clusterId: null, vault: null }))).toEqual(names);
     expect(Object.keys(cells(fleet))).toEqual(names);
     expect(Object.values(cells(empty, { clusterId: null })).every(([, mark]) => mark === null)).toBe(true);
@@ -41,7 +41,7 @@ describe('the status bar', () => {
   it('shows no marks when all is well', () => {
     const healthy = withStatus({ 'km7-s1': 'active', 'km7-s2': 'active', 'km7-s3': 'active' });
     expect(cells(healthy)).toEqual({
-      'Hosts seen': ['8 of 8', null],
+      'Hosts checked': ['8 of 8', null],
       Voters: ['3, tolerates 1 failure (last known)', null],
       Failed: ['0', null],
       Lock: ['not locked', null],
@@ -62,7 +62,7 @@ describe('the status bar', () => {
     const all = fleet.nodes.length;
     const seen = fleet.nodes.filter(({ facts }) => facts !== null).length;
     expect(seen).toBeLessThan(all);
-    expect(cells(fleet, { clusterId: null })['Hosts seen']).toEqual([`${seen} of ${all}`, 'unseen']);
+    expect(cells(fleet, { clusterId: null })['Hosts checked']).toEqual([`${seen} of ${all}`, 'unseen']);
   });
 
   it.each([

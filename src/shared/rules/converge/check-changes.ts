@@ -75,7 +75,7 @@ export function checkChanges(input: ChangeCheckInput, { changes, unsafe }: Diffe
   const isUnknown = actual.apiProblem !== null && nodes.some((node) => isInstalled(node, cluster));
   return [
     ...ofNodes,
-    ...checkQuorum(unsafe),
+    ...checkQuorum(input, unsafe),
     ...checkOutage(input, changes),
     ...checkCapacity(input, changes),
     ...checkJoinAddress(input, changes),
@@ -94,7 +94,7 @@ function about(
 }
 
 /** Only the first refusal is reported, because the later ones follow from it. */
-function checkQuorum(unsafe: Difference['unsafe']): Finding[] {
+function checkQuorum({ nodes, actual }: ConvergeInput, unsafe: Difference['unsafe']): Finding[] {
   const first = unsafe.find(({ change }) => change.quorumOverride === undefined) ?? unsafe[0];
   if (first === undefined) return [];
   const { change, problem } = first;
@@ -114,10 +114,14 @@ function checkQuorum(unsafe: Difference['unsafe']): Finding[] {
     change.etcd?.voters === 0
       ? 'Add another server first.'
       : 'Start the unhealthy servers. If one is permanently lost, remove it first.';
+  const without = nodes.flatMap((node) =>
+    actual.nodes.get(node.id)?.host.status === 'down' ? ['--without', node.hostname] : [],
+  );
   const override = commandStep(
     'To restart it anyway, with the API down meanwhile',
     'restart',
     hostname,
+    ...without,
     '--override-quorum',
     'REASON',
   );
