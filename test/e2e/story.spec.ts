@@ -90,6 +90,7 @@ test.describe('a complete install on real hosts', () => {
 
       await page.getByRole('link', { name: 'Topology' }).click();
       await new TopologyPage(page).drag(agent, 'Spare hosts');
+      await page.getByRole('button', { name: /^Save Ctrl/ }).click();
       await page.getByRole('button', { name: /^Review plan/ }).click();
       await page.getByLabel(`This removes ${agent} from edge.`).fill('edge');
       await shot('removal-planned');

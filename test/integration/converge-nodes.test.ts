@@ -179,5 +179,10 @@ describe.skipIf(process.getuid?.() !== 0)(
       await edge.expectMembers(replaced);
       expect(await edge.muster('status')).not.toContain('To clean up');
     });
+
+    test('does not join the wiped host when that run is rolled back', async () => {
+      expect(await edge.rollBack()).toContain('not a member of the cluster before this run');
+      await edge.expectMembers(replaced);
+    });
   },
 );

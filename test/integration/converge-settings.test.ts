@@ -99,6 +99,25 @@ describe.skipIf(process.getuid?.() !== 0)(
       expect(await starts()).toEqual(before);
     });
 
+    test('refuses a registry whose CA file is not on the hosts', async () => {
+      const registry = { configs: { 'registry.site:5000': { caFile: '/etc/site/ca.pem' } } };
+      const site = await siteWith((file) => file.setIn(setting('registry'), registry));
+      expect(await edge.exitsWith(3, 'up', site)).toContain('/etc/site/ca.pem, which is missing on the host');
+    });
+
+    test('restores the settings of a stopped node when its repair is rolled back', async () => {
+      const before = await files();
+      await edge.lab.sh('agent-1', 'systemctl stop rke2-agent');
+      await edge.muster(
+        'up',
+        await siteWith((file) => file.setIn(['hosts', 'agent-1', 'variables'], { debug: true })),
+      );
+      expect(await edge.configOf('agent-1')).toContain('debug: true');
+      await edge.rollBack();
+      expect(await files()).toEqual(before);
+      await edge.muster('up', await siteWith());
+    });
+
     test('shows and fixes drift, and restarts only the node that has it', async () => {
       const [before, [server]] = [await files(), await starts()];
       await edge.lab.sh('agent-1', 'echo "debug: true" >> /etc/rancher/rke2/config.yaml');
@@ -113,7 +132,10 @@ describe.skipIf(process.getuid?.() !== 0)(
 
     test('restarts a node whose environment file changed after it started', async () => {
       const before = await edge.startOf('agent-1');
-      await edge.lab.sh('agent-1', 'echo NO_PROXY=site > /etc/default/rke2-agent');
+      await edge.lab.sh(
+        'agent-1',
+        'echo NO_PROXY=site > /etc/default/rke2-agent; touch -d yesterday /etc/default/rke2-agent',
+      );
       expect(await edge.muster('up', await siteWith())).toContain(
         '/etc/default/rke2-agent changed after the service started',
       );

@@ -203,6 +203,20 @@ spec: {maxUnavailable: 0, selector: {matchLabels: {app: web}}}`);
     await edge.expectMembers(base);
   });
 
+  test('a drain that was killed is uncordoned when its resume may not continue', async () => {
+    const run = await startBlockedRemoval('server-3');
+    run.signal('SIGKILL');
+    await run.ended;
+    await edge.lab.sh('server-1', 'systemctl stop k3s');
+    const resumed = edge.cli.start(['--json', 'resume', 'edge']);
+    await Promise.race([resumed.ended, resumed.event(waitsFor('unhealthy: server-1'))]);
+    resumed.signal('SIGINT');
+    await resumed.ended;
+    expect(await edge.state()).toContain('server-3 Ready server');
+    await edge.muster('up', await edge.site(base));
+    await edge.expectMembers(base);
+  });
+
   test('a drain continues through another server when a cable is cut, and force ends it at the deadline', async () => {
     const run = await startBlockedRemoval('agent-1', '--force', '--drain-timeout', '20');
     await edge.lab.cut('server-1');
@@ -245,15 +259,18 @@ spec: {maxUnavailable: 0, selector: {matchLabels: {app: web}}}`);
     expect(await edge.state()).toEqual(expect.arrayContaining(['server-3 Ready server', 'voter server-3']));
 
     const replaced = { servers: ['server-2', 'server-3', 'agent-2'], agents: [] };
-    await edge.killAt('step-applied@remove-dead', 'up', await edge.site(replaced), '--remove', 'server-1');
-    await edge.muster('resume', 'edge');
+    await edge.runWorkloadOn('server-3');
+    await edge.whileServing(async () => {
+      await edge.killAt('step-applied@remove-dead', 'up', await edge.site(replaced), '--remove', 'server-1');
+      await edge.muster('resume', 'edge');
+    });
     await edge.expectMembers(replaced);
     expect(await edge.rollBack()).toContain('must be wiped before it can rejoin');
     await edge.expectMembers({ servers: ['server-2', 'server-3'], agents: [] });
   });
 });
 
-describe.skipIf(!isRoot)('hosts that get a new address (skipped without root: hosts need it)', () => {
+describe.skipIf(!isRoot)('hosts that get a new address or key (skipped without root: hosts need it)', () => {
   const name = `test-moved-${process.pid}`;
   const addresses = new Map<string, string>();
   let edge: RunningCluster;
@@ -272,10 +289,15 @@ describe.skipIf(!isRoot)('hosts that get a new address (skipped without root: ho
     await expect
       .poll(() => edge.lab.sh('server-2', `curl -sm 1 telnet://${old}:22 </dev/null || true`))
       .toBe('');
+    return siteWith();
+  }
+
+  function siteWith(edit?: (file: Document) => void): Promise<string> {
     return edge.site({
       ...base,
       edit: (file) => {
         for (const [each, value] of addresses) file.setIn(['hosts', each, 'address'], value);
+        edit?.(file);
       },
     });
   }
@@ -312,5 +334,21 @@ describe.skipIf(!isRoot)('hosts that get a new address (skipped without root: ho
       expect(await edge.configOf(host)).not.toContain(`${edge.lab.host('server-1').address}:`);
     expect(await edge.muster('kubeconfig')).not.toContain(`${edge.lab.host('server-1').address}:`);
     expect(await edge.muster('up', site)).toContain('No changes');
+  });
+
+  test('a host that was rebuilt with a new SSH key rejoins only after the site file has that key', async () => {
+    await edge.lab.reset('agent-1');
+    addresses.delete('agent-1');
+    const listed = await edge.lab.sh(
+      'agent-1',
+      'cd /etc/ssh; rm ssh_host_*; ssh-keygen -A >/dev/null; systemctl restart ssh; ssh-keygen -lf ssh_host_ed25519_key.pub',
+    );
+    expect((await edge.cli.run(['up', await siteWith()])).stderr).toContain('The host key of agent-1');
+    expect(await leftoversOn(edge.lab, 'agent-1')).toBe('');
+    await edge.muster(
+      'up',
+      await siteWith((file) => file.setIn(['hosts', 'agent-1', 'hostKey'], listed.split(' ')[1])),
+    );
+    await edge.expectMembers(base);
   });
 });

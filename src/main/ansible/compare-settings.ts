@@ -181,12 +181,16 @@ function compareTlsNames(files: Files, desired: DesiredSettings): readonly Setti
   const present = tlsNames(files);
   const extra = listOf(files.main['tls-san']).filter((name) => isLeftOver(name, files, desired));
   const known = extra.length === 0 ? new Set() : automaticNames(desired);
-  const removed = extra.filter((name) => !known.has(name));
+  const removed = extra.filter((name) => !known.has(name) || wasInTlsSans(name, desired));
   const actual = [...expected.filter((name) => present.has(name)), ...removed];
   if (removed.length === 0 && actual.length === expected.length) return [];
   return [
     { setting: 'tlsSans', actual: formatValues(actual), desired: formatValues(expected), kind: 'file' },
   ];
+}
+
+function wasInTlsSans(name: string, { earlier }: DesiredSettings): boolean {
+  return earlier().some((settings) => settings['cluster.tlsSans']?.includes(JSON.stringify(name)));
 }
 
 /** The names that Muster itself has put into `tls-san`, now or earlier: those of the nodes, and the API address. */
@@ -288,8 +292,12 @@ function compareRegistries(
     (name) => !hasForeignRegistries && !expected.has(name) && !isRegistrySecret(name),
   );
   return [...expected.keys(), ...removed].flatMap((name): SettingDifference[] => {
-    const [actual, desiredValue] = [present.get(name), expected.get(name)];
-    if (sameValue(actual, desiredValue)) return [];
+    // A mirror without endpoints is not the same as no mirror: the embedded registry serves it.
+    const [actual, desiredValue] = [present.get(name), expected.get(name)].map((value) =>
+      Array.isArray(value) && value.length === 0 && !hasForeignRegistries ? 'none' : value,
+    );
+    // Endpoints are tried in order.
+    if (JSON.stringify(listOf(actual)) === JSON.stringify(listOf(desiredValue))) return [];
     const setting = `registry.${name.replace(/\.(auth|tls)\./, '.')}`;
     if (hasForeignRegistries)
       return [

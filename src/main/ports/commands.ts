@@ -35,7 +35,8 @@ export function catEachCommand(paths: readonly string[]): ReadCommand {
 
 /**
  * A file has changed since the service started if two clocks agree: the one at the start (systemd's invocation link) and the current
- * one (the age of the process). Either alone is wrong on a host whose clock was set in between.
+ * one (the age of the process). Either alone is wrong on a host whose clock was set in between. Watched files are judged by their
+ * ctime, because a copy may keep its mtime. The configuration is not: an edit of the labels keeps the mtime on purpose.
  */
 const NODE_STATE_SCRIPT = `
 exec 2>/dev/null
@@ -44,8 +45,11 @@ shift 5
 age=$(ps -o etimes= -p "$(systemctl show --property MainPID --value -- "$unit")")
 started=$(($(date +%s) - \${age:-0} - 2))
 systemctl show --property ActiveState,InvocationID -- "$unit"; printf 'Started=%s\\0' "$started"
-[ -n "$age" ] && find "$config" "$config.d" "$registries" "$@" -maxdepth 1 -type f ! -name '.*' \\
-  -newer "/run/systemd/units/invocation:$unit" -newermt "@$started" ! -newermt now
+start=/run/systemd/units/invocation:$unit
+[ -n "$age" ] && find "$config" "$config.d" "$registries" -maxdepth 1 -type f ! -name '.*' \\
+  -newer "$start" -newermt "@$started" ! -newermt now
+[ -n "$age" ] && find "$@" -maxdepth 0 -type f -cnewer "$start" -newerct "@$started" ! -newerct now
+for file; do [ -e "$file" ] || printf 'missing %s\\n' "$file"; done
 printf '\\0'
 [ -e "$prepared" ] && cat /proc/sys/net/ipv4/ip_forward; printf '\\0'
 cat /etc/hosts; printf '\\0'
@@ -56,7 +60,7 @@ exit 0
 
 /**
  * Prints the state of an installed node in six sections, separated by NUL: properties of the unit; files that changed after it
- * started; `1` if the host is prepared; /etc/hosts; the certificate; and the lines of the configuration files, each prefixed with its
+ * started, and `missing PATH` for each watched file that does not exist; `1` if the host is prepared; /etc/hosts; the certificate; and the lines of the configuration files, each prefixed with its
  * path and a colon. Lines that set a token are filtered out on the host.
  */
 export function nodeStateCommand(paths: {

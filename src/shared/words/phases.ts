@@ -54,6 +54,11 @@ const phases = {
     purpose: 'Drain and uninstall the nodes that join again later in this run.',
     undo: REJOINS,
   },
+  backUpSettings: {
+    title: 'Back up settings',
+    purpose: 'Copy the settings of unhealthy nodes before they are repaired with the desired ones.',
+    undo: RESTORES_SETTINGS,
+  },
   stageBundle: {
     title: 'Stage bundle',
     purpose: 'Upload the bundle to every node and verify its checksums there.',

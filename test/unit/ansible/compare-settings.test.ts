@@ -107,6 +107,9 @@ const registry = {
   mirrors: { 'docker.io': { endpoints: ['https://r:5000'] } },
   configs: { 'r:5000': { username: 'u' } },
 };
+const mirror = (endpoints: string[]) => ({
+  registry: { systemDefault: null, mirrors: { 'docker.io': { endpoints } }, configs: {} },
+});
 const configWith = (changes: object) => (host: Host) => ({ ...host, config: { ...host.config, ...changes } });
 
 describe('an installed node differs if the site file was edited', () => {
@@ -120,6 +123,21 @@ describe('an installed node differs if the site file was edited', () => {
       'a TLS name removed',
       { before: { tlsSans: ['a.site'] }, after: { tlsSans: [] } },
       ['tlsSans: a.site -> not set'],
+    ],
+    [
+      'a TLS name removed that is also the name of an agent',
+      { before: { tlsSans: ['a1'] }, after: { tlsSans: [] } },
+      ['tlsSans: a1 -> not set'],
+    ],
+    [
+      'the endpoints of a mirror reordered',
+      { before: mirror(['https://a', 'https://b']), after: mirror(['https://b', 'https://a']) },
+      ['registry.mirrors.docker.io.endpoint: https://a, https://b -> https://b, https://a'],
+    ],
+    [
+      'a mirror without endpoints added',
+      { after: mirror([]) },
+      ['registry.mirrors.docker.io.endpoint: not set -> none'],
     ],
     ['an API address added', { after: { apiAddress: 'vip' } }, ['apiAddress: not set -> vip']],
     [

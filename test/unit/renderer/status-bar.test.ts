@@ -118,7 +118,7 @@ describe('the status bar', () => {
     const at = new Date(2026, 10, 19, 14, 3).toISOString();
     const nodeIds = three.nodes.filter(({ hostname }) => /s[12]$/.test(hostname)).map(({ id }) => id);
     const seen = { ...three, runs: [{ ...run, votes: { nodeIds, at } }] };
-    expect(cells(seen).Voters).toEqual(['2, tolerates 0 failures (seen 19 Nov 14:03)', 'warns']);
+    expect(cells(seen).Voters).toEqual(['2, tolerates 0 failures (checked 19 Nov 14:03)', 'warns']);
   });
 
   it('shows file transfers', () => {

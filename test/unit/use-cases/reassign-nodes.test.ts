@@ -1,5 +1,7 @@
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, assert, beforeEach, describe, expect, it } from 'vitest';
 import { siteFileCodec } from '../../../src/main/site-file/site-file-codec.ts';
+import { abandonedHosts } from '../../../src/main/use-cases/runs/cleanups.ts';
+import { descriptionOf, saveSite } from '../../../src/main/use-cases/sites/edit-site.ts';
 import { removeNodes, replaceNode } from '../../../src/main/use-cases/sites/reassign-nodes.ts';
 import { exportSite } from '../../../src/main/use-cases/sites/sites.ts';
 import type { Cluster } from '../../../src/shared/model/cluster.ts';
@@ -79,6 +81,32 @@ it('a replacement gets the labels, taints and variables of the node', () => {
   replaceNode(deps(), cluster, 'a1', 'h9');
   expect(saved().find(({ hostname }) => hostname === 'h9')).toMatchObject({ ...settings, status: 'pending' });
   expect(database.stores.audit.list(1)).toMatchObject([{ what: 'replace node', subject: 'edge' }]);
+});
+
+it('a host that was removed as dead is not wiped once another node has its address', () => {
+  const { stores } = database;
+  const before = descriptionOf(deps(), cluster.siteId);
+  const dead = before.nodes.find(({ hostname }) => hostname === 'a1');
+  assert(dead);
+  const staying = before.nodes.filter((node) => node !== dead);
+  saveSite(deps(), { ...before, nodes: staying });
+  stores.nodes.place(dead.id, {
+    clusterId: cluster.id,
+    role: 'agent',
+    reassignment: 'absent',
+    status: 'removed',
+  });
+  const run = sampleRun('run-1', { clusterId: cluster.id });
+  const since = '2026-03-01T00:00:00.000Z';
+  const cleanup = { hostname: 'a1', clusterName: cluster.name, remains: 'RKE2', since };
+  stores.cleanups.save({ ...cleanup, nodeId: dead.id, runId: run.id, operation: 'install' });
+  expect(abandonedHosts(deps(), cluster.id)).toHaveLength(1);
+  saveSite(deps(), {
+    ...before,
+    nodes: [...staying, nodeRow('a5', 'agent', { internalIp: dead.internalIp })],
+  });
+  expect(abandonedHosts(deps(), cluster.id)).toEqual([]);
+  expect(thrownBy(() => removeNodes(deps(), cluster, ['a1']))).toMatchObject({ code: 'not-found' });
 });
 
 describe('a shortcut saves nothing', () => {

@@ -60,9 +60,11 @@ export async function readActualState(
   const leaving = live.isReachable ? installed.filter(({ reassignment }) => reassignment !== null) : [];
   const drains = await previewDrains(ctx, leaving, reachable);
   const registered = live.isReachable ? live.nodes : [];
-  const states = hosts.map(({ node, host }) => {
+  const states = await mapLimited(hosts, PARALLEL_HOSTS, async ({ node, host }) => {
+    const isServing = live.isReachable && host.status === 'read' && host.isUnitActive;
     const state = {
       host,
+      missingTlsNames: isServing ? await queryTlsNames(ctx, node, tools) : [],
       api: apiStateOf(findNode(registered, node)),
       drain: drains.get(node.hostname) ?? null,
     };
@@ -158,27 +160,30 @@ export async function readSettings(
   const { units, configFile, registriesFile } = traitsOf(cluster.distribution);
   const unit = units[node.role ?? 'agent'];
   const runner = await tools.hosts.reader(ctx, targetOf(tools.desired, node));
+  const named = [...registryFiles(cluster), ...(node.role === 'server' ? policyFiles(cluster, node) : [])];
   const command = nodeStateCommand({
     unit: `${unit}.service`,
     certificate: dataPathsOf(cluster.distribution, cluster.dataDir).kubeletCertificate,
     prepared: sysctlFile,
     config: configFile,
     registries: registriesFile,
-    watched: [...environmentFiles(unit), ...(node.role === 'server' ? policyFiles(cluster, node) : [])],
+    watched: [...environmentFiles(unit), ...named],
   });
   const { stdout } = await runner.read(ctx, command);
   const [state = '', changed = '', forwarding = '', hostsFile = '', certificate = '', ...configuration] =
     stdout.split('\0');
   const properties = parseProperties(state);
+  const files = changed.split('\n');
   return {
     status: 'read',
     isUnitActive: properties.get('ActiveState') === 'active',
     invocationId: properties.get('InvocationID') ?? '',
     startedAt: Number(properties.get('Started') ?? 0) * 1000,
     // The service ignores other files in its drop-in directory, such as an editor's backup.
-    changedFiles: changed
-      .split('\n')
-      .filter((path) => (path.startsWith(configFile) ? /\.ya?ml$/.test(path) : path !== '')),
+    changedFiles: files.filter((path) =>
+      path.startsWith(configFile) ? /\.ya?ml$/.test(path) : path.startsWith('/'),
+    ),
+    missingFiles: named.filter((path) => files.includes(`missing ${path}`) && !isGenerated(path, cluster)),
     isPrepared: forwarding.trim() === '1',
     hostsFile,
     certificateExpiresAt: expiryOf(certificate),
@@ -194,6 +199,15 @@ function environmentFiles(unit: string): readonly string[] {
     `/etc/systemd/system/${unit}.service.env`,
     `/usr/local/lib/systemd/system/${unit}.env`,
   ];
+}
+
+function registryFiles({ registry }: Cluster): readonly string[] {
+  return [...new Set(Object.values(registry.configs).flatMap(({ caFile }) => caFile ?? []))];
+}
+
+/** RKE2 writes a default audit policy if the file is missing. */
+function isGenerated(path: string, { distribution, variables }: Cluster): boolean {
+  return distribution === 'rke2' && variables['audit-policy-file'] === path;
 }
 
 /** Audit and admission files that the variables name, as keys or as arguments of the API server. */
@@ -252,6 +266,30 @@ async function queryApi(ctx: CallContext, { liveCluster }: ReadTools): Promise<L
     ctx.signal.throwIfAborted();
     if (!(error instanceof MusterError) || error.code !== 'deadline') throw error;
     return { isReachable: false, reason: error.message };
+  }
+}
+
+/** The desired TLS names that a server's API certificate is not valid for. Always empty for an agent. */
+export async function missingTlsNames(
+  ctx: CallContext,
+  node: Node,
+  { desired, clusterAccess }: ReadTools,
+): Promise<readonly string[]> {
+  const { cluster } = desired;
+  const names = [cluster.apiAddress ?? [], cluster.tlsSans].flat();
+  if (node.role !== 'server' || names.length === 0) return [];
+  return clusterAccess.namesMissingFromCertificate(ctx, { server: targetOf(desired, node), cluster, names });
+}
+
+/** A server whose API does not respond has no certificate to compare. */
+async function queryTlsNames(ctx: CallContext, node: Node, tools: ReadTools): Promise<readonly string[]> {
+  try {
+    const limit = { ms: API_MS, what: `Reading the API certificate of ${node.hostname}` };
+    return await withDeadline(ctx, limit, (limited) => missingTlsNames(limited, node, tools));
+  } catch (error) {
+    ctx.signal.throwIfAborted();
+    if (!(error instanceof MusterError)) throw error;
+    return [];
   }
 }
 

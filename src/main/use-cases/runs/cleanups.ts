@@ -1,4 +1,5 @@
 import type { ClusterId, NodeId, RunId } from '../../../shared/model/ids.ts';
+import type { Node } from '../../../shared/model/node.ts';
 import type { Cleanup, Run } from '../../../shared/model/run.ts';
 import { traitsOf } from '../../../shared/rules/cluster/distributions.ts';
 import { hasChangedKey, isUnreachable } from '../../../shared/rules/hosts/unreachable.ts';
@@ -18,13 +19,31 @@ export function cleanupsOfCluster({ stores, journal }: StoreDeps, clusterId: Clu
   const cluster = stores.clusters.byId(clusterId);
   return stores.cleanups.list().flatMap((saved) => {
     const node = stores.nodes.byId(saved.nodeId);
+    if (node === null) return [];
     // The host may have become a spare host since.
     const isOwn =
-      node?.clusterId === null
+      node.clusterId === null
         ? node.siteId === cluster?.siteId && saved.clusterName === cluster.name
-        : node?.clusterId === clusterId;
-    return isOwn ? [withCommand(saved, { cluster, run: journal.run(saved.runId) })] : [];
+        : node.clusterId === clusterId;
+    if (!isOwn || isAddressReused(stores.nodes.ofSite(node.siteId), node, { clusterId, since: saved.since }))
+      return [];
+    return [withCommand(saved, { cluster, run: journal.run(saved.runId) })];
   });
+}
+
+/** Cleaning up at an address that another node has taken over would wipe that node. */
+function isAddressReused(
+  nodes: readonly Node[],
+  node: Node,
+  { clusterId, since }: { readonly clusterId: ClusterId; readonly since: string },
+): boolean {
+  return nodes
+    .filter(({ id, internalIp }) => id !== node.id && internalIp === node.internalIp)
+    .some(
+      (other) =>
+        (other.clusterId === clusterId && other.status !== 'removed') ||
+        (other.jumpHostId === node.jumpHostId && (other.installationStartedAt ?? '') > since),
+    );
 }
 
 /** Leftovers on the hosts that a rollback skipped as unreachable. */

@@ -16,6 +16,8 @@ export interface HostState {
   readonly startedAt: number;
   /** Configuration, environment, audit and admission files that changed after the service started. */
   readonly changedFiles: readonly string[];
+  /** Registry CA, audit and admission files that the desired settings name, but the host does not have. */
+  readonly missingFiles: readonly string[];
   /** Between the effective configuration and the desired one. Empty if nothing is installed. */
   readonly differences: readonly SettingDifference[];
   /** The labels and taints in Muster's configuration file. */
@@ -51,6 +53,8 @@ export interface NodeState {
   readonly host: HostState | UnreadHost;
   /** Null if the node is not registered, or the API is unreachable. */
   readonly api: ApiState | null;
+  /** Desired TLS names that a running server's API certificate is not valid for. */
+  readonly missingTlsNames: readonly string[];
   /** Only for a node that should be removed. */
   readonly drain: DrainPreview | null;
 }

@@ -3,7 +3,7 @@ import type { Finding } from '../../model/finding.ts';
 import { commandStep, withCliHint } from '../../model/fix.ts';
 import { desiredRoleOf, type Node, stayingNodes } from '../../model/node.ts';
 import { clusterDataOf } from '../cluster/existing-cluster.ts';
-import { isOccupied } from '../cluster/lifecycle.ts';
+import { isBootstrapped, isOccupied } from '../cluster/lifecycle.ts';
 import {
   checkInstalledVersion,
   checkSettings,
@@ -50,6 +50,7 @@ const rules = {
   certificate: { number: 'F228', why: 'A node with an expired certificate cannot reach the cluster.' },
   shared: { number: 'F230', why: 'Some settings must be the same on all servers.' },
   memberAddress: { number: 'F231', why: 'A server cannot change its address while it is an etcd member.' },
+  file: { number: 'F232', why: 'Without the file, the service does not start or cannot pull images.' },
   unplanned: { number: 'F229', why: 'A run makes only the changes that its plan shows.' },
 } as const;
 
@@ -129,17 +130,16 @@ function checkQuorum({ nodes, actual }: ConvergeInput, unsafe: Difference['unsaf
 }
 
 /** etcd knows its members by address, and a server that starts with another one never rejoins (rancher/rke2#5651). */
-function checkMemberAddress(
-  node: Node,
-  { differences, facts }: HostState,
-  { cluster, actual }: ConvergeInput,
-): Finding[] {
-  // The old member of a rebuilt host is removed anyway.
-  if (clusterDataOf(cluster.distribution, facts) === null) return [];
+function checkMemberAddress(node: Node, { differences }: HostState, { actual }: ConvergeInput): Finding[] {
   const former = actual.members?.find(({ name }) => name === node.hostname)?.formerAddress;
   if (former === undefined || differences.some(({ setting }) => setting === 'address')) return [];
   const fact = `its address is ${node.internalIp}, but etcd knows it as ${former}`;
   return [about(node, rules.memberAddress, block(fact, newAddressFix(node)))];
+}
+
+function missingFile(node: Node, path: string): Finding {
+  const fix = `Copy the file to ${node.hostname}, or correct its path in the site file.`;
+  return about(node, rules.file, block(`the site file names ${path}, which is missing on the host`, fix));
 }
 
 function checkStaying(node: Node, { host, api }: NodeState, input: ConvergeInput): Finding[] {
@@ -149,12 +149,16 @@ function checkStaying(node: Node, { host, api }: NodeState, input: ConvergeInput
       ? [unreadableSettings(node, host.reason)]
       : [];
   const version = checkInstalledVersion({ ...node, facts: host.facts }, cluster, api?.runningVersion || null);
+  const data = clusterDataOf(cluster.distribution, host.facts);
+  const isMember = node.role === 'server' && data?.hasDatastore === true && isBootstrapped(cluster);
   // A node whose install never finished may still get other settings.
-  const hasJoined = isInstalled(node, cluster) || api?.ready === 'True';
+  const hasJoined = isInstalled(node, cluster) || isMember || api?.ready === 'True';
   const findings = [
     ...(version ? [version] : []),
     ...(hasJoined ? checkSettings(node, cluster, host.differences) : []),
-    ...checkMemberAddress(node, host, input),
+    // The old member of a rebuilt host is removed anyway.
+    ...(isMember ? checkMemberAddress(node, host, input) : []),
+    ...(data === null ? [] : host.missingFiles.map((path) => missingFile(node, path))),
   ];
   const expiry = host.certificateExpiresAt;
   if (expiry === null || Date.parse(expiry) - actual.readAt > RENEWAL_DAYS * DAY_MS) return findings;
@@ -175,9 +179,9 @@ function checkRemoval(removal: NodeChange, { api, drain }: NodeState, input: Cha
   }
   if (removal.action === 'remove-dead') {
     const violation =
-      api?.ready === 'True'
+      api !== null && api.ready !== 'Unknown'
         ? block(
-            `${hostname} is unreachable from this laptop, but the cluster reports it as Ready`,
+            `${hostname} is unreachable from this laptop, but still reports to the cluster`,
             `Check the network between this laptop and ${hostname}. If the host was switched off a moment ago, try again in a minute.`,
           )
         : warn(

@@ -119,7 +119,7 @@ function changesOf(node: Node, input: ConvergeInput): readonly NodeChange[] {
   return [
     ...(problem === null ? prepare(node, host, input.nodes) : [change('repair', node, role, [problem])]),
     ...(api === null ? [] : relabel(node, host, api)),
-    ...restart(node, { host, api, isHealthy: problem === null }, input),
+    ...restart(node, { ...state, host, isHealthy: problem === null }, input),
   ];
 }
 
@@ -213,11 +213,13 @@ export function restartReasons({
 
 function restart(
   node: Node,
-  { host, api, isHealthy }: { host: HostState; api: ApiState | null; isHealthy: boolean },
+  { host, api, missingTlsNames, isHealthy }: NodeState & { host: HostState; isHealthy: boolean },
   input: ConvergeInput,
 ): readonly NodeChange[] {
   const role = node.role ?? 'agent';
   const reasons = restartReasons(host);
+  if (reasons.length === 0 && missingTlsNames.length > 0)
+    reasons.push(`its API certificate is not valid for ${missingTlsNames.join(', ')}`);
   // A node registers, and an agent looks for current servers, only when it starts (rancher/rke2#6208).
   // A server is restarted only if its Node is gone: it may be silent because it has just started.
   const isLost = isHealthy && (api === null || (role === 'agent' && api.ready === 'Unknown'));

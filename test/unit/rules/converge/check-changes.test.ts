@@ -57,6 +57,25 @@ describe('a plan is blocked', () => {
       { nodes: { a1: { ...dead, api: {} } } },
       'F221 block a1',
     ],
+    [
+      'when a host is unreachable but its node still reports that it is NotReady',
+      { nodes: { a1: { ...dead, api: { ready: 'False' } } } },
+      'F221 block a1',
+    ],
+    [
+      'when a server that failed in an earlier run has a new address',
+      {
+        nodes: {
+          s3: { ...differing('address', 'immutable'), node: { status: 'failed' }, api: { ready: 'Unknown' } },
+        },
+      },
+      'F145 block s3',
+    ],
+    [
+      'when a named file is missing',
+      { nodes: { a1: { host: { missingFiles: ['/etc/ca.pem'] } } } },
+      'F232 block a1',
+    ],
     ['when a drain would delete data', { nodes: { a1: withData } }, 'F222 block a1'],
     [
       'when all remaining nodes are tainted',

@@ -36,6 +36,7 @@ const differences: Readonly<Record<string, NodeSample>> = {
   'has another password': differing('registry.password', 'secret'),
   'has another masked value': differing('registry.endpoint', 'masked'),
   'has a file that is newer than its service': { host: { changedFiles: ['/etc/default/rke2'] } },
+  'lacks a TLS name in its certificate': { missingTlsNames: ['api.site'] },
   'lacks its kernel settings': { host: { isPrepared: false } },
   'lacks a name in its hosts file': { host: { hostsFile: '' } },
   'lacks a label': relabelled,

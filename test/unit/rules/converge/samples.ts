@@ -19,6 +19,7 @@ export interface NodeSample {
   readonly unread?: UnreadHost['status'];
   readonly api?: Partial<ApiState> | null;
   readonly drain?: Partial<NonNullable<NodeState['drain']>>;
+  readonly missingTlsNames?: readonly string[];
   /** Only for servers. */
   readonly member?: 'unhealthy' | 'learner' | 'none';
 }
@@ -68,6 +69,7 @@ function stateOf(node: Node, sample: NodeSample, hostsFile: string): NodeState {
     startedAt: 0,
     invocationId: `start-${node.hostname}`,
     changedFiles: [],
+    missingFiles: [],
     differences: [],
     managed: { labels, taints },
     isPrepared: true,
@@ -88,6 +90,7 @@ function stateOf(node: Node, sample: NodeSample, hostsFile: string): NodeState {
   return {
     host: sample.unread === undefined ? host : { status: sample.unread, reason: 'no answer' },
     api: sample.api === null ? null : api,
+    missingTlsNames: sample.missingTlsNames ?? [],
     drain:
       sample.drain === undefined ? null : { workloads: [], losses: [], blockingBudgets: [], ...sample.drain },
   };

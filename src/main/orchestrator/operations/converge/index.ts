@@ -19,8 +19,14 @@ import {
 } from './join-nodes.ts';
 import { prepareHosts } from './prepare-hosts.ts';
 import { relabelFormerServers, relabelNodes } from './relabel-nodes.ts';
-import { removeAgents, removeDeadNodes, removeServers, removeToReinstall } from './remove-nodes.ts';
-import { restartAgents, restartServers } from './restart-nodes.ts';
+import {
+  removeAgents,
+  removeDeadNodes,
+  removeServers,
+  removeToReinstall,
+  uncordonInterruptedDrains,
+} from './remove-nodes.ts';
+import { backUpSettings, restartAgents, restartServers } from './restart-nodes.ts';
 import { saveSnapshot } from './save-snapshot.ts';
 
 /** Brings a cluster to its desired state. Installing is the case where nothing exists yet. The order is that of `plan-changes.ts`. */
@@ -35,6 +41,7 @@ export const install: Operation = {
     );
     return compareWithActual(ctx, actual, tools);
   },
+  afterFailure: uncordonInterruptedDrains,
   phases: [
     connect,
     gatherFacts,
@@ -43,6 +50,7 @@ export const install: Operation = {
     saveSnapshot,
     removeDeadNodes,
     removeToReinstall,
+    backUpSettings,
     stageBundle,
     prepareHosts,
     installInitialServer,

@@ -66,8 +66,12 @@ function removalPhase(stage: Stage, text: typeof phaseText.removeAgents): Changi
     verify: async (_ctx, step, tools) => isRemoved(step, tools),
     preview: async (_ctx, batch, { desired }) => previewChanges(desired, batch, 'remove', 'remove-dead'),
     before: async (ctx, step, tools) => {
-      const found = await readNode(ctx, nodeOf(step), tools);
-      return { patch: customLabels(found ?? { labels: {}, taints: [] }), uid: found?.uid ?? null };
+      const node = nodeOf(step);
+      const found = await readNode(ctx, node, tools);
+      // A host that was removed as dead may have registered itself again.
+      const isWiped = node.status === 'failed' && tools.desired.unwiped?.includes(node.hostname) === true;
+      const wasMember = !isWiped && (found !== undefined || node.status === 'active');
+      return { patch: customLabels(found ?? { labels: {}, taints: [] }), uid: found?.uid ?? null, wasMember };
     },
     run: (ctx, batch, tools) =>
       applyEach(batch, 1, (step) => remove(withFields(ctx, { node: nodeOf(step).hostname }), step, tools)),
@@ -75,6 +79,10 @@ function removalPhase(stage: Stage, text: typeof phaseText.removeAgents): Changi
 }
 
 const rollback: NonNullable<ChangingPhase['rollback']> = {
+  planUndo: ({ wasMember }) =>
+    wasMember === false
+      ? { action: 'keep', description: 'It was not a member of the cluster before this run.' }
+      : { action: 'restore' },
   isUndone: isMemberAgain,
   undo: (ctx, batch, tools) =>
     applyEach(batch, 1, (step) => bringBack(withFields(ctx, { node: nodeOf(step).hostname }), step, tools)),
@@ -163,10 +171,17 @@ async function remove(ctx: CallContext, step: Step, tools: WriteTools): Promise<
   else nodeStatuses.place(node.id, { clusterId: desired.cluster.id, role: nextRole, status: 'pending' });
 }
 
+/** A resume can fail before it is back at the drain that was killed, for example in preflight. */
+export async function uncordonInterruptedDrains(ctx: CallContext, tools: WriteTools): Promise<void> {
+  const removals = changedNodes(tools.desired, 'remove-to-reinstall', 'remove-agents', 'remove-servers');
+  for (const node of removals.map(({ id }) => tools.nodeById(id)))
+    if (node.status === 'draining') await uncordonAfterFailure(ctx, node, tools);
+}
+
 /** A dead host may have started again since the plan was made. Its pods would not be drained. */
 async function requireDown(ctx: CallContext, node: Node, tools: ReadTools): Promise<void> {
   const found = await readNode(ctx, node, tools);
-  if (found === undefined || conditionOf(found, 'Ready')?.status !== 'True') return;
+  if (found === undefined || (conditionOf(found, 'Ready')?.status ?? 'Unknown') === 'Unknown') return;
   throw new MusterError('run-mismatch', `${node.hostname} was not removed, because it is running again.`, {
     fix: [commandStep('To drain and remove it', 'remove', node.hostname)],
   });

@@ -8,7 +8,7 @@ import type { CallContext } from '../../../platform/call-context.ts';
 import { catEachCommand, existsCommand } from '../../../ports/commands.ts';
 import type { WriteRunner } from '../../../ports/hosts.ts';
 import type { ChangingPhase, CheckResult, ReadTools, Step, WriteTools } from '../../engine/phase.ts';
-import { desiredSettingsOf, readSettings } from '../../phases/actual-state.ts';
+import { desiredSettingsOf, missingTlsNames, readSettings } from '../../phases/actual-state.ts';
 import { nodeJoined, withJournal } from '../../phases/distribution-node.ts';
 import { readNode } from '../../phases/leave-cluster.ts';
 import {
@@ -45,7 +45,8 @@ const restarting = {
         ? { action: 'restore' }
         : { action: 'keep', description: 'Only restarted. No setting was changed.' },
     gate: mayRestart,
-    isUndone: isRestored,
+    isUndone: (ctx, step, tools) =>
+      firstUnmet([() => hasPreviousSettings(ctx, step, tools), () => isBack(ctx, step, tools)]),
     undo: (ctx, batch, tools) =>
       applyEach(batch, PARALLEL_NODES, (step) => restore(ctx, nodeOf(step), tools)),
   },
@@ -80,6 +81,37 @@ export const restartAgents: ChangingPhase = {
   },
 };
 
+/** A repair writes the desired settings too, and comes before the restart that would back up the old ones. */
+export const backUpSettings: ChangingPhase = {
+  ...phaseText.backUpSettings,
+  kind: 'change',
+  changes: 'hosts',
+  id: 'back-up-settings',
+  plan: ({ changes = [] }) => {
+    const repaired = new Set(changes.flatMap(({ action, nodeId }) => (action === 'repair' ? [nodeId] : [])));
+    const nodes = changes
+      .filter(({ action, nodeId }) => action === 'restart' && repaired.has(nodeId))
+      .map(({ nodeId, hostname }) => ({ id: nodeId, hostname }));
+    return oneByOne('back-up-settings', nodes, ({ hostname }) => `Back up the settings of ${hostname}`);
+  },
+  verify: async (ctx, step, tools) => {
+    const node = nodeOf(step);
+    if (await hasBackup(ctx, node, tools)) return { state: 'met', evidence: 'backed up on the host' };
+    if (!(await readSettings(ctx, node, tools)).differences.some(isApplicable))
+      return { state: 'met', evidence: 'no setting changes' };
+    return { state: 'pending', waitingFor: `the backup on ${node.hostname}`, reason: 'it does not exist' };
+  },
+  preview: async (_ctx, batch) =>
+    batch.map(({ nodeId }) => ({ nodeId, would: 'change', text: 'back up the settings', diff: null })),
+  run: (ctx, batch, tools) =>
+    applyEach(batch, 1, async (step) => {
+      const writer = await tools.hosts.writer(ctx, targetOf(tools.desired, nodeOf(step)));
+      await runScript(ctx, writer, BACK_UP, tools);
+    }),
+  // The node was unhealthy with these settings, so the rollback does not wait for it to be Ready.
+  rollback: { gate: mayRestart, isUndone: hasPreviousSettings, undo: restarting.rollback.undo },
+};
+
 function mayRestart(ctx: CallContext, batch: readonly Step[], tools: ReadTools): Promise<CheckResult> {
   const servers = batch
     .filter((step) => changeOf(tools.desired, step, 'restart').quorumOverride === undefined)
@@ -94,7 +126,7 @@ async function isReconfigured(ctx: CallContext, step: Step, tools: ReadTools): P
   const isOldStart = settings.invocationId === changeOf(tools.desired, step, 'restart').invocationId;
   const [reason = isOldStart ? 'it has not restarted yet' : undefined] = restartReasons(settings);
   if (reason !== undefined) return { state: 'pending', waitingFor: `${node.hostname} to restart`, reason };
-  return firstUnmet([() => isBack(ctx, step, tools), () => hasTlsNames(ctx, node, tools)]);
+  return firstUnmet([() => isBack(ctx, step, tools), () => hasTlsNames(ctx, step, tools)]);
 }
 
 async function isBack(ctx: CallContext, step: Step, tools: ReadTools): Promise<CheckResult> {
@@ -126,26 +158,25 @@ async function kubeletHasReported(ctx: CallContext, node: Node, tools: ReadTools
   };
 }
 
+/** A running API server looks for a new certificate once a minute. */
+const CERTIFICATE_MS = 180_000;
+
 /** A server may keep its stored certificate although `tls-san` has changed (k3s-io/k3s#4149). */
-async function hasTlsNames(
-  ctx: CallContext,
-  node: Node,
-  { desired, clusterAccess }: ReadTools,
-): Promise<CheckResult> {
-  const { cluster } = desired;
-  const names = node.role === 'server' ? [cluster.apiAddress ?? [], cluster.tlsSans].flat() : [];
-  const server = targetOf(desired, node);
-  const missing =
-    names.length === 0
-      ? []
-      : await clusterAccess.namesMissingFromCertificate(ctx, { server, cluster, names });
+async function hasTlsNames(ctx: CallContext, step: Step, tools: ReadTools): Promise<CheckResult> {
+  const node = nodeOf(step);
+  const missing = await missingTlsNames(ctx, node, tools);
   if (missing.length === 0) return { state: 'met', evidence: 'restarted with the desired settings, Ready' };
-  return {
-    state: 'pending',
-    waitingFor: `the API certificate of ${node.hostname}`,
-    reason: `it is not valid for ${missing.join(', ')}`,
-    fix: `Stop the service on ${node.hostname}, run \`sudo ${cluster.distribution} certificate rotate\` there, and start it again.`,
-  };
+  const problem = `is not valid for ${missing.join(', ')}`;
+  const fix = `Stop the service on ${node.hostname}, run \`sudo ${tools.desired.cluster.distribution} certificate rotate\` there, and start it again.`;
+  if (step.appliedAt === null || ctx.clock.now() - step.appliedAt < CERTIFICATE_MS)
+    return {
+      state: 'pending',
+      waitingFor: `the API certificate of ${node.hostname}`,
+      reason: `it ${problem}`,
+      fix,
+    };
+  const message = `${node.hostname} has restarted, but its API certificate ${problem}.`;
+  return { state: 'failed', error: new MusterError('node-failed', message, { fix }) };
 }
 
 /** The previous files stay on the host, because they contain secrets. They are deleted with the node's configuration. */
@@ -230,13 +261,17 @@ async function restore(ctx: CallContext, node: Node, tools: WriteTools): Promise
   await restartUnit(ctx, writer, node, tools);
 }
 
-async function isRestored(ctx: CallContext, step: Step, tools: ReadTools): Promise<CheckResult> {
+async function hasBackup(ctx: CallContext, node: Node, tools: ReadTools): Promise<boolean> {
+  const runner = await tools.hosts.reader(ctx, targetOf(tools.desired, node));
+  return (await runner.read(ctx, existsCommand(backupDirectory(tools)))).exitCode === 0;
+}
+
+async function hasPreviousSettings(ctx: CallContext, step: Step, tools: ReadTools): Promise<CheckResult> {
   const node = nodeOf(step);
   const waitingFor = `the previous settings on ${node.hostname}`;
-  const runner = await tools.hosts.reader(ctx, targetOf(tools.desired, node));
-  if ((await runner.read(ctx, existsCommand(backupDirectory(tools)))).exitCode === 0)
+  if (await hasBackup(ctx, node, tools))
     return { state: 'pending', waitingFor, reason: 'it has the settings from this run' };
   if ((await readSettings(ctx, node, tools)).changedFiles.length > 0)
     return { state: 'pending', waitingFor, reason: 'it has not restarted yet' };
-  return isBack(ctx, step, tools);
+  return { state: 'met', evidence: 'restarted with the previous settings' };
 }
