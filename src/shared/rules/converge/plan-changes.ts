@@ -108,7 +108,7 @@ function changesOf(node: Node, input: ConvergeInput): readonly NodeChange[] {
   const role = node.role ?? 'agent';
   const state = input.actual.nodes.get(node.id);
   if (state === undefined) return [change('join', node, role)];
-  if (node.reassignment !== null) return reassign(node, state);
+  if (node.reassignment !== null) return reassign(node, state, input.cluster);
   const { host, api } = state;
   if (host.status !== 'read') return [change('repair', node, role, [`cannot be checked: ${host.reason}`])];
   if (clusterDataOf(input.cluster.distribution, host.facts) === null) {
@@ -123,9 +123,12 @@ function changesOf(node: Node, input: ConvergeInput): readonly NodeChange[] {
   ];
 }
 
-function reassign(node: Node, state: NodeState): readonly NodeChange[] {
+function reassign(node: Node, state: NodeState, { distribution }: Cluster): readonly NodeChange[] {
   const { host, api, drain } = state;
-  const role = api?.isServer === true ? 'server' : (node.role ?? 'agent');
+  // A server that was removed as dead has lost its saved role, and rejoins etcd before it registers.
+  const hasDatastore =
+    host.status === 'read' && clusterDataOf(distribution, host.facts)?.hasDatastore === true;
+  const role = api?.isServer === true || hasDatastore ? 'server' : (node.role ?? 'agent');
   const nextRole = desiredRoleOf(node);
   // A host that must join again cannot be given up. The run reports that it is unreachable.
   if (nextRole === null && host.status === 'down')

@@ -214,7 +214,7 @@ describe('a plan has no findings', () => {
         nodes: {
           a1: {
             ...leaving,
-            host: { ...differing('cni', 'immutable').host, facts: factsWith('v1.19.0+rke2r1') },
+            host: { ...differing('cni', 'immutable').host, facts: factsWith('v1.19.0+rke2r1', false) },
           },
         },
       },

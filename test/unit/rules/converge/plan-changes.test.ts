@@ -9,6 +9,7 @@ import {
   differing,
   down,
   edited,
+  factsWith,
   inputOf,
   leaving,
   type NodeSample,
@@ -52,6 +53,11 @@ describe('a plan never', () => {
       expect(new Set(changes.map(({ hostname }) => hostname))).toEqual(new Set([name]));
       expect(changes.filter(isRemoval)).toEqual([]);
     }
+  });
+
+  it('leaves the etcd member of a former server that has not registered again', () => {
+    const returned = { ...leaving, api: null, host: { facts: factsWith('v1.34.1+rke2r1') } };
+    expect(stepsOf({ nodes: { a2: returned } })).toEqual(['remove-servers a2']);
   });
 
   it('is empty while the API or etcd cannot be read', () => {

@@ -36,11 +36,11 @@ export interface Sample
 
 const { distribution, version } = clusterRow();
 
-export function factsWith(installed: string) {
+export function factsWith(installed: string, hasDatastore = true) {
   const units = [{ name: 'rke2-server', active: 'active', enabled: 'enabled' }];
   return sampleFacts({
     installed: [{ distribution, version: installed, paths: [], units }],
-    clusterData: [{ distribution, directory: '/data', clusterId: 'a'.repeat(64), hasDatastore: true }],
+    clusterData: [{ distribution, directory: '/data', clusterId: 'a'.repeat(64), hasDatastore }],
   });
 }
 
@@ -64,7 +64,7 @@ function stateOf(node: Node, sample: NodeSample, hostsFile: string): NodeState {
   const { labels, taints } = node;
   const host: HostState = {
     status: 'read',
-    facts: factsWith(version),
+    facts: factsWith(version, node.role === 'server'),
     isUnitActive: true,
     startedAt: 0,
     invocationId: `start-${node.hostname}`,
