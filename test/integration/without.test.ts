@@ -1,12 +1,10 @@
-import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { createLab, type Lab, removeLab } from '../lab/lab.ts';
 import { cliFor, leftoversOn, siteFor } from '../support/cli-lab.ts';
 import type { MusterCli } from '../support/muster-cli.ts';
 
 const name = `test-without-${process.pid}`;
 const isRoot = process.getuid?.() === 0;
-
-vi.setConfig({ testTimeout: 1_800_000 });
 
 /** Runs a command in a terminal and types the cluster's name where it is asked for. */
 const typesName = `
@@ -16,7 +14,7 @@ def read(terminal):
     global seen
     data = os.read(terminal, 4096)
     seen += data
-    if b'Press Enter to cancel: ' in seen:
+    if b'press Enter: ' in seen:
         seen = b''
         os.write(terminal, b'edge\\r')
     return data

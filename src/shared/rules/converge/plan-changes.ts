@@ -1,6 +1,7 @@
 import { type ChangeAction, isRemoval, type LabelPatch, type NodeChange } from '../../model/change.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import { desiredRoleOf, type Node, type NodeRole, stayingNodes } from '../../model/node.ts';
+import { traitsOf } from '../cluster/distributions.ts';
 import { clusterDataOf } from '../cluster/existing-cluster.ts';
 import {
   customLabels,
@@ -123,12 +124,11 @@ function changesOf(node: Node, input: ConvergeInput): readonly NodeChange[] {
   ];
 }
 
-function reassign(node: Node, state: NodeState, { distribution }: Cluster): readonly NodeChange[] {
+function reassign(node: Node, state: NodeState, cluster: Cluster): readonly NodeChange[] {
   const { host, api, drain } = state;
   // A server that was removed as dead has lost its saved role, and rejoins etcd before it registers.
-  const hasDatastore =
-    host.status === 'read' && clusterDataOf(distribution, host.facts)?.hasDatastore === true;
-  const role = api?.isServer === true || hasDatastore ? 'server' : (node.role ?? 'agent');
+  const isServer = api?.isServer === true || (host.status === 'read' && runsServer(host, cluster));
+  const role = isServer ? 'server' : (node.role ?? 'agent');
   const nextRole = desiredRoleOf(node);
   // A host that must join again cannot be given up. The run reports that it is unreachable.
   if (nextRole === null && host.status === 'down')
@@ -139,6 +139,13 @@ function reassign(node: Node, state: NodeState, { distribution }: Cluster): read
   const rejoin = [change('join', node, nextRole), ...keepLabels(node, nextRole, state)];
   const wasServer = role === 'server' && nextRole === 'agent';
   return [{ ...removal, nextRole }, ...rejoin.map((each) => (wasServer ? { ...each, wasServer } : each))];
+}
+
+function runsServer({ facts }: HostState, { distribution }: Cluster): boolean {
+  const { server } = traitsOf(distribution).units;
+  return facts.installed.some(({ units }) =>
+    units.some(({ name, enabled }) => name === server && enabled === 'enabled'),
+  );
 }
 
 /** Labels and taints that were set by hand are deleted with the old Node object, so they are set again. */

@@ -36,11 +36,11 @@ export interface Sample
 
 const { distribution, version } = clusterRow();
 
-export function factsWith(installed: string, hasDatastore = true) {
-  const units = [{ name: 'rke2-server', active: 'active', enabled: 'enabled' }];
+export function factsWith(installed: string, isServer = true) {
+  const units = [{ name: isServer ? 'rke2-server' : 'rke2-agent', active: 'active', enabled: 'enabled' }];
   return sampleFacts({
     installed: [{ distribution, version: installed, paths: [], units }],
-    clusterData: [{ distribution, directory: '/data', clusterId: 'a'.repeat(64), hasDatastore }],
+    clusterData: [{ distribution, directory: '/data', clusterId: 'a'.repeat(64), hasDatastore: isServer }],
   });
 }
 
