@@ -76,7 +76,7 @@ test.describe('the topology of a cluster that is not installed', () => {
     await expect(page.getByText('If you use a site file, it is now out of date.')).toBeVisible();
     const [download] = await Promise.all([
       page.waitForEvent('download'),
-      page.getByRole('button', { name: 'Save site file' }).click(),
+      page.getByRole('button', { name: 'Export site file' }).click(),
     ]);
     expect(download.suggestedFilename()).toBe('mill.yaml');
     expect(await readFile(await download.path(), 'utf8')).toBe(edited);

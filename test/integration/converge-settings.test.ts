@@ -74,7 +74,7 @@ describe.skipIf(process.getuid?.() !== 0)(
     test('applies TLS names and a registry while the workload keeps answering, and rolls back', async () => {
       const before = await files();
       const site = await siteWith((file) => {
-        file.setIn(setting('tlsSans'), ['api.site']);
+        file.setIn(setting('tlsSans'), ['api.site', '*.lab']);
         file.setIn(setting('registry'), {
           mirrors: { 'docker.io': { endpoints: ['https://registry.site:5000'] } },
         });

@@ -294,7 +294,7 @@ function compareRegistries(
   return [...expected.keys(), ...removed].flatMap((name): SettingDifference[] => {
     // A mirror without endpoints is not the same as no mirror: the embedded registry serves it.
     const [actual, desiredValue] = [present.get(name), expected.get(name)].map((value) =>
-      Array.isArray(value) && value.length === 0 && !hasForeignRegistries ? 'none' : value,
+      Array.isArray(value) && value.length === 0 && !hasForeignRegistries ? 'no endpoints' : value,
     );
     // Endpoints are tried in order.
     if (JSON.stringify(listOf(actual)) === JSON.stringify(listOf(desiredValue))) return [];

@@ -77,8 +77,10 @@ export function createClusterAccess({ hosts }: ClusterAccessOptions): ClusterAcc
       });
       const certificate = socket.getPeerCertificate();
       socket.destroy();
+      // Node matches no host name against a wildcard such as `*.lab`, so the names are also compared as text.
+      const listed = certificate.subjectaltname?.split(', ') ?? [];
       return names.filter(
-        (name) => checkServerIdentity(name.replace(/^\*/, 'any'), certificate) !== undefined,
+        (name) => !listed.includes(`DNS:${name}`) && checkServerIdentity(name, certificate) !== undefined,
       );
     },
     close: async () => {

@@ -60,8 +60,8 @@ exit 0
 
 /**
  * Prints the state of an installed node in six sections, separated by NUL: properties of the unit; files that changed after it
- * started, and `missing PATH` for each watched file that does not exist; `1` if the host is prepared; /etc/hosts; the certificate; and the lines of the configuration files, each prefixed with its
- * path and a colon. Lines that set a token are filtered out on the host.
+ * started, and `missing PATH` for each watched file that does not exist; `1` if the host is prepared; /etc/hosts; the certificate;
+ * and the lines of the configuration files, each prefixed with its path and a colon. Lines that set a token are filtered out on the host.
  */
 export function nodeStateCommand(paths: {
   readonly unit: string;

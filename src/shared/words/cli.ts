@@ -24,7 +24,7 @@ For the options of a command, run \`muster COMMAND --help\`.`,
   options: {
     cluster: 'cluster to use, if the site file has more than one',
     accept:
-      'accept new or changed settings without a prompt (repeatable). <kind> is hosts, host-keys, logins or clusters. <digest> is a checksum of those settings. To print it, run `echo no | muster check site.yaml`; this accepts nothing',
+      'accept new or changed settings without a prompt (repeatable). <kind> is hosts, host-keys, logins or clusters. <digest> is a checksum of those settings. To print it without accepting anything, run `echo no | muster check site.yaml`',
     pauseBefore: 'pause before this phase (repeatable)',
     pauseBetween: 'pause after each batch that changed hosts',
     skip: 'skip an optional phase; the reason is saved with the run (repeatable)',
@@ -200,7 +200,7 @@ export const rollbackText = {
   confirm: (steps: number) =>
     `Steps to roll back: ${steps}. Everything that existed before this run is kept.`,
   dryRunSummary: (n: { wouldRollBack: number; unchanged: number; unknown: number }) =>
-    `Steps: ${n.wouldRollBack} would be rolled back, ${n.unchanged} no change, ${n.unknown} unknown. Nothing was changed.`,
+    `Steps: ${n.wouldRollBack} to roll back, ${n.unchanged} unchanged, ${n.unknown} unknown. Nothing was changed.`,
   afterDryRun: 'To roll back, run the same command without `--dry-run`.',
   done: (runId: string) => `Run ${runId} is rolled back.`,
   partlyDone: (runId: string, cluster: string) =>

@@ -41,8 +41,7 @@ const phases = {
     purpose:
       'Save an etcd snapshot on a server. Save an encrypted copy of the snapshot and the server token on this laptop.',
     undo: 'The snapshot is kept.',
-    skipWarning:
-      'If you skip this phase and etcd loses its data, only an older snapshot can restore the data.',
+    skipWarning: 'No snapshot is saved. If etcd loses data, you will need an older snapshot.',
   },
   removeDeadNodes: {
     title: 'Remove dead nodes',
@@ -56,7 +55,7 @@ const phases = {
   },
   backUpSettings: {
     title: 'Back up settings',
-    purpose: 'Copy the settings of unhealthy nodes before they are repaired with the desired ones.',
+    purpose: 'Back up the settings of unhealthy nodes before the repair overwrites them.',
     undo: RESTORES_SETTINGS,
   },
   stageBundle: {

@@ -72,8 +72,8 @@ export const planText = {
     joins: (host: string) => `${host} joins`,
     leaves: (host: string) => `${host} leaves`,
     danger: 'needs every voter',
-    noTolerance: (when: string, quorum: number) =>
-      `After ${when}, all ${quorum} healthy voters must stay up. If one fails, etcd loses quorum.`,
+    noTolerance: (when: string) =>
+      `After ${when}, every healthy voter must stay up. If one fails, etcd loses quorum.`,
     dangerBody: (host: string) =>
       `After ${host} joins, both servers must stay up until a third server is a voter. If either fails, etcd loses quorum.`,
   },

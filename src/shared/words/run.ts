@@ -145,7 +145,7 @@ export const rollbackText = {
   list: 'Steps to roll back',
   listEmpty: 'This run changed nothing that can be rolled back',
   order: 'last step first',
-  actions: { undo: 'rolled back', nothing: 'kept', irreversible: 'kept, cannot be rolled back' },
+  actions: { undo: 'to roll back', nothing: 'kept', irreversible: 'kept, cannot be rolled back' },
   kept: 'kept',
   batchSeparator: ', then ',
   removes: (cluster: string) => `This removes cluster ${cluster}`,

@@ -22,7 +22,7 @@ export const topologyText = {
   },
   undo: 'Undo',
   redo: 'Redo',
-  siteFile: 'Save site file',
+  siteFile: 'Export site file',
   initial: 'initial',
   makeInitial: (host: string) => `Make ${host} the initial server`,
   showJoinAddress: 'Join address',
@@ -205,7 +205,7 @@ export const topologyText = {
   discard: 'Discard',
   plan: 'Review plan',
   siteFileOutdated:
-    'If you use a site file, it is now out of date. Select "Save site file" before you import or apply the file again.',
+    'If you use a site file, it is now out of date. Select "Export site file" before you import or apply the file again.',
   square: (name: string) => `position ${name}`,
   groups: {
     groupedBy: 'Group by',

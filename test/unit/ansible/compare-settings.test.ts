@@ -137,7 +137,7 @@ describe('an installed node differs if the site file was edited', () => {
     [
       'a mirror without endpoints added',
       { after: mirror([]) },
-      ['registry.mirrors.docker.io.endpoint: not set -> none'],
+      ['registry.mirrors.docker.io.endpoint: not set -> no endpoints'],
     ],
     ['an API address added', { after: { apiAddress: 'vip' } }, ['apiAddress: not set -> vip']],
     [

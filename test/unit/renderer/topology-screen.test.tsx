@@ -86,7 +86,7 @@ describe('the topology screen', () => {
 
   it('disables saving the site file while there are unsaved changes', () => {
     const fleet = fleetSnapshot(scriptedApp({ pace: 1000 }).sources, null);
-    const button = /<button[^>]*>Save site file/;
+    const button = /<button[^>]*>Export site file/;
     expect(button.exec(render(known(fleet)))?.[0]).not.toContain('disabled');
     const agent = fleet.nodes.find(({ role }) => role === 'agent');
     const place = { role: 'agent', isInitial: false };

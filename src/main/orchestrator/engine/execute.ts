@@ -110,8 +110,7 @@ export async function executeRun(
     (changed): RunResult => ({ status: changed === 0 ? 'unchanged' : 'done', error: null }),
     (error: unknown) => resultOfError(ctx, run, error),
   );
-  if (result.error !== null && result.error.code !== 'cluster-locked')
-    await operation.afterFailure?.(ctx, deps.tools);
+  if (result.error !== null) await operation.afterFailure?.(ctx, deps.tools, result.error);
   return finish(ctx, result, deps);
 }
 

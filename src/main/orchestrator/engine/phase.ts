@@ -270,8 +270,8 @@ export interface Operation extends OperationInfo {
   readonly phases: readonly Phase[];
   /** Reads the actual state before the plan is made. Null if there is nothing to compare with. Changes nothing. */
   observe?(ctx: CallContext, tools: ReadTools): Promise<Observation | null>;
-  /** Called when a run has failed or was cancelled, unless another run has the lock. `ctx` may be aborted. Never throws. */
-  afterFailure?(ctx: CallContext, tools: WriteTools): Promise<void>;
+  /** Called when a run has failed or was cancelled. It may not have the lock, and `ctx` may be aborted. Never throws. */
+  afterFailure?(ctx: CallContext, tools: WriteTools, error: MusterError): Promise<void>;
 }
 
 export function worksWithoutHost(phase: Phase): boolean {

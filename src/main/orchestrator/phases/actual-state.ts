@@ -183,7 +183,7 @@ export async function readSettings(
     changedFiles: files.filter((path) =>
       path.startsWith(configFile) ? /\.ya?ml$/.test(path) : path.startsWith('/'),
     ),
-    missingFiles: named.filter((path) => files.includes(`missing ${path}`) && !isGenerated(path, cluster)),
+    missingFiles: named.filter((path) => files.includes(`missing ${path}`)),
     isPrepared: forwarding.trim() === '1',
     hostsFile,
     certificateExpiresAt: expiryOf(certificate),
@@ -205,14 +205,9 @@ function registryFiles({ registry }: Cluster): readonly string[] {
   return [...new Set(Object.values(registry.configs).flatMap(({ caFile }) => caFile ?? []))];
 }
 
-/** RKE2 writes a default audit policy if the file is missing. */
-function isGenerated(path: string, { distribution, variables }: Cluster): boolean {
-  return distribution === 'rke2' && variables['audit-policy-file'] === path;
-}
-
 /** Audit and admission files that the variables name, as keys or as arguments of the API server. */
 function policyFiles(cluster: Cluster, node: Node): readonly string[] {
-  const text = JSON.stringify([cluster.variables, node.variables]);
+  const text = JSON.stringify({ ...cluster.variables, ...node.variables });
   const settings = text.matchAll(
     /(?:audit-policy-file|admission(?:-control)?-config-file)(?:":"|=)(\/[^"\\]+)"/g,
   );

@@ -129,9 +129,7 @@ function whenText({ host, leaves }: Pick<VotersRow, 'host' | 'leaves'>): string 
 function dangerText(row: VotersRow): string {
   const words = text.plan.votes;
   if (row.host === null) return '';
-  return row.votes === 2 && !row.leaves
-    ? words.dangerBody(row.host)
-    : words.noTolerance(whenText(row), row.quorum);
+  return row.votes === 2 && !row.leaves ? words.dangerBody(row.host) : words.noTolerance(whenText(row));
 }
 
 export interface PlanStartProps {

@@ -81,6 +81,7 @@ export function checkChanges(input: ChangeCheckInput, { changes, unsafe }: Diffe
     ...checkCapacity(input, changes),
     ...checkJoinAddress(input, changes),
     ...checkSharedSettings(input, changes),
+    ...checkMissingFiles(input, changes),
     ...checkExtraMembers(input),
     ...(isUnknown ? [unknownSettings(cluster, actual.apiProblem ?? '')] : []),
   ];
@@ -137,9 +138,25 @@ function checkMemberAddress(node: Node, { differences }: HostState, { actual }: 
   return [about(node, rules.memberAddress, block(fact, newAddressFix(node)))];
 }
 
-function missingFile(node: Node, path: string): Finding {
-  const fix = `Copy the file to ${node.hostname}, or correct its path in the site file.`;
-  return about(node, rules.file, block(`the site file names ${path}, which is missing on the host`, fix));
+/** Blocks only a node that would be started without the file. */
+function checkMissingFiles(
+  { cluster, nodes, actual }: ConvergeInput,
+  changes: readonly NodeChange[],
+): Finding[] {
+  return nodes.flatMap((node) => {
+    const host = actual.nodes.get(node.id)?.host;
+    if (node.reassignment !== null || host?.status !== 'read') return [];
+    if (clusterDataOf(cluster.distribution, host.facts) === null) return [];
+    const restarts = changes.some(({ nodeId, action }) => nodeId === node.id && action === 'restart');
+    const fix = `Copy the file to ${node.hostname}, or correct its path in the site file.`;
+    return host.missingFiles.map((path) =>
+      about(
+        node,
+        rules.file,
+        (restarts ? block : warn)(`the site file names ${path}, which is missing on the host`, fix),
+      ),
+    );
+  });
 }
 
 function checkStaying(node: Node, { host, api }: NodeState, input: ConvergeInput): Finding[] {
@@ -158,7 +175,6 @@ function checkStaying(node: Node, { host, api }: NodeState, input: ConvergeInput
     ...(hasJoined ? checkSettings(node, cluster, host.differences) : []),
     // The old member of a rebuilt host is removed anyway.
     ...(isMember ? checkMemberAddress(node, host, input) : []),
-    ...(data === null ? [] : host.missingFiles.map((path) => missingFile(node, path))),
   ];
   const expiry = host.certificateExpiresAt;
   if (expiry === null || Date.parse(expiry) - actual.readAt > RENEWAL_DAYS * DAY_MS) return findings;

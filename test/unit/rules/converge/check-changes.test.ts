@@ -72,8 +72,8 @@ describe('a plan is blocked', () => {
       'F145 block s3',
     ],
     [
-      'when a named file is missing',
-      { nodes: { a1: { host: { missingFiles: ['/etc/ca.pem'] } } } },
+      'when a node would restart without a file that its settings name',
+      { nodes: { a1: { host: { ...edited.host, missingFiles: ['/etc/ca.pem'] } } } },
       'F232 block a1',
     ],
     ['when a drain would delete data', { nodes: { a1: withData } }, 'F222 block a1'],
@@ -164,6 +164,11 @@ describe('a plan has a warning', () => {
       'when the quorum gate is overridden for a restart',
       { nodes: { s2: down, s3: edited }, quorumOverride: 'urgent' },
       'F220 warn s3',
+    ],
+    [
+      'when a node lacks a file that its settings name',
+      { nodes: { a1: { host: { missingFiles: ['/etc/ca.pem'] } } } },
+      'F232 warn a1',
     ],
     ['when a dead host is left as it is', { nodes: { s3: dead } }, 'F221 warn s3'],
     ['when a forced drain deletes data', { nodes: { a1: withData }, force: true }, 'F222 warn a1'],

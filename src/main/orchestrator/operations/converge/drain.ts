@@ -41,7 +41,7 @@ export async function drain(ctx: CallContext, step: Step, tools: WriteTools): Pr
   const found = await readNode(ctx, node, tools);
   if (found === undefined) return;
   const api = await connectApi(ctx, tools);
-  if (!found.unschedulable)
+  if (!found.unschedulable || isCordonedByMuster(found))
     await api.patchNode(ctx, node.hostname, {
       unschedulable: true,
       annotations: { [CORDON_ANNOTATION]: tools.runId },
@@ -174,7 +174,9 @@ const UNCORDON_MS = 30_000;
 export async function uncordonAfterFailure(ctx: CallContext, node: Node, tools: WriteTools): Promise<void> {
   const limit = { ms: UNCORDON_MS, what: `Uncordoning ${node.hostname}` };
   const check = async (checking: CallContext): Promise<CheckResult> => {
-    await uncordon(checking, node, tools);
+    // Another run may be draining the node by now.
+    if ((await readNode(checking, node, tools))?.annotations[CORDON_ANNOTATION] === tools.runId)
+      await uncordon(checking, node, tools);
     return { state: 'met', evidence: 'uncordoned' };
   };
   try {
@@ -182,9 +184,12 @@ export async function uncordonAfterFailure(ctx: CallContext, node: Node, tools: 
       waitUntilMet(limited, { check, pollMs: POLL_MS }),
     );
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
-    ctx.log.warn(
-      `${node.hostname} may still be cordoned: ${reason} A rollback, or the next run that keeps the node, uncordons it.`,
-    );
+    warnStillCordoned(ctx, node, error instanceof Error ? error.message : String(error));
   }
+}
+
+export function warnStillCordoned(ctx: CallContext, { hostname }: Node, reason: string): void {
+  ctx.log.warn(
+    `${hostname} may still be cordoned: ${reason} A rollback, or the next run that keeps the node, uncordons it.`,
+  );
 }

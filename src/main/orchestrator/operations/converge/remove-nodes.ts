@@ -41,7 +41,7 @@ import {
 import { serverMayLeave } from '../../waits/etcd.ts';
 import { firstUnmet } from '../../waits/first-unmet.ts';
 import { conditionOf, isCordonedByMuster, nodeReady } from '../../waits/node-conditions.ts';
-import { drain, uncordon, uncordonAfterFailure } from './drain.ts';
+import { drain, uncordon, uncordonAfterFailure, warnStillCordoned } from './drain.ts';
 import { installAgents, installServers } from './join-nodes.ts';
 import { applyPatch } from './relabel-nodes.ts';
 
@@ -69,8 +69,9 @@ function removalPhase(stage: Stage, text: typeof phaseText.removeAgents): Changi
       const node = nodeOf(step);
       const found = await readNode(ctx, node, tools);
       // A host that was removed as dead may have registered itself again.
-      const isWiped = node.status === 'failed' && tools.desired.unwiped?.includes(node.hostname) === true;
-      const wasMember = !isWiped && (found !== undefined || node.status === 'active');
+      const wasRemovedAsDead =
+        node.status === 'failed' && tools.desired.unwiped?.includes(node.hostname) === true;
+      const wasMember = !wasRemovedAsDead && (found !== undefined || node.status === 'active');
       return { patch: customLabels(found ?? { labels: {}, taints: [] }), uid: found?.uid ?? null, wasMember };
     },
     run: (ctx, batch, tools) =>
@@ -172,10 +173,18 @@ async function remove(ctx: CallContext, step: Step, tools: WriteTools): Promise<
 }
 
 /** A resume can fail before it is back at the drain that was killed, for example in preflight. */
-export async function uncordonInterruptedDrains(ctx: CallContext, tools: WriteTools): Promise<void> {
+export async function uncordonInterruptedDrains(
+  ctx: CallContext,
+  tools: WriteTools,
+  { code }: MusterError,
+): Promise<void> {
   const removals = changedNodes(tools.desired, 'remove-to-reinstall', 'remove-agents', 'remove-servers');
-  for (const node of removals.map(({ id }) => tools.nodeById(id)))
-    if (node.status === 'draining') await uncordonAfterFailure(ctx, node, tools);
+  for (const node of removals.map(({ id }) => tools.nodeById(id))) {
+    if (node.status === 'active' || !isOccupied(node.status)) continue;
+    // Repeating a rejected password could lock the account.
+    if (code === 'host-login' || code === 'sudo') warnStillCordoned(ctx, node, 'the login failed.');
+    else await uncordonAfterFailure(ctx, node, tools);
+  }
 }
 
 /** A dead host may have started again since the plan was made. Its pods would not be drained. */

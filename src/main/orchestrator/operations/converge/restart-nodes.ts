@@ -7,7 +7,14 @@ import { phaseText } from '../../../../shared/words/phases.ts';
 import type { CallContext } from '../../../platform/call-context.ts';
 import { catEachCommand, existsCommand } from '../../../ports/commands.ts';
 import type { WriteRunner } from '../../../ports/hosts.ts';
-import type { ChangingPhase, CheckResult, ReadTools, Step, WriteTools } from '../../engine/phase.ts';
+import type {
+  ChangingPhase,
+  CheckResult,
+  ReadTools,
+  Step,
+  UndoStep,
+  WriteTools,
+} from '../../engine/phase.ts';
 import { desiredSettingsOf, missingTlsNames, readSettings } from '../../phases/actual-state.ts';
 import { nodeJoined, withJournal } from '../../phases/distribution-node.ts';
 import { readNode } from '../../phases/leave-cluster.ts';
@@ -87,6 +94,7 @@ export const backUpSettings: ChangingPhase = {
   kind: 'change',
   changes: 'hosts',
   id: 'back-up-settings',
+  timeout: { seconds: 60, secondsPerStep: 900 },
   plan: ({ changes = [] }) => {
     const repaired = new Set(changes.flatMap(({ action, nodeId }) => (action === 'repair' ? [nodeId] : [])));
     const nodes = changes
@@ -108,9 +116,36 @@ export const backUpSettings: ChangingPhase = {
       const writer = await tools.hosts.writer(ctx, targetOf(tools.desired, nodeOf(step)));
       await runScript(ctx, writer, BACK_UP, tools);
     }),
-  // The node was unhealthy with these settings, so the rollback does not wait for it to be Ready.
-  rollback: { gate: mayRestart, isUndone: hasPreviousSettings, undo: restarting.rollback.undo },
+  before: async (ctx, step, tools) => ({
+    invocationId: (await readSettings(ctx, nodeOf(step), tools)).invocationId,
+  }),
+  rollback: {
+    gate: mayRestart,
+    isUndone: isRepairUndone,
+    undo: (ctx, batch, tools) =>
+      applyEach(batch, 1, async (step) => {
+        const node = nodeOf(step);
+        if (await hasRestarted(ctx, step, tools)) return restore(ctx, node, tools);
+        await runScript(ctx, await tools.hosts.writer(ctx, targetOf(tools.desired, node)), RESTORE, tools);
+      }),
+  },
 };
+
+/** If not, the run ended before the repair, and the service has never seen the desired settings. */
+async function hasRestarted(ctx: CallContext, step: UndoStep, tools: ReadTools): Promise<boolean> {
+  return (await readSettings(ctx, nodeOf(step), tools)).invocationId !== step.before.invocationId;
+}
+
+/** The node was unhealthy with these settings, and may be again. A server is awaited anyway, because the next one must not restart yet. */
+async function isRepairUndone(ctx: CallContext, step: UndoStep, tools: ReadTools): Promise<CheckResult> {
+  const node = nodeOf(step);
+  if (!(await hasBackup(ctx, node, tools)) && !(await hasRestarted(ctx, step, tools)))
+    return { state: 'met', evidence: 'it has its previous settings, and was not restarted' };
+  const restored = await hasPreviousSettings(ctx, step, tools);
+  if (restored.state !== 'met' || node.role !== 'server') return restored;
+  const joined = await nodeJoined(ctx, step, tools);
+  return joined.state === 'failed' ? restored : joined;
+}
 
 function mayRestart(ctx: CallContext, batch: readonly Step[], tools: ReadTools): Promise<CheckResult> {
   const servers = batch
@@ -159,7 +194,9 @@ async function kubeletHasReported(ctx: CallContext, node: Node, tools: ReadTools
 }
 
 /** A running API server looks for a new certificate once a minute. */
-const CERTIFICATE_MS = 180_000;
+const CERTIFICATE_MS = 120_000;
+/** When each restarted server first showed a stale certificate. */
+const staleSince = new WeakMap<Step, number>();
 
 /** A server may keep its stored certificate although `tls-san` has changed (k3s-io/k3s#4149). */
 async function hasTlsNames(ctx: CallContext, step: Step, tools: ReadTools): Promise<CheckResult> {
@@ -168,7 +205,9 @@ async function hasTlsNames(ctx: CallContext, step: Step, tools: ReadTools): Prom
   if (missing.length === 0) return { state: 'met', evidence: 'restarted with the desired settings, Ready' };
   const problem = `is not valid for ${missing.join(', ')}`;
   const fix = `Stop the service on ${node.hostname}, run \`sudo ${tools.desired.cluster.distribution} certificate rotate\` there, and start it again.`;
-  if (step.appliedAt === null || ctx.clock.now() - step.appliedAt < CERTIFICATE_MS)
+  const since = staleSince.get(step) ?? ctx.clock.now();
+  if (step.appliedAt !== null) staleSince.set(step, since);
+  if (ctx.clock.now() - since < CERTIFICATE_MS)
     return {
       state: 'pending',
       waitingFor: `the API certificate of ${node.hostname}`,

@@ -31,7 +31,7 @@ class ControlPlane:
         certificates.service_key(f"{self.tls}/service.key")
 
     def make_leafs(self):
-        """Leaf certificates for this host, made anew at each start."""
+        """Leaf certificates for this host, reissued at each start."""
         own = [self.settings.node_ip, "127.0.0.1", "localhost", self.settings.node_name, socket.gethostname()]
         service = [f"kubernetes.default.svc.{self.settings.text('cluster-domain', 'cluster.local')}", "kubernetes.default.svc", "kubernetes.default", "kubernetes", self._first_service_ip()]
         names = own + service + self.settings.items("tls-san") + self.settings.items("node-external-ip") + self.settings.items("advertise-address")

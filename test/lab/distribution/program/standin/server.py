@@ -266,7 +266,7 @@ class Server:
         return os.path.join(self.member.directory, "peers.json")
 
     def _stop_if_removed(self):
-        """A removed member leaves a tombstone and ends; started again it joins anew where the configuration names a server."""
+        """A removed member leaves a tombstone and exits. At its next start, it rejoins if the configuration names a server."""
         if not self.member.embedded or not hasattr(self, "etcd_component") or self.etcd_component.alive or not self._other_urls():
             return
         try:
