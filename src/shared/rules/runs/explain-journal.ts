@@ -47,9 +47,15 @@ const systemd = {
 /** Logged when the unit becomes ready. Earlier errors no longer matter. */
 const upAndRunning = /\b(?:rke2|k3s)(?: agent)? is up and running\b/i;
 
-/** Extracts the message from a `time="…" level=… msg="…"` line, or returns the whole line. Long messages are truncated. */
+/** Extracts the message from a `time="…" level=… msg="…"` line or from etcd's JSON, or returns the whole line. Truncates it. */
 export function messageOf(line: string): string {
-  const quoted = /\bmsg="((?:[^"\\]|\\.)*)"/.exec(line)?.[1];
+  const fields = line.startsWith('{"level"')
+    ? [...line.matchAll(/"(?:msg|error)":"((?:[^"\\]|\\.)*)"/g)]
+    : [];
+  const quoted =
+    fields.length > 0
+      ? fields.map(([, value]) => value).join(': ')
+      : /\bmsg="((?:[^"\\]|\\.)*)"/.exec(line)?.[1];
   const bare = /\bmsg=(\S+)/.exec(line)?.[1];
   const text = quoted === undefined ? (bare ?? line) : quoted.replace(/\\(["\\])/g, '$1');
   const flat = text.replace(/\s+/g, ' ').trim();

@@ -272,6 +272,10 @@ const harmless = [
   'Failed to check local etcd status for learner management',
   'Failed to list nodes with etcd role',
   'rejected connection on client endpoint',
+  'failed to find remote peer in cluster',
+  'simple token is not cryptographically signed',
+  'addrConn.createTransport failed to connect',
+  'failed to check if we have separate container filesystem',
 ];
 
 const noise = [

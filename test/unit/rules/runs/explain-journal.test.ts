@@ -260,6 +260,20 @@ describe('lastRelevantLine', () => {
     expect(lastRelevantLine(lines)).toBe('disk is slow');
   });
 
+  it("shows only the message and the error of etcd's JSON", () => {
+    const line =
+      '{"level":"warn","caller":"a.go:1","msg":"prober failed","peer":"b0","error":"dial \\"x\\""}';
+    expect(lastRelevantLine([line])).toBe('prober failed: dial "x"');
+  });
+
+  it.each([
+    '{"level":"warn","caller":"auth/store.go:1135","msg":"simple token is not cryptographically signed"}',
+    '{"level":"warn","caller":"rafthttp/http.go:415","msg":"failed to find remote peer in cluster"}',
+    'W1226 16:20:45.216513 702 logging.go:55] [core] grpc: addrConn.createTransport failed to connect to {Addr: "127.0.0.1:2379"}. Err: dial tcp 127.0.0.1:2379: operation was canceled',
+  ])('skips a warning of a healthy start: %s', (line) => {
+    expect(lastRelevantLine([logged('info', 'starting'), line])).toBe('starting');
+  });
+
   it('returns the last line if there is no warning or error', () => {
     expect(lastRelevantLine([logged('info', 'one'), logged('info', 'two'), '  '])).toBe('two');
   });
