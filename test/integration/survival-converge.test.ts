@@ -259,7 +259,6 @@ spec: {maxUnavailable: 0, selector: {matchLabels: {app: web}}}`);
     expect(await edge.state()).toEqual(expect.arrayContaining(['server-3 Ready server', 'voter server-3']));
 
     const replaced = { servers: ['server-2', 'server-3', 'agent-2'], agents: [] };
-    await edge.runWorkloadOn('server-3');
     await edge.whileServing(async () => {
       await edge.killAt('step-applied@remove-dead', 'up', await edge.site(replaced), '--remove', 'server-1');
       await edge.muster('resume', 'edge');

@@ -33,14 +33,14 @@ For the options of a command, run \`muster COMMAND --help\`.`,
     dryRun: 'show the changes with diffs, but do not make them',
     without: 'continue without this unreachable host (repeatable)',
     newCluster:
-      'treat this as a new cluster; give its name to confirm that no earlier cluster with this name still exists',
+      'create a new cluster; give its name to confirm. Use only if no earlier cluster with this name still exists',
     yes: "the cluster's name, to confirm without a prompt",
     remove:
       'confirm that these nodes are drained and removed (comma-separated); also needed to change the role of a node',
     force:
       'when draining, delete local data, and delete pods that have no controller; after the drain timeout, ignore PodDisruptionBudgets',
     drainTimeout: 'time limit for draining one node (default: 600)',
-    overrideQuorum: 'restart servers even if etcd loses quorum meanwhile; the reason is saved in the report',
+    overrideQuorum: 'restart servers even if etcd would lose quorum; your reason is saved in the report',
     savedCluster: 'cluster to use, if there is more than one',
   },
 
@@ -200,7 +200,7 @@ export const rollbackText = {
   confirm: (steps: number) =>
     `Steps to roll back: ${steps}. Everything that existed before this run is kept.`,
   dryRunSummary: (n: { wouldRollBack: number; unchanged: number; unknown: number }) =>
-    `Steps: ${n.wouldRollBack} to roll back, ${n.unchanged} unchanged, ${n.unknown} unknown. Nothing was changed.`,
+    `Steps: ${n.wouldRollBack} to roll back, ${n.unchanged} no change, ${n.unknown} unknown. Nothing was changed.`,
   afterDryRun: 'To roll back, run the same command without `--dry-run`.',
   done: (runId: string) => `Run ${runId} is rolled back.`,
   partlyDone: (runId: string, cluster: string) =>
@@ -281,7 +281,7 @@ export const lockText = {
   notLocked: (cluster: string) => `Cluster ${cluster} is not locked.`,
   unlocked: (cluster: string) => `Cluster ${cluster} is unlocked.`,
   changed: (servers: string, cluster: string) =>
-    `The lock changed before it was fully released. Released on: ${servers}. To see the current lock, run \`muster unlock ${cluster}\`.`,
+    `The lock changed while Muster was releasing it. Released on: ${servers}. To see the current lock, run \`muster unlock ${cluster}\`.`,
   lockedBy: (cluster: string, owner: string) => `Cluster ${cluster} is locked by ${owner}.`,
   servers: (servers: string) => `Locked servers: ${servers}.`,
   stale:

@@ -19,7 +19,7 @@ export const fleetText = {
     agents: 'Agents',
     tolerance: 'Fault tolerance',
     run: 'Run',
-    seen: 'Last seen',
+    seen: 'Last checked',
   },
   initial: 'initial server',
   neverSeen: 'never',
@@ -48,7 +48,7 @@ export const fleetText = {
   noHostsHint: 'Open its topology to assign hosts.',
   joinAddress: 'Join address',
   cni: 'CNI',
-  lastSeen: 'Last seen',
+  lastSeen: 'Last checked',
   tolerates: (n: number) => `tolerates ${n === 0 ? 'no failures' : count(n, 'failure', 'failures')}`,
   activeNow: (active: number) => `${active} active now`,
   ofServers: (n: number) => (n === 1 ? 'server' : 'servers'),
@@ -144,7 +144,7 @@ export const fleetToolsText = {
   keyChangedHint: 'New connections and logins are blocked until you compare the old and the new key.',
   partlyInstalled: (cluster: string) => `${cluster} is partly installed`,
   partlyInstalledHint:
-    'Its last run ended before the install was complete. The install will not continue automatically. Apply its plan again, or uninstall it.',
+    'Its last run ended before the install was complete. The install will not continue automatically. Run the install again, or uninstall the cluster.',
   compare: 'Compare keys…',
   showMore: (n: number) => `Show ${n} more`,
 } as const;

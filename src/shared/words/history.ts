@@ -38,7 +38,7 @@ export const historyText = {
     findingsNone: 'Both runs have the same findings.',
     onlyIn: { older: 'older run only', newer: 'newer run only' },
     settings: 'Different settings',
-    madeWith: 'Muster',
+    madeWith: 'Muster version',
     settingsNone: 'Both runs have the same settings.',
   },
 } as const;

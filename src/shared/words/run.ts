@@ -131,7 +131,7 @@ export const resumeText = {
 const ONLY_FAILED = 'Only failed hosts';
 
 export const rollbackText = {
-  title: (cluster: string) => `Roll back the run on ${cluster}`,
+  title: (cluster: string) => `Roll back the run on ${cluster}?`,
   nothingYet: 'rollback not started yet',
   loading: 'Listing what this run changed…',
   scopes: {
@@ -181,19 +181,19 @@ export const fixText = {
     host: 'Edits go into the topology draft. No host is changed.',
     topology: 'Edits go into the topology draft. No host is changed.',
     without: 'This works only if the host is unreachable.',
-    'new-cluster': 'Confirm only if no earlier cluster with this name still exists.',
+    'new-cluster': 'Do not confirm if an earlier cluster with this name still exists.',
   },
 } as const;
 
 /** Continuing without unreachable hosts. */
 export const withoutText = {
-  title: (hosts: readonly string[]) => `Continue without ${hosts.join(', ')}`,
+  title: (hosts: readonly string[]) => `Continue without ${hosts.join(', ')}?`,
   body: 'All remaining steps on these hosts are skipped. Muster first checks that each host is unreachable.',
 } as const;
 
 /** Creating a cluster that may already exist on one of the hosts. */
 export const createClusterText = {
-  title: (cluster: string) => `Continue with ${cluster} as a new cluster`,
+  title: (cluster: string) => `Continue with ${cluster} as a new cluster?`,
   body: 'An earlier cluster with this name may still exist. If you create a new cluster at the same address, it takes over the nodes of the earlier cluster, and their data is lost.',
   start: 'Confirm and resume',
 } as const;

@@ -94,7 +94,7 @@ export const shellText = {
       noProblems: 'nothing needs attention',
       unsaved: 'save the draft first',
       noneSelected: 'no host is selected',
-      hasRole: 'only spare hosts that are not installed can be removed',
+      hasRole: 'only spare hosts without RKE2 or K3s can be removed',
       alreadyThere: 'already there',
       noTerminal: 'no active terminal',
       onePane: 'needs two panes',

@@ -48,8 +48,11 @@ export async function drain(ctx: CallContext, step: Step, tools: WriteTools): Pr
     });
   if (!force) await requireNoLoss(ctx, node, tools);
   const evicted = podsToEvict(node.hostname, await api.pods(ctx, { nodeName: node.hostname }));
-  // Only a running kubelet confirms that a pod has stopped.
-  const waitsForExit = conditionOf(found, 'Ready')?.status === 'True';
+  // Only a running kubelet confirms that a pod has stopped, and it may go silent during the drain.
+  const waitsForExit = async (checking: CallContext) => {
+    const current = await readNode(checking, node, tools);
+    return current !== undefined && conditionOf(current, 'Ready')?.status === 'True';
+  };
   const wait = (ms: number, round: (ctx: CallContext, api: ClusterApi) => Promise<CheckResult>) =>
     withDeadline(ctx, { ms, what: `Draining ${node.hostname}` }, (limited) =>
       waitUntilMet(limited, {
@@ -87,7 +90,7 @@ interface Drain {
   readonly node: Node;
   /** The node's pods when the drain started. */
   readonly evicted: readonly Pod[];
-  readonly waitsForExit: boolean;
+  readonly waitsForExit: (ctx: CallContext) => Promise<boolean>;
   readonly waitsForWorkloads: boolean;
 }
 
@@ -95,8 +98,9 @@ interface Drain {
 async function readPods(ctx: CallContext, api: ClusterApi, { node, evicted, waitsForExit }: Drain) {
   const namespaces = [...new Set(evicted.map(({ namespace }) => namespace))];
   const listed = (await Promise.all(namespaces.map((namespace) => api.pods(ctx, { namespace })))).flat();
+  const isRunning = await waitsForExit(ctx);
   const pods = listed.filter(
-    ({ nodeName, isTerminating }) => waitsForExit || nodeName !== node.hostname || !isTerminating,
+    ({ nodeName, isTerminating }) => isRunning || nodeName !== node.hostname || !isTerminating,
   );
   // A pod that tolerates the cordon may be recreated here. Evicting it again would never end.
   const uids = new Set(evicted.map(({ uid }) => uid));
