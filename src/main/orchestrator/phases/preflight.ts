@@ -4,7 +4,7 @@ import type { Finding } from '../../../shared/model/finding.ts';
 import { desiredRoleOf, type Node } from '../../../shared/model/node.ts';
 import { clusterDataOf } from '../../../shared/rules/cluster/existing-cluster.ts';
 import { isOccupied } from '../../../shared/rules/cluster/lifecycle.ts';
-import { checkUnplanned } from '../../../shared/rules/converge/check-changes.ts';
+import { checkUnplanned } from '../../../shared/rules/converge/check-unplanned.ts';
 import { MISSING_BUNDLE_RULE } from '../../../shared/rules/preflight/bundle.ts';
 import { isInstalled } from '../../../shared/rules/preflight/installed.ts';
 import { checkLimit } from '../../../shared/rules/preflight/limit.ts';

@@ -14,7 +14,7 @@ import {
 } from '../preflight/installed.ts';
 import { block, findingOf, nodeSubject, type Violation, warn } from '../preflight/rule.ts';
 import type { HostState, NodeState } from './actual-state.ts';
-import { type ConvergeInput, type Difference, stageOf } from './plan-changes.ts';
+import type { ConvergeInput, Difference } from './plan-changes.ts';
 
 export interface ChangeCheckInput extends ConvergeInput {
   /** Whether drains may delete data. */
@@ -51,7 +51,6 @@ const rules = {
   shared: { number: 'F230', why: 'Some settings must be the same on all servers.' },
   memberAddress: { number: 'F231', why: 'A server cannot change its address while it is an etcd member.' },
   file: { number: 'F232', why: 'Without the file, the service does not start or cannot pull images.' },
-  unplanned: { number: 'F229', why: 'A run makes only the changes that its plan shows.' },
 } as const;
 
 const installedFirst = withCliHint(
@@ -160,29 +159,40 @@ function checkMissingFiles(
 }
 
 function checkStaying(node: Node, { host, api }: NodeState, input: ConvergeInput): Finding[] {
-  const { cluster, actual } = input;
+  const { cluster } = input;
   if (host.status !== 'read')
     return host.status === 'unreadable' && isInstalled(node, cluster)
       ? [unreadableSettings(node, host.reason)]
       : [];
   const version = checkInstalledVersion({ ...node, facts: host.facts }, cluster, api?.runningVersion || null);
-  const data = clusterDataOf(cluster.distribution, host.facts);
-  const isMember = node.role === 'server' && data?.hasDatastore === true && isBootstrapped(cluster);
+  const isMember = hasMemberData(node, host, input);
   // A node whose install never finished may still get other settings.
   const hasJoined = isInstalled(node, cluster) || isMember || api?.ready === 'True';
-  const findings = [
+  return [
     ...(version ? [version] : []),
     ...(hasJoined ? checkSettings(node, cluster, host.differences) : []),
     // The old member of a rebuilt host is removed anyway.
     ...(isMember ? checkMemberAddress(node, host, input) : []),
+    ...checkExpiry(node, host, input),
   ];
-  const expiry = host.certificateExpiresAt;
-  if (expiry === null || Date.parse(expiry) - actual.readAt > RENEWAL_DAYS * DAY_MS) return findings;
+}
+
+function hasMemberData({ role }: Node, { facts }: HostState, { cluster }: ConvergeInput): boolean {
+  return (
+    role === 'server' &&
+    isBootstrapped(cluster) &&
+    clusterDataOf(cluster.distribution, facts)?.hasDatastore === true
+  );
+}
+
+function checkExpiry(
+  node: Node,
+  { certificateExpiresAt: expiry }: HostState,
+  { actual }: ConvergeInput,
+): Finding[] {
+  if (expiry === null || Date.parse(expiry) - actual.readAt > RENEWAL_DAYS * DAY_MS) return [];
   const fix = commandStep('To renew them', 'restart', node.hostname);
-  return [
-    ...findings,
-    about(node, rules.certificate, warn(`its certificates expire on ${expiry.slice(0, 10)}`, fix)),
-  ];
+  return [about(node, rules.certificate, warn(`its certificates expire on ${expiry.slice(0, 10)}`, fix))];
 }
 
 function checkRemoval(removal: NodeChange, { api, drain }: NodeState, input: ChangeCheckInput): Finding[] {
@@ -369,35 +379,4 @@ function checkExtraMembers({ nodes, actual, unwiped }: ChangeCheckInput): Findin
       );
     }),
   ];
-}
-
-/**
- * Reports the changes that are needed now but are not in the plan. They block a run, which would otherwise end as if the cluster
- * matched the site file.
- * @param planned null outside a run, where each change is only a warning.
- */
-export function checkUnplanned(
-  needed: readonly NodeChange[],
-  planned: readonly NodeChange[] | null,
-): readonly Finding[] {
-  const covers = (each: NodeChange, need: NodeChange) =>
-    each.nodeId === need.nodeId &&
-    (isRemoval(need) ? isRemoval(each) : each.action === 'join' || stageOf(each) === stageOf(need));
-  return needed
-    .filter((need) => need.action === 'restart' || need.action === 'relabel' || isRemoval(need))
-    .filter((need) => need.invocationId === undefined && !planned?.some((each) => covers(each, need)))
-    .flatMap((need) =>
-      (isRemoval(need) ? ['remove it from the cluster'] : need.details).map((detail) =>
-        about(
-          need,
-          rules.unplanned,
-          planned === null
-            ? warn(`pending change: ${detail}`, commandStep('To apply it', 'up', 'site.yaml'))
-            : block(
-                `this change is not in the plan: ${detail}`,
-                commandStep('To make a new plan', 'up', 'site.yaml'),
-              ),
-        ),
-      ),
-    );
 }

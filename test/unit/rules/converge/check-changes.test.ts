@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { commandStep } from '../../../../src/shared/model/fix.ts';
-import { checkChanges, checkUnplanned } from '../../../../src/shared/rules/converge/check-changes.ts';
+import { checkChanges } from '../../../../src/shared/rules/converge/check-changes.ts';
+import { checkUnplanned } from '../../../../src/shared/rules/converge/check-unplanned.ts';
 import { planChanges } from '../../../../src/shared/rules/converge/plan-changes.ts';
 import {
   added,
