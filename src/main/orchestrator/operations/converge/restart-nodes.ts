@@ -95,11 +95,10 @@ export const backUpSettings: ChangingPhase = {
   changes: 'hosts',
   id: 'back-up-settings',
   timeout: { seconds: 60, secondsPerStep: 900 },
-  plan: ({ changes = [] }) => {
-    const repaired = new Set(changes.flatMap(({ action, nodeId }) => (action === 'repair' ? [nodeId] : [])));
-    const nodes = changes
-      .filter(({ action, nodeId }) => action === 'restart' && repaired.has(nodeId))
-      .map(({ nodeId, hostname }) => ({ id: nodeId, hostname }));
+  plan: (desired) => {
+    const nodes = changedNodes(desired, 'restart-servers', 'restart-agents').filter(({ id }) =>
+      desired.changes?.some(({ action, nodeId }) => action === 'repair' && nodeId === id),
+    );
     return oneByOne('back-up-settings', nodes, ({ hostname }) => `Back up the settings of ${hostname}`);
   },
   verify: async (ctx, step, tools) => {
