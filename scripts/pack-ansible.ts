@@ -51,6 +51,7 @@ export function packAnsible(): void {
   const packages = ansiblePins.map((each) => {
     const files = new Map([...own, ...download(each).flatMap(({ pin, path }) => [...select(pin, path)])]);
     dropCollectionRedirects(files);
+    dropSettingDescriptions(files);
     for (const [path, content] of files) if (path.startsWith('licenses/')) licenses.set(path, content);
     const archive = pack(files);
     const file = fileOf(each);
@@ -189,6 +190,15 @@ function dropCollectionRedirects(files: Files): void {
     path,
     Buffer.from(notice + stringify({ ...runtime, plugin_routing: Object.fromEntries(routing) })),
   );
+}
+
+/** Half of the settings file is documentation, which Ansible parses at every start and shows only in `ansible-config`. */
+function dropSettingDescriptions(files: Files): void {
+  const path = 'lib/ansible/config/base.yml';
+  const settings = new TextDecoder()
+    .decode(files.get(path))
+    .replace(/^( {2})(?:description|name|version_added):.*\n(?:\1[ -].*\n|\n)*/gm, '');
+  files.set(path, Buffer.from(`# Modified for Muster in 2026: descriptions are removed.\n${settings}`));
 }
 
 function pack(files: Files): Buffer {
