@@ -2,7 +2,7 @@ import type { RunEvent } from '../../shared/model/event.ts';
 import type { NodeId, RunId } from '../../shared/model/ids.ts';
 import type { Plan } from '../../shared/model/plan.ts';
 import { operationInfo } from '../../shared/operations/index.ts';
-import { EXTRA_MEMBER_RULE } from '../../shared/rules/converge/check-changes.ts';
+import { mayDiffer } from '../../shared/rules/converge/check-changes.ts';
 import { NEW_CLUSTER_RULE } from '../../shared/rules/preflight/membership.ts';
 import { cleanupText } from '../../shared/rules/runs/cleanup.ts';
 import { changeText } from '../../shared/words/changes.ts';
@@ -142,10 +142,8 @@ function resultLines(command: CommandContext, { started, status }: FollowedRun):
   const skipped = skippedHostNames(command.app.deps, started.runId);
   const { limit, operation, clusterName } = started.plan;
   const { words } = operationInfo(operation);
-  const hasExtra = command.app.deps.stores.findings
-    .ofRun(started.runId)
-    .some(({ rule }) => rule === EXTRA_MEMBER_RULE);
-  const matches = hasExtra ? changeText.extraMembers : words.unchanged(clusterName);
+  const findings = command.app.deps.stores.findings.ofRun(started.runId);
+  const matches = mayDiffer(findings) ? changeText.mayDiffer : words.unchanged(clusterName);
   const noChanges = limit === undefined ? matches : NO_CHANGES_IN_LIMIT;
   const unchanged = skipped.length === 0 ? noChanges : runEndText.noChangesOnReachable;
   const cleanups = cleanupLines(command, started.plan);

@@ -74,8 +74,7 @@ export function changeLines(changes: readonly NodeChange[]): readonly string[] {
 export const changeText = {
   title: 'Changes',
   afterwards: (quorum: string) => `etcd afterwards: ${quorum}`,
-  extraMembers:
-    'Nothing was changed, but the cluster has members that are not in the site file. See the findings above.',
+  mayDiffer: 'Nothing was changed, but the cluster may differ from the site file. See the findings above.',
   /** After a shortcut has edited the saved site. */
   updateSiteFile: (file: string) =>
     `If you keep a site file, make the same change in ${file}, or write a new one with \`muster export\`. Otherwise the next \`muster up\` plans the opposite change.`,

@@ -26,11 +26,12 @@ interface ClusterState {
   readonly running?: string | null;
   readonly ready?: boolean;
   readonly reading?: ErrorCode;
+  readonly tlsSans?: string[];
 }
 
 /** Findings as `F145 block s1: …`. */
 async function findingsFor(clusterState: ClusterState): Promise<readonly string[]> {
-  const { node, running = version, ready = true, installStage = 'completed' } = clusterState;
+  const { node, running = version, ready = true, installStage = 'completed', tlsSans = [] } = clusterState;
   const live: LiveCluster =
     running === null
       ? { isReachable: false, reason: 'connection refused' }
@@ -64,11 +65,11 @@ async function findingsFor(clusterState: ClusterState): Promise<readonly string[
         };
   const read = () =>
     clusterState.reading === undefined
-      ? Promise.resolve({ exitCode: 0, stdout: '', stderr: '' })
+      ? Promise.resolve({ exitCode: 0, stdout: 'ActiveState=active', stderr: '' })
       : Promise.reject(new MusterError(clusterState.reading, 'It failed.', { detail: 'password: secret' }));
   const tools = {
     desired: {
-      cluster: clusterRow({ installStage, version: clusterState.version ?? version }),
+      cluster: clusterRow({ installStage, version: clusterState.version ?? version, tlsSans }),
       nodes: [node],
       targets: new Map([[node.id, { name: 's1' }]]),
       mayCreateCluster: true,
@@ -77,7 +78,10 @@ async function findingsFor(clusterState: ClusterState): Promise<readonly string[
     vault: { open: () => null },
     liveCluster: () => Promise.resolve(live),
     nodeById: () => node,
-    clusterAccess: etcdAnswers({ s1: 'up' }),
+    clusterAccess: {
+      ...etcdAnswers({ s1: 'up' }),
+      namesMissingFromCertificate: () => Promise.reject(new MusterError('host-unreachable', 'No answer.')),
+    },
     installedSettings: { compare: () => ({ differences: [difference], managed: node }) },
     // The comparison uses nothing else.
   } as unknown as ReadTools;
@@ -111,6 +115,12 @@ describe('comparing installed nodes', () => {
   ])('checks a node that is %s: %s', async (_what, clusterState, status, compared) => {
     const findings = await findingsFor({ node: serverWith({ status }), ...clusterState });
     expect(findings.includes(file)).toBe(compared);
+  });
+
+  it('reports an API certificate that cannot be read, instead of assuming that it has all names', async () => {
+    expect(await findingsFor({ node: serverWith({}), tlsSans: ['api.site'] })).toContain(
+      'F233 warn s1: its TLS names are unknown: No answer.',
+    );
   });
 
   it('ignores a host with a new disk', async () => {

@@ -25,3 +25,23 @@ it.each([
   }).catch((error: MusterError) => error.code);
   expect(`${outcome} after ${checks}`).toBe(expected);
 });
+
+it('times out a condition from when it became pending, not from the start of the wait', async () => {
+  let now = 0;
+  const ctx = rootContext();
+  const error = new MusterError('node-failed', 'Still stale.');
+  const waiting = waitUntilMet(
+    { ...ctx, clock: { ...ctx.clock, now: () => now } },
+    {
+      pollMs: 1,
+      check: async () => {
+        now += 10;
+        return now < 100
+          ? { state: 'pending', waitingFor: 'the unit', reason: 'starting' }
+          : { state: 'pending', waitingFor: 'the certificate', reason: 'stale', timeout: { ms: 30, error } };
+      },
+    },
+  );
+  await expect(waiting).rejects.toBe(error);
+  expect(now).toBe(130);
+});

@@ -62,6 +62,7 @@ export async function waitUntilMet(
 ): Promise<string> {
   let wait: Wait = { waitingFor: 'an answer', lastReason: 'no answer yet' };
   let fix: Fix | string | undefined;
+  let since = ctx.clock.now();
   const checkOnce = async (): Promise<CheckResult> => {
     try {
       return await check(ctx);
@@ -80,6 +81,8 @@ export async function waitUntilMet(
       if (result.state === 'met') return result.evidence;
       if (result.state === 'failed') throw result.error;
       const next = { waitingFor: result.waitingFor, lastReason: result.reason };
+      if (next.waitingFor !== wait.waitingFor) since = ctx.clock.now();
+      throwIfTimedOut(result, ctx.clock.now() - since);
       if (next.waitingFor !== wait.waitingFor || next.lastReason !== wait.lastReason) onWait?.(next);
       [wait, fix] = [next, result.fix];
       if (isCancellable && ctx.stopSoon.aborted && !isPauseRequested(ctx)) throw ctx.stopSoon.reason;
@@ -88,6 +91,10 @@ export async function waitUntilMet(
   } catch (error) {
     throw explainTimeout(error, wait, fix);
   }
+}
+
+function throwIfTimedOut({ timeout }: Extract<CheckResult, { state: 'pending' }>, pendingMs: number): void {
+  if (timeout !== undefined && pendingMs >= timeout.ms) throw timeout.error;
 }
 
 function explainTimeout(error: unknown, wait: Wait, fix: Fix | string | undefined): unknown {

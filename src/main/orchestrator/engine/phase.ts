@@ -105,6 +105,8 @@ export type CheckResult =
       readonly reason: string;
       /** Shown if the wait times out. */
       readonly fix?: Fix | string;
+      /** Ends the wait with `error` once the same condition has been pending for `ms`. */
+      readonly timeout?: { readonly ms: number; readonly error: MusterError };
     }
   /** Waiting longer cannot help. */
   | { readonly state: 'failed'; readonly error: MusterError };

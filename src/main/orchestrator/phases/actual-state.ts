@@ -64,7 +64,7 @@ export async function readActualState(
     const isServing = live.isReachable && host.status === 'read' && host.isUnitActive;
     const state = {
       host,
-      missingTlsNames: isServing ? await queryTlsNames(ctx, node, tools) : [],
+      ...(isServing ? await queryTlsNames(ctx, node, tools) : { missingTlsNames: [] }),
       api: apiStateOf(findNode(registered, node)),
       drain: drains.get(node.hostname) ?? null,
     };
@@ -276,15 +276,20 @@ export async function missingTlsNames(
   return clusterAccess.namesMissingFromCertificate(ctx, { server: targetOf(desired, node), cluster, names });
 }
 
-/** A server whose API does not respond has no certificate to compare. */
-async function queryTlsNames(ctx: CallContext, node: Node, tools: ReadTools): Promise<readonly string[]> {
+async function queryTlsNames(
+  ctx: CallContext,
+  node: Node,
+  tools: ReadTools,
+): Promise<Pick<NodeState, 'missingTlsNames' | 'certificateProblem'>> {
   try {
     const limit = { ms: API_MS, what: `Reading the API certificate of ${node.hostname}` };
-    return await withDeadline(ctx, limit, (limited) => missingTlsNames(limited, node, tools));
+    return {
+      missingTlsNames: await withDeadline(ctx, limit, (limited) => missingTlsNames(limited, node, tools)),
+    };
   } catch (error) {
     ctx.signal.throwIfAborted();
     if (!(error instanceof MusterError)) throw error;
-    return [];
+    return { missingTlsNames: [], certificateProblem: error.message };
   }
 }
 

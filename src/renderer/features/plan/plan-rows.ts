@@ -2,7 +2,7 @@ import type { RunDurations, RunOptionsInput } from '../../../shared/contract/run
 import type { NodeId } from '../../../shared/model/ids.ts';
 import type { Plan, PlannedPhase } from '../../../shared/model/plan.ts';
 import { operationInfo } from '../../../shared/operations/index.ts';
-import { EXTRA_MEMBER_RULE } from '../../../shared/rules/converge/check-changes.ts';
+import { mayDiffer } from '../../../shared/rules/converge/check-changes.ts';
 import { visible } from '../../../shared/rules/text/plain-text.ts';
 import { changeLines, changeText } from '../../../shared/words/changes.ts';
 import { fixLines } from '../../../shared/words/fixes.ts';
@@ -72,8 +72,7 @@ export function describeNoChanges({ findings, limit }: Plan): {
 } {
   const words = text.plan.changes;
   if (findings.some(({ severity }) => severity === 'block')) return { isMatch: false, body: words.blocked };
-  if (findings.some(({ rule }) => rule === EXTRA_MEMBER_RULE))
-    return { isMatch: false, body: words.extraMembers };
+  if (mayDiffer(findings)) return { isMatch: false, body: words.mayDiffer };
   return { isMatch: true, body: limit === undefined ? words.noneBody : words.noneInLimit };
 }
 

@@ -55,6 +55,8 @@ export interface NodeState {
   readonly api: ApiState | null;
   /** Desired TLS names that a running server's API certificate is not valid for. */
   readonly missingTlsNames: readonly string[];
+  /** Why the API certificate of a running server could not be read. */
+  readonly certificateProblem?: string;
   /** Only for a node that should be removed. */
   readonly drain: DrainPreview | null;
 }

@@ -14,6 +14,7 @@ import {
 } from '../preflight/installed.ts';
 import { block, findingOf, nodeSubject, type Violation, warn } from '../preflight/rule.ts';
 import type { HostState, NodeState } from './actual-state.ts';
+import { checkCertificates, UNKNOWN_TLS_NAMES_RULE } from './check-certificates.ts';
 import type { ConvergeInput, Difference } from './plan-changes.ts';
 
 export interface ChangeCheckInput extends ConvergeInput {
@@ -26,8 +27,6 @@ export interface ChangeCheckInput extends ConvergeInput {
 export const QUORUM_RULE = 'F220';
 /** The user confirms this warning by typing the cluster's name. */
 export const LAST_AGENT_RULE = 'F225';
-/** A run with this warning must not report that the cluster matches the site file. */
-export const EXTRA_MEMBER_RULE = 'F227';
 
 const rules = {
   quorum: {
@@ -46,21 +45,22 @@ const rules = {
   capacity: { number: 'F224', why: 'Evicted pods need another node to run on.' },
   lastAgent: { number: LAST_AGENT_RULE, why: 'Workloads will share the servers with etcd and the API.' },
   address: { number: 'F226', why: 'Nodes contact the join address when they start.' },
-  extra: { number: EXTRA_MEMBER_RULE, why: 'Muster never removes a node that you did not name.' },
-  certificate: { number: 'F228', why: 'A node with an expired certificate cannot reach the cluster.' },
+  extra: { number: 'F227', why: 'Muster never removes a node that you did not name.' },
   shared: { number: 'F230', why: 'Some settings must be the same on all servers.' },
   memberAddress: { number: 'F231', why: 'A server cannot change its address while it is an etcd member.' },
   file: { number: 'F232', why: 'Without the file, the service does not start or cannot pull images.' },
 } as const;
 
+/** Whether a finding reports a difference that no change fixes, or that could not be ruled out. */
+export function mayDiffer(findings: readonly Pick<Finding, 'rule'>[]): boolean {
+  const numbers: readonly string[] = [rules.extra.number, rules.file.number, UNKNOWN_TLS_NAMES_RULE];
+  return findings.some(({ rule }) => numbers.includes(rule));
+}
+
 const installedFirst = withCliHint(
   'Apply the change to the installed nodes first',
   'name them with `--limit`',
 );
-
-/** RKE2 and K3s renew a certificate at a start within this time of its expiry. Newer releases allow 120 days. */
-const RENEWAL_DAYS = 90;
-const DAY_MS = 86_400_000;
 
 /** Lists what cannot be done and why (blockers), and what the user should know first (warnings). Pure. */
 export function checkChanges(input: ChangeCheckInput, { changes, unsafe }: Difference): readonly Finding[] {
@@ -158,7 +158,8 @@ function checkMissingFiles(
   });
 }
 
-function checkStaying(node: Node, { host, api }: NodeState, input: ConvergeInput): Finding[] {
+function checkStaying(node: Node, state: NodeState, input: ConvergeInput): Finding[] {
+  const { host, api } = state;
   const { cluster } = input;
   if (host.status !== 'read')
     return host.status === 'unreadable' && isInstalled(node, cluster)
@@ -173,7 +174,7 @@ function checkStaying(node: Node, { host, api }: NodeState, input: ConvergeInput
     ...(hasJoined ? checkSettings(node, cluster, host.differences) : []),
     // The old member of a rebuilt host is removed anyway.
     ...(isMember ? checkMemberAddress(node, host, input) : []),
-    ...checkExpiry(node, host, input),
+    ...checkCertificates(node, { ...state, host }, input.actual.readAt),
   ];
 }
 
@@ -183,16 +184,6 @@ function hasMemberData({ role }: Node, { facts }: HostState, { cluster }: Conver
     isBootstrapped(cluster) &&
     clusterDataOf(cluster.distribution, facts)?.hasDatastore === true
   );
-}
-
-function checkExpiry(
-  node: Node,
-  { certificateExpiresAt: expiry }: HostState,
-  { actual }: ConvergeInput,
-): Finding[] {
-  if (expiry === null || Date.parse(expiry) - actual.readAt > RENEWAL_DAYS * DAY_MS) return [];
-  const fix = commandStep('To renew them', 'restart', node.hostname);
-  return [about(node, rules.certificate, warn(`its certificates expire on ${expiry.slice(0, 10)}`, fix))];
 }
 
 function checkRemoval(removal: NodeChange, { api, drain }: NodeState, input: ChangeCheckInput): Finding[] {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { commandStep } from '../../../../src/shared/model/fix.ts';
-import { checkChanges } from '../../../../src/shared/rules/converge/check-changes.ts';
+import { checkChanges, mayDiffer } from '../../../../src/shared/rules/converge/check-changes.ts';
 import { checkUnplanned } from '../../../../src/shared/rules/converge/check-unplanned.ts';
 import { planChanges } from '../../../../src/shared/rules/converge/plan-changes.ts';
 import {
@@ -261,4 +261,13 @@ describe('a change that is needed now', () => {
       { severity: 'warn', fact: 'pending change: tlsSans: a → b' },
     ]);
   });
+});
+
+it.each([
+  ['F227', true],
+  ['F232', true],
+  ['F233', true],
+  ['F228', false],
+])('treats a cluster with the warning %s as possibly different: %s', (rule, expected) => {
+  expect(mayDiffer([{ rule }])).toBe(expected);
 });

@@ -143,7 +143,10 @@ async function isRepairUndone(ctx: CallContext, step: UndoStep, tools: ReadTools
   const restored = await hasPreviousSettings(ctx, step, tools);
   if (restored.state !== 'met' || node.role !== 'server') return restored;
   const joined = await nodeJoined(ctx, step, tools);
-  return joined.state === 'failed' ? restored : joined;
+  if (joined.state !== 'failed') return joined;
+  const failure = `${node.hostname} has its previous settings, but does not run with them. ${joined.error.message}`;
+  ctx.log.warn(failure);
+  return { state: 'met', evidence: failure };
 }
 
 function mayRestart(ctx: CallContext, batch: readonly Step[], tools: ReadTools): Promise<CheckResult> {
@@ -194,8 +197,6 @@ async function kubeletHasReported(ctx: CallContext, node: Node, tools: ReadTools
 
 /** A running API server looks for a new certificate once a minute. */
 const CERTIFICATE_MS = 120_000;
-/** When each restarted server first showed a stale certificate. */
-const staleSince = new WeakMap<Step, number>();
 
 /** A server may keep its stored certificate although `tls-san` has changed (k3s-io/k3s#4149). */
 async function hasTlsNames(ctx: CallContext, step: Step, tools: ReadTools): Promise<CheckResult> {
@@ -204,17 +205,14 @@ async function hasTlsNames(ctx: CallContext, step: Step, tools: ReadTools): Prom
   if (missing.length === 0) return { state: 'met', evidence: 'restarted with the desired settings, Ready' };
   const problem = `is not valid for ${missing.join(', ')}`;
   const fix = `Stop the service on ${node.hostname}, run \`sudo ${tools.desired.cluster.distribution} certificate rotate\` there, and start it again.`;
-  const since = staleSince.get(step) ?? ctx.clock.now();
-  if (step.appliedAt !== null) staleSince.set(step, since);
-  if (ctx.clock.now() - since < CERTIFICATE_MS)
-    return {
-      state: 'pending',
-      waitingFor: `the API certificate of ${node.hostname}`,
-      reason: `it ${problem}`,
-      fix,
-    };
   const message = `${node.hostname} has restarted, but its API certificate ${problem}.`;
-  return { state: 'failed', error: new MusterError('node-failed', message, { fix }) };
+  return {
+    state: 'pending',
+    waitingFor: `the API certificate of ${node.hostname}`,
+    reason: `it ${problem}`,
+    fix,
+    timeout: { ms: CERTIFICATE_MS, error: new MusterError('node-failed', message, { fix }) },
+  };
 }
 
 /** The previous files stay on the host, because they contain secrets. They are deleted with the node's configuration. */
@@ -231,12 +229,18 @@ cp -p -- "$2" "$1.part/config"
 [ ! -e "$3" ] || cp -p -- "$3" "$1.part/registries"
 sync -f -- "$1.part"; mv -- "$1.part" "$1"`;
 
-/** The configuration is written first and gets the current time, so that an interruption shows as a pending restart. */
+/**
+ * The configuration is written first and gets the current time, so that an interruption shows as a pending restart. Files that were
+ * never changed keep their time.
+ */
 const RESTORE = `set -e
 [ -d "$1" ] || exit 0
 put() { cp -p -- "$1" "$2.new"; touch -- "$2.new"; sync -- "$2.new"; mv -- "$2.new" "$2"; }
-put "$1/config" "$2"
-if [ -e "$1/registries" ]; then put "$1/registries" "$3"; else rm -f -- "$3"; fi
+sum() { for file; do [ -e "$file" ] && sha256sum <"$file" || echo none; done; }
+if [ "$(sum "$1/config" "$1/registries")" != "$(sum "$2" "$3")" ]; then
+  put "$1/config" "$2"
+  if [ -e "$1/registries" ]; then put "$1/registries" "$3"; else rm -f -- "$3"; fi
+fi
 rm -rf -- "$1.part"; mv -- "$1" "$1.part"; rm -r -- "$1.part"
 rmdir --ignore-fail-on-non-empty -- "\${1%/*}"`;
 
