@@ -10,7 +10,7 @@ test.describe('every screen passes axe in three themes', () => {
     await expect(page.getByRole('heading', { name: 'Fleet' })).toBeVisible();
     await expectAccessible(page, 'the fleet');
     await page.getByRole('button', { name: 'Install…', exact: true }).click();
-    await page.getByRole('button', { name: 'Dry run' }).click();
+    await page.getByRole('button', { name: 'Start dry run' }).click();
     await expect(page.getByText('1 would change · 1 no change · 1 unknown')).toBeVisible();
     await page.getByRole('button', { name: /Verify cluster/ }).click();
     await expectAccessible(page, 'the plan of an install');

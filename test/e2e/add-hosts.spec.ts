@@ -46,7 +46,7 @@ test('builds a topology from an empty app, without a site file', async ({ page, 
   await secrets.getByRole('button', { name: 'Done' }).click();
   expect(wire.join('\n')).not.toContain('correct horse');
 
-  await page.getByRole('button', { name: 'New cluster…' }).click();
+  await page.getByRole('button', { name: 'Create cluster…' }).click();
   const cluster = page.getByRole('dialog', { name: 'New cluster' });
   await cluster.getByLabel('Name', { exact: true }).fill('mill');
   await cluster.getByLabel('Distribution').selectOption('k3s');

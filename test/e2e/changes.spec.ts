@@ -78,7 +78,7 @@ test.describe('a running cluster of 2 000', () => {
     await expect(page.getByRole('heading', { name: 'Fleet' })).toBeVisible();
     await page.keyboard.press('Control+k');
     await page.keyboard.type('apply km7');
-    await page.getByRole('option', { name: /Review plan: Apply km7…/ }).click();
+    await page.getByRole('option', { name: /Review plan: Apply km7/ }).click();
     await expect(changesOn(page).getByRole('heading')).toHaveText('No changes');
     await expect(page.getByLabel('Force the drain')).toHaveCount(0);
     await page.getByLabel('Restart the services').check();

@@ -32,7 +32,7 @@ test('fleet and topology', async ({ page, show }) => {
 test('a plan, the palette and the legend', async ({ page, show }) => {
   await show();
   await page.getByRole('link', { name: 'Plan', exact: true }).click();
-  await page.getByRole('button', { name: 'Dry run' }).click();
+  await page.getByRole('button', { name: 'Start dry run' }).click();
   await expect(page.getByText('1 would change · 1 no change · 1 unknown')).toBeVisible();
   await expectPictures(page, 'plan');
   await page.keyboard.press('Control+k');

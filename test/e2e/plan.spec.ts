@@ -23,7 +23,7 @@ test.describe('a plan', () => {
     await page.getByRole('link', { name: 'Plan', exact: true }).click();
     await expect(page.getByRole('row', { name: /km7-s2 joins 2 2/ })).toBeVisible();
     await expect(page.getByText('18 min to 26 min, based on 3 earlier runs.')).toBeVisible();
-    await page.getByRole('button', { name: 'Dry run' }).click();
+    await page.getByRole('button', { name: 'Start dry run' }).click();
     await expect(page.getByText('1 would change · 1 no change · 1 unknown')).toBeVisible();
     await expect(page.locator('.diff .added').last()).toHaveText('+cni: <b>cilium</b>\n');
     await page.getByRole('button', { name: /Verify cluster/ }).click();
@@ -85,7 +85,7 @@ test.describe('a finding of a dry run', () => {
   test('has one button if Muster can fix it', async ({ page, served }, info) => {
     await page.goto(served.server.url);
     await page.getByRole('link', { name: 'Plan', exact: true }).click();
-    await page.getByRole('button', { name: 'Dry run' }).click();
+    await page.getByRole('button', { name: 'Start dry run' }).click();
     const note = (host: string) => page.locator('.plan-notes .note').filter({ hasText: host });
     await expect(note('km7-a2')).toContainText('F143');
     await expect(note('km7-a2').getByRole('button')).toHaveCount(0);

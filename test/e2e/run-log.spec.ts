@@ -77,7 +77,7 @@ test('a log is copied and saved with its filter applied', async ({ page, served,
     /^\d{4}-.*error .*km7-a1 {2}line 20000 of many\n$/,
   );
   await page.getByLabel('Node', { exact: true }).selectOption('km7-s1');
-  await expect(page.locator('.log-lines')).toHaveText('No lines match the filter.');
+  await expect(page.locator('.log-lines')).toHaveText('No results.');
   await page.getByLabel('Log level').selectOption('main events');
   await page.getByLabel('Node', { exact: true }).selectOption('km7-a1');
   const [download] = await Promise.all([
@@ -98,9 +98,9 @@ test("a cell shows its step and its host's journal", async ({ page, served }) =>
   await page.getByRole('button', { name: 'Details', exact: true }).click();
   const panel = page.locator('.log-panel');
   await expect(panel).toContainText('Can be rolled back.');
-  await expect(panel).toContainText('Waiting for etcd learner, not yet voter.');
+  await expect(panel).toContainText('Waiting for its etcd member to become a voter.');
   await page.getByRole('button', { name: 'Node journal' }).click();
   await expect(panel).toContainText('rke2[4127]: line 59');
   await page.keyboard.press('Escape');
-  await expect(page.locator('.log-title')).toHaveText('whole run');
+  await expect(page.locator('.log-title')).toHaveText('Log of the whole run');
 });

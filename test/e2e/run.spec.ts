@@ -52,13 +52,15 @@ test.describe('a run that waits', () => {
     served.app.start();
     await page.goto(served.server.url);
     await page.getByRole('button', { name: 'Open run' }).click();
-    await expect(page.locator('.band')).toContainText('Waiting for km7-s2: etcd learner, not yet voter');
+    await expect(page.locator('.band')).toContainText(
+      'Waiting for km7-s2: its etcd member to become a voter',
+    );
   });
 
   test('shows the condition, the last reason and the elapsed time', async ({ page }) => {
     const band = page.locator('.band');
     await expect(band).toContainText(/last status: raft index .* entries behind/);
-    await expect(band).toContainText(/phase timeout \d+:\d\d/);
+    await expect(band).toContainText(/timeout \d+ min/);
     await expect(page.locator('.band-duration')).toHaveText(/^([3-9]|\d\d) s$/);
     await expect(page.locator('.notes-panel')).toContainText('km7-s2 is waiting');
   });
@@ -307,7 +309,7 @@ test.describe('a refused rollback', () => {
       await page.keyboard.press('Enter');
       await expect(dialog).toContainText('Locking the cluster');
       if (leaves) {
-        await dialog.getByRole('button', { name: 'Back to the run' }).click();
+        await dialog.getByRole('button', { name: 'Cancel', exact: true }).click();
         await expect(dialog).toHaveCount(0);
       }
       served.app.releasePhase();

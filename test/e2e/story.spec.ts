@@ -152,7 +152,7 @@ test.describe('a complete install on real hosts', () => {
     page: Page,
     { distribution, version, bundle }: Record<'distribution' | 'version' | 'bundle', string>,
   ): Promise<void> {
-    await page.getByRole('button', { name: 'New cluster…' }).click();
+    await page.getByRole('button', { name: 'Create cluster…' }).click();
     const dialog = page.getByRole('dialog', { name: 'New cluster' });
     await dialog.getByLabel('Name', { exact: true }).fill('edge');
     await dialog.getByLabel('Distribution').selectOption(distribution);

@@ -142,7 +142,7 @@ test.describe('terminals on real hosts', () => {
     await terminals.enter(server.url);
     await terminals.open('agent-1');
     await page.keyboard.press('Control+Shift+R');
-    await page.getByRole('button', { name: 'Record', exact: true }).last().click();
+    await page.getByRole('button', { name: 'Record…', exact: true }).last().click();
     await expect(terminals.pane('agent-1')).toContainText('Recording all output');
     const [{ recording } = { recording: null }] = at.app.terminals.list();
     await terminals.drop('agent-1', 'notes.txt', 'x'.repeat(300_000));
@@ -151,7 +151,7 @@ test.describe('terminals on real hosts', () => {
     await terminals.drop('agent-1', 'asked.txt', 'x');
     await page.getByRole('link', { name: 'Fleet' }).click();
     const sent = page.locator('.status-bar dl > div').filter({ hasText: 'Transfers' });
-    await expect(sent).toContainText('1 to confirm');
+    await expect(sent).toContainText('1 needs attention');
     await page.getByRole('link', { name: 'Terminals' }).click();
     await page.getByRole('button', { name: 'Cancel', exact: true }).click();
     await expect(sent).toContainText('none');

@@ -21,7 +21,7 @@ test.describe('the settings of a host', () => {
     );
     await expectAccessible(page, 'the settings of several hosts');
     await labels.fill('zone=b');
-    await page.getByLabel('Variables, one per line').fill('debug: true');
+    await page.getByLabel('Variables (config.yaml options), one per line').fill('debug: true');
     await page.getByRole('button', { name: 'Apply to 2 hosts' }).click();
     for (const name of ['m-a1', 'm-a2'])
       await expect(topology.card(name)).toHaveAttribute('data-kind', 'draft');
@@ -54,7 +54,7 @@ test.describe('the settings of a host', () => {
     await expect(form.getByRole('alert')).toContainText('"rack 2": it has no "=".');
     await form.getByLabel('Labels, one per line').fill('rack=2');
     await form.getByLabel('Taints, one per line').fill('dedicated=db:NoSchedule');
-    await form.getByLabel('Variables, one per line').fill('debug: true');
+    await form.getByLabel('Variables (config.yaml options), one per line').fill('debug: true');
     await form.getByLabel('External address').fill('192.0.2.21');
     await form.getByLabel('external', { exact: true }).check();
     await form.getByRole('button', { name: 'Apply to draft' }).click();

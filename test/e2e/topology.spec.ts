@@ -225,11 +225,11 @@ test.describe('the topology of a cluster that is not installed', () => {
 
   test("shows each node's join address and grid position", async ({ page }) => {
     await expect(page.locator('.joins .join.join-saved')).toHaveCount(4);
-    await expect(page.locator('.joins')).toContainText('s2, s3 join through m-s1:9345');
+    await expect(page.locator('.joins')).toContainText('other servers join through m-s1:9345');
     await topology.drag('m-h1', 'Agents');
     await expect(page.locator('.joins .join.join-draft')).toHaveCount(1);
     await topology.card('m-s1').getByRole('button').first().click();
-    await expect(page.locator('.properties')).toContainText('position A1');
+    await expect(page.locator('.properties')).toContainText('canvas cell A1');
   });
 
   test('is not saved without an initial server, and says so', async ({ page }) => {
@@ -297,7 +297,7 @@ test.describe('a draft', () => {
     const topology = new TopologyPage(page);
     await topology.open(mill.server.url);
     const templates = page.getByRole('region', { name: 'Start from a template' });
-    await templates.getByRole('button', { name: '1 server tolerance 0' }).click();
+    await templates.getByRole('button', { name: '1 server tolerates 0 failures' }).click();
     await expect(topology.zone('Servers').locator('[data-card]')).toHaveCount(1);
     await templates.getByRole('button', { name: 'Save as template…' }).click();
     await templates.getByLabel('Template name').fill('mast');
@@ -377,7 +377,7 @@ ${agents.map((name) => `      - ${name}\n`).join('')}`;
     await expect(squares.nth(1)).toBeFocused();
     await squares.nth(2).dblclick();
     await expect(cards.first()).toBeFocused();
-    await page.locator('.zone-tools').getByRole('button', { name: 'All groups Esc' }).click();
+    await page.locator('.zone-tools').getByRole('button', { name: 'Show all groups Esc' }).click();
     await expect(squares.nth(2)).toBeFocused();
     await squares.nth(1).press('Enter');
     await expect(cards.first()).toBeFocused();

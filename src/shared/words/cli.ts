@@ -24,8 +24,8 @@ For the options of a command, run \`muster COMMAND --help\`.`,
   options: {
     cluster: 'cluster to use, if the site file has more than one',
     accept:
-      'accept new or changed settings without a prompt (repeatable). <kind> is hosts, host-keys, logins or clusters. <digest> is a checksum of those settings. To print it without accepting anything, run `echo no | muster check site.yaml`',
-    pauseBefore: 'pause before this phase (repeatable)',
+      'accept new or changed settings in the site file without a prompt (repeatable). <kind> is hosts, host-keys, logins or clusters. To get the <digest>, run `echo no | muster check site.yaml`',
+    pauseBefore: 'pause before this phase, such as join-servers (repeatable); `muster plan` lists the phases',
     pauseBetween: 'pause after each batch that changed hosts',
     skip: 'skip an optional phase; the reason is saved with the run (repeatable)',
     limit:
@@ -33,10 +33,10 @@ For the options of a command, run \`muster COMMAND --help\`.`,
     dryRun: 'show the changes with diffs, but do not make them',
     without: 'continue without this unreachable host (repeatable)',
     newCluster:
-      'create a new cluster; give its name to confirm. Use only if no earlier cluster with this name still exists',
+      "create the cluster although a skipped host may already run it; if it does, its data can be lost. To confirm, give the cluster's name",
     yes: "the cluster's name, to confirm without a prompt",
     remove:
-      'confirm that these nodes are drained and removed (comma-separated); also needed to change the role of a node',
+      'allow Muster to drain and remove these nodes (comma-separated); also needed to change the role of a node',
     force:
       'when draining, delete local data, and delete pods that have no controller; after the drain timeout, ignore PodDisruptionBudgets',
     drainTimeout: 'time limit for draining one node (default: 600)',
@@ -67,7 +67,7 @@ For the options of a command, run \`muster COMMAND --help\`.`,
   rollback: {
     command: 'roll back the changes of a run; lists them and asks for confirmation',
     onlyFailed: 'roll back only the hosts that failed',
-    to: 'roll back only the phases after this one',
+    to: 'roll back only the phases after this one, such as join-servers',
     dryRun: 'check the hosts and show what would be rolled back; changes nothing',
   },
 
@@ -86,8 +86,8 @@ For the options of a command, run \`muster COMMAND --help\`.`,
     command: 'print the log of a run (default: the latest run)',
     follow: 'keep printing until the run ends, even if another process started it',
     node: 'show only lines for this node',
-    phase: 'show only lines for this phase',
-    level: 'lowest log level to show, in this order: debug, progress, info, warn, error',
+    phase: 'show only lines for this phase, such as join-servers',
+    level: 'lowest log level to show',
   },
   report: {
     command: 'write the report of a run (default: the latest run)',
@@ -113,7 +113,7 @@ For the options of a command, run \`muster COMMAND --help\`.`,
   secret: {
     group: 'save or delete secrets in the database',
     set: 'encrypt and save a secret that the site file marks as "stored", or a registry password; reads it from a prompt or stdin',
-    forget: 'delete a stored secret',
+    delete: 'delete a stored secret',
     kind: 'type of secret',
     name: '[<site>/]<login>, as named under "credentials" in the site file; for a registry, [<site>/]<cluster>/<registry>',
   },
@@ -151,7 +151,7 @@ export const confirmText = {
   newCluster:
     'If you are sure that no earlier cluster with this name still exists, type the name to create a new one. To cancel, press Enter: ',
   irreversible: 'This cannot be rolled back.',
-  notInstalledHere: 'not installed from this laptop: check its address',
+  notInstalledHere: 'not installed from this laptop: make sure that this is the right host',
   skippedEarlier: 'skipped by an earlier run; cleaned up now if it is reachable',
   skipped: (hosts: readonly string[]) =>
     `Skipped: ${hosts.join(', ')}. Nothing is removed from these hosts. If they are still up, RKE2 or K3s keeps running on them.`,

@@ -56,7 +56,7 @@ export const addHostsText = {
 } as const;
 
 export const newClusterText = {
-  button: 'New cluster…',
+  button: 'Create cluster…',
   title: 'New cluster',
   intro:
     'Next, you assign hosts in the topology. All other settings use the RKE2 or K3s defaults. You can change them in the site file.',
@@ -134,7 +134,7 @@ export const hostKeysText = {
   savedKey: 'Saved key',
   justVerified: 'verified just now',
   verify: 'Verify this key',
-  next: 'Next host',
+  next: 'Go to next host',
   close: 'Close',
   done: 'Done',
   refresh: 'Refresh',
@@ -169,8 +169,8 @@ export const hostKeysText = {
   sent: 'Sent to this host',
   nothingSent: 'no password, key or token',
   reinstall: 'If it was reinstalled',
-  reinstallHint: 'A reinstall creates a new key. Confirm that the host was reinstalled.',
-  checkOnHost: 'Compare the fingerprint on the host itself.',
+  reinstallHint: 'A reinstall creates a new key. Find out whether the host was reinstalled.',
+  checkOnHost: 'Check the fingerprint on the console of the host.',
   replaceHint: 'To replace the key, you need the host name, a reason and the fingerprint from the host.',
   replace: 'Replace saved key…',
   replaceNow: 'Replace key',

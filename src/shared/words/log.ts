@@ -2,12 +2,12 @@ import { count } from './grammar.ts';
 
 export const logText = {
   title: 'Log',
-  whole: 'whole run',
+  whole: 'Log of the whole run',
   showAll: 'Show the whole run',
-  follows: 'Following',
+  follows: 'Stop following',
   notFollowing: 'Follow',
   empty: 'No log lines yet.',
-  noMatches: 'No lines match the filter.',
+  noMatches: 'No results.',
   searching: (at: number, of: number) =>
     `searched ${at.toLocaleString('en-GB')} of ${of.toLocaleString('en-GB')}`,
   lines: (n: number) => count(n, 'line', 'lines'),

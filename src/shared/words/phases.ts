@@ -145,7 +145,7 @@ const phases = {
     title: 'Write report',
     purpose: 'Write a report of the run and its result.',
     undo: 'The report is kept.',
-    skipWarning: 'If you skip this phase, the report is still written when the run ends.',
+    skipWarning: 'Skipping this phase has no effect: the report is always written when the run ends.',
   },
   uninstallAgents: {
     title: 'Uninstall agents',

@@ -14,9 +14,9 @@ export const planText = {
   oneByOne: 'one at a time',
   batches: (n: number) => `${n} batches`,
   reversal: {
-    reversible: 'reversible',
+    reversible: 'can be rolled back',
     nothing: 'changes nothing',
-    irreversible: 'irreversible',
+    irreversible: 'cannot be rolled back',
   },
   rollback: 'Rollback',
   noReturn: (title: string) =>
@@ -58,7 +58,7 @@ export const planText = {
     others: 'Preflight still runs on all hosts.',
   },
 
-  legend: '↩ reversible with a rollback · phases below a double red line are irreversible',
+  legend: '↩ can be rolled back · phases below a double red line cannot',
   findings: 'Findings',
   findingCount: (blocks: number, warns: number) =>
     `${count(blocks, 'blocker', 'blockers')} · ${count(warns, 'warning', 'warnings')}`,
@@ -67,8 +67,8 @@ export const planText = {
   noFindingsAfterCheck: 'No problems found.',
   votes: {
     title: 'Quorum during the run',
-    columns: { when: 'when', votes: 'voters', quorum: 'quorum', mayFail: 'tolerance' },
-    now: 'now',
+    columns: { when: 'when', votes: 'voters', quorum: 'quorum', mayFail: 'can fail' },
+    now: 'actual',
     joins: (host: string) => `${host} joins`,
     leaves: (host: string) => `${host} leaves`,
     danger: 'needs every voter',
@@ -88,7 +88,7 @@ export const planText = {
 
   dryRun: {
     title: 'Dry run',
-    start: 'Dry run',
+    start: 'Start dry run',
     again: 'Repeat dry run',
     stop: 'Stop dry run',
     none: 'A dry run logs in to the hosts and shows what each step would change. It changes nothing.',

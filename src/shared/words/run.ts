@@ -4,10 +4,10 @@ import { count } from './grammar.ts';
 export const runText = {
   title: (operation: string, cluster: string) => `${operation} ${cluster}`,
   nav: 'Run',
-  failedSteps: (n: number) => `${n} failed`,
+  failedSteps: (n: number) => `${count(n, 'step', 'steps')} failed`,
   started: (at: string) => `started ${at}`,
   planned: (at: string) => `planned ${at}`,
-  timers: { run: 'this run', step: 'this step', wait: 'this wait' },
+  timers: { run: 'elapsed', step: 'step time', wait: 'wait time' },
   cancel: 'Cancel…',
   resume: 'Resume…',
   rollBack: 'Roll back…',
@@ -23,7 +23,6 @@ export const runText = {
   wait: (host: string) => `Waiting for ${host}:`,
   andMore: (n: number) => `and ${n} more`,
   working: (title: string) => `${title}:`,
-  afterTimeout: 'then the run fails',
   lastStatus: (reason: string) => `last status: ${reason}`,
   lastStatusSentence: (reason: string) => (reason === '' ? '' : `Last status: ${reason}`),
   between: 'Starting the next step…',
@@ -61,10 +60,10 @@ export const runText = {
     pause: 'Pause after current steps',
   },
   gauge: {
-    now: (duration: string) => `this phase ${duration}`,
+    now: (duration: string) => `phase time ${duration}`,
     usual: (min: string, max: string) => `usually ${min} to ${max}`,
     unknown: 'no estimate yet',
-    timeout: (duration: string) => `phase timeout ${duration}`,
+    timeout: (duration: string) => `timeout ${duration}`,
   },
   collapse: {
     action: (all: boolean) => (all ? 'Collapse completed phases' : 'Show all phases'),
@@ -161,7 +160,7 @@ export const rollbackText = {
     all: 'This run cannot be resumed afterwards.',
     'only-failed': 'This run can be resumed afterwards.',
   },
-  cancel: 'Back to the run',
+  cancel: 'Cancel',
   start: (steps: number) => (steps === 0 ? 'Roll back' : `Roll back ${count(steps, 'step', 'steps')}`),
 } as const;
 
@@ -193,8 +192,8 @@ export const withoutText = {
 
 /** Creating a cluster that may already exist on one of the hosts. */
 export const createClusterText = {
-  title: (cluster: string) => `Continue with ${cluster} as a new cluster?`,
-  body: 'An earlier cluster with this name may still exist. If you create a new cluster at the same address, it takes over the nodes of the earlier cluster, and their data is lost.',
+  title: (cluster: string) => `Create ${cluster} as a new cluster?`,
+  body: 'A skipped host may still run an earlier cluster with this name. If the new cluster has the same join address, the old nodes join it and lose their data.',
   start: 'Confirm and resume',
 } as const;
 

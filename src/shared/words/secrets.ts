@@ -17,11 +17,11 @@ export const secretsText = {
   missing: 'missing',
   keyHint: 'Paste the whole file, starting with "-----BEGIN".',
   save: 'Save',
-  use: 'Use',
+  use: 'Use for this session',
   missingCount: (n: number) =>
     `${count(n, 'secret is', 'secrets are')} missing. Muster cannot use the affected hosts yet.`,
   noneMissing: 'All secrets are entered.',
-  later: 'Later',
+  later: 'Close',
   done: 'Done',
 } as const;
 
@@ -38,7 +38,7 @@ export const vaultText = {
   },
   noKeychain:
     'No system keychain is used here. Only the desktop app can use one; on Linux it needs GNOME Keyring or KWallet.',
-  moveToKeychain: 'Set a passphrase first. Muster then replaces the key file with the system keychain.',
+  moveToKeychain: 'To replace the key file with the system keychain, set a passphrase.',
   oldKeyFile:
     'The old key file could not be deleted. Delete it manually: it can decrypt older copies of the database.',
   unlock: { field: 'Passphrase', button: 'Unlock', busy: 'Unlocking' },

@@ -1,3 +1,4 @@
+import type { InstallStage } from '../model/cluster.ts';
 import type { Node, NodeStatus, Reassignment } from '../model/node.ts';
 import {
   isPartlyRolledBack,
@@ -75,11 +76,19 @@ export function describeNodeStatus(node: Pick<Node, 'role' | 'reassignment' | 's
   return next === null ? nodeStatusText[node.status] : `${nodeStatusText[node.status]}, ${next}`;
 }
 
+export const installStageText: Readonly<Record<InstallStage, string>> = {
+  none: 'the cluster is not installed',
+  'initial-server': 'the cluster needs its initial server',
+  'joining-servers': 'the initial server is installed',
+  agents: 'the servers are installed',
+  completed: 'the cluster is installed',
+};
+
 /** Labels of the marks on the screens. A mark that shows a status has the name and the term of that status. */
 export const markText = {
   ...nodeStatusText,
   ...stepStatusText,
-  queued: 'queued',
+  queued: 'pending in this phase',
   unseen: 'not checked yet',
   warns: runStatusText['needs-attention'],
   blocks: 'blocker',

@@ -17,7 +17,7 @@ export const terminalsText = {
   showHidden: (host: string) => `Show the open terminals on ${host}`,
   splitRight: 'Split right',
   splitDown: 'Split down',
-  record: 'Record',
+  record: 'Record…',
   stopRecord: 'Stop recording',
   find: 'Find',
   smaller: 'Decrease font size',

@@ -100,7 +100,7 @@ function playStep(app: ScriptedApp, context: StepContext, { emit, pass }: Emitte
   pass(STEP_MS + 1000 * (index % 3));
   if (joins.has(phase.id)) {
     setStatus('waiting', {
-      waitingFor: 'etcd learner, not yet voter',
+      waitingFor: 'its etcd member to become a voter',
       lastReason: 'raft index 48 112 of 48 390, learner is 278 entries behind',
     });
     pass(41_000);

@@ -49,7 +49,7 @@ export const stages: Readonly<Record<string, InstallStage>> = {
 export const tokenError: WireError = {
   code: 'node-failed',
   message:
-    'km7-a3 cannot join: the token CA hash does not match the cluster, the initial server was reinstalled.',
+    'km7-a3 cannot join: the token CA hash does not match the cluster, because the initial server was reinstalled.',
   fix: ['Resume the run to write the current token to km7-a3.'],
   detail:
     'rke2-agent[4127]: level=error msg="token CA hash does not match the Cluster CA certificate hash: 1f0c… != 9be4…"\nsystemd: rke2-agent.service: Main process exited, code=exited, status=1/FAILURE',
@@ -189,7 +189,7 @@ async function playWait(
   { emit, body }: Emitter,
 ): Promise<void> {
   const server = phase.id !== 'join-agents' && phase.id !== 'join-first-agent';
-  const waitingFor = server ? 'etcd learner, not yet voter' : 'node Ready';
+  const waitingFor = server ? 'its etcd member to become a voter' : 'node Ready';
   const stays = script === 'waits' && step.id === 'join-servers/km7-s2';
   for (let round = 0; stays || round < 3; round += 1) {
     const behind = Math.max(4, 278 - round * 9);

@@ -50,7 +50,7 @@ const commands = [
   ['kubeconfig'],
   ['export'],
   ['secret', 'set'],
-  ['secret', 'forget'],
+  ['secret', 'delete'],
   ['bundle', 'verify'],
   ['vault', 'status'],
   ['vault', 'passphrase', 'set'],

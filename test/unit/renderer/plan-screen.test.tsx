@@ -174,7 +174,7 @@ describe('plan rows', () => {
   it('show the duration of earlier runs only when it is known', () => {
     const phases = [{ phaseId: 'connect', minMs: 2000, maxMs: 65_000 }];
     const rows = planRows(planFor('install'), { runs: 2, total: null, phases });
-    expect(rows.slice(0, 2).map(({ time }) => time)).toEqual(['0:02 to 1:05', null]);
+    expect(rows.slice(0, 2).map(({ time }) => time)).toEqual(['2 s to 1 min 5 s', null]);
   });
 
   it('keep their order, and name the host of each step', () => {

@@ -231,7 +231,7 @@ describe('the gauge of a phase', () => {
     expect(gaugeTimes(column, null, now)?.usual).toBeNull();
     expect(gaugeTimes({ ...column, startedAt: null }, null, now)).toBeNull();
     const html = renderToStaticMarkup(<PhaseGauge nowMs={14_000} timeoutMs={60_000} usual={null} />);
-    expect(html).toContain('this phase 0:14 · no estimate yet · phase timeout 1:00');
+    expect(html).toContain('phase time 14 s · no estimate yet · timeout 1 min');
   });
 });
 

@@ -32,7 +32,7 @@ function cells(snapshot: FleetSnapshot, more: Partial<Parameters<typeof statusCe
 describe('the status bar', () => {
   it('always has the same cells in the same order', () => {
     const empty: FleetSnapshot = { ...fleet, sites: [], clusters: [], nodes: [], runs: [] };
-    const names = ['Hosts checked', 'Voters', 'Failed', 'Lock', 'Bundle', 'Clocks', 'Secrets', 'Transfers'];
+    const names = ['Hosts checked', 'etcd', 'Failed', 'Lock', 'Bundle', 'Clocks', 'Secrets', 'Transfers'];
     expect(Object.keys(cells(empty, { clusterId: null, vault: null }))).toEqual(names);
     expect(Object.keys(cells(fleet))).toEqual(names);
     expect(Object.values(cells(empty, { clusterId: null })).every(([, mark]) => mark === null)).toBe(true);
@@ -42,7 +42,7 @@ describe('the status bar', () => {
     const healthy = withStatus({ 'km7-s1': 'active', 'km7-s2': 'active', 'km7-s3': 'active' });
     expect(cells(healthy)).toEqual({
       'Hosts checked': ['8 of 8', null],
-      Voters: ['3, tolerates 1 failure (last known)', null],
+      etcd: ['3 voters, tolerates 1 failure (last known)', null],
       Failed: ['0', null],
       Lock: ['not locked', null],
       Bundle: ['rke2', null],
@@ -55,7 +55,7 @@ describe('the status bar', () => {
   it('marks cells that have a problem', () => {
     const degraded = withStatus({ 'km7-s1': 'active', 'km7-s2': 'active', 'km7-s3': 'failed' });
     expect(cells(degraded, { vault: { state: 'locked', keyStorage: ['passphrase'] } })).toMatchObject({
-      Voters: ['2, tolerates 0 failures (last known)', 'warns'],
+      etcd: ['2 voters, tolerates 0 failures (last known)', 'warns'],
       Failed: ['1', 'failed'],
       Secrets: ['locked', 'blocks'],
     });
@@ -92,23 +92,29 @@ describe('the status bar', () => {
 
   it('shows the weakest of several clusters, and the run that has the lock', () => {
     const two = withStatus({ 'km7-s1': 'active', 'km7-s2': 'active', 'km7-s3': 'active' });
-    expect(cells(two, { clusterId: null }).Voters).toEqual(['1, tolerates 0 failures (last known)', null]);
-    expect(cells(two, { clusterId: cam }).Voters).toEqual(['1, tolerates 0 failures (last known)', null]);
+    expect(cells(two, { clusterId: null }).etcd).toEqual([
+      '1 voter, tolerates 0 failures (last known)',
+      null,
+    ]);
+    expect(cells(two, { clusterId: cam }).etcd).toEqual(['1 voter, tolerates 0 failures (last known)', null]);
     const runId = app.start();
     expect(cells(fleetSnapshot(app.sources, null)).Lock).toEqual([`locked by ${runId}`, 'running']);
   });
 
   it('counts an installed cluster without voters, but not one that is not installed', () => {
     const lost = withStatus({ 'cam-s1': 'failed' });
-    expect(cells(lost, { clusterId: null }).Voters).toEqual([
-      '0, tolerates 0 failures (last known)',
+    expect(cells(lost, { clusterId: null }).etcd).toEqual([
+      '0 voters, tolerates 0 failures (last known)',
       'blocks',
     ]);
-    expect(cells(lost, { clusterId: cam }).Voters).toEqual([
-      '0, tolerates 0 failures (last known)',
+    expect(cells(lost, { clusterId: cam }).etcd).toEqual([
+      '0 voters, tolerates 0 failures (last known)',
       'blocks',
     ]);
-    expect(cells(fleet, { clusterId: null }).Voters).toEqual(['1, tolerates 0 failures (last known)', null]);
+    expect(cells(fleet, { clusterId: null }).etcd).toEqual([
+      '1 voter, tolerates 0 failures (last known)',
+      null,
+    ]);
   });
 
   it('prefers the voters that a run saw to the saved servers, and shows when', () => {
@@ -118,7 +124,7 @@ describe('the status bar', () => {
     const at = new Date(2026, 10, 19, 14, 3).toISOString();
     const nodeIds = three.nodes.filter(({ hostname }) => /s[12]$/.test(hostname)).map(({ id }) => id);
     const seen = { ...three, runs: [{ ...run, votes: { nodeIds, at } }] };
-    expect(cells(seen).Voters).toEqual(['2, tolerates 0 failures (checked 19 Nov 14:03)', 'warns']);
+    expect(cells(seen).etcd).toEqual(['2 voters, tolerates 0 failures (checked 19 Nov 14:03)', 'warns']);
   });
 
   it('shows file transfers', () => {
@@ -135,7 +141,7 @@ describe('the status bar', () => {
       error: null,
     });
     const shown = (...files: Transfer[]) => cells(fleet, { files }).Transfers;
-    expect(shown(file('asking', 0))).toEqual(['1 to confirm', 'warns']);
+    expect(shown(file('asking', 0))).toEqual(['1 needs attention', 'warns']);
     expect(shown(file('sending', 1000), file('whole', 2000))).toEqual([
       '1 to km7-s1, 1.00 kB of 2.00 kB',
       'running',

@@ -77,9 +77,9 @@ describe('groups of agents', () => {
     const { zones } = canvasWith(200, () => ({}));
     const groups = groupsOf(zones.agent, byBatch);
     expect(groups.map(({ name, cards }) => [name, cards.length])).toEqual([
-      ['batch 01', 84],
-      ['batch 02', 84],
-      ['batch 03', 32],
+      ['group 01', 84],
+      ['group 02', 84],
+      ['group 03', 32],
     ]);
     expect(names(groups[0]?.cards ?? []).at(-1)).toBe('many-83');
   });
@@ -113,7 +113,7 @@ describe('groups of agents', () => {
     const grouping = { labelKeys: [], by: byBatch, groups, collapsed: true, open: null };
     const store = createTopologyStore({ read: () => null, write: () => undefined });
     selectAll(store, groups[1]?.cards ?? []);
-    expect(selectedGroup(grouping, store.getState().selected)?.name).toBe('batch 02');
+    expect(selectedGroup(grouping, store.getState().selected)?.name).toBe('group 02');
     expect(selectedGroup(grouping, new Set())).toBeNull();
     pickUpAll(store, groups[2]?.cards ?? [], 'keys');
     expect(store.getState().drag).toMatchObject({ by: 'keys', over: 'agent' });

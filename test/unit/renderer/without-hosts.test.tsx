@@ -56,7 +56,7 @@ it('creating a cluster that may exist asks for its name', () => {
         onClose={noop}
       />,
     );
-  expect(render(true)).toContain('Continue with km7 as a new cluster');
+  expect(render(true)).toContain('Create km7 as a new cluster');
   expect(render(true)).toMatch(/disabled=""[^>]*>Confirm and resume/);
   expect(render(false)).toContain('Continue without km7-a1');
   expect(render(false)).not.toContain('confirm-name');

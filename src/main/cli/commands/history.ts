@@ -2,7 +2,7 @@ import { resolve } from 'node:path';
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { auditResultSchema } from '../../../shared/model/audit.ts';
 import { MusterError } from '../../../shared/model/error.ts';
-import { type LogLevel, logLevelSchema, type RunEvent } from '../../../shared/model/event.ts';
+import type { LogLevel, RunEvent } from '../../../shared/model/event.ts';
 import type { RunId } from '../../../shared/model/ids.ts';
 import { type ReportFormat, reportFormatSchema } from '../../../shared/model/report.ts';
 import {
@@ -41,9 +41,11 @@ export function addHistoryCommands(program: Command, run: CommandRunner): void {
     .description(help.logs.command)
     .option('--follow', help.logs.follow, false)
     .option('--node <hostname>', help.logs.node)
-    .option('--phase <id>', help.logs.phase)
+    .option('--phase <phase>', help.logs.phase)
     .addOption(
-      new Option('--level <level>', help.logs.level).choices(logLevelSchema.options).default('progress'),
+      new Option('--level <level>', help.logs.level)
+        .choices(['debug', 'progress', 'info', 'warn', 'error'] satisfies LogLevel[])
+        .default('progress'),
     )
     .action((name: string | undefined, { follow, node, phase, level }: LogsOptions) => {
       const args = { run: name ?? null, follow, node: node ?? null, phase: phase ?? null, level };

@@ -28,8 +28,9 @@ export function addSecretCommands(program: Command, run: CommandRunner): void {
       run((command) => secretSet(command, { kind, of: name, input: process.stdin })),
     );
   secret
-    .command('forget')
-    .description(help.secret.forget)
+    .command('delete')
+    .alias('forget')
+    .description(help.secret.delete)
     .addArgument(kindArgument)
     .addArgument(nameArgument)
     .action((kind: StoredSecretKind, name: string) =>

@@ -81,11 +81,12 @@ export async function waitUntilMet(
       if (result.state === 'met') return result.evidence;
       if (result.state === 'failed') throw result.error;
       const next = { waitingFor: result.waitingFor, lastReason: result.reason };
-      if (next.waitingFor !== wait.waitingFor) since = ctx.clock.now();
+      const isSameCondition = next.waitingFor === wait.waitingFor;
+      since = isSameCondition ? since : ctx.clock.now();
       throwIfTimedOut(result, ctx.clock.now() - since);
-      if (next.waitingFor !== wait.waitingFor || next.lastReason !== wait.lastReason) onWait?.(next);
+      if (!isSameCondition || next.lastReason !== wait.lastReason) onWait?.(next);
       [wait, fix] = [next, result.fix];
-      if (isCancellable && ctx.stopSoon.aborted && !isPauseRequested(ctx)) throw ctx.stopSoon.reason;
+      if (isCancellable && !isPauseRequested(ctx)) ctx.stopSoon.throwIfAborted();
       await ctx.clock.sleep(pollMs, ctx.signal);
     }
   } catch (error) {

@@ -9,7 +9,6 @@ import { fixLines } from '../../../shared/words/fixes.ts';
 import { limitText } from '../../../shared/words/limit.ts';
 import { text } from '../../../shared/words/text.ts';
 import { formatDuration } from '../../../shared/words/units.ts';
-import { clockDuration } from '../../ui/time.ts';
 
 export interface PlanRow {
   readonly phase: PlannedPhase;
@@ -48,7 +47,7 @@ function whereOf({ batches }: PlannedPhase): string {
 /** `0:20 to 0:55`, or one time if both are the same. */
 export function rangeText(range: { readonly minMs: number; readonly maxMs: number } | null): string | null {
   if (range === null) return null;
-  const [min, max] = [clockDuration(range.minMs), clockDuration(range.maxMs)];
+  const [min, max] = [formatDuration(range.minMs), formatDuration(range.maxMs)];
   return min === max ? min : text.plan.time.between(min, max);
 }
 

@@ -12,7 +12,6 @@ import { formatDuration } from '../../../shared/words/units.ts';
 import type { RunView } from '../../stores/projections/run-projection.ts';
 import { Mark, type MarkName, runMark, type Tone } from '../../ui/mark.tsx';
 import { Message } from '../../ui/notes/message.tsx';
-import { clockDuration } from '../../ui/time.ts';
 import type { Column } from './matrix/matrix.ts';
 import { readRunState, runDurationMs } from './run-state.ts';
 
@@ -240,9 +239,9 @@ export function PhaseGauge({ nowMs, timeoutMs, usual }: GaugeTimes) {
   const words = text.run.gauge;
   const at = (ms: number) => Math.min(1, ms / timeoutMs) * LINE_PX;
   const labels = [
-    words.now(clockDuration(nowMs)),
-    usual === null ? words.unknown : words.usual(clockDuration(usual.minMs), clockDuration(usual.maxMs)),
-    words.timeout(clockDuration(timeoutMs)),
+    words.now(formatDuration(nowMs)),
+    usual === null ? words.unknown : words.usual(formatDuration(usual.minMs), formatDuration(usual.maxMs)),
+    words.timeout(formatDuration(timeoutMs)),
   ];
   return (
     <>
@@ -262,7 +261,7 @@ export function PhaseGauge({ nowMs, timeoutMs, usual }: GaugeTimes) {
         <path d={`M${2 + LINE_PX} 2V16`} stroke="var(--red)" strokeWidth={2} />
         <path d={`M${2 + at(nowMs)} 3V16`} stroke="var(--ink)" strokeWidth={4} />
       </svg>
-      <span>{labels.join(' · ')}</span> <span className="wide-only">· {text.run.afterTimeout}</span>
+      <span>{labels.join(' · ')}</span>
     </>
   );
 }

@@ -3,7 +3,13 @@ import type { LogLevel, RunEvent, RunEventBody } from '../../model/event.ts';
 import type { NodeId } from '../../model/ids.ts';
 import type { PhaseStatus, RunStatus, StepStatus } from '../../model/run.ts';
 import { fixLines } from '../../words/fixes.ts';
-import { describeRunStatus, nodeStatusText, phaseStatusText, stepStatusText } from '../../words/status.ts';
+import {
+  describeRunStatus,
+  installStageText,
+  nodeStatusText,
+  phaseStatusText,
+  stepStatusText,
+} from '../../words/status.ts';
 import { oneLine, visible } from '../text/plain-text.ts';
 
 /** An event as a log line. */
@@ -70,7 +76,7 @@ function describeEvent(body: RunEventBody): EventSummary {
     case 'node':
       return { level: 'info', nodeId: body.nodeId, text: `node is now ${nodeStatusText[body.status]}` };
     case 'cluster':
-      return { level: 'info', text: `cluster install stage: ${body.installStage}` };
+      return { level: 'info', text: installStageText[body.installStage] };
   }
 }
 

@@ -296,9 +296,10 @@ export function areRemovable(hosts: readonly Host[]): boolean {
   );
 }
 
-/** The last three characters, which usually tell hosts apart. */
+/** The last three characters, which usually tell hosts apart. A number alone does not: `server-2` and `agent-2` become `s2` and `a2`. */
 export function shortName(hostname: string): string {
-  return (hostname.split(/[-.]/).at(-1) ?? hostname).slice(-3);
+  const [last = hostname, previous = ''] = hostname.split(/[-.]/).toReversed();
+  return (/^\d+$/.test(last) ? previous.slice(0, 1) + last : last).slice(-3);
 }
 
 /** The join address with the supervisor port; null if there is no API address and no initial server yet. */

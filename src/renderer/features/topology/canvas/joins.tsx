@@ -4,7 +4,7 @@ import type { NodeId } from '../../../../shared/model/ids.ts';
 import { isMoved } from '../../../../shared/rules/placement/placement.ts';
 import { text } from '../../../../shared/words/text.ts';
 import type { TopologyStore } from '../../../stores/view/topology-store.ts';
-import { type Canvas, type Host, joinThrough, shortName } from './canvas.ts';
+import { type Canvas, type Host, joinThrough } from './canvas.ts';
 import type { Box } from './grid.ts';
 import { type JoiningNode, type JoinKind, type JoinLines, joinLines } from './join-lines.ts';
 
@@ -122,14 +122,10 @@ function kindOf(host: Host): JoinKind {
   return host.node.status === 'failed' ? 'broken' : 'saved';
 }
 
-/** More names do not fit on a line. */
-const MAX_NAMES = 3;
-
 function serverLabel(canvas: Canvas): string {
   const others = canvas.hosts.filter(({ desired }) => desired.role === 'server' && !desired.isInitial);
-  const names = others.slice(0, MAX_NAMES).map(({ node }) => shortName(node.hostname));
-  const more = others.length - names.length;
-  const who = more > 0 ? `${names.join(', ')} +${more}` : names.join(', ');
+  const { server, servers } = text.topology.joiners;
+  const who = others.length === 1 ? server : servers;
   return text.topology.joinThrough(who, others.length, joinThrough(canvas));
 }
 
