@@ -1,6 +1,8 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { parseDocument } from 'yaml';
 import type { CallContext } from '../../../src/main/platform/call-context.ts';
+import type { Lab } from '../../../test/lab/lab.ts';
+import { realSsh } from '../../../test/lab/real-ssh.ts';
 import { acceptOptions } from '../../../test/support/accepted-site.ts';
 import { withHosts } from '../bench-lab.ts';
 import { type Metric, ratios } from '../metrics.ts';
@@ -38,7 +40,11 @@ export const changes: Section = {
         await waitForIdle(ctx, options);
         const [values, cpu]: [number[], number[]] = [[], []];
         const up = addCpuTime(cpu, async () => (await muster.run(ctx, ['up', muster.site])).seconds);
-        for (let round = 0; round < options.shortRepeats; round += 1) values.push(await up());
+        const logins: number[] = [];
+        for (let round = 0; round < options.shortRepeats; round += 1) {
+          values.push(await up());
+          logins.push(await logInEverywhere(lab, SERVERS + agents));
+        }
         return [
           {
             name: `muster up without changes, ${SERVERS + agents} hosts`,
@@ -47,6 +53,7 @@ export const changes: Section = {
             target: { atMost },
           },
           { name: '  CPU time on the laptop', unit: 's', values: cpu },
+          { name: '  `ssh HOST sudo true` on all hosts at once', unit: 's', values: logins },
         ];
       };
       const small = await unchanged(2, 2);
@@ -55,6 +62,22 @@ export const changes: Section = {
       return [...small, ...(await unchanged(AGENTS, 4)), ...added];
     }),
 };
+
+/** The least that any tool needs. Hosts that share a processor cannot answer faster. @returns seconds. */
+async function logInEverywhere(lab: Lab, hosts: number): Promise<number> {
+  const start = performance.now();
+  const logins = lab.hosts.slice(0, hosts).map(async ({ name: host }) => {
+    const { code, stderr } = await realSsh(lab, {
+      user: 'keyed',
+      host,
+      key: lab.keyPath,
+      command: 'sudo -n true',
+    });
+    if (code !== 0) throw new Error(`Cannot log in to ${host}: ${stderr}`);
+  });
+  await Promise.all(logins);
+  return (performance.now() - start) / 1000;
+}
 
 function withAgents(site: string, agents: number): string {
   const file = parseDocument(site);
