@@ -94,7 +94,7 @@ test("a cell shows its step and its host's journal", async ({ page, served }) =>
   await longRun(page, served);
   await page.locator('[data-step="join-servers/km7-s2"] button').click();
   await expect(page.locator('.log-line').first()).toContainText('Join servers');
-  await expect(page.locator('.log-line', { hasText: 'waiting for etcd learner' })).toHaveCount(1);
+  await expect(page.locator('.log-line', { hasText: 'waiting for its etcd member' })).toHaveCount(1);
   await page.getByRole('button', { name: 'Details', exact: true }).click();
   const panel = page.locator('.log-panel');
   await expect(panel).toContainText('Can be rolled back.');

@@ -68,7 +68,7 @@ export const planText = {
   votes: {
     title: 'Quorum during the run',
     columns: { when: 'when', votes: 'voters', quorum: 'quorum', mayFail: 'can fail' },
-    now: 'actual',
+    now: 'now',
     joins: (host: string) => `${host} joins`,
     leaves: (host: string) => `${host} leaves`,
     danger: 'needs every voter',

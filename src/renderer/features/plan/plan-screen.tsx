@@ -136,7 +136,8 @@ function PlanHead(props: PlanScreenProps) {
           <span className="muted">{summaryOf(plan)}</span>
         </>
       )}
-      <span className="push muted">{words.operationList}:</span>
+      <span className="push" />
+      <span className="muted">{words.operationList}:</span>
       {/* biome-ignore lint/a11y/useSemanticElements: a fieldset cannot be laid out as part of a bar. */}
       <div className="segmented" role="group" aria-label={words.operationList}>
         {operationList.map(({ id: name, title }) => (
