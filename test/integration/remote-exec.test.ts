@@ -63,7 +63,7 @@ describe('commands', () => {
     expect((await writer.exec(ctx, { argv: ['sh', '-c', 'exit 7'], allowExit: [7] })).exitCode).toBe(7);
     const error = await errorOf(writer.exec(ctx, { argv: ['sh', '-c', 'echo because >&2; exit 7'] }));
     expect(error).toMatchObject({ code: 'remote-command', detail: 'because' });
-    expect(error.message).toMatch(/^`sh -c .*` on jump \(.*\) failed with exit code 7\.$/);
+    expect(error.message).toMatch(/^A script on jump \(.*\) failed with exit code 7\.$/);
     const killed = await errorOf(writer.exec(ctx, { argv: ['sh', '-c', 'kill -9 $$'] }));
     expect(killed.message).toContain('signal 9');
   });
@@ -134,7 +134,7 @@ describe('sudo', () => {
     expect(await errorOf(writer.exec(ctx, { argv: ['true'], sudo: true }))).toMatchObject({
       code: 'sudo',
       message: expect.stringMatching(
-        /^The sudo password for asking on jump \(.*\) is wrong \(login "asking"\)\.$/,
+        /^The sudo password for asking on jump \(.*\) is wrong \(login "asking"\)\. The host says: "Sorry, try again\."$/,
       ),
     });
     expect((await at.lab.sh('jump', journal)).match(/authentication failure/g)).toHaveLength(1);

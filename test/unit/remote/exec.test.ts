@@ -59,7 +59,8 @@ describe('quoting', () => {
   });
 
   it('shortens a command for messages', () => {
-    expect(commandName(['sh', '-c', `a\n${'b'.repeat(200)}`])).toMatch(/^sh -c a b+…$/);
+    expect(commandName(['cat', `a\n${'b'.repeat(200)}`])).toMatch(/^`cat a b+…`$/);
+    expect(commandName(['sh', '-c', 'for file; do cat "$file"; done'])).toBe('a script');
   });
 });
 
@@ -84,7 +85,7 @@ describe('the wrapper', () => {
 
   it('keeps passwords out of the command line', () => {
     expect(buildCommandLine(['true'], 'sudo-asking', marker)).toMatch(
-      /^exec env LC_ALL=C sudo -S -p 'muster-test\?' -- sh -c /,
+      /^exec env LC_ALL=C sudo -S -p '\[sudo\] password for %p: muster-test\?' -- sh -c /,
     );
     expect(buildCommandLine(['true'], 'sudo', marker)).toContain('sudo -n -- ');
   });

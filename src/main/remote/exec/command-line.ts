@@ -6,15 +6,16 @@ export type Elevation = 'none' | 'sudo' | 'sudo-asking';
 /**
  * Wraps every command. It marks the start of the command on both streams and prints the process group (field 5 of /proc/PID/stat,
  * proc(5)), so that the command can be killed.
- * It also sets the locale and PATH: sudo's secure_path lacks /usr/local/bin on some systems, and a plain login lacks the sbin
- * directories.
+ * It also replaces the host's environment: umask, file size limit, locale and variables such as TMPDIR, TAR_OPTIONS or INSTALL_K3S_EXEC would
+ * change what a command does. The standard directories come first in PATH: sudo's secure_path lacks /usr/local/bin on some systems.
  */
 const WRAPPER = [
   'read -r _ _ _ _ group _ </proc/$$/stat',
   'echo "$0!"',
   'echo "$0!$group" >&2',
-  'export LC_ALL=C PATH="$PATH:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"',
-  'exec "$@"',
+  'umask 022',
+  'ulimit -f unlimited 2>/dev/null',
+  'exec /usr/bin/env -i LC_ALL=C HOME="$HOME" PATH="/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:$PATH" "$@"',
 ].join('; ');
 
 /** The command line for the login shell. It never contains a secret. */
@@ -26,7 +27,7 @@ export function buildCommandLine(argv: readonly string[], elevation: Elevation, 
     case 'sudo':
       return `exec env LC_ALL=C sudo -n -- ${wrapped}`;
     case 'sudo-asking':
-      return `exec env LC_ALL=C sudo -S -p ${quoteLine([`${marker}?`])} -- ${wrapped}`;
+      return `exec env LC_ALL=C sudo -S -p ${quoteLine([`[sudo] password for %p: ${marker}?`])} -- ${wrapped}`;
   }
 }
 
@@ -43,10 +44,11 @@ export function quoteLine(argv: readonly string[]): string {
   return argv.map(quoteArgument).join(' ');
 }
 
-/** Shortens a command to one line for use in messages. */
+/** A command as messages name it: shortened and in backticks. The text of a script means nothing to the user. */
 export function commandName(argv: readonly string[]): string {
+  if (/^sh$|\/python[\d.]*$/.test(argv[0] ?? '')) return 'a script';
   const text = argv.join(' ').replace(/\s+/g, ' ');
-  return text.length > 100 ? `${text.slice(0, 97)}…` : text;
+  return `\`${text.length > 100 ? `${text.slice(0, 97)}…` : text}\``;
 }
 
 /** A host could print forever. Login banners are far shorter than this. */

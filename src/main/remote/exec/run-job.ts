@@ -6,7 +6,7 @@ import type { CallContext } from '../../platform/call-context.ts';
 import type { ExecResult } from '../../ports/hosts.ts';
 import type { Lane, SshConnection } from '../ssh/connection.ts';
 import { abortError, describeTarget } from '../ssh/errors.ts';
-import { sudoError } from './command-errors.ts';
+import { noShellError, sudoError } from './command-errors.ts';
 import {
   buildCommandLine,
   commandName,
@@ -116,9 +116,7 @@ class RunningJob {
   }
 
   get #name(): string {
-    const { argv } = this.#options.job;
-    // The first characters of a shell script mean nothing to the user.
-    return argv[0] === 'sh' ? 'a script' : `\`${commandName(argv)}\``;
+    return commandName(this.#options.job.argv);
   }
 
   #read(prologue: Prologue, chunk: Buffer): PrologueStep {
@@ -209,8 +207,10 @@ class RunningJob {
       throw new MusterError('remote-command', message, { detail: this.#stderr.text(), retryable: true });
     }
     if (this.#group === undefined) {
-      if (elevation !== 'none') throw sudoError(target, this.#errPrologue.text, false);
-      throw noShellError(session.connection, `${this.#outPrologue.text}\n${this.#errPrologue.text}`.trim());
+      const output = `${this.#outPrologue.text}\n${this.#errPrologue.text}`.trim();
+      throw elevation !== 'none' && /sudo|incorrect password/i.test(output)
+        ? sudoError(target, output, false)
+        : noShellError(target, output);
     }
     return {
       exitCode: end.code ?? 128 + signalNumber(end.signal),
@@ -235,19 +235,6 @@ function endlessLoginError({ target }: SshConnection): MusterError {
     {
       host: target.name,
       fix: `Check the shell startup files of ${target.credential.user} on that host.`,
-    },
-  );
-}
-
-function noShellError({ target }: SshConnection, output: string): MusterError {
-  const { user } = target.credential;
-  return new MusterError(
-    'host-login',
-    `${user} can log in to ${describeTarget(target)} but cannot run commands.`,
-    {
-      host: target.name,
-      fix: `Give ${user} a login shell (\`usermod -s /bin/sh ${user}\`) and remove any ForceCommand, or use another login.`,
-      detail: output,
     },
   );
 }

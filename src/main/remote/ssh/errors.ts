@@ -1,4 +1,5 @@
 import { MusterError } from '../../../shared/model/error.ts';
+import { oneLine } from '../../../shared/rules/text/plain-text.ts';
 import type { HostTarget } from '../../ports/host-target.ts';
 
 /** Names a host in messages: `server-1 (10.0.0.5:22)`, with its jump host if it has one. */
@@ -162,4 +163,14 @@ export function loginFailed(
   const { user, name } = target.credential;
   const message = `Cannot log in to ${describeTarget(target)} as ${user} (login "${name}"): ${why}.`;
   return new MusterError('host-login', message, { ...options, host: target.name });
+}
+
+/** Of a host's last two lines. */
+const QUOTED_LENGTH = 300;
+
+/** Appends the last thing that the host printed, so that the user can judge Muster's interpretation. */
+export function withHostMessage(message: string, output: string): string {
+  const lines = output.split(/[\r\n]+/).filter((line) => /\w/.test(line));
+  const last = oneLine(lines.slice(-2).join(' ').slice(-QUOTED_LENGTH));
+  return last === '' ? message : `${message} The host says: "${last}"`;
 }

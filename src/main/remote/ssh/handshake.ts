@@ -16,6 +16,7 @@ import {
   messageOf,
   systemCode,
   unreachableError,
+  withHostMessage,
 } from './errors.ts';
 import {
   compareKey,
@@ -50,6 +51,7 @@ interface Progress {
   offered: OfferedKey | undefined;
   verdict: ReturnType<typeof compareKey> | undefined;
   authenticating: boolean;
+  banner?: string;
 }
 
 /**
@@ -82,7 +84,7 @@ export function handshake(ctx: CallContext, options: HandshakeOptions): Promise<
     const end = (error: unknown) => {
       const result = stoppedAtKey(progress, options);
       if (result !== null) disconnect(() => resolve(result));
-      else fail(reasonOf(progress, options, error) ?? authenticator.failure());
+      else fail(withBanner(reasonOf(progress, options, error) ?? authenticator.failure(), progress, target));
     };
 
     if (signal.aborted) {
@@ -90,6 +92,7 @@ export function handshake(ctx: CallContext, options: HandshakeOptions): Promise<
       return;
     }
     signal.addEventListener('abort', onAbort, { once: true });
+    client.on('banner', (banner: string) => Object.assign(progress, { banner }));
     client.on('handshake', () => {
       progress.authenticating = true;
     });
@@ -127,6 +130,20 @@ function stoppedAtKey(
   if (verdict === 'unknown') return { kind: 'unknown-key', offered };
   const another = verdict === 'changed' && mayMatchAnotherKey(pinned, [...others, offered]);
   return another ? { kind: 'other-key', offered } : null;
+}
+
+/** PAM explains a refused account in a banner, as with /run/nologin or an expired account. The credentials may well be right then. */
+function withBanner(error: MusterError, { banner = '' }: Progress, target: HostTarget): MusterError {
+  if (error.code !== 'host-login' || banner.trim() === '') return error;
+  const isAccount =
+    /nologin|system is (?:booting|going down)|account (?:has )?expired|account is locked/i.test(banner);
+  const fix =
+    'Wait until the host accepts logins, or unlock the account on its console. Check /run/nologin and /etc/nologin there.';
+  const explained = isAccount
+    ? loginFailed(target, 'the host does not accept this account now', { fix })
+    : error;
+  const options = { fix: explained.fix, detail: error.detail, host: target.name, cause: error };
+  return new MusterError('host-login', withHostMessage(explained.message, banner), options);
 }
 
 /** Null if the server rejected the credentials. */
