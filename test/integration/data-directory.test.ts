@@ -91,8 +91,14 @@ describe.skipIf(!isRoot)('the data directory (skipped without root: lab hosts ne
       'chown mute /srv/app /srv/planted/server/manifests; chmod 1777 /srv/open; ln -s /srv/good /srv/app/link',
     );
     const writable = async (dataDir: string) =>
-      (await ansible.hosts.facts(rootContext(), ansible.host(host).target, dataDir)).dataDirectory
-        ?.writablePath;
+      (
+        await ansible.hosts.facts(rootContext(), ansible.host(host).target, {
+          dataDirectory: dataDir,
+          paths: [],
+          accounts: [],
+          kernelParameters: [],
+        })
+      ).dataDirectory?.writablePath;
     for (const [dataDir, path] of [
       ['/srv/app/link/new', '/srv/app'],
       ['/srv/open/rke2', '/srv/open'],

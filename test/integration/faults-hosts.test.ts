@@ -91,7 +91,7 @@ describe.skipIf(!isRoot)('faults of hosts and artifacts (skipped without root: h
       env: { LAB_ASKING: 'not-the-password' },
       code: 5,
       message:
-        /^muster: server-1: The sudo password for asking on server-1 \(.*\) is wrong \(login "engineer"\)\. \(and 1 more in the same phase\)$/,
+        /^muster: server-1: The sudo password for asking on server-1 \(.*\) is wrong \(login "engineer"\)\. The host says: "Sorry, try again\." \(and 1 more in the same phase\)$/,
       fix: /-> Correct the sudo password of this login/,
     },
     {
@@ -101,7 +101,8 @@ describe.skipIf(!isRoot)('faults of hosts and artifacts (skipped without root: h
         file.deleteIn([...credential, 'sudoPassword']);
       },
       code: 3,
-      message: /^muster: 2 findings block the run: F102 server-1: sudo is denied for this user$/,
+      message:
+        /^muster: 2 findings block the run: F102 server-1: sudo on .* The host says: "sudo: a password is required"$/,
       fix: /-> Fix the problems in the findings\. Nothing was changed on any host\./,
     },
     {

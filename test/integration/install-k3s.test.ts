@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { defaultVersions } from '../lab/distribution/pack.ts';
+import { faults } from '../lab/faults.ts';
 import { createLab, type Lab, removeLab } from '../lab/lab.ts';
 import { cliFor, processesOf, siteFor, stackOf } from '../support/cli-lab.ts';
 import { isTaskIn, outcomesOf, statusesOf } from '../support/install-state.ts';
@@ -15,7 +16,7 @@ const isRoot = process.getuid?.() === 0;
 vi.setConfig({ testTimeout: 900_000 });
 const tokenFile = '/var/lib/rancher/k3s/server/agent-token';
 
-/** One cluster behind a jump host, with a sudo password. The tests build on each other. */
+/** One cluster behind a jump host, with a sudo password and a hostile environment for root. The tests build on each other. */
 describe.skipIf(!isRoot)('a K3s cluster behind a jump host (skipped without root: hosts need it)', () => {
   let lab: Lab;
   let cli: MusterCli;
@@ -23,6 +24,8 @@ describe.skipIf(!isRoot)('a K3s cluster behind a jump host (skipped without root
 
   beforeAll(async () => {
     lab = await createLab({ name, servers: 1, agents: 1, jump: true });
+    for (const host of ['server-1', 'agent-1']) await lab.sh(host, faults['strict-environment'].apply);
+    await lab.sh('agent-1', faults['other-default-route'].apply);
     cli = await cliFor(lab);
     site = await siteFor(lab, cli, { distribution: 'k3s', user: 'asking' });
   });
@@ -98,6 +101,18 @@ describe.skipIf(!isRoot)('a K3s cluster behind a jump host (skipped without root
     }
     expect(await processesOf(cli)).toEqual([]);
     expect(await runDirectories(cli)).toEqual([]);
+  });
+
+  test("creates directories that others can read, although root's umask is 077", async () => {
+    const modes = await lab.sh('server-1', 'stat -c %a /etc/rancher /var/lib/rancher /usr/local/bin/k3s');
+    expect(modes).toBe('755\n755\n755\n');
+  });
+
+  test('names the interface for the pod network only where the default route uses another, and keeps it', async () => {
+    const configOf = (host: string) => lab.sh(host, 'cat /etc/rancher/k3s/config.yaml');
+    expect(await configOf('agent-1')).toContain('flannel-iface: "eth0"');
+    expect(await configOf('server-1')).not.toContain('flannel-iface');
+    expect((await cli.run(['up', site])).stdout).toContain('No changes');
   });
 });
 

@@ -1,6 +1,7 @@
-import { Command, Option } from 'commander';
+import { Argument, Command, Option } from 'commander';
 import { rootContext } from '../../src/main/platform/call-context.ts';
 import { defaultVersions, packDistribution } from './distribution/pack.ts';
+import { type FaultName, faults } from './faults.ts';
 import { createLab, type Lab, labNames, openLab, removeLab } from './lab.ts';
 import { prepareMachine } from './machine.ts';
 import { ManualCluster } from './manual-cluster.ts';
@@ -77,6 +78,21 @@ for (const [verb, description, act] of hostCommands) {
     .action(async (host: string, options: Named) => {
       await act(await openLab(options.name, ctx), host);
       ctx.progress({ text: `${verb} ${host}: done` });
+    });
+}
+
+for (const [verb, description, line] of [
+  ['break', 'give a host a fault', 'apply'],
+  ['repair', 'remove that fault', 'repair'],
+] as const) {
+  const list = Object.entries(faults).map(([name, fault]) => `  ${name.padEnd(22)}${fault.description}`);
+  command(verb, description)
+    .argument('<host>')
+    .addArgument(new Argument('<fault>').choices(Object.keys(faults)))
+    .addHelpText('after', `\nFaults:\n${list.join('\n')}`)
+    .action(async (host: string, fault: FaultName, options: Named) => {
+      await (await openLab(options.name, ctx)).sh(host, faults[fault][line]);
+      ctx.progress({ text: `${verb} ${host} ${fault}: done` });
     });
 }
 

@@ -4,6 +4,7 @@ import { type Node, stayingNodes } from '../../shared/model/node.ts';
 import { imageKey, traitsOf } from '../../shared/rules/cluster/distributions.ts';
 import { type Labelled, parseTaint } from '../../shared/rules/cluster/labels.ts';
 import { NOT_SET, type SettingDifference } from '../../shared/rules/preflight/installed.ts';
+import { flannelInterface } from '../../shared/rules/preflight/routing.ts';
 import { protectedVariables } from '../../shared/rules/site/protected-variables.ts';
 import { HIDDEN, maskSetting, maskText } from '../../shared/rules/text/mask-settings.ts';
 import type { Comparison, DesiredSettings } from '../ports/installed-settings.ts';
@@ -113,7 +114,10 @@ export function asSettings(value: unknown): Settings | null {
 function compareConfig(files: Files, desired: DesiredSettings): readonly SettingDifference[] {
   const expected = configOf(desired);
   const keys = Object.keys(expected).filter((key) => !specialKeys.has(key));
-  const extra = Object.keys(files.main).filter((key) => !(key in expected) && !specialKeys.has(key));
+  const chosen = chosenInterface(files.main, desired);
+  const extra = Object.keys(files.main).filter(
+    (key) => !(key in expected || key in chosen) && !specialKeys.has(key),
+  );
   return [...keys, ...extra].flatMap((key) => {
     const override = files.dropIns.findLast((dropIn) => key in dropIn);
     const actual = (override ?? files.main)[key];
@@ -122,6 +126,12 @@ function compareConfig(files: Files, desired: DesiredSettings): readonly Setting
     const kind = override === undefined ? kindOf(key, desired.node) : 'overridden';
     return [differenceOf(settingName(key, desired.cluster), { actual: found, desired: expected[key], kind })];
   });
+}
+
+/** The `flannel-iface` that the install chose is kept. It is never added later, because that would move a working pod network. */
+export function chosenInterface(main: Settings, { cluster, node }: DesiredSettings): Settings {
+  const chosen = flannelInterface(cluster, node);
+  return chosen !== null && main['flannel-iface'] === chosen ? { 'flannel-iface': chosen } : {};
 }
 
 function kindOf(key: string, { role }: Node): SettingDifference['kind'] {

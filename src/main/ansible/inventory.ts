@@ -4,6 +4,7 @@ import type { Cluster } from '../../shared/model/cluster.ts';
 import { MusterError } from '../../shared/model/error.ts';
 import { type Node, stayingNodes } from '../../shared/model/node.ts';
 import { hostnameProblem, loginName } from '../../shared/rules/hosts/names.ts';
+import { flannelInterface } from '../../shared/rules/preflight/routing.ts';
 import type { HostTarget } from '../ports/host-target.ts';
 import type { PlaybookName, PlaybookRequest } from '../ports/playbook-runner.ts';
 import type { JsonValue, Settings } from './variables.ts';
@@ -23,6 +24,7 @@ const rollbacks: ReadonlySet<PlaybookName> = new Set([
 export function renderJobInventory(request: PlaybookRequest, node: Node): string {
   const { playbook, cluster, siteName, bundleDirectory, token, imageArchives = [], names = [] } = request;
   const isRollback = rollbacks.has(playbook);
+  const flannel = flannelInterface(cluster, node);
   return renderInventory({
     nodes: [node],
     joinsRunningCluster: playbook === 'install_joining_servers',
@@ -49,7 +51,7 @@ export function renderJobInventory(request: PlaybookRequest, node: Node): string
     hostVariables: () => ({
       ansible_connection: 'local',
       ansible_become: false,
-      node_config: { ...buildNodeConfig(node) },
+      node_config: { ...buildNodeConfig(node), ...(flannel !== null && { 'flannel-iface': flannel }) },
     }),
   });
 }

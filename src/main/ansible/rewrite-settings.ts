@@ -4,6 +4,7 @@ import type { DesiredSettings, InstalledSettings } from '../ports/installed-sett
 import {
   addressesOf,
   asSettings,
+  chosenInterface,
   compareSettings,
   configOf,
   HEADER,
@@ -23,7 +24,12 @@ export const installedSettings: InstalledSettings = {
     const { 'node-label': _labels, 'node-taint': _taints, ...settings } = configOf(desired);
     const kept = Object.fromEntries(Object.entries(main).filter(([key]) => keptKeys.includes(key)));
     return {
-      config: render({ ...settings, ...kept, ...joinSettings(main, desired) }),
+      config: render({
+        ...settings,
+        ...kept,
+        ...chosenInterface(main, desired),
+        ...joinSettings(main, desired),
+      }),
       registries: rewriteRegistries(present.registries, desired),
     };
   },

@@ -1,9 +1,11 @@
+import { NETWORK_SCRIPT } from './network-command.ts';
+
 /** Always an argument vector, never a concatenated string. The runner quotes it for the remote shell. */
 export interface Command {
   readonly argv: readonly string[];
   readonly sudo?: boolean;
   /** Pass secrets here, never in `argv`. */
-  readonly stdin?: string;
+  readonly stdin?: string | AsyncIterable<Buffer>;
   /** Receives standard output as it arrives; the result's `stdout` is then empty. Throwing ends the command. */
   readonly onStdout?: (chunk: Buffer) => void;
   /** Exit codes besides 0 that are not failures. */
@@ -76,6 +78,20 @@ export function nodeStateCommand(paths: {
   const { unit, certificate, prepared, config, registries, watched } = paths;
   const argv = ['sh', '-s', '--', unit, certificate, prepared, config, registries, ...watched];
   return markReadOnly({ argv, stdin: NODE_STATE_SCRIPT, sudo: true });
+}
+
+/** Runs {@link NETWORK_SCRIPT}, which opens ports for a few seconds and leaves nothing behind. Each request is one line. */
+export function networkCommand(
+  python: string,
+  requests: AsyncIterable<string>,
+  onStdout: (chunk: Buffer) => void,
+): ReadCommand {
+  async function* input() {
+    yield Buffer.from(`${JSON.stringify(NETWORK_SCRIPT)}\n`);
+    for await (const request of requests) yield Buffer.from(request);
+  }
+  const argv = [python, '-I', '-S', '-c', 'import sys; exec(eval(sys.stdin.readline()))'];
+  return markReadOnly({ argv, stdin: input(), onStdout, sudo: true });
 }
 
 /** Properties of a unit, as `Name=value` lines (systemctl(1), `show`). */

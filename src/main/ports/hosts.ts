@@ -1,6 +1,6 @@
 import type { Duplex } from 'node:stream';
 import type { MusterError } from '../../shared/model/error.ts';
-import type { HostFacts } from '../../shared/model/facts.ts';
+import type { FactsScope, HostFacts } from '../../shared/model/facts.ts';
 import type { HostKey } from '../../shared/model/host-key.ts';
 import type { CallContext } from '../platform/call-context.ts';
 import type { Command, ReadCommand } from './commands.ts';
@@ -50,8 +50,8 @@ export interface HostReader {
    * @throws MusterError with a specific code for each kind of connection or login failure.
    */
   reader(ctx: CallContext, target: HostTarget): Promise<ReadRunner>;
-  /** Gathers all facts in one round trip, including those about `dataDirectory` if it is given. */
-  facts(ctx: CallContext, target: HostTarget, dataDirectory?: string): Promise<HostFacts>;
+  /** Gathers all facts in one round trip, including those that `scope` asks for. */
+  facts(ctx: CallContext, target: HostTarget, scope?: FactsScope): Promise<HostFacts>;
   /** Opens a stream through SSH to `port` on the host's loopback interface. */
   tunnel(ctx: CallContext, target: HostTarget, port: number): Promise<Duplex>;
 }

@@ -56,7 +56,7 @@ export function createHosts({ vault, hostKeys, decider, clock, agentSocket }: Ho
       await pool.get(ctx, target);
       return writeRunner(remote(target));
     },
-    facts: (ctx, target, dataDirectory) => gatherFacts(ctx, remote(target), dataDirectory),
+    facts: (ctx, target, scope) => gatherFacts(ctx, remote(target), scope),
     tunnel: (ctx: CallContext, target: HostTarget, port: number): Promise<Duplex> =>
       openTunnel(ctx, pool, { target, port }),
     shell: (ctx, target, size) => openShell(ctx, shells, { target, size }),

@@ -95,7 +95,7 @@ function createFindingStore(db: MusterDatabase, options: FindingStoreOptions): F
       transact(db, 'findings.replace', () => {
         db.orm.delete(findings).where(eq(findings.runId, runId)).run();
         list.forEach((finding, position) => {
-          const { subject, fact, fix, ...columns } = findingSchema.parse(finding);
+          const { subject, fact, fix, matrix, ...columns } = findingSchema.parse(finding);
           db.orm
             .insert(findings)
             .values({
@@ -104,6 +104,7 @@ function createFindingStore(db: MusterDatabase, options: FindingStoreOptions): F
               position,
               fact: options.redact(fact),
               subject: JSON.stringify(subject),
+              matrix: matrix === undefined ? null : JSON.stringify(matrix),
               fix: JSON.stringify(redactFix(fix, options.redact)),
             })
             .run();

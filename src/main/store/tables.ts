@@ -170,6 +170,7 @@ export const findings = sqliteTable(
     fact: text('fact').notNull(),
     why: text('why').notNull(),
     fix: text('fix').notNull(),
+    matrix: text('matrix'),
   },
   (table) => [primaryKey({ columns: [table.runId, table.position] })],
 );

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { fixSchema } from './fix.ts';
 
 /** A listening socket, as `ss` shows it. */
 export const listenerSchema = z.object({
@@ -43,6 +44,8 @@ export const mountSchema = z.object({
   options: z.array(z.string()),
   totalBytes: z.number(),
   freeBytes: z.number(),
+  /** Absent if the file system has no limit. */
+  freeInodes: z.number().optional(),
 });
 
 /** The actual state of the cluster's data directory on a host. */
@@ -70,7 +73,16 @@ export const hostFactsSchema = z.object({
   cpus: z.number().int(),
   memoryBytes: z.number(),
   swapBytes: z.number(),
-  addresses: z.array(z.object({ interface: z.string(), address: z.string(), prefix: z.number().int() })),
+  addresses: z.array(
+    z.object({
+      interface: z.string(),
+      address: z.string(),
+      prefix: z.number().int(),
+      mtu: z.number().int().optional(),
+    }),
+  ),
+  /** Routes to other networks, without default routes and those of pod networks. */
+  routes: z.array(z.object({ network: z.string(), interface: z.string() })).optional(),
   macAddresses: z.array(z.string()),
   defaultRoute: z.string().nullable(),
   nameservers: z.array(z.string()),
@@ -79,6 +91,8 @@ export const hostFactsSchema = z.object({
   /** The interpreter's path and version (such as `3.11.2`); null if Python is not installed. */
   python: z.object({ path: z.string(), version: z.string() }).nullable(),
   sudo: z.enum(['passwordless', 'with-password', 'denied', 'is-root']),
+  /** Why `sudo` is `denied`, with the host's own message. */
+  sudoProblem: z.object({ message: z.string(), fix: fixSchema }).optional(),
   systemd: z.boolean(),
   cgroupControllers: z.array(z.string()),
   kernelModules: z.object({ overlay: z.boolean(), brNetfilter: z.boolean() }),
@@ -91,9 +105,25 @@ export const hostFactsSchema = z.object({
   clusterData: z.array(clusterDataSchema).default([]),
   /** Absent if the host was inspected without a cluster. */
   dataDirectory: dataDirectorySchema.optional(),
+  /** The paths of the {@link FactsScope}. `realPath` has symbolic links resolved. */
+  paths: z.array(z.object({ path: z.string(), realPath: z.string(), exists: z.boolean() })).optional(),
+  /** The accounts of the scope that lack their user or their group. */
+  missingAccounts: z.array(z.string()).optional(),
+  /** The values of the kernel parameters of the scope, by name. */
+  kernelParameters: z.record(z.string(), z.string()).optional(),
   bootId: z.string(),
   uptimeSeconds: z.number(),
   /** The host's clock minus the laptop's, corrected by half the round-trip time. */
   clockSkewMs: z.number(),
 });
 export type HostFacts = z.infer<typeof hostFactsSchema>;
+
+/** What a cluster's settings need on a host, so that the facts can cover it. */
+export interface FactsScope {
+  readonly dataDirectory: string;
+  /** Absolute paths of directories and files. */
+  readonly paths: readonly string[];
+  /** Each needs a user and a group of that name. */
+  readonly accounts: readonly string[];
+  readonly kernelParameters: readonly string[];
+}

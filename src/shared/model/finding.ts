@@ -11,6 +11,14 @@ export const findingSubjectSchema = z.object({
 });
 export type FindingSubject = z.infer<typeof findingSubjectSchema>;
 
+/** The result of the network test. */
+export const networkMatrixSchema = z.object({
+  hosts: z.array(z.string()),
+  /** By source, then target: the ports that failed, and `MTU`. Null if the pair was not tested. */
+  problems: z.array(z.array(z.array(z.string()).nullable())),
+});
+export type NetworkMatrix = z.infer<typeof networkMatrixSchema>;
+
 /** The result of a check. It has the same rule number in the CLI, the app and the report. */
 export const findingSchema = z.object({
   /** Stable number of the rule, such as `F101`. */
@@ -22,5 +30,11 @@ export const findingSchema = z.object({
   /** Why it matters. */
   why: z.string(),
   fix: fixSchema,
+  /** Only one finding of a preflight has it. */
+  matrix: networkMatrixSchema.optional(),
 });
 export type Finding = z.infer<typeof findingSchema>;
+
+export function matrixIn(findings: readonly Finding[]): NetworkMatrix | undefined {
+  return findings.findLast(({ matrix }) => matrix !== undefined)?.matrix;
+}

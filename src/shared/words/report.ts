@@ -9,9 +9,11 @@ const severityNouns: Readonly<Record<Severity, readonly [one: string, many: stri
   ok: ['check passed', 'checks passed'],
 };
 
-/** For example `2 blockers, 1 warning, 30 checks passed`. */
+/** For example `2 blockers, 1 warning` or `30 checks passed`. Next to a problem, passed checks would read like a success. */
 export function findingSummary(findings: readonly Pick<Finding, 'severity'>[]): string {
-  const parts = (['block', 'warn', 'ok'] as const).flatMap((severity) => {
+  const hasProblems = findings.some(({ severity }) => severity !== 'ok');
+  const shown: readonly Severity[] = hasProblems ? ['block', 'warn'] : ['ok'];
+  const parts = shown.flatMap((severity) => {
     const amount = findings.filter((finding) => finding.severity === severity).length;
     return amount === 0 ? [] : [count(amount, ...severityNouns[severity])];
   });

@@ -103,9 +103,9 @@ describe('facts of a Rocky host with RKE2', () => {
 
   it('lists addresses without loopback and link-local ones', () => {
     expect(actual.addresses).toEqual([
-      { interface: 'ens18', address: '192.168.10.21', prefix: 24 },
-      { interface: 'ens18', address: 'fd00:10::21', prefix: 64 },
-      { interface: 'flannel.1', address: '10.42.0.0', prefix: 32 },
+      { interface: 'ens18', address: '192.168.10.21', prefix: 24, mtu: 1500 },
+      { interface: 'ens18', address: 'fd00:10::21', prefix: 64, mtu: 1500 },
+      { interface: 'flannel.1', address: '10.42.0.0', prefix: 32, mtu: 1450 },
       { interface: 'tun0', address: '10.8.0.2', prefix: 32 },
     ]);
     expect(actual.macAddresses).toEqual(['bc:24:11:5a:00:01']);
@@ -143,7 +143,7 @@ describe('facts of a Rocky host with RKE2', () => {
         version: 'v1.36.4+rke2r1',
         paths: [
           '/usr/local/bin/rke2',
-          '/etc/rancher/rke2',
+          '/etc/rancher/rke2/config.yaml',
           '/var/lib/rancher/rke2/data',
           '/etc/rancher/node/password',
         ],

@@ -171,7 +171,7 @@ describe('notes', () => {
       type: 'finding',
       finding: { rule: 'F101', severity, subject: { kind: 'node', name }, fact: 's', why: 'w', fix: [] },
     });
-    const { notes, passed } = notesOf(
+    const { notes } = notesOf(
       viewAfter([
         finding('warn', 'km7-a1'),
         finding('warn', 'km7-s1'),
@@ -188,7 +188,6 @@ describe('notes', () => {
       'F101/km7-s1',
     ]);
     expect(notes.at(-1)).toMatchObject({ subjects: ['km7-s1', 'km7-a1'] });
-    expect(passed).toBe(1);
   });
 });
 

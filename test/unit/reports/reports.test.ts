@@ -207,7 +207,7 @@ describe('the preflight', () => {
 
   it('lists blockers before warnings, and passed checks in one table', () => {
     const { markdown } = renderer.preflight(preflight([...findings, blocking]), noRedaction);
-    expect(markdown).toContain('1 blocker, 1 warning, 1 check passed.');
+    expect(markdown).toContain('1 blocker, 1 warning.');
     expect(markdown.indexOf('F101 blocker')).toBeLessThan(markdown.indexOf('F203 warning'));
     expect(markdown).toContain('### 1 check passed');
   });

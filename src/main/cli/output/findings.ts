@@ -1,4 +1,5 @@
 import type { Finding } from '../../../shared/model/finding.ts';
+import { isBlocked } from '../../../shared/rules/preflight/preflight.ts';
 import { oneLine } from '../../../shared/rules/text/plain-text.ts';
 import { fixLines } from '../../../shared/words/fixes.ts';
 import { count } from '../../../shared/words/grammar.ts';
@@ -7,7 +8,7 @@ import { findingSummary } from '../../../shared/words/report.ts';
 const labels = { block: 'BLOCKER', warn: 'warning', ok: 'passed ' } as const;
 const order = { block: 0, warn: 1, ok: 2 } as const;
 
-/** Most severe first. Identical findings on several subjects share one line. Passed checks are only counted. */
+/** Most severe first. Identical findings on several subjects share one line. Passed checks are counted, unless something blocks. */
 export function findingLines(findings: readonly Finding[]): string[] {
   const sorted = [...findings].sort(
     (a, b) => order[a.severity] - order[b.severity] || a.rule.localeCompare(b.rule),
@@ -23,7 +24,9 @@ export function findingLines(findings: readonly Finding[]): string[] {
       ...fixLines(finding.fix, 'cli').map((fix) => `          -> ${oneLine(fix)}`),
     ];
   });
-  return passed === 0 ? lines : [...lines, `  ${count(passed, 'check', 'checks')} passed.`];
+  if (passed === 0 || isBlocked(findings)) return lines;
+  const noun = problems.length === 0 ? 'check' : 'other check';
+  return [...lines, `  ${count(passed, noun, `${noun}s`)} passed.`];
 }
 
 /** Groups findings that differ only in their subject. */

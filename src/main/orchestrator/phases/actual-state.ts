@@ -1,10 +1,10 @@
 import { X509Certificate } from 'node:crypto';
-import type { Cluster } from '../../../shared/model/cluster.ts';
 import { MusterError } from '../../../shared/model/error.ts';
 import type { HostFacts } from '../../../shared/model/facts.ts';
 import type { Node } from '../../../shared/model/node.ts';
 import { dataPathsOf, traitsOf } from '../../../shared/rules/cluster/distributions.ts';
 import { type DrainPreview, previewDrain } from '../../../shared/rules/cluster/drain.ts';
+import { requiredFiles } from '../../../shared/rules/cluster/host-needs.ts';
 import { isOccupied } from '../../../shared/rules/cluster/lifecycle.ts';
 import type {
   ActualState,
@@ -135,7 +135,7 @@ async function readHost(
   let facts: HostFacts | null = null;
   try {
     facts = await factsOf(node);
-    const settings = await readSettings(ctx, node, tools);
+    const settings = await readSettings(ctx, { ...node, facts }, tools);
     const found = facts.installed.find(
       ({ distribution }) => distribution === tools.desired.cluster.distribution,
     );
@@ -160,7 +160,7 @@ export async function readSettings(
   const { units, configFile, registriesFile } = traitsOf(cluster.distribution);
   const unit = units[node.role ?? 'agent'];
   const runner = await tools.hosts.reader(ctx, targetOf(tools.desired, node));
-  const named = [...registryFiles(cluster), ...(node.role === 'server' ? policyFiles(cluster, node) : [])];
+  const named = requiredFiles(cluster, node).map(({ path }) => path);
   const command = nodeStateCommand({
     unit: `${unit}.service`,
     certificate: dataPathsOf(cluster.distribution, cluster.dataDir).kubeletCertificate,
@@ -199,19 +199,6 @@ function environmentFiles(unit: string): readonly string[] {
     `/etc/systemd/system/${unit}.service.env`,
     `/usr/local/lib/systemd/system/${unit}.env`,
   ];
-}
-
-function registryFiles({ registry }: Cluster): readonly string[] {
-  return [...new Set(Object.values(registry.configs).flatMap(({ caFile }) => caFile ?? []))];
-}
-
-/** Audit and admission files that the variables name, as keys or as arguments of the API server. */
-function policyFiles(cluster: Cluster, node: Node): readonly string[] {
-  const text = JSON.stringify({ ...cluster.variables, ...node.variables });
-  const settings = text.matchAll(
-    /(?:audit-policy-file|admission(?:-control)?-config-file)(?:":"|=)(\/[^"\\]+)"/g,
-  );
-  return [...settings].flatMap(([, path]) => path ?? []);
 }
 
 function expiryOf(pem: string): string | null {

@@ -1,5 +1,6 @@
 import { MusterError } from '../../../shared/model/error.ts';
 import type { HostFacts } from '../../../shared/model/facts.ts';
+import { factsScopeOf } from '../../../shared/rules/cluster/host-needs.ts';
 import { phaseText } from '../../../shared/words/phases.ts';
 import type { ReadOnlyPhase } from '../engine/phase.ts';
 import { playbookFinished } from '../waits/playbook-finished.ts';
@@ -49,7 +50,9 @@ export const gatherFacts: ReadOnlyPhase = {
       const { actual, cluster } = tools.desired;
       const host = actual?.nodes.get(node.id)?.host;
       const facts =
-        host?.status === 'read' ? host.facts : await tools.hosts.facts(ctx, target, cluster.dataDir);
+        host?.status === 'read'
+          ? host.facts
+          : await tools.hosts.facts(ctx, target, factsScopeOf(cluster, node));
       tools.saveFacts(node.id, facts);
       return { state: 'met', evidence: summary(facts) };
     } catch (error) {

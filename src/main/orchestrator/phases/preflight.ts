@@ -5,6 +5,7 @@ import { desiredRoleOf, type Node } from '../../../shared/model/node.ts';
 import { clusterDataOf } from '../../../shared/rules/cluster/existing-cluster.ts';
 import { isOccupied } from '../../../shared/rules/cluster/lifecycle.ts';
 import { checkUnplanned } from '../../../shared/rules/converge/check-unplanned.ts';
+import { checkNetwork } from '../../../shared/rules/network/check-network.ts';
 import { MISSING_BUNDLE_RULE } from '../../../shared/rules/preflight/bundle.ts';
 import { isInstalled } from '../../../shared/rules/preflight/installed.ts';
 import { checkLimit } from '../../../shared/rules/preflight/limit.ts';
@@ -19,6 +20,7 @@ import type { ReadOnlyPhase, ReadTools, SpareHost } from '../engine/phase.ts';
 import { HOST_UNREACHABLE, isSkipped } from '../engine/run-state.ts';
 import { compareWithActual, readActualState } from './actual-state.ts';
 import { clusterStep, targetOf } from './steps.ts';
+import { testNetwork } from './test-network.ts';
 
 const PARALLEL_HOSTS = 20;
 /** For all spare hosts together: a site can have thousands that are switched off. */
@@ -29,7 +31,7 @@ export const preflight: ReadOnlyPhase = {
   kind: 'observe',
   ...phaseText.preflight,
   id: 'preflight',
-  timeout: { seconds: 60 },
+  timeout: { seconds: 120 },
   plan: (desired) => clusterStep('preflight', `Run preflight checks for ${desired.cluster.name}`),
   verify: async (ctx, _step, tools) => {
     const { cluster, nodes, bundle } = tools.desired;
@@ -79,6 +81,7 @@ export async function checkHosts(
     ...checkPreflight(input)
       .filter(({ subject }) => subject.kind !== 'node' || !ignored.has(subject.name))
       .filter(({ rule }) => rule !== MISSING_BUNDLE_RULE || installsNodes(desired.changes)),
+    ...checkNetwork(input, await testNetwork(ctx, input, tools)),
     ...(ofRun ?? []),
     ...(await checkSpareHosts(ctx, input, tools)),
     ...(await checkInstalledNodes(ctx, input, tools, ofRun !== null)),

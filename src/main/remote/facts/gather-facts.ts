@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import type { HostFacts } from '../../../shared/model/facts.ts';
+import type { FactsScope, HostFacts } from '../../../shared/model/facts.ts';
 import type { CallContext } from '../../platform/call-context.ts';
 import { SudoError } from '../exec/command-errors.ts';
 import type { Remote } from '../exec/remote.ts';
@@ -12,20 +12,30 @@ import { PROBE_SCRIPT } from './probe.ts';
  * Gathers all facts about a host with one command. If the user cannot become root, some facts are missing and `sudo` is `denied`.
  * @throws MusterError `sudo` for a wrong sudo password.
  */
-export async function gatherFacts(ctx: CallContext, remote: Remote, dataDirectory = ''): Promise<HostFacts> {
+export async function gatherFacts(ctx: CallContext, remote: Remote, scope?: FactsScope): Promise<HostFacts> {
   const marker = `@${randomBytes(12).toString('hex')}`;
-  const { outcome, sudo } = await runProbe(ctx, remote, [marker, dataDirectory]);
-  const { startedAt, endedAt } = outcome;
-  return parseFacts(outcome.stdout, {
+  const { outcome, sudo, sudoProblem } = await runProbe(ctx, remote, [
     marker,
+    ...(scope === undefined ? [] : argumentsOf(scope)),
+  ]);
+  const { startedAt, endedAt } = outcome;
+  const facts = parseFacts(outcome.stdout, {
+    marker,
+    paths: scope?.paths,
     sudo,
     startedAt,
     endedAt,
     host: describeTarget(remote.target),
   });
+  return sudoProblem === undefined ? facts : { ...facts, sudoProblem };
+}
+
+function argumentsOf({ dataDirectory, accounts, kernelParameters, paths }: FactsScope): readonly string[] {
+  return [dataDirectory, accounts.join(' '), kernelParameters.join(' ').replaceAll('.', '/'), ...paths];
 }
 
 interface ProbeResult {
+  readonly sudoProblem?: HostFacts['sudoProblem'];
   readonly outcome: JobResult;
   readonly sudo: HostFacts['sudo'];
 }
@@ -40,6 +50,10 @@ async function runProbe(ctx: CallContext, remote: Remote, args: readonly string[
     return { outcome, sudo: outcome.sudoAsked ? 'with-password' : 'passwordless' };
   } catch (error) {
     if (!(error instanceof SudoError) || error.refusal === 'wrong-password') throw error;
-    return { outcome: await remote.run(ctx, { ...job, root: false }), sudo: 'denied' };
+    return {
+      outcome: await remote.run(ctx, { ...job, root: false }),
+      sudo: 'denied',
+      sudoProblem: { message: error.message, fix: error.fix ?? [] },
+    };
   }
 }

@@ -5,10 +5,21 @@ import {
   hostFactsSchema,
   type InstalledDistribution,
 } from '../../../shared/model/facts.ts';
+import {
+  parseAddresses,
+  parseDefaultRoute,
+  parseListeners,
+  parseMacAddresses,
+  parseNameservers,
+  parseRoutes,
+} from './parse-network.ts';
+import { parseMounts, parsePaths } from './parse-storage.ts';
 import { Sections, sharedPaths, traceOf, watchedUnits } from './probe.ts';
 
 export interface ProbeInfo {
   readonly marker: string;
+  /** The paths of the scope; absent if there was none. */
+  readonly paths?: readonly string[] | undefined;
   readonly sudo: HostFacts['sudo'];
   /** Milliseconds since the epoch, on the laptop's clock. */
   readonly startedAt: number;
@@ -46,6 +57,7 @@ export function parseFacts(stdout: string, info: ProbeInfo): HostFacts {
     memoryBytes: parseMemory(sections, 'MemTotal'),
     swapBytes: parseMemory(sections, 'SwapTotal'),
     addresses: parseAddresses(sections),
+    routes: parseRoutes(sections),
     macAddresses: parseMacAddresses(sections),
     defaultRoute: parseDefaultRoute(sections),
     nameservers: parseNameservers(sections),
@@ -62,10 +74,20 @@ export function parseFacts(stdout: string, info: ProbeInfo): HostFacts {
     installed: parseInstalled(sections),
     clusterData: parseClusterData(sections),
     ...parseDataDirectory(sections),
+    ...(info.paths !== undefined && parseScope(sections, info.paths)),
     bootId: sections.text('boot-id'),
     uptimeSeconds: numberOrZero(sections.text('uptime').split(' ')[0]),
     clockSkewMs: clockSkew(sections, info),
   } satisfies HostFacts);
+}
+
+function parseScope(sections: Sections, paths: readonly string[]): Partial<HostFacts> {
+  const parameters = sections.lines('parameters').map((line) => line.replaceAll('/', '.').split(' ', 2));
+  return {
+    paths: parsePaths(sections, paths),
+    missingAccounts: sections.lines('accounts'),
+    kernelParameters: Object.fromEntries(parameters.map(([name, value = '']) => [name, value])),
+  };
 }
 
 /** Three lines: the path, `yes` if Muster created it, and the first file in it. A file name is cut at a line break. */
@@ -173,103 +195,6 @@ export function parseDate(text: string): number | null {
 function numberOrZero(text: string | undefined): number {
   const value = Number(text === undefined || text === '' ? 0 : text);
   return Number.isFinite(value) ? value : 0;
-}
-
-/** Interfaces created by container networks. They do not identify the host. */
-const containerInterface =
-  /^(lo|veth|cali|cilium|lxc|flannel|cni|docker|br-|virbr|kube-|tunl|vxlan|nodelocaldns)/;
-
-/** Parses lines of ip(8): `2: eth0    inet 10.0.0.5/24 brd … scope global eth0 …`. */
-function parseAddresses(sections: Sections): HostFacts['addresses'] {
-  return sections.lines('addresses').flatMap((line) => {
-    const [, name, family, address, prefix] =
-      /^\d+:\s+([^\s@]+)\S*\s+(inet6?)\s+([0-9a-fA-F.:]+)(?:\/(\d+))?/.exec(line) ?? [];
-    if (name === undefined || address === undefined || name === 'lo' || / scope link\b/.test(line)) return [];
-    return [{ interface: name, address, prefix: Number(prefix ?? (family === 'inet' ? 32 : 128)) }];
-  });
-}
-
-function parseMacAddresses(sections: Sections): string[] {
-  const macs = sections.lines('links').flatMap((line) => {
-    const name = /^\d+:\s+([^\s@:]+)/.exec(line)?.[1];
-    const mac = /link\/ether\s+([0-9a-f:]{17})/i.exec(line)?.[1];
-    return name === undefined || mac === undefined || containerInterface.test(name)
-      ? []
-      : [mac.toLowerCase()];
-  });
-  return [...new Set(macs)];
-}
-
-/** The first default route, as ip(8) prints it. */
-function parseDefaultRoute(sections: Sections): string | null {
-  return (
-    sections
-      .lines('routes')
-      .find((line) => line.startsWith('default'))
-      ?.trim() ?? null
-  );
-}
-
-/** If the only name server is the stub of systemd-resolved, returns its upstream servers. */
-function parseNameservers(sections: Sections): string[] {
-  const own = nameserversIn(sections.lines('resolv'));
-  const upstream = nameserversIn(sections.lines('upstream'));
-  const onlyStub = own.length > 0 && own.every((address) => /^127\.0\.0\.5[34]$/.test(address));
-  return onlyStub && upstream.length > 0 ? upstream : own;
-}
-
-function nameserversIn(lines: readonly string[]): string[] {
-  return lines.flatMap((line) => /^\s*nameserver\s+(\S+)/.exec(line)?.[1] ?? []);
-}
-
-/** Parses lines of ss(8): `tcp LISTEN 0 128 0.0.0.0:22 0.0.0.0:* users:(("sshd",pid=1,fd=3))`. Only root sees process names. */
-function parseListeners(sections: Sections): HostFacts['listeners'] {
-  const seen = new Set<string>();
-  return sections.lines('listeners').flatMap((line) => {
-    const [kind = '', , , , local = ''] = line.trim().split(/\s+/);
-    const [, address, port] = /^(.*):(\d+)$/.exec(local) ?? [];
-    if ((kind !== 'tcp' && kind !== 'udp') || address === undefined || port === undefined) return [];
-    const name = /users:\(\("((?:[^"\\]|\\.)*)"/.exec(line)?.[1] ?? null;
-    const plain = address.replace(/%[^\]]*(?=\]?$)/, '').replace(/^\[|\]$/g, '');
-    const key = `${kind} ${plain} ${port} ${name}`;
-    if (seen.has(key)) return [];
-    seen.add(key);
-    return [{ protocol: kind, address: plain, port: Number(port), process: name }];
-  });
-}
-
-interface Space {
-  readonly totalBytes: number;
-  readonly freeBytes: number;
-}
-
-/** The file systems of the probed directories: type and options from /proc/mounts, space from df(1). */
-function parseMounts(sections: Sections): HostFacts['mounts'] {
-  const space = parseSpace(sections.lines('space'));
-  const mounts = new Map<string, HostFacts['mounts'][number]>();
-  for (const line of sections.lines('mounts')) {
-    const [source = '', path = '', type = '', options = ''] = line.split(' ').map(unescapeMount);
-    const found = space.get(path);
-    // A later mount on the same path hides the earlier one.
-    if (found !== undefined) mounts.set(path, { path, source, type, options: options.split(','), ...found });
-  }
-  return [...mounts.values()];
-}
-
-/** `Filesystem 1024-blocks Used Available Capacity Mounted on`, by mount point. */
-function parseSpace(lines: readonly string[]): ReadonlyMap<string, Space> {
-  return new Map(
-    lines.flatMap((line): [string, Space][] => {
-      const [, total, free, path] = /\s(\d+)\s+\d+\s+(-?\d+)\s+\S+%?\s+(\/.*)$/.exec(line) ?? [];
-      if (total === undefined || free === undefined || path === undefined) return [];
-      return [[path, { totalBytes: Number(total) * 1024, freeBytes: Math.max(0, Number(free)) * 1024 }]];
-    }),
-  );
-}
-
-/** The kernel writes whitespace in mount points as octal escapes (proc(5)). */
-function unescapeMount(text: string): string {
-  return text.replace(/\\([0-7]{3})/g, (_, octal: string) => String.fromCharCode(Number.parseInt(octal, 8)));
 }
 
 type DistributionName = InstalledDistribution['distribution'];

@@ -9,14 +9,16 @@ export interface Trace {
   readonly units: readonly string[];
 }
 
-/** Traces that belong to only one distribution, most significant first. */
+/** Traces that belong to only one distribution, most significant first. Other files beside `config.yaml`, such as an audit policy, are not traces. */
 export const traceOf: Readonly<Record<'rke2' | 'k3s' | 'kubeadm' | 'other', Trace>> = {
   rke2: {
     paths: [
       '/usr/local/bin/rke2',
       '/usr/bin/rke2',
       '/opt/rke2/bin/rke2',
-      '/etc/rancher/rke2',
+      '/etc/rancher/rke2/config.yaml',
+      '/etc/rancher/rke2/config.yaml.d',
+      '/etc/rancher/rke2/rke2.yaml',
       '/var/lib/rancher/rke2/data',
       '/var/lib/rancher/rke2/server/tls',
       '/usr/local/lib/systemd/system/rke2-server.service',
@@ -29,7 +31,9 @@ export const traceOf: Readonly<Record<'rke2' | 'k3s' | 'kubeadm' | 'other', Trac
       '/usr/local/bin/k3s',
       '/usr/bin/k3s',
       '/opt/bin/k3s',
-      '/etc/rancher/k3s',
+      '/etc/rancher/k3s/config.yaml',
+      '/etc/rancher/k3s/config.yaml.d',
+      '/etc/rancher/k3s/k3s.yaml',
       '/var/lib/rancher/k3s/data',
       '/var/lib/rancher/k3s/server/tls',
       '/etc/systemd/system/k3s.service',
@@ -67,7 +71,7 @@ const programPaths = [
   '/opt/bin/k3s',
 ] as const;
 
-/** Units that can interfere with a cluster or that synchronize the clock. */
+/** Units that can interfere with a cluster, synchronize the clock, or claim a virtual IP. */
 export const watchedUnits = [
   'firewalld',
   'ufw',
@@ -85,6 +89,8 @@ export const watchedUnits = [
   'iscsid',
   'docker',
   'containerd',
+  'keepalived',
+  'pacemaker',
 ] as const;
 
 /** Programs needed to install, stop and uninstall RKE2 and K3s (install.sh, killall and uninstall scripts). */
@@ -107,14 +113,18 @@ const traceUnits = Object.values(traceOf)
  * A POSIX sh script that prints a host's facts. Without root it prints fewer, and a missing program leaves its section empty.
  * Each section starts with the line `<marker> <name>`. The marker is random, so content cannot be mistaken for a section.
  * It prefers shell builtins, because starting programs is slow on small hosts. It prints once, because each write becomes an SSH packet.
- * Arguments: the marker, and optionally the cluster's data directory.
+ * Arguments: the marker, and optionally a scope: the data directory, the accounts and the kernel parameters (each separated by spaces), and the paths.
  */
 export const PROBE_SCRIPT = `
 exec 2>/dev/null
 m=$1
 data=
 named=$2
+accounts=$3 parameters=$4
 [ -n "$2" ] && data=$(realpath -m -- "$2")
+if [ $# -gt 4 ]; then shift 4; else set --; fi
+nl='
+'
 s() { printf '\\n%s %s\\n' "$m" "$1"; }
 probe() {
 s begin; date +%s%N
@@ -127,16 +137,24 @@ s cpus; nproc || grep -c '^processor' /proc/cpuinfo
 s memory; cat /proc/meminfo
 s addresses; ip -o addr show
 s links; ip -o link show
-s routes; ip -4 route show default; ip -6 route show default
+s routes; ip -4 route show; ip -6 route show
 s resolv; cat /etc/resolv.conf
 s upstream; cat /run/systemd/resolve/resolv.conf
 s mounts; cat /proc/self/mounts
-s space
+s real-paths; real=; [ $# = 0 ] || real=$(realpath -m -- "$@"); echo "$real"
+s existing; for x; do [ -e "$x" ] && echo "$x"; done
+s accounts; for x in $accounts; do id -u "$x" >/dev/null && getent group "$x" >/dev/null || echo "$x"; done
+s parameters; for x in $parameters; do read -r v <"/proc/sys/$x" && echo "$x $v"; done
 set --
-d=$data
-while [ -n "$d" ] && [ ! -d "$d" ]; do d=\${d%/*}; done
-for d in ${mountCandidates} $d; do [ -d "$d" ] && set -- "$@" "$d"; done
-df -Pk "$@"
+for d in ${mountCandidates}; do [ -d "$d" ] && set -- "$@" "$d"; done
+set -f; IFS=$nl
+for d in $data $real; do
+  while [ -n "$d" ] && [ ! -d "$d" ]; do d=\${d%/*}; done
+  [ -n "$d" ] && set -- "$@" "$d"
+done
+set +f; unset IFS
+s space; df -Pk "$@"
+s inodes; df -Pi "$@"
 s listeners; ss -H -lntup
 s python
 for p in ${pythonCandidates.join(' ')}; do
@@ -202,7 +220,7 @@ s uptime; cat /proc/uptime
 s end; date +%s%N
 s done
 }
-printf '%s\\n' "$(probe)"
+printf '%s\\n' "$(probe "$@")"
 exit 0
 `;
 

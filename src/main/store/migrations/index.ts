@@ -8,6 +8,7 @@ import { cleanups } from './0006-cleanups.ts';
 import { standardTerms } from './0007-standard-terms.ts';
 import { siteRevision } from './0008-site-revision.ts';
 import { reassignments } from './0009-reassignments.ts';
+import { networkMatrix } from './0010-network-matrix.ts';
 
 export const migrations: readonly Migration[] = [
   initial,
@@ -19,4 +20,5 @@ export const migrations: readonly Migration[] = [
   standardTerms,
   siteRevision,
   reassignments,
+  networkMatrix,
 ];

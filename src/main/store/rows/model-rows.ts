@@ -102,7 +102,8 @@ export const findingReader = rowReader({
   table: findings,
   schema: findingSchema,
   key: ['runId', 'position'],
-  json: ['subject', 'fix'],
+  json: ['subject', 'fix', 'matrix'],
+  absentWhenNull: ['matrix'],
 });
 
 /** `muster db verify` reads all of these tables. */

@@ -1,6 +1,7 @@
 import { MusterError, toWireError } from '../../../shared/model/error.ts';
 import type { Finding } from '../../../shared/model/finding.ts';
 import type { Node } from '../../../shared/model/node.ts';
+import { factsScopeOf } from '../../../shared/rules/cluster/host-needs.ts';
 import type { PreflightNode } from '../../../shared/rules/preflight/rule.ts';
 import type { Desired } from '../../orchestrator/engine/phase.ts';
 import { checkHosts } from '../../orchestrator/phases/preflight.ts';
@@ -46,7 +47,7 @@ async function collectFacts(
   const target = desired.targets.get(node.id);
   if (target === undefined) throw new Error(`no route to ${node.hostname} is known`);
   try {
-    const facts = await hosts.facts(ctx, target, desired.cluster.dataDir);
+    const facts = await hosts.facts(ctx, target, factsScopeOf(desired.cluster, node));
     return { node, facts, error: null };
   } catch (error) {
     ctx.signal.throwIfAborted();

@@ -166,7 +166,7 @@ export function previewTools(
     // Methods are copied one by one, so that the writing ones are absent at runtime and not just hidden by a type.
     hosts: {
       reader: (ctx, target) => hosts.reader(ctx, target),
-      facts: (ctx, target, dataDirectory) => hosts.facts(ctx, target, dataDirectory),
+      facts: (ctx, target, scope) => hosts.facts(ctx, target, scope),
       tunnel: (ctx, target, port) => hosts.tunnel(ctx, target, port),
     },
     bundles: {

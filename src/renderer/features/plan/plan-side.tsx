@@ -12,6 +12,7 @@ import { useKeyedState } from '../../ui/forms/use-keyed-state.ts';
 import { Mark } from '../../ui/mark.tsx';
 import { FindingNote, groupFindings } from '../../ui/notes/finding-note.tsx';
 import { FixButton } from '../../ui/notes/fix-button.tsx';
+import { NetworkMatrix } from '../../ui/notes/network-matrix.tsx';
 import { ErrorNote } from '../../ui/notes/note.tsx';
 import { ChangeOptions } from './change-options.tsx';
 import type { DryRunState } from './dry-run-verdict.ts';
@@ -29,7 +30,8 @@ export interface PlanSideProps {
 
 export function PlanSide({ plan, error, durations, votes, dryRun, onFix }: PlanSideProps) {
   const dryRunResult = dryRun?.end ?? null;
-  const findings = mergeFindings(plan?.findings ?? [], dryRunResult?.findings ?? []);
+  const checked = dryRunResult?.findings ?? [];
+  const findings = mergeFindings(plan?.findings ?? [], checked);
   const isChecked = dryRunResult !== null || plan?.changes !== undefined;
   const blocks = findings.filter(({ severity }) => severity === 'block').length;
   const words = text.plan;
@@ -61,6 +63,7 @@ export function PlanSide({ plan, error, durations, votes, dryRun, onFix }: PlanS
           })}
         </section>
       )}
+      <NetworkMatrix findings={checked} />
       <Votes rows={votes} />
       <Estimate plan={plan} durations={durations} />
     </>

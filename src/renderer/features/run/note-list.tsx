@@ -9,6 +9,7 @@ import { Mark } from '../../ui/mark.tsx';
 import { FindingNote, groupFindings } from '../../ui/notes/finding-note.tsx';
 import { FixButton } from '../../ui/notes/fix-button.tsx';
 import { Message } from '../../ui/notes/message.tsx';
+import { NetworkMatrix } from '../../ui/notes/network-matrix.tsx';
 import { ErrorBody, Note, type NoteProps } from '../../ui/notes/note.tsx';
 import { isResumable } from './run-header.tsx';
 
@@ -31,8 +32,7 @@ const notableStatuses: ReadonlySet<StepStatus> = new Set([
 
 interface RunNotes {
   readonly notes: readonly RunNote[];
-  /** Passed checks are counted, not listed. */
-  readonly passed: number;
+  readonly findings: readonly Finding[];
 }
 
 /** Sorts notes by failures, blocking findings, waits and warnings, then by row. */
@@ -61,7 +61,7 @@ export function notesOf({ snapshot }: RunView): RunNotes {
   const notes = [...steps, ...findings]
     .toSorted((a, b) => a.weight - b.weight || a.row - b.row)
     .map(({ note }) => note);
-  return { notes, passed: snapshot.findings.filter(({ severity }) => severity === 'ok').length };
+  return { notes, findings: snapshot.findings };
 }
 
 /** This many notes are expanded; the rest take one line each. */
@@ -78,7 +78,9 @@ export interface NoteListProps {
 }
 
 export function NoteList({ run, runNotes, open, onOpen, onFix }: NoteListProps) {
-  const { notes, passed } = runNotes;
+  const { notes, findings } = runNotes;
+  // Next to a problem, a count of passed checks reads like a success.
+  const passed = notes.length === 0 ? findings.length : 0;
   return (
     <>
       <div className="notes-head">
@@ -96,6 +98,7 @@ export function NoteList({ run, runNotes, open, onOpen, onFix }: NoteListProps) 
           index < OPEN_LIMIT ? {} : { collapsed: !isOpen, onToggle: () => onOpen(isOpen ? null : note.id) };
         return <NoteItem key={note.id} note={note} run={run} collapse={collapse} onFix={onFix} />;
       })}
+      <NetworkMatrix findings={findings} />
       {passed === 0 ? null : (
         <p className="row small muted">
           <Mark name="unchanged" size={16} label="" /> {text.run.checksPassed(passed)}

@@ -100,7 +100,7 @@ function RunSummary({ run: { snapshot } }: { readonly run: RunView }) {
 
 function deriveRun(run: RunView | null) {
   if (run === null)
-    return { matrix: null, runNotes: { notes: [], passed: 0 }, counts: new Map<MarkName, number>() };
+    return { matrix: null, runNotes: { notes: [], findings: [] }, counts: new Map<MarkName, number>() };
   const matrix = matrixOf(run.snapshot);
   return { matrix, runNotes: notesOf(run), counts: markCounts(matrix) };
 }

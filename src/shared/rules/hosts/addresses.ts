@@ -122,3 +122,8 @@ const unroutable = [
 export function isUnroutable(address: Address): boolean {
   return unroutable.some((network) => contains(network, address));
 }
+
+/** Whether a pod network created this interface. Docker and libvirt bridges do not count: their networks can collide with the cluster's. */
+export function isPodInterface(name: string): boolean {
+  return /^(?:cali|cilium|lxc|flannel|cni|kube-|tunl|vxlan|nodelocaldns)/.test(name);
+}

@@ -1,5 +1,6 @@
 import { type PortNeed, portsOf } from '../cluster/ports.ts';
 import { normalizeAddress } from '../hosts/addresses.ts';
+import { LISTENER_NAME } from '../network/plan-probes.ts';
 import { block, hostRule, type InspectedNode, isOwnInstall, type Rule, warn } from './rule.ts';
 import { serviceName } from './system.ts';
 
@@ -24,7 +25,9 @@ const freePorts = hostRule({
     if (node.role === null || isOwnInstall(host, input)) return null;
     const { distribution, cni } = input.cluster;
     const needs = portsOf({ distribution, role: node.role, cni }).filter((need) => need.mustBeFree);
-    const taken = facts.listeners.filter((listener) => needs.some((need) => usesPort(listener, need)));
+    const taken = facts.listeners.filter(
+      (listener) => listener.process !== LISTENER_NAME && needs.some((need) => usesPort(listener, need)),
+    );
     const listed = [...new Set(taken.map(describe))];
     return listed.length === 0
       ? null

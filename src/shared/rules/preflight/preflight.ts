@@ -1,11 +1,14 @@
 import type { Finding } from '../../model/finding.ts';
 import { bundleRules } from './bundle.ts';
 import { clockRules } from './clocks.ts';
+import { directoryRules } from './directories.ts';
 import { identityRules } from './identity.ts';
 import { leftoverRules } from './installed.ts';
 import { membershipRules } from './membership.ts';
 import { networkRules } from './network.ts';
+import { prerequisiteRules } from './prerequisites.ts';
 import { resourceRules } from './resources.ts';
+import { routingRules } from './routing.ts';
 import { clusterSubject, findingOf, inspectedNodes, type PreflightInput, type Rule } from './rule.ts';
 import { accessRules, systemRules } from './system.ts';
 import { topologyRules } from './topology.ts';
@@ -15,7 +18,10 @@ export const preflightRules: readonly Rule[] = [
   ...accessRules,
   ...systemRules,
   ...resourceRules,
+  ...directoryRules,
   ...networkRules,
+  ...routingRules,
+  ...prerequisiteRules,
   ...clockRules,
   ...identityRules,
   ...leftoverRules,

@@ -2,7 +2,6 @@ import type { Cluster } from '../../model/cluster.ts';
 import type { HostFacts } from '../../model/facts.ts';
 import { count } from '../../words/grammar.ts';
 import { gib } from '../../words/units.ts';
-import { bundleBytes } from '../cluster/bundle-needs.ts';
 import {
   hardwareShortfalls,
   minimumFreeDiskBytes,
@@ -10,18 +9,10 @@ import {
   traitsOf,
 } from '../cluster/distributions.ts';
 import { dataDirProblem } from '../site/data-dir.ts';
+import { mountOf } from './directories.ts';
 import { block, hostRule, isOwnInstall, type Rule, warn } from './rule.ts';
 
 type Mount = HostFacts['mounts'][number];
-
-/** The mount that contains a path: the one with the longest matching prefix. */
-export function mountOf(facts: HostFacts, path: string): Mount | null {
-  const above = facts.mounts.filter((mount) => {
-    const root = mount.path.endsWith('/') ? mount.path : `${mount.path}/`;
-    return path === mount.path || path.startsWith(root);
-  });
-  return above.toSorted((a, b) => b.path.length - a.path.length)[0] ?? null;
-}
 
 /** The data directory may be a symbolic link to another file system. */
 function dataMountOf(facts: HostFacts, { dataDir }: Cluster): Mount | null {
@@ -72,33 +63,10 @@ const disk = hostRule({
   checkHost: (host, input) => {
     const mount = dataMountOf(host.facts, input.cluster);
     if (mount === null || isOwnInstall(host, input)) return null;
-    const { architecture } = host.facts;
-    const bundle = input.bundle === null ? 0 : bundleBytes(input.bundle, architecture);
     const free = `only ${gib(mount.freeBytes)} is free on ${mount.path}`;
-    if (mount.freeBytes < bundle) {
-      return block(
-        `${free}, but the bundle alone needs ${gib(bundle)}`,
-        `Free up space on ${mount.path}, or set dataDir to a larger disk.`,
-      );
-    }
     if (mount.freeBytes >= minimumFreeDiskBytes) return null;
     const fix = `Provide at least ${gib(minimumFreeDiskBytes)} for ${input.cluster.dataDir} (recommended: ${gib(recommendedDiskBytes)}).`;
     return warn(free, fix);
-  },
-});
-
-const executable = hostRule({
-  number: 'F123',
-  title: 'Programs can run from the data directory',
-  why: 'RKE2 and K3s unpack their programs into the data directory and run them there.',
-  checkHost: ({ facts }, { cluster }) => {
-    const mount = dataMountOf(facts, cluster);
-    return mount?.options.includes('noexec')
-      ? block(
-          `${mount.path} is mounted noexec`,
-          `Mount ${mount.path} without noexec, or set dataDir to another file system.`,
-        )
-      : null;
   },
 });
 
@@ -164,12 +132,4 @@ const rootOnly = hostRule({
   },
 });
 
-export const resourceRules: readonly Rule[] = [
-  cpus,
-  memory,
-  disk,
-  executable,
-  localDisk,
-  ownDirectory,
-  rootOnly,
-];
+export const resourceRules: readonly Rule[] = [cpus, memory, disk, localDisk, ownDirectory, rootOnly];

@@ -20,14 +20,15 @@ const sudo = hostRule({
   number: 'F102',
   title: 'The login has root access',
   why: 'The install writes to /etc, /usr/local and /var/lib.',
-  checkHost: ({ facts }) =>
-    facts.sudo === 'denied'
+  checkHost: ({ facts: { sudo: access, sudoProblem } }) => {
+    if (access !== 'denied') return null;
+    return sudoProblem === undefined
       ? block(
           'sudo is denied for this user',
           'Give the user sudo rights on the host, or use another login in the site file.',
-          'If sudo asks for a password, add sudoPassword to the login.',
         )
-      : null,
+      : block(sudoProblem.message.replace(/\.$/, ''), ...sudoProblem.fix);
+  },
 });
 
 function checkPython({ facts }: InspectedNode): Violation | null {

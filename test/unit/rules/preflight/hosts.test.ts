@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { HostFacts, InstalledDistribution } from '../../../../src/shared/model/facts.ts';
-import { mountOf } from '../../../../src/shared/rules/preflight/resources.ts';
+import { mountOf } from '../../../../src/shared/rules/preflight/directories.ts';
 import { sampleFacts } from '../../../support/site-samples.ts';
 import {
   findingsOf,
@@ -53,7 +53,15 @@ describe('host rules', () => {
     ['one processor', { cpus: 1 }, ['F120 warn server-1']],
     ['1 GiB of memory', { memoryBytes: gib }, ['F121 warn server-1']],
     ['3.8 GiB, a "4 GB" host', { memoryBytes: 3.8 * gib }, []],
-    ['swap', { swapBytes: 4 * gib }, []],
+    ['swap', { swapBytes: 4 * gib }, ['F163 warn server-1']],
+    ['no known file systems', { mounts: [] }, ['F129 warn server-1']],
+    [
+      'a route that includes the pod network',
+      { routes: [{ network: '10.0.0.0/8', interface: 'eth0' }] },
+      ['F138 warn server-1'],
+    ],
+    ['a name server in the service network', { nameservers: ['10.43.0.53'] }, ['F138 block server-1']],
+    ['the listeners of another check', { listeners: [listener(6443, 'muster-net-test')] }, []],
     ['no default route', { defaultRoute: null }, ['F131 block server-1']],
     [
       'another address',
@@ -103,7 +111,9 @@ describe('disks', () => {
 
   it.each<[string, Partial<typeof goodMount>, string[]]>([
     ['10 GiB free', { freeBytes: 10 * gib }, ['F122 warn server-1']],
-    ['less than the bundle', { freeBytes: gib }, ['F122 block server-1']],
+    ['less than the bundle', { freeBytes: gib }, ['F122 warn server-1', 'F128 block server-1']],
+    ['few inodes', { freeInodes: 50_000 }, ['F128 warn server-1']],
+    ['exFAT', { type: 'exfat' }, ['F127 block server-1']],
     ['noexec', { options: ['rw', 'noexec'] }, ['F123 block server-1']],
     ['NFS', { type: 'nfs4', source: 'nas:/x' }, ['F124 block server-1']],
     ['an SD card', { source: '/dev/mmcblk0p2' }, ['F124 warn server-1']],
@@ -125,13 +135,12 @@ describe('disks', () => {
     expect(problems(withFirst({ facts: { dataDirectory } }, { cluster }))).toEqual(expected);
   });
 
-  it('checks only the disk of the data directory', () => {
-    const mounts = [
-      { ...goodMount, freeBytes: 0, options: ['noexec'] },
-      { ...goodMount, path: '/data' },
-    ];
-    const cluster = goodCluster({ dataDir: '/data/rke2' });
-    expect(problems(withFirst({ facts: { mounts } }, { cluster }))).toEqual([]);
+  it('accepts a read-only /usr for RKE2, which then installs to /opt, but not for K3s', () => {
+    const facts = { mounts: [goodMount, { ...goodMount, path: '/usr', options: ['ro'] }] };
+    expect(findingsOf(withFirst({ facts }), 'F127')).toEqual([]);
+    expect(
+      findingsOf(withFirst({ facts }, { cluster: goodCluster({ distribution: 'k3s' }) }), 'F127'),
+    ).toHaveLength(1);
   });
 
   it('skips the free space check on an installed node', () => {
@@ -142,9 +151,30 @@ describe('disks', () => {
   it('reports the free and the required space', () => {
     const [finding] = findingsOf(
       withFirst({ facts: { mounts: [{ ...goodMount, freeBytes: 1.25 * gib }] } }),
-      'F122',
+      'F128',
     );
-    expect(finding?.fact).toBe('only 1.3 GiB is free on /, but the bundle alone needs 2 GiB');
+    expect(finding?.fact).toBe(
+      '/ has 1280 MiB free, but the install needs 4126 MiB for /var/lib/rancher/rke2/agent/images and /var/lib/muster',
+    );
+  });
+});
+
+describe('the networks of the hosts', () => {
+  it.each([
+    ['IPv6 only', 'fd42::/56'],
+    ['dual-stack', '10.42.0.0/16,fd42::/56'],
+  ])('block a pod network that is %s on IPv4 hosts', (_, clusterCidr) => {
+    expect(findingsOf(goodInput({ cluster: goodCluster({ clusterCidr }) }), 'F139')).toHaveLength(4);
+  });
+
+  it('warn about different MTUs', () => {
+    const withMtu = (position: number, mtu: number) =>
+      goodHost(position, {
+        facts: { addresses: [{ interface: 'eth0', address: `192.168.7.${position}`, prefix: 24, mtu }] },
+      });
+    expect(problems(goodInput({ nodes: [withMtu(1, 9000), withMtu(2, 9000), withMtu(3, 1500)] }))).toEqual([
+      'F156 warn server-3',
+    ]);
   });
 });
 

@@ -3,6 +3,7 @@ import type { Cluster } from '../../../../src/shared/model/cluster.ts';
 import type { HostFacts } from '../../../../src/shared/model/facts.ts';
 import type { Finding } from '../../../../src/shared/model/finding.ts';
 import type { Node } from '../../../../src/shared/model/node.ts';
+import { factsScopeOf } from '../../../../src/shared/rules/cluster/host-needs.ts';
 import { checkPreflight } from '../../../../src/shared/rules/preflight/preflight.ts';
 import type { PreflightInput, PreflightNode } from '../../../../src/shared/rules/preflight/rule.ts';
 import { sampleBundle, sampleCluster, sampleFacts, sampleNode } from '../../../support/site-samples.ts';
@@ -19,6 +20,18 @@ export const goodMount: HostFacts['mounts'][number] = {
   freeBytes: 150 * gib,
 };
 
+/** Every path of any distribution and data directory that the tests use. None is a link. */
+function pathsOf(cluster: Cluster, node: Node): NonNullable<HostFacts['paths']> {
+  const clusters = [
+    cluster,
+    { ...cluster, dataDir: '/data/rke2' },
+    { ...cluster, distribution: 'k3s' as const },
+  ];
+  return clusters
+    .flatMap((each) => factsScopeOf(each, node).paths)
+    .map((path) => ({ path, realPath: path, exists: true }));
+}
+
 /** A host that passes all checks. Each position has its own IDs and addresses. */
 export function goodHost(
   position: number,
@@ -26,8 +39,10 @@ export function goodHost(
 ): PreflightNode {
   const hostname = position <= 3 ? `server-${position}` : `agent-${position}`;
   const address = `192.168.7.${position}`;
+  const node = sampleNode(hostname, address, { isInitial: position === 1, ...changes.node });
   const facts = sampleFacts({
     hostname,
+    paths: pathsOf(goodCluster(), node),
     machineId: String(position).padStart(32, '0'),
     macAddresses: [`02:00:00:00:00:0${position}`],
     addresses: [
@@ -37,7 +52,6 @@ export function goodHost(
     mounts: [goodMount],
     ...changes.facts,
   });
-  const node = sampleNode(hostname, address, { isInitial: position === 1, ...changes.node });
   return { node, facts, error: null };
 }
 

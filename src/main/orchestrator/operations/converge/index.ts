@@ -1,4 +1,5 @@
 import { install as declaration } from '../../../../shared/operations/install.ts';
+import { factsScopeOf } from '../../../../shared/rules/cluster/host-needs.ts';
 import { isBootstrapped } from '../../../../shared/rules/cluster/lifecycle.ts';
 import type { Operation } from '../../engine/phase.ts';
 import { compareWithActual, readActualState } from '../../phases/actual-state.ts';
@@ -37,7 +38,7 @@ export const install: Operation = {
     if (!isBootstrapped(desired.cluster)) return null;
     ctx.progress({ text: `Comparing ${desired.cluster.name} with its hosts` });
     const actual = await readActualState(ctx, tools, (node) =>
-      hosts.facts(ctx, targetOf(desired, node), desired.cluster.dataDir),
+      hosts.facts(ctx, targetOf(desired, node), factsScopeOf(desired.cluster, node)),
     );
     return compareWithActual(ctx, actual, tools);
   },

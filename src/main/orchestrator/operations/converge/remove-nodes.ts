@@ -3,6 +3,7 @@ import { MusterError } from '../../../../shared/model/error.ts';
 import { commandStep } from '../../../../shared/model/fix.ts';
 import type { StepId } from '../../../../shared/model/ids.ts';
 import { desiredRoleOf, type Node } from '../../../../shared/model/node.ts';
+import { factsScopeOf } from '../../../../shared/rules/cluster/host-needs.ts';
 import { customLabels } from '../../../../shared/rules/cluster/labels.ts';
 import { isOccupied } from '../../../../shared/rules/cluster/lifecycle.ts';
 import { type Stage, stageOf } from '../../../../shared/rules/converge/plan-changes.ts';
@@ -213,7 +214,7 @@ async function uninstall(
   // Later phases decide from the facts whether the host has the cluster's data.
   tools.saveFacts(
     node.id,
-    await tools.hosts.facts(ctx, targetOf(tools.desired, node), tools.desired.cluster.dataDir),
+    await tools.hosts.facts(ctx, targetOf(tools.desired, node), factsScopeOf(tools.desired.cluster, node)),
   );
 }
 
@@ -279,7 +280,7 @@ async function reinstall(ctx: CallContext, step: Step, tools: WriteTools): Promi
   const node = nodeOf(step);
   tools.saveFacts(
     node.id,
-    await tools.hosts.facts(ctx, targetOf(tools.desired, node), tools.desired.cluster.dataDir),
+    await tools.hosts.facts(ctx, targetOf(tools.desired, node), factsScopeOf(tools.desired.cluster, node)),
   );
   await uploadBundle(ctx, step, tools);
   requireApplied(await runPlaybook(ctx, [step], tools, { playbook: 'prepare_hosts' }));

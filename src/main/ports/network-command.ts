@@ -1,0 +1,181 @@
+import { LISTENER_NAME } from '../../shared/rules/network/plan-probes.ts';
+
+/** Sent to a host before the test. */
+export interface ListenRequest {
+  readonly address: string;
+  readonly ports: readonly (readonly [protocol: 'tcp' | 'udp', port: number])[];
+}
+
+/** Sent to a host once all hosts are listening. */
+export interface ProbeRequest {
+  /** The MTU is 0 if it is not to be tested. */
+  readonly probes: readonly (readonly [
+    protocol: 'tcp' | 'udp',
+    address: string,
+    port: number,
+    mtu: number,
+  ])[];
+  readonly names: readonly string[];
+  /** None, or the API address. */
+  readonly api: readonly (readonly [name: string, port: number])[];
+}
+
+/**
+ * The listener and client of the network test, for Python 3.6 or newer. It writes no file, and imports only built-in modules, because
+ * the others would triple its start time. The requests are JSON without `true`, `false` and `null`, which is also valid Python.
+ *
+ * It reads a {@link ListenRequest} and prints `ready PORT/PROTOCOL…`. It reads a {@link ProbeRequest} and prints `probe INDEX OUTCOME`,
+ * `name INDEX ADDRESS…`, `api OUTCOME ADDRESS…` and `done`. It listens until its input ends, and never longer than a minute.
+ */
+export const NETWORK_SCRIPT = `
+import _signal, _socket as net, _thread, errno, posix, select, time
+_signal.alarm(60)
+TIMEOUT, RESEND, LOOKUP = 5, 0.5, 1.5
+poll, handlers, pending, answers = select.poll(), {}, {}, []
+with open('/proc/self/comm', 'w') as comm:
+    comm.write('${LISTENER_NAME}')
+
+def say(*words):
+    print(*words, flush=True)
+
+def new_socket(protocol, address):
+    sock = net.socket(net.AF_INET6 if ':' in address else net.AF_INET, net.SOCK_STREAM if protocol == 'tcp' else net.SOCK_DGRAM)
+    sock.setblocking(False)
+    return sock
+
+def watch(sock, events, handler):
+    handlers[sock.fileno()] = lambda: handler(sock)
+    poll.register(sock, events)
+
+def outcome_of(code):
+    return {0: 'open', errno.ECONNREFUSED: 'refused', errno.ETIMEDOUT: 'timeout'}.get(code, 'unreachable')
+
+def accept(sock):
+    posix.close(sock._accept()[0])
+
+def echo(sock):
+    data, sender = sock.recvfrom(1)
+    sock.sendto(data, sender)
+
+def listen(address, protocol, port):
+    sock = new_socket(protocol, address)
+    if protocol == 'tcp':
+        sock.setsockopt(net.SOL_SOCKET, net.SO_REUSEADDR, 1)
+        sock.bind(('', port))
+        sock.listen(1024)
+    else:
+        sock.bind((address, port))
+    watch(sock, select.POLLIN, accept if protocol == 'tcp' else echo)
+
+def finish(sock, outcome):
+    answers.append(('probe', pending.pop(sock)['index'], outcome))
+    poll.unregister(sock)
+    del handlers[sock.fileno()]
+    sock.close()
+
+def send(sock):
+    try:
+        sock.send(b's')
+        sock.send(b'L' * pending[sock]['size'])
+    except OSError as error:
+        if error.errno not in (errno.EMSGSIZE, errno.EAGAIN, errno.ENOBUFS):
+            finish(sock, outcome_of(error.errno))
+
+def receive(sock):
+    try:
+        if sock.recv(1) == b'L':
+            finish(sock, 'open')
+        else:
+            pending[sock]['otherwise'] = 'too-large'
+    except OSError as error:
+        if error.errno not in (errno.EMSGSIZE, errno.EAGAIN):
+            finish(sock, outcome_of(error.errno))
+
+def probe(index, protocol, address, port, mtu):
+    sock, ipv6 = new_socket(protocol, address), ':' in address
+    size = max(1, min(mtu, 65535) - (48 if ipv6 else 28))
+    pending[sock] = {'index': index, 'size': size, 'otherwise': 'timeout'}
+    if protocol == 'tcp':
+        watch(sock, select.POLLOUT, lambda sock: finish(sock, outcome_of(sock.getsockopt(net.SOL_SOCKET, net.SO_ERROR))))
+    else:
+        # IP_MTU_DISCOVER and IPV6_MTU_DISCOVER with PMTUDISC_DO: never fragment.
+        sock.setsockopt(*((41, 23, 2) if ipv6 else (0, 10, 2)))
+        watch(sock, select.POLLIN, receive)
+    code = sock.connect_ex((address.encode(), port))
+    if code not in (0, errno.EINPROGRESS):
+        finish(sock, outcome_of(code))
+
+def resolve(name):
+    try:
+        return sorted({found[4][0] for found in net.getaddrinfo(name.encode(), None, 0, net.SOCK_STREAM)})
+    except OSError:
+        return []
+
+def look_up(names):
+    for index, name in enumerate(names):
+        answers.append(('name', index, *resolve(name)))
+
+def ask(address, port):
+    sock = new_socket('tcp', address)
+    sock.settimeout(TIMEOUT - 1)
+    try:
+        sock.connect((address.encode(), port))
+    except OSError as error:
+        return outcome_of(error.errno or errno.ETIMEDOUT)
+    try:
+        sock.settimeout(1)
+        sock.send(b'GET / HTTP/1.0\\r\\n\\r\\n')
+        return 'in-use' if sock.recv(1) else 'open'
+    except OSError:
+        return 'open'
+
+def check_api(name, port, state):
+    addresses = resolve(name)
+    state[:] = ['timeout' if addresses else 'unresolved'] + addresses
+    outcomes = [ask(address, port) for address in addresses[:1]]
+    state[:1] = outcomes or state[:1]
+
+def in_thread(work, *arguments):
+    running = [True]
+    _thread.start_new_thread(lambda: (work(*arguments), running.clear()), ())
+    return running
+
+def serve(milliseconds):
+    for descriptor, _ in poll.poll(milliseconds):
+        try:
+            handlers.get(descriptor, int)()
+        except OSError:
+            pass
+
+request = eval(sys.stdin.readline())
+bound = []
+for protocol, port in request['ports']:
+    try:
+        listen(request['address'], protocol, port)
+        bound.append('%d/%s' % (port, protocol))
+    except OSError:
+        pass
+say('ready', *bound)
+request = eval(sys.stdin.readline() or 'sys.exit()')
+watch(sys.stdin, select.POLLIN, lambda _: posix._exit(0))
+started, sent, api = time.monotonic(), 0, ['unresolved']
+looking = in_thread(look_up, request['names'])
+asking = request['api'] and in_thread(check_api, *request['api'][0], api)
+for index, each in enumerate(request['probes']):
+    probe(index, *each)
+while True:
+    elapsed = time.monotonic() - started
+    for sock in list(pending) if elapsed >= sent else ():
+        if elapsed > TIMEOUT:
+            finish(sock, pending[sock]['otherwise'])
+        elif sock.type & 0xf == net.SOCK_DGRAM:
+            send(sock)
+    sent = elapsed + RESEND if elapsed >= sent else sent
+    if not (pending or looking and elapsed < LOOKUP or asking and elapsed < 2 * TIMEOUT):
+        break
+    serve(20)
+lines = list(answers) + [('api', *api) for _ in request['api']] + [('done',)]
+say('\\n'.join(' '.join(map(str, line)) for line in lines))
+while True:
+    serve(None)
+`;

@@ -1,0 +1,129 @@
+import type { Finding } from '../../model/finding.ts';
+import { traitsOf } from '../cluster/distributions.ts';
+import { clusterDataOf } from '../cluster/existing-cluster.ts';
+import { contains, normalizeAddress, parseAddress, parseNetwork } from '../hosts/addresses.ts';
+import {
+  block,
+  findingOf,
+  type InspectedNode,
+  inspectedNodes,
+  nodeSubject,
+  type PreflightInput,
+  type Violation,
+  warn,
+} from '../preflight/rule.ts';
+import type { HostResult } from './plan-probes.ts';
+
+const rule = {
+  number: 'F153',
+  why: 'All nodes except the initial server join through this address.',
+} as const;
+
+/** Services that may claim a virtual IP once the API is up. */
+const claimingServices = ['keepalived', 'pacemaker'];
+
+/** Checks what each joining node finds at the cluster's API address. Pure. */
+export function checkApiAddress(input: PreflightInput, tested: readonly HostResult[]): readonly Finding[] {
+  return tested.flatMap(({ host, api }) => {
+    const violation = api === null ? null : problemOf(api, input);
+    if (violation === null) return [];
+    // The initial server does not need the address, and a cluster of one node never does.
+    const isHarmless = host.node.isInitial && api?.outcome !== 'in-use';
+    const isReportedByOthers =
+      isHarmless && tested.some((other) => other.host !== host && other.api !== null);
+    if (isReportedByOthers) return [];
+    const severity = isHarmless ? 'warn' : violation.severity;
+    return [findingOf(rule, { ...violation, severity, subject: nodeSubject(host.node) })];
+  });
+}
+
+function problemOf(
+  { outcome, addresses }: NonNullable<HostResult['api']>,
+  input: PreflightInput,
+): Violation | null {
+  const { apiAddress } = input.cluster;
+  const owner = ownerOf(addresses, input);
+  // The test of the ports covers a server's own address.
+  if (owner?.node.role === 'server') return null;
+  if (owner !== undefined && outcome !== 'open' && outcome !== 'in-use')
+    return block(
+      `apiAddress ${apiAddress} belongs to the agent ${owner.node.hostname}`,
+      'Set apiAddress to a server, a virtual IP or a load balancer.',
+    );
+  if (outcome === 'unresolved')
+    return block(
+      `it cannot resolve apiAddress ${apiAddress}`,
+      'Add the name to DNS or to /etc/hosts on the host, or set apiAddress to an IP address.',
+    );
+  return checkAnswer({ outcome, addresses }, input);
+}
+
+function checkAnswer(
+  { outcome, addresses }: NonNullable<HostResult['api']>,
+  input: PreflightInput,
+): Violation | null {
+  const { apiAddress, distribution, name } = input.cluster;
+  const hosts = inspectedNodes(input);
+  const endpoint = `apiAddress ${apiAddress}, port ${traitsOf(distribution).supervisorPort}`;
+  // A host that could not be inspected may be running the cluster.
+  const mayExist =
+    hosts.length < input.nodes.length ||
+    hosts.some(({ facts }) => clusterDataOf(distribution, facts) !== null);
+  if (outcome === 'in-use' && !mayExist)
+    return block(
+      `another cluster or service answers at ${endpoint}`,
+      `Choose an address that only ${name} uses, or point the load balancer to its servers.`,
+    );
+  if (outcome === 'in-use' || outcome === 'open') return null;
+  if (outcome === 'refused')
+    return warn(
+      `a machine has ${endpoint}, but rejects connections`,
+      'If it is a load balancer, make it forward this port to the servers. Otherwise, choose another address.',
+    );
+  return unclaimed(
+    endpoint,
+    addresses,
+    hosts.filter(({ node }) => node.role === 'server'),
+  );
+}
+
+/** Muster adds the names of all nodes to /etc/hosts, so they need not resolve yet. */
+function ownerOf(addresses: readonly string[], input: PreflightInput) {
+  return input.nodes.find(
+    ({ node, facts }) =>
+      node.hostname === input.cluster.apiAddress ||
+      [node.internalIp, ...(facts?.addresses ?? []).map(({ address }) => address)].some((address) =>
+        addresses.includes(normalizeAddress(address) ?? ''),
+      ),
+  );
+}
+
+function unclaimed(
+  endpoint: string,
+  addresses: readonly string[],
+  servers: readonly InspectedNode[],
+): Violation {
+  const fact = `nothing answers at ${endpoint}`;
+  const claimer = servers
+    .flatMap(({ facts }) => facts.activeServices)
+    .find((name) => claimingServices.includes(name));
+  if (claimer !== undefined)
+    return warn(fact, `Check that ${claimer} claims the address once the initial server is running.`);
+  const subnets = servers.flatMap(({ facts }) =>
+    facts.addresses.flatMap(({ address, prefix }) => parseNetwork(`${address}/${prefix}`) ?? []),
+  );
+  const isLocal = addresses
+    .flatMap((text) => parseAddress(text) ?? [])
+    .some((address) => subnets.some((subnet) => contains(subnet, address)));
+  // Some load balancers drop connections until they have a healthy backend.
+  return isLocal
+    ? block(
+        `${fact}, and no server runs keepalived or pacemaker to claim it`,
+        'Set up the load balancer or the virtual IP first.',
+        'Or install without apiAddress, and add it once the address answers.',
+      )
+    : warn(
+        `${fact}, which is outside the subnets of the servers`,
+        'Check the address. It works only if a load balancer has it and answers once the initial server is running.',
+      );
+}

@@ -1,0 +1,158 @@
+import type { Finding, NetworkMatrix } from '../../model/finding.ts';
+import { count } from '../../words/grammar.ts';
+import { normalizeAddress } from '../hosts/addresses.ts';
+import {
+  block,
+  clusterSubject,
+  findingOf,
+  type InspectedNode,
+  nodeSubject,
+  type PreflightInput,
+  warn,
+} from '../preflight/rule.ts';
+import { serviceName } from '../preflight/system.ts';
+import { checkApiAddress } from './check-api-address.ts';
+import {
+  FULL_MATRIX_HOSTS,
+  type HostResult,
+  type NetworkResult,
+  type ProbeOutcome,
+  portName,
+} from './plan-probes.ts';
+
+const rules = {
+  ports: {
+    number: 'F150',
+    why: 'A node that cannot reach these ports hangs while it joins, or its pods cannot reach other nodes.',
+  },
+  mtu: {
+    number: 'F151',
+    why: 'The pod network uses the full MTU. Small requests would work, and large ones would hang.',
+  },
+  names: { number: 'F152', why: 'Programs that contact a node by name would reach another machine.' },
+  untested: { number: 'F154', why: 'A firewall on this host would be noticed only during the install.' },
+} as const;
+
+type Result = HostResult['probes'][number];
+
+/** Turns the results of the network test into findings. The first one carries the matrix. Pure. */
+export function checkNetwork(input: PreflightInput, { tested, untested }: NetworkResult): readonly Finding[] {
+  // A host that dropped out has closed its ports.
+  const results = tested
+    .flatMap(({ probes }) => probes)
+    .filter(({ to }) => !untested.some(({ host }) => host === to));
+  const byTarget = [...Map.groupBy(results, ({ to }) => to)];
+  const closed = byTarget.flatMap(([host, probes]) => checkPorts(host, probes));
+  const notChecked = untested.map(({ host, reason }) =>
+    findingOf(rules.untested, {
+      ...warn(`its network was not checked, because ${reason}`, 'Check the host, then run the check again.'),
+      subject: nodeSubject(host.node),
+    }),
+  );
+  const isOpen = closed.length + notChecked.length === 0 && results.length > 0;
+  const [first, ...others] = [
+    ...closed,
+    ...(isOpen ? [passed(input, results.length)] : []),
+    ...notChecked,
+    ...byTarget.flatMap(([host, probes]) => checkMtu(host, probes)),
+    ...tested.flatMap((result) => checkNames(result, input)),
+    ...checkApiAddress(input, tested),
+  ];
+  const hosts = [...tested, ...untested].map(({ host }) => host.node.hostname);
+  if (first === undefined) return [];
+  const isDrawn = results.length > 0 && hosts.length <= FULL_MATRIX_HOSTS;
+  return [isDrawn ? { ...first, matrix: matrixOf(hosts, results) } : first, ...others];
+}
+
+function passed(input: PreflightInput, probes: number): Finding {
+  const fact = `The nodes reach each other: ${count(probes, 'connection', 'connections')} tested`;
+  return {
+    rule: rules.ports.number,
+    why: rules.ports.why,
+    severity: 'ok',
+    subject: clusterSubject(input),
+    fact,
+    fix: [],
+  };
+}
+
+const reasons: Readonly<Partial<Record<ProbeOutcome, string>>> = {
+  timeout: 'no response',
+  refused: 'rejected',
+  unreachable: 'rejected, or no route',
+};
+
+/** Without these, nodes do not join or pods do not communicate. The others serve metrics and health checks. */
+function isEssential({ port }: Result): boolean {
+  return port.protocol === 'udp' || [2379, 2380, 5473, 6443, 9345].includes(port.first);
+}
+
+function checkPorts(host: InspectedNode, results: readonly Result[]): readonly Finding[] {
+  const failed = results.filter(({ outcome }) => outcome in reasons);
+  if (failed.length === 0) return [];
+  const perPort = [...Map.groupBy(failed, ({ port }) => portName(port))].map(([port, probes]) => ({
+    port,
+    cause: `from ${sourcesOf(probes)} (${[...new Set(probes.map(({ outcome }) => reasons[outcome]))].join('; ')})`,
+  }));
+  const clauses = [...Map.groupBy(perPort, ({ cause }) => cause)].map(
+    ([cause, ports]) => `on ${ports.map(({ port }) => port).join(', ')} ${cause}`,
+  );
+  const { hostname } = host.node;
+  const firewalls = host.facts.activeServices
+    .map(serviceName)
+    .filter((name) => ['firewalld', 'ufw', 'nftables'].includes(name));
+  const violation = (failed.some(isEssential) ? block : warn)(
+    `it cannot be reached ${clauses.join(', and ')}`,
+    `Open these ports in the firewall of ${hostname} (${firewalls.join(', ') || 'see `iptables -S` and `nft list ruleset`'}).`,
+    'If they are open there, check the firewalls of the other hosts and the network between them.',
+  );
+  return [findingOf(rules.ports, { ...violation, subject: nodeSubject(host.node) })];
+}
+
+const NAMED_SOURCES = 5;
+
+function sourcesOf(results: readonly Result[]): string {
+  const names = [...new Set(results.map(({ from }) => from.node.hostname))];
+  const more = names.length > NAMED_SOURCES ? ` and ${names.length - NAMED_SOURCES} more` : '';
+  return `${names.slice(0, NAMED_SOURCES).join(', ')}${more}`;
+}
+
+function checkMtu({ node }: InspectedNode, results: readonly Result[]): readonly Finding[] {
+  const lost = results.filter(({ outcome }) => outcome === 'too-large');
+  if (lost[0] === undefined) return [];
+  const violation = block(
+    `packets of ${lost[0].mtu} bytes from ${sourcesOf(lost)} do not arrive, but small ones do`,
+    'Lower the MTU of the interfaces to what the network between the hosts can carry, or raise it on the switches.',
+  );
+  return [findingOf(rules.mtu, { ...violation, subject: nodeSubject(node) })];
+}
+
+/** A name that does not resolve is no problem, because Muster adds it to /etc/hosts. An earlier line there would win over Muster's. */
+function checkNames({ host, names }: HostResult, { nodes }: PreflightInput): readonly Finding[] {
+  const wrong = nodes.flatMap(({ node, facts }) => {
+    const found = names.get(node.hostname) ?? [];
+    const own = [
+      node.internalIp,
+      node.externalIp ?? '',
+      ...(facts?.addresses ?? []).map(({ address }) => address),
+    ];
+    const other = found.find((address) => !own.some((each) => normalizeAddress(each) === address));
+    return other === undefined ? [] : [`${node.hostname} to ${other} instead of ${node.internalIp}`];
+  });
+  if (wrong.length === 0) return [];
+  const violation = warn(
+    `it resolves ${wrong.join(', and ')}`,
+    'Correct or delete the entry in /etc/hosts on the host, or in DNS.',
+  );
+  return [findingOf(rules.names, { ...violation, subject: nodeSubject(host.node) })];
+}
+
+function matrixOf(hosts: readonly string[], results: readonly Result[]): NetworkMatrix {
+  const links = Map.groupBy(results, ({ from, to }) => `${from.node.hostname} ${to.node.hostname}`);
+  const problemOf = ({ outcome, port }: Result) =>
+    outcome === 'open' ? [] : [outcome === 'too-large' ? 'MTU' : portName(port)];
+  return {
+    hosts: [...hosts],
+    problems: hosts.map((from) => hosts.map((to) => links.get(`${from} ${to}`)?.flatMap(problemOf) ?? null)),
+  };
+}

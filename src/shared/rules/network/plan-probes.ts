@@ -1,0 +1,132 @@
+import type { Cluster } from '../../model/cluster.ts';
+import { desiredRoleOf } from '../../model/node.ts';
+import { type PortNeed, portsOf } from '../cluster/ports.ts';
+import { normalizeAddress } from '../hosts/addresses.ts';
+import { type InspectedNode, inspectedNodes, isResidue, type PreflightInput } from '../preflight/rule.ts';
+
+/** The process name of the test's listeners, so that a second check does not report their ports as taken. */
+export const LISTENER_NAME = 'muster-net-test';
+
+/** Up to this many hosts, each is tested against all others. Above it, against the servers and its neighbors in the list. */
+export const FULL_MATRIX_HOSTS = 24;
+const NEIGHBORS = 3;
+
+/** One port of one host, tested from another host. */
+export interface Probe {
+  readonly from: InspectedNode;
+  readonly to: InspectedNode;
+  readonly port: PortNeed;
+  /** For UDP: the size of the largest IP packet that both interfaces claim to carry. Null if unknown. */
+  readonly mtu: number | null;
+}
+
+/** `too-large`: small packets arrive, but those of the MTU's size do not. */
+export const probeOutcomes = ['open', 'refused', 'timeout', 'unreachable', 'too-large'] as const;
+export type ProbeOutcome = (typeof probeOutcomes)[number];
+
+/** `in-use`: a program sends data. `open`: the connection is accepted and closed, as by a load balancer without a backend. */
+export const apiOutcomes = ['in-use', 'open', 'refused', 'timeout', 'unreachable', 'unresolved'] as const;
+export type ApiOutcome = (typeof apiOutcomes)[number];
+
+/** What one host found. */
+export interface HostResult {
+  readonly host: InspectedNode;
+  readonly probes: readonly (Probe & { readonly outcome: ProbeOutcome })[];
+  /** The addresses of each node name that the host could resolve. */
+  readonly names: ReadonlyMap<string, readonly string[]>;
+  /** Null if the cluster has no API address, or the host has joined. */
+  readonly api: { readonly outcome: ApiOutcome; readonly addresses: readonly string[] } | null;
+}
+
+export interface NetworkResult {
+  readonly tested: readonly HostResult[];
+  readonly untested: readonly { readonly host: InspectedNode; readonly reason: string }[];
+}
+
+/** Such as `6443/tcp`. */
+export function portName({ first, protocol }: Pick<PortNeed, 'first' | 'protocol'>): string {
+  return `${first}/${protocol}`;
+}
+
+export function isJoining({ node }: InspectedNode): boolean {
+  return node.status !== 'active';
+}
+
+/** The hosts that take part, with their desired roles. Empty if no node has to join: a running cluster is its own proof. */
+export function hostsToTest(input: PreflightInput): readonly InspectedNode[] {
+  const hosts = inspectedNodes(input).flatMap(({ node, facts }) => {
+    const role = desiredRoleOf(node);
+    // Other rules block these hosts.
+    const isUsable =
+      facts.python !== null && facts.sudo !== 'denied' && interfaceOf({ node, facts }) !== undefined;
+    return role !== null && isUsable ? [{ node: { ...node, role }, facts }] : [];
+  });
+  const hasPeers = hosts.length > 1 || input.cluster.apiAddress !== null;
+  return hasPeers && hosts.some(isJoining) ? hosts : [];
+}
+
+/** The entry of the host's own address. */
+export function interfaceOf({ node, facts }: InspectedNode) {
+  const own = normalizeAddress(node.internalIp);
+  return facts.addresses.find(({ address }) => normalizeAddress(address) === own);
+}
+
+/** The ports that other nodes must reach on a host, one entry per port. */
+function inboundPorts({ node }: InspectedNode, cluster: Cluster): readonly PortNeed[] {
+  const backend = cluster.variables['flannel-backend'];
+  return portsOf({ ...cluster, role: node.role ?? 'agent' })
+    .filter(({ from }) => from === 'all-nodes' || from === 'servers')
+    .flatMap((need) => {
+      if (need.protocol === 'tcp' || backend === undefined || backend === 'vxlan') return [need];
+      const wireguard = { ...need, first: 51820, last: 51820, use: 'pod network (WireGuard)' };
+      return backend === 'wireguard-native' ? [wireguard] : [];
+    })
+    .flatMap((need) =>
+      Array.from({ length: need.last - need.first + 1 }, (_, index) => {
+        const port = need.first + index;
+        return { ...need, first: port, last: port };
+      }),
+    );
+}
+
+function isBare({ facts }: InspectedNode): boolean {
+  return facts.installed.every(isResidue);
+}
+
+/** None on a host with a distribution: its service may start at any moment, and must find its ports free. */
+export function portsToListenOn(host: InspectedNode, cluster: Cluster): readonly PortNeed[] {
+  return isBare(host) ? inboundPorts(host, cluster) : [];
+}
+
+/** The hosts that `from` sends packets to. */
+export function peersOf(from: InspectedNode, hosts: readonly InspectedNode[]): readonly InspectedNode[] {
+  const at = hosts.indexOf(from);
+  return hosts.filter((to, index) => {
+    const distance = Math.min(Math.abs(index - at), hosts.length - Math.abs(index - at));
+    const isNear = hosts.length <= FULL_MATRIX_HOSTS || distance <= NEIGHBORS || to.node.role === 'server';
+    return to !== from && isNear && (isJoining(from) || isJoining(to));
+  });
+}
+
+/**
+ * A port is probed only if something listens there: the test itself, or the service of an installed node.
+ * @param bound names of the ports that the test listens on at `to`.
+ */
+export function probesBetween(
+  from: InspectedNode,
+  to: InspectedNode,
+  bound: ReadonlySet<string>,
+  cluster: Cluster,
+): readonly Probe[] {
+  const isServed = ({ protocol, first }: PortNeed) =>
+    protocol === 'tcp' &&
+    !isJoining(to) &&
+    to.facts.listeners.some(
+      (each) => each.protocol === 'tcp' && each.port === first && !/^127\.|^::1$/.test(each.address),
+    );
+  const mtus = [from, to].map((host) => interfaceOf(host)?.mtu ?? 0);
+  return inboundPorts(to, cluster)
+    .filter((port) => port.from === 'all-nodes' || from.node.role === 'server')
+    .filter((port) => bound.has(portName(port)) || isServed(port))
+    .map((port) => ({ from, to, port, mtu: Math.min(...mtus) || null }));
+}

@@ -1,0 +1,146 @@
+import type { Cluster } from '../../model/cluster.ts';
+import type { HostFacts } from '../../model/facts.ts';
+import type { Node } from '../../model/node.ts';
+import {
+  contains,
+  isPodInterface,
+  type Network,
+  overlap,
+  parseAddress,
+  parseNetwork,
+  parseNetworks,
+} from '../hosts/addresses.ts';
+import { interfaceOf, isJoining } from '../network/plan-probes.ts';
+import { block, hostRule, inspectedNodes, isOwnInstall, type Rule, warn } from './rule.ts';
+
+function clusterNetworks({ clusterCidr, serviceCidr }: Cluster) {
+  return Object.entries({ clusterCidr, serviceCidr }).flatMap(([setting, text]) =>
+    (parseNetworks(text) ?? []).map((network) => ({ name: `${setting} ${text}`, network })),
+  );
+}
+
+/** The networks that a host uses, each with a description. `isFirm`: the host's own entry would win over the cluster's, or be cut off. */
+function hostNetworks(facts: HostFacts, own: Network) {
+  const addresses = facts.addresses
+    .filter((each) => !isPodInterface(each.interface))
+    .map((each) => ({
+      text: `${each.address}/${each.prefix}`,
+      label: `the network of ${each.interface}`,
+      address: each.address,
+    }));
+  const routes = (facts.routes ?? []).map((each) => ({
+    text: each.network,
+    label: `the route through ${each.interface}`,
+    address: '',
+  }));
+  const nameservers = facts.nameservers.map((address) => ({
+    text: `${address}/${address.includes(':') ? 128 : 32}`,
+    label: 'the name server',
+    address,
+  }));
+  return [...addresses, ...routes, ...nameservers].flatMap(({ text, label, address }) => {
+    const network = parseNetwork(text);
+    if (network === null || !overlap(network, own)) return [];
+    const parsed = parseAddress(address);
+    const isFirm = network.prefix >= own.prefix || (parsed !== null && contains(own, parsed));
+    return [{ description: `${label} (${text})`, address, isFirm }];
+  });
+}
+
+const separateNetworks = hostRule({
+  number: 'F138',
+  title: 'Host networks do not overlap with cluster networks',
+  why: 'Traffic to an address in both goes to the wrong one. The cluster networks cannot be changed later.',
+  checkHost: (host, input) => {
+    // The routes of an installed node include those of its pod network.
+    if (isOwnInstall(host, input)) return null;
+    const overlaps = clusterNetworks(input.cluster).flatMap(({ name, network }) =>
+      hostNetworks(host.facts, network)
+        // F206 reports the node's own address.
+        .filter(({ address, isFirm }) => !(isFirm && address === host.node.internalIp))
+        .map(({ description, isFirm }) => ({ fact: `${description} overlaps with ${name}`, isFirm })),
+    );
+    if (overlaps.length === 0) return null;
+    return (overlaps.some(({ isFirm }) => isFirm) ? block : warn)(
+      overlaps
+        .map(({ fact }) => fact)
+        .slice(0, 3)
+        .join('; '),
+      'Choose other networks for clusterCidr and serviceCidr in the site file, or change the network on the host.',
+    );
+  },
+});
+
+const addressFamilies = hostRule({
+  number: 'F139',
+  title: 'The host has the IP versions of the cluster networks',
+  why: "The service does not start if the node's address and the first pod network have different IP versions.",
+  checkHost: (host, { cluster }) => {
+    const [first, second] = parseNetworks(cluster.clusterCidr) ?? [];
+    const own = parseAddress(host.node.internalIp);
+    if (first === undefined || own === null || !isJoining(host)) return null;
+    if (first.family !== own.family)
+      return block(
+        `its address is IPv${own.family}, but the first network in clusterCidr is IPv${first.family}`,
+        `Put an IPv${own.family} network first in clusterCidr and serviceCidr, or give the node an IPv${first.family} address.`,
+      );
+    if (
+      second === undefined ||
+      host.facts.addresses.some(({ address }) => parseAddress(address)?.family === second.family)
+    )
+      return null;
+    return block(
+      `it has no IPv${second.family} address, but clusterCidr is dual-stack`,
+      `Add an IPv${second.family} address to the host, or remove that network from clusterCidr and serviceCidr.`,
+    );
+  },
+});
+
+/** The interface with the node's address, if flannel would choose another: it takes that of the default route (K3s docs: flannel-iface). */
+function interfaceOffDefaultRoute({ facts, ...node }: Node): string | null {
+  const own = facts === null ? undefined : interfaceOf({ node: { ...node, facts }, facts })?.interface;
+  const routed = / dev (\S+)/.exec(facts?.defaultRoute ?? '')?.[1];
+  return own === undefined || routed === undefined || own === routed ? null : own;
+}
+
+/** The value of `flannel-iface` that Muster writes when it installs a K3s node. Null if none is needed, or the site file sets one. */
+export function flannelInterface(cluster: Cluster, node: Node): string | null {
+  const isSet = 'flannel-iface' in cluster.variables || 'flannel-iface' in node.variables;
+  return cluster.distribution === 'k3s' && cluster.cni === 'flannel' && !isSet
+    ? interfaceOffDefaultRoute(node)
+    : null;
+}
+
+const podInterface = hostRule({
+  number: 'F155',
+  title: "The pod network uses the interface with the node's address",
+  why: 'Canal and flannel use the interface of the default route, which may not reach the other nodes.',
+  checkHost: (host, { cluster }) => {
+    const usesFlannel =
+      cluster.distribution === 'rke2' && (cluster.cni === 'canal' || cluster.cni === 'flannel');
+    const own =
+      usesFlannel && isJoining(host) ? interfaceOffDefaultRoute({ ...host.node, facts: host.facts }) : null;
+    if (own === null) return null;
+    return warn(
+      `its address is on ${own}, but its default route uses another interface`,
+      `After the install, set flannel.iface to ${own} in a HelmChartConfig for rke2-${cluster.cni}.`,
+    );
+  },
+});
+
+const sameMtu = hostRule({
+  number: 'F156',
+  title: 'All hosts have the same MTU',
+  why: "Each node derives its pods' MTU from its own interface. Larger packets from other nodes can be lost.",
+  checkHost: (host, input) => {
+    const [first] = inspectedNodes(input);
+    const [own, usual] = [host, first].map((each) => each && interfaceOf(each)?.mtu);
+    if (own === undefined || usual === undefined || own === usual || !isJoining(host)) return null;
+    return warn(
+      `its MTU is ${own}, but that of ${first?.node.hostname} is ${usual}`,
+      'Set the same MTU on all hosts.',
+    );
+  },
+});
+
+export const routingRules: readonly Rule[] = [separateNetworks, addressFamilies, podInterface, sameMtu];

@@ -1,0 +1,125 @@
+import { describe, expect, it } from 'vitest';
+import { checkApiAddress } from '../../../../src/shared/rules/network/check-api-address.ts';
+import { checkNetwork } from '../../../../src/shared/rules/network/check-network.ts';
+import {
+  type ApiOutcome,
+  hostsToTest,
+  peersOf,
+  portName,
+  portsToListenOn,
+  probesBetween,
+} from '../../../../src/shared/rules/network/plan-probes.ts';
+import type { InspectedNode, PreflightInput } from '../../../../src/shared/rules/preflight/rule.ts';
+import { goodCluster, goodHost, goodInput } from './samples.ts';
+
+const k3s = { distribution: 'k3s', cni: 'flannel' } as const;
+const running = (position: number) =>
+  goodHost(position, {
+    node: { status: 'active' },
+    facts: {
+      installed: [{ distribution: 'rke2', version: 'v1', paths: [], units: [] }],
+      listeners: [
+        { protocol: 'tcp', address: '*', port: 6443, process: 'api' },
+        { protocol: 'tcp', address: '127.0.0.1', port: 2379, process: 'etcd' },
+      ],
+    },
+  });
+
+function pair(input: PreflightInput): readonly [InspectedNode, InspectedNode] {
+  const [one, other] = hostsToTest(input);
+  if (one === undefined || other === undefined) throw new Error('fewer than two hosts');
+  return [one, other];
+}
+
+describe('the plan of the network test', () => {
+  it('is empty if every node has joined', () => {
+    expect(hostsToTest(goodInput({ nodes: [running(1), running(2)] }))).toEqual([]);
+  });
+
+  it('never listens on a host with a distribution, and probes only the ports that its service has open', () => {
+    const input = goodInput({ nodes: [running(1), goodHost(2)] });
+    const [installed, joining] = pair(input);
+    expect(portsToListenOn(installed, input.cluster)).toEqual([]);
+    const probes = probesBetween(joining, installed, new Set(), input.cluster);
+    expect(probes.map(({ port }) => portName(port))).toEqual(['6443/tcp']);
+  });
+
+  it.each([
+    [{}, ['8472/udp']],
+    [{ 'flannel-backend': 'wireguard-native' }, ['51820/udp']],
+    [{ 'flannel-backend': 'host-gw' }, []],
+  ])('tests the UDP port of the flannel backend in %j', (variables, expected) => {
+    const [host] = pair(goodInput());
+    const ports = portsToListenOn(host, goodCluster({ ...k3s, variables })).map(portName);
+    expect(ports.filter((port) => port.endsWith('udp'))).toEqual(expected);
+  });
+
+  it('tests each host of a large cluster against the servers and six neighbors', () => {
+    const hosts = hostsToTest(
+      goodInput({ nodes: Array.from({ length: 200 }, (_, index) => goodHost(index + 1)) }),
+    );
+    expect(hosts.slice(100, 101).map((host) => peersOf(host, hosts).length)).toEqual([9]);
+  });
+});
+
+describe('the findings of the network test', () => {
+  const input = goodInput({ nodes: [goodHost(1), goodHost(2)] });
+  const [one, other] = pair(input);
+  const timedOut = (port: string) => ({
+    host: one,
+    probes: probesBetween(one, other, new Set([port]), input.cluster).map((probe) => ({
+      ...probe,
+      outcome: 'timeout' as const,
+    })),
+    names: new Map(),
+    api: null,
+  });
+
+  it.each([
+    ['9345/tcp', 'block'],
+    ['10250/tcp', 'warn'],
+  ])('rate a closed port %s as %s, and mark it in the matrix', (port, severity) => {
+    const tested = [timedOut(port), { ...timedOut(''), host: other }];
+    expect(checkNetwork(input, { tested, untested: [] })).toMatchObject([
+      {
+        rule: 'F150',
+        severity,
+        matrix: {
+          problems: [
+            [null, [port]],
+            [null, null],
+          ],
+        },
+      },
+    ]);
+  });
+
+  it('report neither a firewall nor an open network for a host that dropped out', () => {
+    const findings = checkNetwork(input, {
+      tested: [timedOut('9345/tcp')],
+      untested: [{ host: other, reason: 'it hung' }],
+    });
+    expect(findings.map(({ rule, fact }) => `${rule} ${fact}`)).toEqual([
+      'F154 its network was not checked, because it hung',
+    ]);
+  });
+});
+
+describe('the API address', () => {
+  it.each<[string, [ApiOutcome, string], string[], string[]]>([
+    ['a load balancer without backends', ['open', '192.168.7.100'], [], []],
+    ["a server's own address", ['timeout', '192.168.7.1'], [], []],
+    ["an agent's address", ['refused', '192.168.7.4'], [], ['block']],
+    ['another cluster', ['in-use', '192.168.7.100'], [], ['block']],
+    ['a free address', ['unreachable', '192.168.7.100'], [], ['block']],
+    ['a free address that keepalived may claim', ['unreachable', '192.168.7.100'], ['keepalived'], ['warn']],
+    ['a silent address in another subnet', ['timeout', '10.9.9.9'], [], ['warn']],
+  ])('is rated when it is %s', (_, [outcome, address], activeServices, expected) => {
+    const input = goodInput({ nodes: [goodHost(1, { facts: { activeServices } }), goodHost(4)] });
+    const [, host] = pair(input);
+    const findings = checkApiAddress(input, [
+      { host, probes: [], names: new Map(), api: { outcome, addresses: [address] } },
+    ]);
+    expect(findings.map(({ severity }) => severity)).toEqual(expected);
+  });
+});
