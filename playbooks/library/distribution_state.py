@@ -41,6 +41,7 @@ UNINSTALL = {'rke2': ['rke2-uninstall.sh'], 'k3s': ['k3s-uninstall.sh', 'k3s-age
 SCRIPTS = {'rke2': ['rke2-killall.sh'], 'k3s': ['k3s-killall.sh']}
 LINKS = {'rke2': [], 'k3s': ['kubectl', 'crictl', 'ctr']}
 UNIT_DIRECTORIES = ['/etc/systemd/system', '/usr/local/lib/systemd/system', '/opt/rke2/lib/systemd/system']
+PROXY_DROP_IN = '90-muster-proxy.conf'
 ARCHITECTURES = {'x86_64': 'amd64', 'aarch64': 'arm64', 'armv7l': 'armhf', 'armv8l': 'armhf', 's390x': 's390x'}
 
 
@@ -87,6 +88,9 @@ def files_of(name):
     for directory in UNIT_DIRECTORIES:
         for unit in UNITS[name]:
             found += [os.path.join(directory, unit + ending) for ending in ('.service', '.service.env', '.env')]
+    for directory in ('/etc/systemd/system/%s.service.d' % unit for unit in UNITS[name]):
+        is_only_proxy = os.path.isdir(directory) and set(os.listdir(directory)) <= {PROXY_DROP_IN}
+        found.append(directory if is_only_proxy else os.path.join(directory, PROXY_DROP_IN))
     found += ['/usr/local/share/rke2', '/opt/rke2/share/rke2'] if name == 'rke2' else []
     return [path for path in found if os.path.lexists(path)]
 

@@ -92,6 +92,38 @@ describe.skipIf(process.getuid?.() !== 0)(
       expect(await edge.muster('up', await siteWith())).toContain('No changes');
     });
 
+    test('delivers files and the proxy, notices changes to them, and rolls back', async () => {
+      const before = await files();
+      const proxyOf = (host: string) =>
+        edge.lab.sh(
+          host,
+          `tr '\\0' '\\n' </proc/$(systemctl show -p MainPID --value rke2-agent)/environ | grep PROXY || true`,
+        );
+      const withFiles = (content: Record<string, string>, proxy?: object) =>
+        siteWith((file) => {
+          file.setIn(setting('files'), content);
+          if (proxy !== undefined) file.setIn(setting('proxy'), proxy);
+        });
+      const first = await withFiles(
+        { 'ca.pem': 'one\n', 'manifests/a.yaml': '# a\n' },
+        { url: 'http://proxy.site:3128' },
+      );
+      expect(await edge.muster('up', first)).toContain('files.ca.pem: not set → as in the site file');
+      expect(await proxyOf('agent-1')).toMatch(
+        /HTTPS_PROXY=http:\/\/proxy\.site:3128\nNO_PROXY=.*10\.43\.0\.0\/16/,
+      );
+      expect(await edge.muster('up', first, '--dry-run')).toContain('Nothing to do');
+      const second = await edge.muster('up', await withFiles({ 'ca.pem': 'two\n' }), '--dry-run');
+      for (const line of [
+        'files.ca.pem: other content',
+        'files.manifests/a.yaml: on the host → not set',
+        'proxy: on the host',
+      ])
+        expect(second).toContain(line);
+      await edge.rollBack();
+      expect([await files(), await proxyOf('agent-1')]).toEqual([before, '']);
+    });
+
     test('refuses a setting that cannot change after the install, by name', async () => {
       const before = await starts();
       const site = await siteWith((file) => file.setIn(setting('clusterCidr'), '10.50.0.0/16'));

@@ -2,10 +2,11 @@ import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
+import type { Document } from 'yaml';
 import { defaultVersions } from '../lab/distribution/pack.ts';
 import { faults } from '../lab/faults.ts';
 import { createLab, type Lab, removeLab } from '../lab/lab.ts';
-import { cliFor, processesOf, siteFor, stackOf } from '../support/cli-lab.ts';
+import { cliFor, leftoversOn, processesOf, siteFor, stackOf } from '../support/cli-lab.ts';
 import { isTaskIn, outcomesOf, statusesOf } from '../support/install-state.ts';
 import { linesOf, type MusterCli } from '../support/muster-cli.ts';
 
@@ -14,6 +15,7 @@ const isRoot = process.getuid?.() === 0;
 
 // Phases have their own deadlines. This timeout only allows for a busy machine.
 vi.setConfig({ testTimeout: 900_000 });
+const policy = '{"template": "{{ 1 + 1 }}", "on": true}\n';
 const tokenFile = '/var/lib/rancher/k3s/server/agent-token';
 
 /** One cluster behind a jump host, with a sudo password and a hostile environment for root. The tests build on each other. */
@@ -27,13 +29,18 @@ describe.skipIf(!isRoot)('a K3s cluster behind a jump host (skipped without root
     for (const host of ['server-1', 'agent-1']) await lab.sh(host, faults['strict-environment'].apply);
     await lab.sh('agent-1', faults['other-default-route'].apply);
     cli = await cliFor(lab);
-    site = await siteFor(lab, cli, { distribution: 'k3s', user: 'asking' });
+    site = await siteWith((file) => {
+      file.setIn(['clusters', 'edge', 'files'], { 'policy.json': policy });
+      file.setIn(['clusters', 'edge', 'proxy'], { url: 'http://proxy.site:3128' });
+    });
   });
   afterAll(async () => {
     await cli?.dispose();
     await removeLab(name);
   });
 
+  const siteWith = (edit: (file: Document) => void) =>
+    siteFor(lab, cli, { distribution: 'k3s', user: 'asking', edit });
   const up = () => cli.start(['--json', 'up', site]);
   /** What Ansible left running on a host. */
   const remains = (host: string) => lab.sh(host, "pgrep -af '[a]nsible' || true");
@@ -113,6 +120,25 @@ describe.skipIf(!isRoot)('a K3s cluster behind a jump host (skipped without root
     expect(await configOf('agent-1')).toContain('flannel-iface: "eth0"');
     expect(await configOf('server-1')).not.toContain('flannel-iface');
     expect((await cli.run(['up', site])).stdout).toContain('No changes');
+  });
+
+  test('installs the files from the site file unchanged, and deletes only those when it no longer has them', async () => {
+    expect(await lab.sh('agent-1', 'cat /etc/rancher/k3s/policy.json')).toBe(policy);
+    await lab.sh('agent-1', 'touch /etc/rancher/k3s/own; echo /etc/hosts >> /etc/rancher/k3s/muster-files');
+    const result = await cli.run(['up', await siteWith(() => undefined), '--limit', 'agent-1']);
+    expect(result.code, result.stdout + result.stderr).toBe(0);
+    expect(
+      await lab.sh('agent-1', 'ls /etc/hosts /etc/rancher/k3s /etc/systemd/system/k3s-agent.service.d'),
+    ).toBe(
+      '/etc/hosts\n\n/etc/rancher/k3s:\nconfig.yaml\nmuster-backups\nown\n\n/etc/systemd/system/k3s-agent.service.d:\n',
+    );
+    expect(await lab.sh('agent-1', 'cat /etc/rancher/k3s/config.yaml')).toContain('flannel-iface');
+  });
+
+  test('removes the proxy with the cluster', async () => {
+    await lab.sh('agent-1', 'rm /etc/rancher/k3s/own');
+    expect((await cli.run(['down', '--yes', 'edge'])).code).toBe(0);
+    for (const host of ['server-1', 'agent-1']) expect(await leftoversOn(lab, host)).toBe('');
   });
 });
 

@@ -62,7 +62,7 @@ describe('facts', () => {
   it('find the files and processes of an earlier install', async () => {
     await at.lab.sh(
       'jump',
-      `mkdir -p /etc/rancher/k3s /etc/rancher/node && echo x >/etc/rancher/node/password
+      `mkdir -p /etc/rancher/k3s /etc/rancher/node && touch /etc/rancher/k3s/config.yaml && echo x >/etc/rancher/node/password
        printf '#!/bin/sh\\necho "k3s version v1.30.1+k3s1 (abc)"\\n' >/usr/local/bin/k3s && chmod 755 /usr/local/bin/k3s
        printf '[Service]\\nExecStart=/bin/sleep 1000\\n[Install]\\nWantedBy=multi-user.target\\n' >/etc/systemd/system/k3s.service
        systemctl daemon-reload && systemctl enable --now k3s 2>&1`,
@@ -75,7 +75,7 @@ describe('facts', () => {
         version: 'v1.30.1+k3s1',
         paths: [
           '/usr/local/bin/k3s',
-          '/etc/rancher/k3s',
+          '/etc/rancher/k3s/config.yaml',
           '/etc/systemd/system/k3s.service',
           '/etc/rancher/node/password',
         ],

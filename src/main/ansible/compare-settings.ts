@@ -8,6 +8,7 @@ import { flannelInterface } from '../../shared/rules/preflight/routing.ts';
 import { protectedVariables } from '../../shared/rules/site/protected-variables.ts';
 import { HIDDEN, maskSetting, maskText } from '../../shared/rules/text/mask-settings.ts';
 import type { Comparison, DesiredSettings } from '../ports/installed-settings.ts';
+import { compareFiles } from './compare-files.ts';
 import type { JsonValue, Settings } from './variables.ts';
 import { buildClusterConfig, buildNodeConfig, buildRegistries } from './variables.ts';
 
@@ -68,6 +69,7 @@ export function compareSettings(configuration: string, desired: DesiredSettings)
     ...compareApiAddress(files, desired),
     ...compareJoinAddress(files, desired),
     ...compareRegistries(files, desired),
+    ...compareFiles(configuration, desired),
   ];
   return { differences, managed: managedLabels(files) };
 }

@@ -3,6 +3,7 @@ import { Document, isScalar, Scalar, visit } from 'yaml';
 import type { Cluster } from '../../shared/model/cluster.ts';
 import { MusterError } from '../../shared/model/error.ts';
 import { type Node, stayingNodes } from '../../shared/model/node.ts';
+import { fileList, fileListPath, managedFiles } from '../../shared/rules/cluster/managed-files.ts';
 import { hostnameProblem, loginName } from '../../shared/rules/hosts/names.ts';
 import { flannelInterface } from '../../shared/rules/preflight/routing.ts';
 import type { HostTarget } from '../ports/host-target.ts';
@@ -52,6 +53,7 @@ export function renderJobInventory(request: PlaybookRequest, node: Node): string
       ansible_connection: 'local',
       ansible_become: false,
       node_config: { ...buildNodeConfig(node), ...(flannel !== null && { 'flannel-iface': flannel }) },
+      ...(token !== undefined && filesOf(cluster, node, request.allNodes)),
     }),
   });
 }
@@ -77,8 +79,15 @@ export function exportInventory(request: ExportRequest): string {
     hostVariables: (node) => ({
       ...connectionVariables(targetOf(node)),
       node_config: { ...buildNodeConfig(node) },
+      ...filesOf(cluster, node, stayingNodes(nodes)),
     }),
   });
+}
+
+function filesOf(cluster: Cluster, node: Node, nodes: readonly Node[]): Settings {
+  const files = managedFiles(cluster, node, nodes).map(({ path, content }) => ({ path, content }));
+  const list = { path: fileListPath(cluster.distribution), content: fileList(files.map(({ path }) => path)) };
+  return files.length === 0 ? {} : { node_files: [list, ...files] };
 }
 
 function connectionVariables(target: HostTarget): Settings {

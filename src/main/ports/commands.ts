@@ -42,8 +42,8 @@ export function catEachCommand(paths: readonly string[]): ReadCommand {
  */
 const NODE_STATE_SCRIPT = `
 exec 2>/dev/null
-unit=$1 certificate=$2 prepared=$3 config=$4 registries=$5
-shift 5
+unit=$1 certificate=$2 prepared=$3 config=$4 registries=$5 list=$6 managed=$7
+shift 7
 age=$(ps -o etimes= -p "$(systemctl show --property MainPID --value -- "$unit")")
 started=$(($(date +%s) - \${age:-0} - 2))
 systemctl show --property ActiveState,InvocationID -- "$unit"; printf 'Started=%s\\0' "$started"
@@ -57,6 +57,9 @@ printf '\\0'
 cat /etc/hosts; printf '\\0'
 sed '/END CERTIFICATE/q' "$certificate"; printf '\\0'
 grep -RHsaEv -e '^[[:blank:]]*["'\\'']?(agent-)?token["'\\'']?[[:blank:]]*:' -- "$config" "$config.d" "$registries"
+set -f; set --
+for file in $managed $([ -e "$list" ] && cat -- "$list"); do [ -f "$file" ] && set -- "$@" "$file"; done
+[ $# = 0 ] || sha256sum -- "$@"
 exit 0
 `;
 
@@ -64,6 +67,7 @@ exit 0
  * Prints the state of an installed node in six sections, separated by NUL: properties of the unit; files that changed after it
  * started, and `missing PATH` for each watched file that does not exist; `1` if the host is prepared; /etc/hosts; the certificate;
  * and the lines of the configuration files, each prefixed with its path and a colon. Lines that set a token are filtered out on the host.
+ * The last section ends with the checksums of the managed files.
  */
 export function nodeStateCommand(paths: {
   readonly unit: string;
@@ -72,11 +76,26 @@ export function nodeStateCommand(paths: {
   readonly prepared: string;
   readonly config: string;
   readonly registries: string;
+  /** The list of managed files on the host, and those that the site file has now. Their paths have no spaces. */
+  readonly list: string;
+  readonly managed: readonly string[];
   /** Absolute paths of other files that the service reads when it starts. */
   readonly watched: readonly string[];
 }): ReadCommand {
-  const { unit, certificate, prepared, config, registries, watched } = paths;
-  const argv = ['sh', '-s', '--', unit, certificate, prepared, config, registries, ...watched];
+  const { unit, certificate, prepared, config, registries, list, managed, watched } = paths;
+  const argv = [
+    'sh',
+    '-s',
+    '--',
+    unit,
+    certificate,
+    prepared,
+    config,
+    registries,
+    list,
+    managed.join(' '),
+    ...watched,
+  ];
   return markReadOnly({ argv, stdin: NODE_STATE_SCRIPT, sudo: true });
 }
 

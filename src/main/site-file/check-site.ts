@@ -1,4 +1,5 @@
 import { imageKey, replaceableImages, traitsOf } from '../../shared/rules/cluster/distributions.ts';
+import { fileNameProblem } from '../../shared/rules/cluster/managed-files.ts';
 import { findDuplicates } from '../../shared/rules/cluster/topology.ts';
 import { versionProblem } from '../../shared/rules/cluster/versions.ts';
 import { normalizeAddress } from '../../shared/rules/hosts/addresses.ts';
@@ -105,6 +106,7 @@ function checkClusterNames(name: string, cluster: FileCluster): readonly SitePro
     ...checkVariables(cluster.variables, [...path, 'variables']),
     ...checkKeys(cluster.registry?.mirrors, [...path, 'registry', 'mirrors'], registryNameProblem),
     ...checkKeys(cluster.registry?.configs, [...path, 'registry', 'configs'], registryNameProblem),
+    ...checkKeys(cluster.files, [...path, 'files'], fileNameProblem),
     ...checkKeys(cluster.imageOverrides, [...path, 'imageOverrides'], isImage),
   ];
 }

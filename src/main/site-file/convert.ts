@@ -121,6 +121,10 @@ function orNull<T>(text: string | undefined, read: (text: string) => T): T | nul
   return text === undefined ? null : read(text);
 }
 
+function toProxy(file: FileCluster['proxy']): Cluster['proxy'] {
+  return file && { url: file.url, noProxy: file.noProxy ?? [] };
+}
+
 function toRegistry(file: FileRegistry | undefined): RegistrySettings {
   return {
     systemDefault: file?.systemDefault ?? null,
@@ -148,6 +152,7 @@ function toCluster(ids: SiteIds, [name, file]: readonly [string, FileCluster]): 
     tlsSans: (file.tlsSans ?? []).map(addressText),
     registry: toRegistry(file.registry),
     imageOverrides: file.imageOverrides ?? {},
+    ...omitUndefined({ files: omitEmptyMap(file.files ?? {}), proxy: toProxy(file.proxy) }),
     variables: file.variables ?? {},
     credentialId: orNull(file.credential, ids.credential),
     bundlePath: file.bundle ?? null,
@@ -347,6 +352,11 @@ function fileCluster(cluster: Cluster, description: SiteDescription): FileCluste
     registry: fileRegistry(cluster.registry),
     imageOverrides: omitEmptyMap(cluster.imageOverrides),
     variables: omitEmptyMap(cluster.variables),
+    files: cluster.files,
+    proxy: cluster.proxy && {
+      url: cluster.proxy.url,
+      ...omitUndefined({ noProxy: omitEmptyList(cluster.proxy.noProxy) }),
+    },
     agentBatchSize: omitDefault(cluster.agentBatchSize, defaults.agentBatchSize),
     servers: fileServers(nodes),
     agents: omitEmptyList(nodes.filter(({ role }) => role === 'agent').map(({ hostname }) => hostname)),

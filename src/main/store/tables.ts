@@ -46,6 +46,8 @@ export const clusters = sqliteTable('clusters', {
   bundleChecksums: text('bundle_checksums').notNull(),
   agentBatchSize: integer('agent_batch_size').notNull(),
   installStage: text('install_stage').notNull(),
+  files: text('files'),
+  proxy: text('proxy'),
 });
 
 export const nodes = sqliteTable('nodes', {

@@ -38,6 +38,14 @@ export const registrySettingsSchema = z.object({
 });
 export type RegistrySettings = z.infer<typeof registrySettingsSchema>;
 
+/** A web proxy for the service and its image pulls. */
+export const proxySettingsSchema = z.object({
+  url: z.string(),
+  /** In addition to the cluster's own addresses. */
+  noProxy: z.array(z.string()),
+});
+export type ProxySettings = z.infer<typeof proxySettingsSchema>;
+
 /** The desired state of one RKE2 or K3s cluster. */
 export const clusterSchema = z.object({
   id: clusterIdSchema,
@@ -62,6 +70,9 @@ export const clusterSchema = z.object({
   imageOverrides: z.record(z.string(), z.string()),
   /** Additional RKE2 or K3s configuration keys for all nodes. */
   variables: variablesSchema,
+  /** Name → content; see `rules/cluster/managed-files.ts`. */
+  files: z.record(z.string(), z.string()).optional(),
+  proxy: proxySettingsSchema.optional(),
   /** Default credential for the nodes. */
   credentialId: credentialIdSchema.nullable(),
   /** Bundle directory on the laptop. */

@@ -8,5 +8,6 @@ cluster_server_config: {}
 cluster_registries: {}
 cluster_hosts: []
 node_config: {}
+node_files: []
 bundle_dir: /var/lib/muster/bundle
 wait_for_ready: true

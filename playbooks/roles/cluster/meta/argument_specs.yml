@@ -20,6 +20,13 @@ argument_specs:
           name: {type: str, required: true, description: Host name.}
           address: {type: str, required: true, description: Address.}
       node_config: {type: dict, description: Configuration keys of one node.}
+      node_files:
+        type: list
+        elements: dict
+        description: Further files of one node, such as an audit policy. They are readable by all users.
+        options:
+          path: {type: path, required: true, description: Absolute path.}
+          content: {type: str, required: true, description: Text.}
       bundle_dir: {type: path, description: Where the verified artifacts lie on the nodes.}
       bundle_images: {type: list, elements: str, description: Image archives to place by file name. All in bundle_dir if it is not set.}
       wait_for_ready: {type: bool, description: Whether an install waits until its nodes are Ready.}

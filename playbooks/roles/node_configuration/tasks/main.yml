@@ -8,6 +8,17 @@
       agent-token: "{{ cluster_agent_token if cluster_node_role == 'server' and cluster_agent_token else none }}"
   notify: Restart the running service
 
+- name: Write the files from the site file
+  private_file:
+    path: "{{ item.path }}"
+    # Without the filter, Ansible would parse a file that contains JSON.
+    content: "{{ item.content | string }}"
+    mode: '0644'
+  loop: "{{ node_files }}"
+  loop_control:
+    label: "{{ item.path }}"
+  notify: Restart the running service
+
 # If the site file no longer lists registries, Muster's file is removed. A file from another source stays.
 - name: Update the registry settings
   private_file:

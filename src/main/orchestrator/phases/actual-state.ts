@@ -6,6 +6,7 @@ import { dataPathsOf, traitsOf } from '../../../shared/rules/cluster/distributio
 import { type DrainPreview, previewDrain } from '../../../shared/rules/cluster/drain.ts';
 import { requiredFiles } from '../../../shared/rules/cluster/host-needs.ts';
 import { isOccupied } from '../../../shared/rules/cluster/lifecycle.ts';
+import { fileListPath, managedFiles, proxyPath } from '../../../shared/rules/cluster/managed-files.ts';
 import type {
   ActualState,
   ApiState,
@@ -167,6 +168,8 @@ export async function readSettings(
     prepared: sysctlFile,
     config: configFile,
     registries: registriesFile,
+    list: fileListPath(cluster.distribution),
+    managed: [proxyPath(cluster, node), ...managedFiles(cluster, node).map(({ path }) => path)],
     watched: [...environmentFiles(unit), ...named],
   });
   const { stdout } = await runner.read(ctx, command);

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { fileContentProblem } from '../../../shared/rules/cluster/managed-files.ts';
 import { normalizeAddress, parseNetworks } from '../../../shared/rules/hosts/addresses.ts';
 import {
   isDnsSubdomain,
@@ -114,6 +115,18 @@ export const endpointUrl = matching(
   'a URL such as https://registry.site:5000',
   /^https?:\/\/[A-Za-z0-9.[\]:_-]+(?:\/[A-Za-z0-9._~/-]*)?$/,
 );
+
+export const proxyUrl = matching(
+  'a URL such as http://proxy.site:3128, without a user name or password',
+  /^https?:\/\/[A-Za-z0-9.[\]:_-]{1,255}\/?$/,
+);
+
+export const proxyException = matching(
+  'a name, a domain such as .site, an address or a CIDR',
+  /^[A-Za-z0-9.:/_-]{1,255}$/,
+);
+
+export const fileContent = checked('the text of the file', fileContentProblem);
 
 export const imageName = matching('an image name', /^[A-Za-z0-9][A-Za-z0-9._/:@-]{0,254}$/);
 

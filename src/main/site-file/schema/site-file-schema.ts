@@ -156,6 +156,27 @@ const cluster = z
       registry: registry.optional(),
       imageOverrides: z.record(z.string(), field.imageName, { error: 'a map of images' }).optional(),
       variables: variables.optional(),
+      files: z
+        .record(z.string(), field.fileContent, { error: 'a map of file names to their content' })
+        .optional()
+        .describe(
+          'Files to write to /etc/rancher/rke2 or /etc/rancher/k3s on every node, such as an audit policy or the CA of a registry. Names that start with manifests/ go to the manifests directory of the servers.',
+        ),
+      proxy: z
+        .strictObject(
+          {
+            url: field.proxyUrl,
+            noProxy: z
+              .array(field.proxyException, { error: 'a list of names, addresses and CIDRs' })
+              .optional()
+              .describe(
+                "Further exceptions. Private networks and the cluster's own addresses are always exempt.",
+              ),
+          },
+          { error: 'a map with url' },
+        )
+        .optional()
+        .describe('Web proxy for RKE2 or K3s and its image pulls.'),
       agentBatchSize: field.batchSize
         .optional()
         .describe('Number of agents that are changed in parallel after the canary has succeeded.'),

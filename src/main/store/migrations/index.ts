@@ -9,6 +9,7 @@ import { standardTerms } from './0007-standard-terms.ts';
 import { siteRevision } from './0008-site-revision.ts';
 import { reassignments } from './0009-reassignments.ts';
 import { networkMatrix } from './0010-network-matrix.ts';
+import { clusterFiles } from './0011-cluster-files.ts';
 
 export const migrations: readonly Migration[] = [
   initial,
@@ -21,4 +22,5 @@ export const migrations: readonly Migration[] = [
   siteRevision,
   reassignments,
   networkMatrix,
+  clusterFiles,
 ];

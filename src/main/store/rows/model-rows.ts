@@ -39,7 +39,8 @@ export const clusterReader = rowReader({
   table: clusters,
   schema: clusterSchema,
   key: ['id'],
-  json: ['tlsSans', 'registry', 'imageOverrides', 'variables', 'bundleChecksums'],
+  json: ['tlsSans', 'registry', 'imageOverrides', 'variables', 'bundleChecksums', 'files', 'proxy'],
+  absentWhenNull: ['files', 'proxy'],
 });
 
 export const nodeReader = rowReader({
@@ -136,7 +137,7 @@ export function credentialRow(credential: Credential, position: number): typeof 
 }
 
 export function clusterRow(cluster: Cluster, position: number): typeof clusters.$inferInsert {
-  const { tlsSans, registry, imageOverrides, variables, bundleChecksums, ...columns } =
+  const { tlsSans, registry, imageOverrides, variables, bundleChecksums, files, proxy, ...columns } =
     clusterSchema.parse(cluster);
   return {
     ...columns,
@@ -144,6 +145,8 @@ export function clusterRow(cluster: Cluster, position: number): typeof clusters.
     tlsSans: JSON.stringify(tlsSans),
     registry: JSON.stringify(registry),
     imageOverrides: JSON.stringify(imageOverrides),
+    files: files === undefined ? null : JSON.stringify(files),
+    proxy: proxy === undefined ? null : JSON.stringify(proxy),
     variables: JSON.stringify(variables),
     bundleChecksums: JSON.stringify(bundleChecksums),
   };

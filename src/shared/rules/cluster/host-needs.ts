@@ -2,6 +2,7 @@ import type { Cluster } from '../../model/cluster.ts';
 import type { FactsScope } from '../../model/facts.ts';
 import { desiredRoleOf, type Node } from '../../model/node.ts';
 import { traitsOf } from './distributions.ts';
+import { managedFiles } from './managed-files.ts';
 
 type NodeSettings = Pick<Node, 'role' | 'reassignment' | 'variables'>;
 
@@ -99,6 +100,8 @@ export function requiredFiles(cluster: Cluster, node: NodeSettings): readonly Fi
     .filter(([setting]) => nodeFiles.test(setting) || (isServer(node) && serverFiles.test(setting)))
     .map(([setting, path]) => ({ path, setting }));
   const byPath = new Map([...ofRegistries, ...ofVariables].map((file) => [file.path, file]));
+  for (const { path } of managedFiles(cluster, { role: isServer(node) ? 'server' : 'agent' }))
+    byPath.delete(path);
   return [...byPath.values()].filter(({ path }) => isPlainPath(path));
 }
 

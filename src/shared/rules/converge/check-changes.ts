@@ -147,7 +147,7 @@ function checkMissingFiles(
     if (node.reassignment !== null || host?.status !== 'read') return [];
     if (clusterDataOf(cluster.distribution, host.facts) === null) return [];
     const restarts = changes.some(({ nodeId, action }) => nodeId === node.id && action === 'restart');
-    const fix = `Copy the file to ${node.hostname}, or correct its path in the site file.`;
+    const fix = `Add the file under "files" in the site file, copy it to ${node.hostname}, or correct its path.`;
     return host.missingFiles.map((path) =>
       about(
         node,

@@ -19,7 +19,7 @@ const files = hostRule({
     if (missing.length === 0 || facts.sudo === 'denied') return null;
     return block(
       `files are missing: ${missing.map(({ path, setting }) => `${path} (${setting})`).join(', ')}`,
-      'Copy the files to the host, or correct their paths in the site file.',
+      'Add the files under "files" in the site file, copy them to the host, or correct their paths.',
     );
   },
 });

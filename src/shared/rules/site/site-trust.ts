@@ -106,7 +106,16 @@ function settingLines(what: string, settings: Variables): string[] {
 
 /** Nodes send the join token to the API address, and registry passwords to the registries. */
 function clusterLines(
-  { apiAddress, bundlePath, bundleChecksums, registry, imageOverrides, variables }: Cluster,
+  {
+    apiAddress,
+    bundlePath,
+    bundleChecksums,
+    registry,
+    imageOverrides,
+    variables,
+    files = {},
+    proxy,
+  }: Cluster,
   pathOf: (path: string) => string,
 ): string[] {
   const { systemDefault, mirrors, configs } = registry;
@@ -130,6 +139,15 @@ function clusterLines(
     ),
     ...settingLines('image', imageOverrides),
     ...settingLines('variable', variables),
+    ...(proxy === undefined ? [] : [`proxy ${[proxy.url, ...proxy.noProxy].join(' except ')}`]),
+    // A manifest can run anything on the nodes, so every line is shown.
+    ...Object.entries(files).flatMap(([name, content]) => [
+      `file ${name}:`,
+      ...content
+        .replace(/\n$/, '')
+        .split('\n')
+        .map((line) => `| ${line}`),
+    ]),
   ];
 }
 

@@ -1,21 +1,11 @@
 import { MusterError } from '../../../../shared/model/error.ts';
 import type { Node } from '../../../../shared/model/node.ts';
-import { traitsOf } from '../../../../shared/rules/cluster/distributions.ts';
 import { restartReasons } from '../../../../shared/rules/converge/plan-changes.ts';
 import { isApplicable } from '../../../../shared/rules/preflight/installed.ts';
 import { phaseText } from '../../../../shared/words/phases.ts';
 import type { CallContext } from '../../../platform/call-context.ts';
-import { catEachCommand, existsCommand } from '../../../ports/commands.ts';
-import type { WriteRunner } from '../../../ports/hosts.ts';
-import type {
-  ChangingPhase,
-  CheckResult,
-  ReadTools,
-  Step,
-  UndoStep,
-  WriteTools,
-} from '../../engine/phase.ts';
-import { desiredSettingsOf, missingTlsNames, readSettings } from '../../phases/actual-state.ts';
+import type { ChangingPhase, CheckResult, ReadTools, Step, UndoStep } from '../../engine/phase.ts';
+import { missingTlsNames, readSettings } from '../../phases/actual-state.ts';
 import { nodeJoined, withJournal } from '../../phases/distribution-node.ts';
 import { readNode } from '../../phases/leave-cluster.ts';
 import {
@@ -26,11 +16,11 @@ import {
   nodeOf,
   oneByOne,
   previewChanges,
-  targetOf,
 } from '../../phases/steps.ts';
 import { serverMayRestart } from '../../waits/etcd.ts';
 import { firstUnmet } from '../../waits/first-unmet.ts';
 import { conditionOf, nodeReady } from '../../waits/node-conditions.ts';
+import { backUpFiles, hasBackup, reconfigure, restore, restoreFiles } from './node-files.ts';
 
 /** The batch size limits the agents. */
 const PARALLEL_NODES = 50;
@@ -110,11 +100,7 @@ export const backUpSettings: ChangingPhase = {
   },
   preview: async (_ctx, batch) =>
     batch.map(({ nodeId }) => ({ nodeId, would: 'change', text: 'back up the settings', diff: null })),
-  run: (ctx, batch, tools) =>
-    applyEach(batch, 1, async (step) => {
-      const writer = await tools.hosts.writer(ctx, targetOf(tools.desired, nodeOf(step)));
-      await runScript(ctx, writer, BACK_UP, tools);
-    }),
+  run: (ctx, batch, tools) => applyEach(batch, 1, (step) => backUpFiles(ctx, nodeOf(step), tools)),
   before: async (ctx, step, tools) => ({
     invocationId: (await readSettings(ctx, nodeOf(step), tools)).invocationId,
   }),
@@ -125,7 +111,7 @@ export const backUpSettings: ChangingPhase = {
       applyEach(batch, 1, async (step) => {
         const node = nodeOf(step);
         if (await hasRestarted(ctx, step, tools)) return restore(ctx, node, tools);
-        await runScript(ctx, await tools.hosts.writer(ctx, targetOf(tools.desired, node)), RESTORE, tools);
+        await restoreFiles(ctx, node, tools);
       }),
   },
 };
@@ -213,99 +199,6 @@ async function hasTlsNames(ctx: CallContext, step: Step, tools: ReadTools): Prom
     fix,
     timeout: { ms: CERTIFICATE_MS, error: new MusterError('node-failed', message, { fix }) },
   };
-}
-
-/** The previous files stay on the host, because they contain secrets. They are deleted with the node's configuration. */
-function backupDirectory({ desired, runId }: ReadTools): string {
-  return `${traitsOf(desired.cluster.distribution).configDirectory}/muster-backups/${runId}`;
-}
-
-/** A backup appears at once or not at all, and a later attempt of the same run keeps it. */
-const BACK_UP = `set -e
-[ -d "$1" ] && exit
-umask 077
-rm -rf -- "$1.part"; mkdir -p -- "$1.part"
-cp -p -- "$2" "$1.part/config"
-[ ! -e "$3" ] || cp -p -- "$3" "$1.part/registries"
-sync -f -- "$1.part"; mv -- "$1.part" "$1"`;
-
-/**
- * The configuration is written first and gets the current time, so that an interruption shows as a pending restart. Files that were
- * never changed keep their time.
- */
-const RESTORE = `set -e
-[ -d "$1" ] || exit 0
-put() { cp -p -- "$1" "$2.new"; touch -- "$2.new"; sync -- "$2.new"; mv -- "$2.new" "$2"; }
-sum() { for file; do [ -e "$file" ] && sha256sum <"$file" || echo none; done; }
-if [ "$(sum "$1/config" "$1/registries")" != "$(sum "$2" "$3")" ]; then
-  put "$1/config" "$2"
-  if [ -e "$1/registries" ]; then put "$1/registries" "$3"; else rm -f -- "$3"; fi
-fi
-rm -rf -- "$1.part"; mv -- "$1" "$1.part"; rm -r -- "$1.part"
-rmdir --ignore-fail-on-non-empty -- "\${1%/*}"`;
-
-function runScript(ctx: CallContext, writer: WriteRunner, script: string, tools: ReadTools) {
-  const { configFile, registriesFile } = traitsOf(tools.desired.cluster.distribution);
-  const argv = ['sh', '-s', '--', backupDirectory(tools), configFile, registriesFile];
-  return writer.exec(ctx, { argv, stdin: `{\n${script}\n}\n`, sudo: true });
-}
-
-async function reconfigure(ctx: CallContext, node: Node, tools: WriteTools): Promise<void> {
-  const { configFile, registriesFile } = traitsOf(tools.desired.cluster.distribution);
-  const writer = await tools.hosts.writer(ctx, targetOf(tools.desired, node));
-  const { differences } = await readSettings(ctx, node, tools);
-  const blocking = differences.find((difference) => !isApplicable(difference));
-  if (blocking !== undefined) {
-    throw new MusterError(
-      'node-failed',
-      `${node.hostname} was not restarted, because ${blocking.setting} has changed since preflight.`,
-      {
-        fix: 'Start a new run to see the difference.',
-      },
-    );
-  }
-  if (differences.length === 0) {
-    // Marks the restart as pending, so that the old process is not mistaken for the new one.
-    await writer.exec(ctx, { argv: ['touch', '--no-create', '--', configFile], sudo: true });
-    return restartUnit(ctx, writer, node, tools);
-  }
-  const { stdout } = await writer.read(ctx, catEachCommand([configFile, registriesFile]));
-  const [config = '', registries = ''] = stdout.split('\0');
-  const present = { config, registries: registries === '' ? null : registries };
-  const files = tools.installedSettings.rewrite(present, desiredSettingsOf(node, tools));
-  await runScript(ctx, writer, BACK_UP, tools);
-  // This comes first: if the run ends here, its time shows that a restart is pending.
-  await writer.write(ctx, { remotePath: configFile, content: files.config, mode: 0o600 });
-  if (files.registries === null)
-    await writer.exec(ctx, { argv: ['rm', '-f', '--', registriesFile], sudo: true });
-  else if (files.registries !== present.registries)
-    await writer.write(ctx, { remotePath: registriesFile, content: files.registries, mode: 0o600 });
-  await restartUnit(ctx, writer, node, tools);
-}
-
-/** Does not wait: a service that cannot start would block systemctl forever. */
-async function restartUnit(
-  ctx: CallContext,
-  writer: WriteRunner,
-  { role }: Node,
-  { desired }: ReadTools,
-): Promise<void> {
-  const unit = traitsOf(desired.cluster.distribution).units[role ?? 'agent'];
-  await writer.exec(ctx, {
-    argv: ['systemctl', 'restart', '--no-block', '--', `${unit}.service`],
-    sudo: true,
-  });
-}
-
-async function restore(ctx: CallContext, node: Node, tools: WriteTools): Promise<void> {
-  const writer = await tools.hosts.writer(ctx, targetOf(tools.desired, node));
-  await runScript(ctx, writer, RESTORE, tools);
-  await restartUnit(ctx, writer, node, tools);
-}
-
-async function hasBackup(ctx: CallContext, node: Node, tools: ReadTools): Promise<boolean> {
-  const runner = await tools.hosts.reader(ctx, targetOf(tools.desired, node));
-  return (await runner.read(ctx, existsCommand(backupDirectory(tools)))).exitCode === 0;
 }
 
 async function hasPreviousSettings(ctx: CallContext, step: Step, tools: ReadTools): Promise<CheckResult> {

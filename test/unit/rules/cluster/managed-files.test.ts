@@ -1,0 +1,52 @@
+import { expect, it } from 'vitest';
+import {
+  fileContentProblem,
+  fileNameProblem,
+  managedFiles,
+  settingOfPath,
+} from '../../../../src/shared/rules/cluster/managed-files.ts';
+import { clusterRow, nodeRow } from '../../../support/descriptions.ts';
+
+it.each([
+  '../../shadow',
+  '/etc/shadow',
+  'a/../b',
+  'a b',
+  '.hidden',
+  'config.yaml',
+  'config.yaml.d/x.yaml',
+  'rke2.yaml',
+  'muster-files',
+])('refuses the file name %s', (name) => expect(fileNameProblem(name)).not.toBeNull());
+
+it.each(['-----BEGIN EC PRIVATE KEY-----', 'apiVersion: v1\nkind: Secret', 'items:\n  - kind: "Secret"'])(
+  'refuses a file with the secret %j',
+  (content) => expect(fileContentProblem(content)).not.toBeNull(),
+);
+
+it.each(['/etc/hosts', '/etc/rancher/rke2/config.yaml', '/etc/rancher/rke2/../../shadow', ''])(
+  'never treats %j as a file of its own',
+  (path) => expect(settingOfPath(path, clusterRow(), { role: 'server' })).toBeNull(),
+);
+
+it('gives manifests to servers only', () => {
+  const cluster = clusterRow({ dataDir: '/data', files: { 'manifests/a.yaml': '', 'ca.pem': '' } });
+  const pathsOf = (role: 'server' | 'agent') => managedFiles(cluster, { role }).map(({ path }) => path);
+  expect(pathsOf('server')).toEqual(['/data/server/manifests/a.yaml', '/etc/rancher/rke2/ca.pem']);
+  expect(pathsOf('agent')).toEqual(['/etc/rancher/rke2/ca.pem']);
+});
+
+it('exempts public node addresses from the proxy, and does not change when a private one is added', () => {
+  const cluster = clusterRow({
+    proxy: { url: 'http://proxy:3128', noProxy: ['.site'] },
+    apiAddress: 'api.example',
+  });
+  const contentWith = (...addresses: string[]) =>
+    managedFiles(
+      cluster,
+      { role: 'agent' },
+      addresses.map((internalIp) => nodeRow('a1', 'agent', { internalIp })),
+    )[0]?.content;
+  expect(contentWith('198.51.100.7')).toContain(',api.example,198.51.100.7,.site\n');
+  expect(contentWith('198.51.100.7', '192.168.1.9')).toBe(contentWith('198.51.100.7'));
+});
