@@ -1,5 +1,6 @@
 import type { BundleFileRole } from '../../shared/model/bundle.ts';
 import type { Distribution } from '../../shared/model/cluster.ts';
+import { imageExtensions } from '../../shared/rules/cluster/bundle-needs.ts';
 
 /** Information derived from a file's name. Sources: RKE2 docs and K3s docs: air-gap install, release artifacts. */
 export interface Artifact {
@@ -43,6 +44,8 @@ const forDistribution = (
   });
 };
 
+const IMAGE_FORMAT = `(?:${imageExtensions.join('|').replaceAll('.', '\\.')})`;
+
 const patterns: readonly (readonly [RegExp, Describe])[] = [
   [/^sha256sum-(?<arch>[a-z0-9]+)\.txt$/, forBoth('checksums')],
   [/^install\.sh\.sha256sum$/, forBoth('checksums')],
@@ -50,7 +53,7 @@ const patterns: readonly (readonly [RegExp, Describe])[] = [
   [/^rke2\.linux-(?<arch>[a-z0-9]+)\.tar\.gz$/, forDistribution('rke2', 'archive')],
   [/^rke2\.linux-(?<arch>[a-z0-9]+)$/, forDistribution('rke2', 'binary')],
   [
-    /^rke2-images(?:-(?<set>[a-z0-9-]+))?\.linux-(?<arch>[a-z0-9]+)\.tar(?:\.zst|\.gz)?$/,
+    new RegExp(`^rke2-images(?:-(?<set>[a-z0-9-]+))?\\.linux-(?<arch>[a-z0-9]+)${IMAGE_FORMAT}$`),
     forDistribution('rke2', 'images', 'combined'),
   ],
   [
@@ -58,7 +61,10 @@ const patterns: readonly (readonly [RegExp, Describe])[] = [
     forDistribution('rke2', 'image-list', 'combined'),
   ],
   [/^k3s$/, () => forDistribution('k3s', 'binary')({ arch: 'amd64' })],
-  [/^k3s-airgap-images-(?<arch>[a-z0-9]+)\.tar(?:\.zst|\.gz)?$/, forDistribution('k3s', 'images', 'all')],
+  [
+    new RegExp(`^k3s-airgap-images-(?<arch>[a-z0-9]+)${IMAGE_FORMAT}$`),
+    forDistribution('k3s', 'images', 'all'),
+  ],
   [/^k3s-images\.txt$/, forDistribution('k3s', 'image-list', 'all')],
   [/^k3s-(?<arch>arm64|armhf|s390x|riscv64)$/, forDistribution('k3s', 'binary')],
 ];
@@ -75,6 +81,11 @@ export function describeArtifact(name: string): Artifact {
 /** RKE2's install script needs the archive, and K3s' install script needs the binary. */
 export function programRoleOf(distribution: Distribution): 'archive' | 'binary' {
   return distribution === 'rke2' ? 'archive' : 'binary';
+}
+
+/** RKE2's install script reads the checksum file. K3s' documented air-gap install does not download it. */
+export function needsChecksumFile(distribution: Distribution): boolean {
+  return distribution === 'rke2';
 }
 
 export function programNameOf(distribution: Distribution, architecture: string): string {

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { createReadStream, type ReadStream } from 'node:fs';
 import { readdir, readFile, stat } from 'node:fs/promises';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { createGunzip } from 'node:zlib';
 import { MusterError } from '../../shared/model/error.ts';
@@ -10,6 +10,8 @@ import { readFileChunks } from '../platform/read-chunks.ts';
 import { type Artifact, describeArtifact } from './artifact.ts';
 
 export interface LocalArtifact extends Artifact {
+  /** The name on disk. `name` is the name in the release. */
+  readonly localName: string;
   readonly sizeBytes: number;
   /** The ctime, which unlike the mtime cannot be set to an earlier time. */
   readonly changedAtMs: number;
@@ -34,14 +36,32 @@ export async function readArtifacts(ctx: CallContext, directory: string): Promis
       throw unreadableError(path, error);
     });
     if (!status.isFile()) continue;
-    present.push({ ...describeArtifact(name), sizeBytes: status.size, changedAtMs: status.ctimeMs });
+    const published = await publishedName(ctx, path);
+    const artifact = describeArtifact(names.includes(published) ? name : published);
+    present.push({ ...artifact, localName: name, sizeBytes: status.size, changedAtMs: status.ctimeMs });
   }
   return present;
 }
 
+/** By `e_machine`, which is at offset 18 of the header (elf(5)). */
+const k3sBinaries: Readonly<Record<number, string>> = { 183: 'k3s-arm64', 40: 'k3s-armhf' };
+
+/** The K3s docs save the binary of every architecture as `k3s`, and k3s-ansible saves the script as `k3s-install.sh`. */
+async function publishedName(ctx: CallContext, path: string): Promise<string> {
+  const name = basename(path);
+  if (name === 'k3s-install.sh') return 'install.sh';
+  if (name !== 'k3s') return name;
+  let header = Buffer.alloc(0);
+  await readAll(ctx, path, createReadStream(path, { end: 19 }), (chunk) => {
+    header = Buffer.concat([header, chunk]);
+  });
+  const isElf = header.length === 20 && header.toString('latin1', 0, 4) === '\x7fELF';
+  return (isElf ? k3sBinaries[header.readUInt16LE(18)] : undefined) ?? name;
+}
+
 /** @throws MusterError `bundle-unreadable`, also if the file is too large. */
 export async function readText(ctx: CallContext, directory: string, file: LocalArtifact): Promise<string> {
-  const path = join(directory, file.name);
+  const path = join(directory, file.localName);
   if (file.sizeBytes > MAX_TEXT_BYTES) {
     throw new MusterError(
       'bundle-unreadable',

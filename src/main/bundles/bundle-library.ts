@@ -10,7 +10,8 @@ import type { BundleLibrary, StagingGap } from '../ports/bundles.ts';
 import { sha256Command } from '../ports/commands.ts';
 import type { ReadRunner, WriteRunner } from '../ports/hosts.ts';
 import type { BundleStore, SettingStore } from '../ports/stores.ts';
-import { programNameOf, programRoleOf } from './artifact.ts';
+import { needsChecksumFile, programNameOf, programRoleOf } from './artifact.ts';
+import { bundleFindingNumbers } from './findings.ts';
 import { chooseImageArchives } from './image-sets.ts';
 import { readBundle } from './read-bundle.ts';
 import { importChecksums, importedChecksums } from './trusted-checksums.ts';
@@ -28,14 +29,24 @@ export function createBundleLibrary({ bundles, settings }: BundleLibraryOptions)
     stagingDirectory: STAGING_DIRECTORY,
     verify: async (ctx, directory, use = {}) => {
       const path = resolve(directory);
+      const earlier = use.rehash === true ? null : bundles.byPath(path);
+      const statedKey = `bundle-version-stated/${path}`;
       const reading = await readBundle(ctx, {
         directory: path,
-        earlier: use.rehash === true ? null : bundles.byPath(path),
+        earlier,
+        knownVersion:
+          earlier === null || settings.text(statedKey) === earlier.version ? null : earlier.version,
+        stated: use,
         registryServesImages: use.registryServesImages ?? false,
         trusted: { pinned: use.checksums ?? {}, imported: importedChecksums(settings) },
       });
       const blocked = reading.findings.some(({ severity }) => severity === 'block');
-      if (reading.bundle !== null && !blocked) bundles.save(reading.bundle);
+      if (reading.bundle === null || blocked) return reading;
+      // A stated version must not be taken for a detected one next time, because the user may correct it.
+      const isStated = reading.findings.some(({ rule }) => rule === bundleFindingNumbers.statedVersion);
+      if (isStated || settings.text(statedKey) !== null)
+        settings.setText(statedKey, isStated ? reading.bundle.version : '');
+      bundles.save(reading.bundle);
       return reading;
     },
     trust: (ctx, request) => importChecksums(ctx, settings, request),
@@ -63,7 +74,7 @@ export function filesForNode(bundle: Bundle, cluster: Cluster, architecture: str
   const script = bundle.files.find(({ role }) => role === 'install-script');
   const missing = [
     ...(program === undefined ? [programNameOf(distribution, architecture)] : []),
-    ...(checksums === undefined ? [`sha256sum-${architecture}.txt`] : []),
+    ...(checksums === undefined && needsChecksumFile(distribution) ? [`sha256sum-${architecture}.txt`] : []),
     ...(script === undefined ? ['install.sh'] : []),
     ...(cluster.registry.systemDefault === null ? images.missing : []),
   ];
@@ -131,7 +142,7 @@ export async function uploadGaps(
       progress: ({ done = 0 }) => ctx.progress({ text, done: base + Math.min(done, file.sizeBytes), total }),
     };
     await node.upload(fileCtx, {
-      localPath: join(bundle.path, file.name),
+      localPath: join(bundle.path, file.localName ?? file.name),
       remotePath: `${directory}/${file.name}`,
       sha256: file.sha256,
       sizeBytes: file.sizeBytes,

@@ -1,7 +1,7 @@
 import type { Distribution } from '../../shared/model/cluster.ts';
 import type { Finding } from '../../shared/model/finding.ts';
 import type { Artifact } from './artifact.ts';
-import { programRoleOf } from './artifact.ts';
+import { needsChecksumFile, programRoleOf } from './artifact.ts';
 import type { ChecksumFile } from './checksum-file.ts';
 import { expectedSum } from './checksum-file.ts';
 import {
@@ -30,7 +30,10 @@ export interface Inventory {
 const mustBeListed: readonly string[] = ['archive', 'binary', 'images'];
 
 /** Reports files with a wrong checksum, and required files that the checksum file does not list. */
-export function checkSums(inventory: Inventory): readonly Finding[] {
+export function checkSums(
+  inventory: Inventory,
+  hasTrustedSum: (name: string) => boolean,
+): readonly Finding[] {
   const { artifacts, checksumFiles, sums, directory } = inventory;
   return artifacts.flatMap((artifact): Finding[] => {
     const { name, architecture, role } = artifact;
@@ -43,7 +46,9 @@ export function checkSums(inventory: Inventory): readonly Finding[] {
     }
     const checksumFile = checksumFiles.find((candidate) => candidate.architecture === architecture);
     const isUnlisted = checksumFile !== undefined && !checksumFile.sums.has(name);
-    return isUnlisted && mustBeListed.includes(role)
+    // Muster places image archives itself, so a repacked one only needs a checksum from the user.
+    const isRepacked = role === 'images' && hasTrustedSum(name);
+    return isUnlisted && mustBeListed.includes(role) && !isRepacked
       ? [noChecksumLine(directory, name, checksumFile.file)]
       : [];
   });
@@ -62,7 +67,9 @@ export function checkMissingFiles(inventory: Inventory): readonly Finding[] {
   const named = namedArchitectures(artifacts);
   return named.flatMap((architecture): Finding[] => {
     const checksumFile = checksumFiles.some((candidate) => candidate.architecture === architecture);
-    const findings = checksumFile ? [] : [noChecksumFile(directory, architecture)];
+    const findings = checksumFile
+      ? []
+      : [noChecksumFile(directory, architecture, needsChecksumFile(distribution))];
     if (installable.includes(architecture)) return [...findings, ...checkImages(inventory, architecture)];
     return [
       ...findings,

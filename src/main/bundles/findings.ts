@@ -2,7 +2,7 @@ import type { Distribution } from '../../shared/model/cluster.ts';
 import type { Finding, Severity } from '../../shared/model/finding.ts';
 import { commandStep, type Fix } from '../../shared/model/fix.ts';
 import { traitsOf } from '../../shared/rules/cluster/distributions.ts';
-import { programNameOf } from './artifact.ts';
+import { describeArtifact, programNameOf } from './artifact.ts';
 
 /** Never reuse a number for a different finding. */
 export const bundleFindingNumbers = {
@@ -23,6 +23,8 @@ export const bundleFindingNumbers = {
   untrusted: 'F313',
   /** The only checksums are those in the bundle. */
   unverified: 'F314',
+  /** The files do not reveal their version, so the stated one is used. */
+  statedVersion: 'F315',
 } as const;
 
 interface FindingDetails {
@@ -65,35 +67,65 @@ export function noDistribution(directory: string, found: readonly Distribution[]
   });
 }
 
+export function mixedVersions(directory: string, versions: readonly string[]): Finding {
+  return finding(directory, {
+    rule: 'version',
+    severity: 'block',
+    fact: `the files are from more than one version: ${versions.join(', ')}`,
+    why: 'After the install, Muster checks that every node runs the desired version.',
+    fix: ['Remove the files of the other versions. A bundle contains one version.'],
+  });
+}
+
+export function otherVersion(directory: string, actual: string, stated: string): Finding {
+  return finding(directory, {
+    rule: 'version',
+    severity: 'block',
+    fact: `the files are from ${actual}, not from ${stated}`,
+    why: 'The version in the files takes precedence over `--version`.',
+    fix: [`Omit \`--version\`, or use the files of release ${stated}.`],
+  });
+}
+
 export function unknownVersion(
   directory: string,
   distribution: Distribution,
   candidates: readonly string[],
 ): Finding {
   const { title, exampleVersion } = traitsOf(distribution);
-  const fact =
-    candidates.length === 0
-      ? `the ${title} version cannot be determined from these files`
-      : `the files are from more than one version: ${candidates.join(', ')}`;
-  const many = 'Remove the files of the other versions. A bundle contains one version.';
-  const list =
-    distribution === 'rke2'
-      ? ['Copy the image list (rke2-images.….txt) from the release into the bundle.']
-      : [];
-  const write = `${list.length === 0 ? 'Write' : 'Or write'} the version, such as ${exampleVersion}, to a file named "version" in the bundle.`;
+  const found = candidates.length === 0 ? '' : ` (the binary contains ${candidates.join(', ')})`;
   return finding(directory, {
     rule: 'version',
     severity: 'block',
-    fact,
+    fact: `the ${title} version cannot be determined from these files${found}`,
     why: 'After the install, Muster checks that every node runs the desired version.',
-    fix: candidates.length === 0 ? [...list, write] : [many],
+    fix: [
+      commandStep(
+        'Name the release that you downloaded',
+        'bundle verify',
+        'DIRECTORY',
+        '--version',
+        exampleVersion,
+      ),
+      'Or write the version to a file named "version" in the bundle.',
+    ],
   });
 }
 
-export function noChecksumFile(directory: string, architecture: string): Finding {
+export function statedVersion(directory: string, version: string): Finding {
+  return finding(directory, {
+    rule: 'statedVersion',
+    severity: 'warn',
+    fact: `the version cannot be read from these files, so ${version} is assumed`,
+    why: 'If the binary reports another version on a node, the install stops before the service starts.',
+    fix: [`Check that you downloaded release ${version}.`],
+  });
+}
+
+export function noChecksumFile(directory: string, architecture: string, isRequired: boolean): Finding {
   return finding(directory, {
     rule: 'checksumFileMissing',
-    severity: 'block',
+    severity: isRequired ? 'block' : 'warn',
     fact: `sha256sum-${architecture}.txt is missing`,
     why: `Without it, the files for ${architecture} cannot be verified.`,
     fix: [`Copy sha256sum-${architecture}.txt from the same release into the bundle.`],
@@ -138,7 +170,12 @@ export function noChecksumLine(directory: string, name: string, checksumFile: st
     severity: 'block',
     fact: `${checksumFile} has no line for ${name}`,
     why: 'The file cannot be verified, and the install script would skip it without reporting an error.',
-    fix: [`Copy ${checksumFile} and ${name} from the same release into the bundle.`],
+    fix: [
+      `Copy ${checksumFile} and ${name} from the same release into the bundle.`,
+      ...(describeArtifact(name).role === 'images'
+        ? [commandStep('If you repacked this archive, import its checksum', 'bundle trust', 'FILE')]
+        : []),
+    ],
   });
 }
 
@@ -276,7 +313,7 @@ export function complete(
     rule: 'complete',
     severity: 'ok',
     fact: `${title} ${bundle.version} for ${bundle.architectures.join(', ')}: ${files}${script}`,
-    why: 'The bundle has every file that a node needs, and the checksums match the release.',
+    why: `The bundle has every file that a node needs${bundle.verifiedCount === 0 ? '' : ', and the checksums match the release'}.`,
     fix: [],
   });
 }

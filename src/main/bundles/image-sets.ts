@@ -1,4 +1,5 @@
 import type { Cni, Distribution } from '../../shared/model/cluster.ts';
+import { imageExtensions } from '../../shared/rules/cluster/bundle-needs.ts';
 import { describeArtifact } from './artifact.ts';
 
 export interface ImageQuery {
@@ -12,9 +13,6 @@ export interface ImageChoice {
   readonly archives: readonly string[];
   readonly missing: readonly string[];
 }
-
-/** In order of preference. zstd unpacks fastest, and the install script prefers it too (RKE2 docs: air-gap install). */
-const formats = ['.tar.zst', '.tar.gz', '.tar'];
 
 /**
  * RKE2 publishes core and canal together in one archive, and each set separately. K3s has one archive in three formats. If an
@@ -64,7 +62,7 @@ function findArchive(
       artifact.imageSet === query.set
     );
   });
-  for (const format of formats) {
+  for (const format of imageExtensions) {
     const name = found.find((candidate) => candidate.endsWith(format));
     if (name !== undefined) return name;
   }

@@ -1,4 +1,4 @@
-import { basename, join } from 'node:path';
+import { join } from 'node:path';
 import type { Bundle } from '../../shared/model/bundle.ts';
 import type { Distribution } from '../../shared/model/cluster.ts';
 import type { Finding } from '../../shared/model/finding.ts';
@@ -6,18 +6,21 @@ import { bundleIdSchema } from '../../shared/model/ids.ts';
 import { traitsOf } from '../../shared/rules/cluster/distributions.ts';
 import type { CallContext } from '../platform/call-context.ts';
 import { newId } from '../platform/ids.ts';
-import type { BundleReading } from '../ports/bundles.ts';
-import { programRoleOf } from './artifact.ts';
-import { hashFile, type LocalArtifact, readArtifacts, readText, scanFile } from './bundle-directory.ts';
+import type { BundleReading, VerifyOptions } from '../ports/bundles.ts';
+import { hashFile, type LocalArtifact, readArtifacts, readText } from './bundle-directory.ts';
 import { architecturesOf, checkMissingFiles, checkSums, type Inventory } from './check-inventory.ts';
 import { type ChecksumFile, expectedSum, readChecksumFiles } from './checksum-file.ts';
-import { badInstallScript, complete, noDistribution, unknownVersion } from './findings.ts';
-import { checkTrust, type TrustedChecksums } from './trusted-checksums.ts';
+import { detectVersion } from './detect-version.ts';
+import { badInstallScript, complete, noDistribution } from './findings.ts';
+import { checkTrust, type TrustedChecksums, trustedSums } from './trusted-checksums.ts';
 
 export interface BundleRequest {
   readonly directory: string;
   /** The result of the last verification, so that unchanged files are not hashed again. */
   readonly earlier: Bundle | null;
+  /** The version that was read from the files of `earlier`; null if it was only stated. */
+  readonly knownVersion: string | null;
+  readonly stated: Pick<VerifyOptions, 'version' | 'fallbackVersion'>;
   readonly registryServesImages: boolean;
   readonly trusted: TrustedChecksums;
 }
@@ -45,23 +48,24 @@ export async function readBundle(ctx: CallContext, request: BundleRequest): Prom
   const inventory = { directory, distribution, artifacts, checksumFiles, sums, registryServesImages };
   const intact = artifacts.filter((artifact) => isIntact(artifact, inventory));
   const script = await checkInstallScript(ctx, { directory, distribution, artifacts });
-  const known =
-    hashed.allKnown && request.earlier?.files.length === artifacts.length ? request.earlier.version : null;
+  const isUnchanged = hashed.allKnown && request.earlier?.files.length === artifacts.length;
   const version =
-    known === null
-      ? await detectVersion(ctx, { directory, distribution, intact })
-      : { version: known, candidates: [known] };
-  // A damaged binary or image list was not searched for a version, and already has a finding.
-  const explained = version.candidates.length === 0 && intact.length < artifacts.length;
+    isUnchanged && request.knownVersion !== null
+      ? { version: request.knownVersion, findings: [] }
+      : await detectVersion(ctx, {
+          ...request.stated,
+          directory,
+          distribution,
+          intact,
+          hasDamagedFiles: intact.length < artifacts.length,
+        });
   const findings = [
     ...checksumFindings,
-    ...checkSums(inventory),
+    ...checkSums(inventory, (name) => trustedSums(request.trusted, name).length > 0),
     ...checkTrust(inventory, request.trusted),
     ...checkMissingFiles(inventory),
     ...script,
-    ...(version.version === null && !explained
-      ? [unknownVersion(directory, distribution, version.candidates)]
-      : []),
+    ...version.findings,
   ];
   return assemble({ request, inventory, intact, version: version.version, findings, startedAt });
 }
@@ -112,24 +116,6 @@ async function checkInstallScript(
   return [];
 }
 
-/** Uses only intact files, because the contents of a damaged file cannot be trusted. */
-async function detectVersion(
-  ctx: CallContext,
-  location: BundleLocation & { readonly intact: readonly LocalArtifact[] },
-): Promise<VersionReading> {
-  const { directory, distribution, intact } = location;
-  const text = (file: LocalArtifact) => readText(ctx, directory, file);
-  const lists = intact.filter(({ role }) => role === 'image-list');
-  const versionFile = intact.find(({ name }) => name === 'version');
-  return await readVersion(ctx, {
-    directory,
-    distribution,
-    imageLists: await Promise.all(lists.map(text)),
-    programs: intact.filter(({ role }) => role === programRoleOf(distribution)).map(({ name }) => name),
-    versionFile: versionFile === undefined ? null : await text(versionFile),
-  });
-}
-
 interface Parts {
   readonly request: BundleRequest;
   readonly inventory: Inventory;
@@ -143,8 +129,15 @@ function assemble({ request, inventory, intact, version, findings, startedAt }: 
   const architectures = architecturesOf(inventory);
   if (version === null || architectures.length === 0) return { bundle: null, findings };
   const { distribution, checksumFiles, sums, directory } = inventory;
-  const files = intact.map(({ name, sizeBytes, role, architecture }) => {
-    return { name, sizeBytes, sha256: sums.get(name) ?? '', role, architecture };
+  const files = intact.map(({ name, localName, sizeBytes, role, architecture }) => {
+    return {
+      name,
+      ...(localName !== name && { localName }),
+      sizeBytes,
+      sha256: sums.get(name) ?? '',
+      role,
+      architecture,
+    };
   });
   const bundle: Bundle = {
     id: request.earlier?.id ?? bundleIdSchema.parse(newId('bundle')),
@@ -193,12 +186,12 @@ async function hashArtifacts(ctx: CallContext, request: HashRequest): Promise<Ha
   const rest = request.artifacts.filter(({ name }) => !sums.has(name));
   const total = rest.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
   let done = 0;
-  for (const { name } of rest) {
+  for (const { name, localName } of rest) {
     const onBytes = (bytes: number) => {
       done += bytes;
       ctx.progress({ text: `Checking ${name}`, done, total });
     };
-    sums.set(name, await hashFile(ctx, join(request.directory, name), onBytes));
+    sums.set(name, await hashFile(ctx, join(request.directory, localName), onBytes));
   }
   return { sums, allKnown: rest.length === 0 };
 }
@@ -209,73 +202,6 @@ function knownSum(artifact: LocalArtifact, earlier: Bundle | null, now: number):
   const verifiedAt = Date.parse(earlier.verifiedAt);
   const clockWentBack = now < verifiedAt;
   if (clockWentBack || artifact.changedAtMs > verifiedAt - COARSEST_TIME_MS) return null;
-  const file = earlier.files.find(({ name }) => name === artifact.name);
+  const file = earlier.files.find(({ name, localName = name }) => localName === artifact.localName);
   return file?.sizeBytes === artifact.sizeBytes ? file.sha256 : null;
-}
-
-interface VersionReading {
-  /** Null if no source has a version, or if the sources disagree. */
-  readonly version: string | null;
-  /** All versions found. More than one is a conflict. */
-  readonly candidates: readonly string[];
-}
-
-/** A binary contains only a few version strings; any more are accidental matches. */
-const MAX_CANDIDATES = 5;
-
-const suffix: Readonly<Record<Distribution, string>> = { rke2: 'rke2r', k3s: 'k3s' };
-
-/** Reads the tag of the RKE2 runtime image. A tag cannot contain `+`, so it has `-` instead (RKE2 docs: air-gap install). */
-export function versionsInImageList(text: string): readonly string[] {
-  const tags = text.matchAll(
-    /(?:^|\/)rke2-runtime:(v\d+\.\d+\.\d+(?:-rc\d+)?)-(rke2r\d+)(?:-linux-[a-z0-9]+)?\s*$/gm,
-  );
-  return [...new Set([...tags].map(([, kubernetes, release]) => `${kubernetes}+${release}`))];
-}
-
-/** Finds a version in the `version` file or in a directory name. Accepts `-` in place of `+`. */
-export function versionInText(text: string, distribution: Distribution): string | null {
-  const pattern = new RegExp(`(v\\d+\\.\\d+\\.\\d+(?:-rc\\d+)?)[+-](${suffix[distribution]}\\d+)`);
-  const [, kubernetes, release] = pattern.exec(text) ?? [];
-  return kubernetes === undefined ? null : `${kubernetes}+${release}`;
-}
-
-export interface VersionSources {
-  readonly directory: string;
-  readonly distribution: Distribution;
-  /** The contents of each image list. */
-  readonly imageLists: readonly string[];
-  /** File names of the binaries or archives to search for a version string. */
-  readonly programs: readonly string[];
-  /** The contents of the `version` file, if it exists. */
-  readonly versionFile: string | null;
-}
-
-/** Tries the image lists, the binary, the `version` file and the directory name, in this order. */
-async function readVersion(ctx: CallContext, sources: VersionSources): Promise<VersionReading> {
-  const { directory, distribution } = sources;
-  const listed = [...new Set(sources.imageLists.flatMap(versionsInImageList))];
-  if (listed.length > 0) return toVersionReading(listed);
-  const embedded = await versionsInPrograms(ctx, sources);
-  if (embedded.length === 1) return toVersionReading(embedded);
-  const declared = [sources.versionFile ?? '', basename(directory)]
-    .map((text) => versionInText(text, distribution))
-    .find((version) => version !== null);
-  if (declared !== undefined) return toVersionReading([declared]);
-  return toVersionReading(embedded);
-}
-
-function toVersionReading(candidates: readonly string[]): VersionReading {
-  const [only, second] = candidates;
-  return { version: second === undefined ? (only ?? null) : null, candidates };
-}
-
-async function versionsInPrograms(ctx: CallContext, sources: VersionSources): Promise<readonly string[]> {
-  const pattern = new RegExp(`v\\d+\\.\\d+\\.\\d+(?:-rc\\d+)?\\+${suffix[sources.distribution]}\\d+`, 'g');
-  const found = new Set<string>();
-  for (const program of sources.programs) {
-    const versions = await scanFile(ctx, join(sources.directory, program), pattern, MAX_CANDIDATES);
-    for (const version of versions) found.add(version);
-  }
-  return [...found];
 }

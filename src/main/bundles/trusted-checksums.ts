@@ -43,7 +43,7 @@ export async function importChecksums(
     throw unreadableError(path, error);
   });
   const siblings = await readArtifacts(ctx, dirname(file));
-  const artifact = siblings.find(({ name }) => name === basename(file));
+  const artifact = siblings.find(({ localName }) => localName === basename(file));
   if (artifact === undefined) {
     throw new MusterError('bad-input', `${path} is not a file.`, {
       fix: 'Enter the path of a checksum file.',
@@ -77,14 +77,17 @@ export async function importChecksums(
 /** Files that run on the nodes as root. */
 const mustBeVerified: readonly Artifact['role'][] = ['archive', 'binary', 'images', 'install-script'];
 
+/** A pinned checksum replaces the imported ones. */
+export function trustedSums(trusted: TrustedChecksums, name: string): readonly string[] {
+  const pinned = Object.hasOwn(trusted.pinned, name) ? trusted.pinned[name] : undefined;
+  if (pinned !== undefined) return [pinned];
+  return trusted.imported.flatMap((each) => (each.name === name ? [each.sha256] : []));
+}
+
 /** Compares the files with pinned and imported checksums. The bundle's own checksums detect damage, but not tampering. */
 export function checkTrust(inventory: Inventory, trusted: TrustedChecksums): readonly Finding[] {
   const { artifacts, checksumFiles, sums, directory } = inventory;
-  const expected = (name: string): readonly string[] => {
-    const pinned = Object.hasOwn(trusted.pinned, name) ? trusted.pinned[name] : undefined;
-    if (pinned !== undefined) return [pinned];
-    return trusted.imported.flatMap((each) => (each.name === name ? [each.sha256] : []));
-  };
+  const expected = (name: string) => trustedSums(trusted, name);
   const isVerified = (name: string) => expected(name).includes(sums.get(name) ?? '');
   // A trusted checksum file makes the files that it lists trusted too.
   const trustedFiles = checksumFiles.filter(({ file }) => isVerified(file));

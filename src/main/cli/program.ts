@@ -28,12 +28,15 @@ export interface ProgramDeps {
   readonly version: string;
 }
 
+const commandsWithVersion = ['bundle'];
+
 /** Parses the arguments and runs one command. Errors are printed, not thrown. */
 export async function runProgram(argv: readonly string[], deps: ProgramDeps): Promise<ExitCode> {
   let exit: ExitCode = exitCodes.ok;
-  const program = new Command('muster')
-    .description(help.program)
-    .version(deps.version)
+  const program = new Command('muster').description(help.program);
+  // commander reads global options anywhere in the line, and would take `--version` from a command that has its own.
+  if (!argv.some((word) => commandsWithVersion.includes(word))) program.version(deps.version);
+  program
     .option('--home <dir>', help.home)
     .option('--json', help.json, false)
     .option('--verbose', help.verbose, false)

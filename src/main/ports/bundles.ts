@@ -23,6 +23,10 @@ export interface VerifyOptions {
   readonly checksums?: Readonly<Record<string, string>>;
   /** Hashes every file again, because sizes and times on a removable disk can be forged. */
   readonly rehash?: boolean;
+  /** The version that the user states. It blocks if the files are from another one. */
+  readonly version?: string | undefined;
+  /** Used only if the files do not reveal their version. */
+  readonly fallbackVersion?: string;
 }
 
 export interface ChecksumImport {

@@ -14,8 +14,10 @@ export const bundleFileRoleSchema = z.enum([
 export type BundleFileRole = z.infer<typeof bundleFileRoleSchema>;
 
 export const bundleFileSchema = z.object({
-  /** File name in the bundle directory, never a path. */
+  /** File name in the release and on the nodes, never a path. */
   name: z.string(),
+  /** File name in the bundle directory, if the file was renamed there. Not saved: every verification finds it again. */
+  localName: z.string().optional(),
   sizeBytes: z.number(),
   sha256: z.string().regex(/^[0-9a-f]{64}$/),
   role: bundleFileRoleSchema,

@@ -107,6 +107,7 @@ For the options of a command, run \`muster COMMAND --help\`.`,
   bundle: {
     group: 'verify RKE2 and K3s bundles',
     verify: 'check every file in a bundle directory',
+    version: 'the release, such as v1.36.4+rke2r1, if it cannot be read from the files',
     trust: 'trust the checksums in a file; get the file from a different source than the bundle',
     remove: 'stop trusting these checksums',
   },

@@ -28,17 +28,18 @@
 - name: Find the image archives
   ansible.builtin.find:
     paths: "{{ bundle_dir }}"
-    patterns: ["{{ cluster_distribution }}-*images*{{ distribution_files_state.architecture | replace('armhf', 'arm') }}.tar*"]
+    patterns: ["{{ cluster_distribution }}-*images*{{ distribution_files_state.architecture | replace('armhf', 'arm') }}.t[abgz]*"]
   register: distribution_files_archives
   when: bundle_images is not defined
 
 # Before the service starts, because images are imported at its start (RKE2 docs, air-gap install).
+# The patterns match .tar.*, .tbz, .tgz and .tzst, but not the .txt lists.
 - name: Copy the image archives
   bundle_files:
     source: "{{ bundle_dir }}"
     destination: "{{ cluster_data_dir }}/agent/images"
     names: "{{ distribution_files_images }}"
-    prune: ["{{ cluster_distribution }}-images*.tar*", "{{ cluster_distribution }}-airgap-images*.tar*"]
+    prune: ["{{ cluster_distribution }}-images*.t[abgz]*", "{{ cluster_distribution }}-airgap-images*.t[abgz]*"]
     keep: "{{ distribution_files_install.keep }}"
   vars:
     distribution_files_images: >-

@@ -13,7 +13,10 @@ export function addBundleCommands(program: Command, run: CommandRunner): void {
   bundle
     .command('verify <dir>')
     .description(help.bundle.verify)
-    .action((directory: string) => run((command) => bundleVerify(command, { directory })));
+    .option('--version <version>', help.bundle.version)
+    .action((directory: string, { version }: { version?: string }) =>
+      run((command) => bundleVerify(command, { directory, version })),
+    );
   bundle
     .command('trust <file>')
     .description(help.bundle.trust)
@@ -25,12 +28,13 @@ export function addBundleCommands(program: Command, run: CommandRunner): void {
 
 async function bundleVerify(
   command: CommandContext,
-  args: { readonly directory: string },
+  args: { readonly directory: string; readonly version: string | undefined },
 ): Promise<ExitCode> {
   const { app, ctx } = command;
   const { bundle, findings } = await app.deps.bundles.verify(ctx, resolve(args.directory), {
     checksums: pinnedFor(app.deps, resolve(args.directory)),
     rehash: true,
+    version: args.version,
   });
   command.json({ type: 'bundle', bundle, findings });
   if (bundle !== null) {

@@ -115,6 +115,7 @@ export async function withBundle(
       : await deps.bundles.verify(ctx, pathsOfSite(deps, site.id)(cluster.bundlePath), {
           registryServesImages: cluster.registry.systemDefault !== null,
           checksums: cluster.bundleChecksums,
+          fallbackVersion: cluster.version,
         });
   return { desired: { ...desired, bundle, spareHosts }, bundleFindings: findings };
 }

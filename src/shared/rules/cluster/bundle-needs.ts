@@ -7,7 +7,17 @@ export interface BundleNeed {
   readonly anyOf: readonly string[];
 }
 
-const imageExtensions = ['.tar.zst', '.tar.gz', '.tar'] as const;
+/** The formats that RKE2 and K3s import, in order of preference. zstd unpacks fastest (RKE2 docs: air-gap install). */
+export const imageExtensions = [
+  '.tar.zst',
+  '.tzst',
+  '.tar.gz',
+  '.tgz',
+  '.tar',
+  '.tar.lz4',
+  '.tar.bz2',
+  '.tbz',
+] as const;
 
 function archive(stem: string): readonly string[] {
   return imageExtensions.map((extension) => `${stem}${extension}`);
@@ -43,16 +53,14 @@ export function bundleNeeds(target: {
 }): readonly BundleNeed[] {
   const { distribution, architecture, cni } = target;
   const inArchives = distribution === 'k3s' ? k3sArchiveArchitecture(architecture) : architecture;
-  const common = [
-    { purpose: 'checksums', anyOf: [`sha256sum-${inArchives}.txt`] },
-    { purpose: 'install script', anyOf: ['install.sh'] },
-  ];
+  const script = { purpose: 'install script', anyOf: ['install.sh'] };
   if (distribution === 'rke2') {
     const program = { purpose: 'binary archive', anyOf: [`rke2.linux-${architecture}.tar.gz`] };
-    return [...common, program, ...rke2Images(architecture, cni)];
+    const checksums = { purpose: 'checksums', anyOf: [`sha256sum-${architecture}.txt`] };
+    return [checksums, script, program, ...rke2Images(architecture, cni)];
   }
   return [
-    ...common,
+    script,
     { purpose: 'binary', anyOf: [k3sBinary(architecture)] },
     { purpose: 'images', anyOf: archive(`k3s-airgap-images-${inArchives}`) },
   ];
