@@ -98,10 +98,12 @@ function connectionVariables(target: HostTarget): Settings {
     const address = jump.address.includes(':') ? `[${jump.address}]` : jump.address;
     jumps.unshift(`${jump.credential.user}@${address}:${jump.port}`);
   }
+  const { auth } = target.credential;
   return {
     ansible_host: target.address,
     ansible_port: target.port,
     ansible_user: target.credential.user,
+    ...(auth.method === 'key' && auth.key.from === 'file' && { ansible_ssh_private_key_file: auth.key.path }),
     ...(jumps.length > 0 && { ansible_ssh_common_args: `-o ProxyJump=${jumps.join(',')}` }),
   };
 }

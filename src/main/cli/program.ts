@@ -11,6 +11,7 @@ import { addBundleCommands } from './commands/bundle.ts';
 import { addClusterCommands } from './commands/cluster.ts';
 import { addDbCommands } from './commands/db.ts';
 import { addHistoryCommands } from './commands/history.ts';
+import { addImportCommand } from './commands/import.ts';
 import { addNodeCommands } from './commands/nodes.ts';
 import { addOpenCommand } from './commands/open.ts';
 import { addOperationCommands } from './commands/operations.ts';
@@ -28,7 +29,7 @@ export interface ProgramDeps {
   readonly version: string;
 }
 
-const commandsWithVersion = ['bundle'];
+const commandsWithVersion = ['bundle', 'import'];
 
 /** Parses the arguments and runs one command. Errors are printed, not thrown. */
 export async function runProgram(argv: readonly string[], deps: ProgramDeps): Promise<ExitCode> {
@@ -66,6 +67,7 @@ export async function runProgram(argv: readonly string[], deps: ProgramDeps): Pr
   addResumeCommand(program, run);
   addRollbackCommand(program, run);
   addClusterCommands(program, run);
+  addImportCommand(program, run);
   addHistoryCommands(program, run);
   addBundleCommands(program, run);
   addSecretCommands(program, run);

@@ -3,11 +3,13 @@ import { useStore } from 'zustand';
 import type { WireError } from '../../shared/model/error.ts';
 import type { ClusterId } from '../../shared/model/ids.ts';
 import { siteFileExtensions } from '../../shared/model/site-file-extensions.ts';
+import { detectFormat } from '../../shared/rules/import/import-hosts.ts';
 import { text } from '../../shared/words/text.ts';
 import type { Connection } from '../api/connection.ts';
-import type { ReadableFile } from '../features/site-file/read-text.ts';
+import { type ReadableFile, readTexts } from '../features/site-file/read-text.ts';
 import type { Transfers } from '../features/terminals/transfers.ts';
 import type { FleetStore } from '../stores/projections/fleet-store.ts';
+import { emptyDraft, withFiles } from '../stores/view/hosts-draft.ts';
 import type { TopologyStore } from '../stores/view/topology-store.ts';
 import type { ViewStore } from '../stores/view/view-store.ts';
 import { ConfirmDialog } from '../ui/dialog.tsx';
@@ -40,6 +42,15 @@ export function App({ connection, fleet, view, draftOf, files }: AppProps) {
   const [startError, setStartError] = useState<StartFailure | null>(null);
   const [siteFiles, setSiteFiles] = useState<readonly ReadableFile[] | null>(null);
   const [dialog, setDialog] = useState<SiteDialog | null>(null);
+  /** Host lists go to the Add hosts dialog. Anything else is read as a site file, which also explains what is wrong with it. */
+  const importFiles = (chosen: readonly ReadableFile[]) =>
+    void readTexts(chosen).then((read) => {
+      const isHostList = read.ok && read.files.some((file) => detectFormat(file.text) !== null);
+      setSiteFiles(isHostList ? null : chosen);
+      if (!isHostList) return;
+      view.setState({ hostsDraft: withFiles(view.getState().hostsDraft ?? emptyDraft, read.files) });
+      setDialog({ kind: 'hosts' });
+    });
   const plan = (clusterId: ClusterId) => navigate({ screen: 'plan', clusterId });
   useNotifications(fleet);
   const shownRun = useStore(view, (state) => state.shownRun);
@@ -67,7 +78,7 @@ export function App({ connection, fleet, view, draftOf, files }: AppProps) {
       files={files}
       dialog={dialog}
       onOpenDialog={setDialog}
-      onImportFile={() => chooseFiles(siteFileExtensions.join(), setSiteFiles)}
+      onImportFile={() => chooseFiles(siteFileExtensions.join(), importFiles)}
     >
       <CurrentPage
         route={route}
@@ -82,13 +93,13 @@ export function App({ connection, fleet, view, draftOf, files }: AppProps) {
         onFix={(clusterId, quickFix) =>
           openFix(quickFix, { clusterId, fleet: live.known, draftOf, onOpenDialog: setDialog })
         }
-        onSiteFiles={setSiteFiles}
+        onSiteFiles={importFiles}
       />
       <SiteFileImport
         connection={connection}
         files={siteFiles}
         offered={route.screen === 'open'}
-        onFiles={setSiteFiles}
+        onFiles={importFiles}
         onDone={() => {
           setSiteFiles(null);
           // Leave the route, so that the system can use it again to open another file.

@@ -1,6 +1,7 @@
 import { z } from 'zod';
-import { distributionSchema } from '../model/cluster.ts';
+import { clusterSchema, distributionSchema } from '../model/cluster.ts';
 import { clusterIdSchema, nodeIdSchema, siteIdSchema } from '../model/ids.ts';
+import { nodeRoleSchema, taintSchema, variablesSchema } from '../model/node.ts';
 import { revisionSchema } from '../model/site.ts';
 import { command, query } from './entry.ts';
 
@@ -25,17 +26,17 @@ export const loginMethodSchema = z.discriminatedUnion('method', [
 ]);
 export type LoginMethod = z.infer<typeof loginMethodSchema>;
 
+const newLoginSchema = z.strictObject({
+  newCredential: nameSchema,
+  user: z.string().min(1).max(65),
+  login: loginMethodSchema,
+  /** Whether sudo needs a password, which is then stored encrypted. */
+  sudoNeedsPassword: z.boolean(),
+});
+export type NewLogin = z.infer<typeof newLoginSchema>;
+
 /** An existing login of the site, by name, or a new one. */
-export const loginSelectionSchema = z.union([
-  z.strictObject({ credential: nameSchema }),
-  z.strictObject({
-    newCredential: nameSchema,
-    user: z.string().min(1).max(65),
-    login: loginMethodSchema,
-    /** Whether sudo needs a password, which is then stored encrypted. */
-    sudoNeedsPassword: z.boolean(),
-  }),
-]);
+export const loginSelectionSchema = z.union([z.strictObject({ credential: nameSchema }), newLoginSchema]);
 export type LoginSelection = z.infer<typeof loginSelectionSchema>;
 
 export const addedHostSchema = z.object({
@@ -44,13 +45,43 @@ export const addedHostSchema = z.object({
   port: z.number().int().min(1).max(65535),
   /** The name of the jump host: a saved host, or one that is added in the same call. */
   jump: nameSchema.nullable(),
+  /** The following come from an import. The login gets another name if its name is taken. */
+  login: newLoginSchema.optional(),
+  role: nodeRoleSchema.nullable().optional(),
+  externalAddress: z.string().min(1).max(64).nullable().optional(),
+  useExternalAddress: z.boolean().optional(),
+  labels: z.record(z.string(), z.string()).optional(),
+  taints: z.array(taintSchema).optional(),
+  variables: variablesSchema.optional(),
 });
 export type AddedHost = z.infer<typeof addedHostSchema>;
 
 export const addHostsSchema = z.object({
   site: siteSelectionSchema,
+  /** For the hosts that have no login of their own. It is ignored if there are none. */
   login: loginSelectionSchema,
   hosts: z.array(addedHostSchema).min(1).max(MAX_HOSTS),
+  /** A new cluster for the hosts that have a role. The first server is the initial one. */
+  cluster: z
+    .object({
+      name: nameSchema,
+      distribution: distributionSchema,
+      version: z.string().min(1).max(100),
+      settings: clusterSchema
+        .pick({
+          apiAddress: true,
+          cni: true,
+          dataDir: true,
+          clusterCidr: true,
+          serviceCidr: true,
+          clusterDns: true,
+          clusterDomain: true,
+          tlsSans: true,
+          variables: true,
+        })
+        .partial(),
+    })
+    .optional(),
 });
 export type AddHosts = z.infer<typeof addHostsSchema>;
 
@@ -85,7 +116,7 @@ export const loginChoiceSchema = z.object({
 export type LoginChoice = z.infer<typeof loginChoiceSchema>;
 
 export const hostsEntries = {
-  /** Saves spare hosts, all or none, and creates the site if it is new. No host is contacted. */
+  /** Saves hosts, all or none, and creates the site if it is new. No host is contacted. */
   'hosts.add': command(addHostsSchema, z.object({ siteId: siteIdSchema })),
   'hosts.logins': query(z.object({ siteId: siteIdSchema }), z.array(loginChoiceSchema)),
   /** Saves a cluster without hosts. Roles are assigned with `topology.save`. */

@@ -77,6 +77,16 @@ For the options of a command, run \`muster COMMAND --help\`.`,
     out: 'save it to a new file that only you can read',
   },
   inventory: 'print the Ansible inventory of a cluster, without secrets',
+  import: {
+    command:
+      'print a site file made from an Ansible inventory, /etc/hosts, DHCP leases, k0sctl.yaml or CSV; lists what was skipped',
+    out: 'save the site file to this new file',
+    site: "name of the site (default: the cluster's name)",
+    cluster: 'name of the cluster (default: from the files, or "main")',
+    version: 'RKE2 or K3s release of the cluster (default: from the files)',
+    user: 'SSH user for hosts that have none',
+    key: 'private key for hosts that have no key or password (default: ssh-agent)',
+  },
   export: 'print a site as a site file, without secrets',
   unlock: 'show who has locked a cluster, and release a stale lock; asks for confirmation',
 

@@ -4,12 +4,13 @@ export const addHostsText = {
   button: 'Add hosts…',
   title: 'Add hosts',
   paste: 'One host per line',
-  pasteHint: 'Address, name, then port=2222 or jump=<jump host> if needed. CSV with a header row works too.',
+  pasteHint:
+    'Address, name, then port=2222 or jump=<jump host> if needed. CSV, Ansible inventories, /etc/hosts, DHCP leases and k0sctl.yaml work too.',
   placeholder: '10.0.0.11 node1\n10.0.0.12 node2 port=2222\n10.0.0.13 node3 jump=gate',
   address: 'Address',
   name: 'Name',
   addToList: 'Add to list',
-  importCsv: 'Import CSV…',
+  importFiles: 'Import files…',
   list: 'Preview',
 
   validCount: (n: number) => count(n, 'host', 'hosts'),
@@ -51,6 +52,8 @@ export const addHostsText = {
     loginName: 'Enter a name for the new login.',
     user: 'Enter the SSH user.',
     path: 'Enter the full path of the key file.',
+    cluster: 'Enter a name for the cluster.',
+    version: 'Enter a version such as v1.36.4+rke2r1, or leave it empty.',
     port: 'Enter a port from 1 to 65535.',
   },
 } as const;

@@ -4,7 +4,7 @@ export const siteFileText = {
   button: 'Import site file…',
   title: 'Import a site file',
   reading: (name: string) => `Reading ${name}…`,
-  drop: 'Drop to import this site file. You can review the changes before they are saved.',
+  drop: 'Drop to import a site file or a host list. You can review the changes before they are saved.',
   refused: {
     several: (n: number) => `Cannot import ${n} files at once.`,
     severalFix: 'Drop one file at a time.',

@@ -9,6 +9,7 @@ import {
   problemsText,
 } from './fleet.ts';
 import { auditText, historyText } from './history.ts';
+import { hostImportText } from './host-import.ts';
 import { addHostsText, hostKeysText, newClusterText, scanText } from './hosts.ts';
 import { logText } from './log.ts';
 import { planText } from './plan.ts';
@@ -44,6 +45,7 @@ export const text = {
   fleetTools: fleetToolsText,
 
   addHosts: addHostsText,
+  hostImport: hostImportText,
   newCluster: newClusterText,
   scan: scanText,
   hostKeys: hostKeysText,

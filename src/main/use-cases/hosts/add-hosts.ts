@@ -5,6 +5,7 @@ import type {
   LoginMethod,
   LoginSelection,
   NewCluster,
+  NewLogin,
   SiteSelection,
 } from '../../../shared/contract/hosts.ts';
 import type { Cluster } from '../../../shared/model/cluster.ts';
@@ -26,22 +27,52 @@ import {
   networkDefaults,
   traitsOf,
 } from '../../../shared/rules/cluster/distributions.ts';
+import { formatAddress, parseNetworks } from '../../../shared/rules/hosts/addresses.ts';
 import { plainNameProblem } from '../../../shared/rules/hosts/names.ts';
+import { unusedName } from '../../../shared/rules/import/to-request.ts';
 import type { SiteDescription } from '../../ports/stores.ts';
 import { addAuditEntry } from '../audit.ts';
 import type { AppDeps } from '../deps.ts';
-import { descriptionOf, saveSite } from '../sites/edit-site.ts';
+import { checkedSite, descriptionOf, saveSite } from '../sites/edit-site.ts';
 import { absolutePath } from '../sites/site-paths.ts';
 
 type AddDeps = Pick<AppDeps, 'stores' | 'siteFile' | 'clock'>;
 
 /**
- * Saves spare hosts in a site: all of them or none. No host is contacted.
+ * Saves hosts in a site, with their cluster if they have one: all of them or none. No host is contacted.
  * @throws MusterError `not-found`; `bad-input` for a duplicate name, an unknown jump host or an invalid site.
  */
-export function addHosts(deps: AddDeps, { site, login, hosts }: AddHosts): SiteId {
-  const before = loadOrCreateSite(deps, site);
-  const credentials = withLogin(before.credentials, login);
+export function addHosts(deps: AddDeps, request: AddHosts): SiteId {
+  const { hosts, cluster } = request;
+  const saved = saveSite(deps, withHosts(loadOrCreateSite(deps, request.site), request));
+  if (cluster !== undefined)
+    addAuditEntry(deps, {
+      what: `add cluster ${cluster.name}`,
+      subject: saved.site.name,
+      names: [cluster.name],
+    });
+  addAuditEntry(deps, {
+    what: `add ${hosts.length === 1 ? `host ${hosts[0]?.hostname}` : `${hosts.length} hosts`}`,
+    subject: saved.site.name,
+    names: hosts.map(({ hostname }) => hostname),
+  });
+  return saved.site.id;
+}
+
+/**
+ * The site file of a new site with these hosts. Nothing is saved.
+ * @throws MusterError `bad-input` with the first problem.
+ */
+export function renderNewSite(
+  deps: Pick<AppDeps, 'siteFile'>,
+  name: string,
+  request: Omit<AddHosts, 'site'>,
+): string {
+  return deps.siteFile.render(checkedSite(deps, withHosts(emptySite(name), request)));
+}
+
+function withHosts(before: SiteDescription, request: Omit<AddHosts, 'site'>): SiteDescription {
+  const { hosts } = request;
   const taken = new Set(before.nodes.map(({ hostname }) => hostname));
   const duplicate = hosts.find(({ hostname }) => taken.has(hostname) || !taken.add(hostname));
   if (duplicate !== undefined) {
@@ -56,20 +87,56 @@ export function addHosts(deps: AddDeps, { site, login, hosts }: AddHosts): SiteI
   const ids = new Map<string, NodeId>(before.nodes.map(({ hostname, id }) => [hostname, id]));
   for (const [index, { hostname }] of hosts.entries())
     ids.set(hostname, nodeIdSchema.parse(`node-added-${index}`));
-  const added = hosts.map((host) =>
-    newNode(host, { siteId: before.site.id, credentialId: credentials.chosen, ids }),
-  );
-  const saved = saveSite(deps, {
-    ...before,
-    credentials: credentials.all,
-    nodes: [...before.nodes, ...added],
+  const { credentials, credentialOf } = withLogins(before.credentials, request);
+  const cluster = request.cluster === undefined ? null : importedCluster(request.cluster, before);
+  const initial = hosts.find(({ role }) => role === 'server');
+  const added = hosts.map((host): Node => {
+    const node = newNode(host, { siteId: before.site.id, credentialId: credentialOf(host), ids });
+    const { role = null } = host;
+    return cluster === null || role === null
+      ? node
+      : { ...node, clusterId: cluster.id, role, isInitial: host === initial };
   });
-  addAuditEntry(deps, {
-    what: `add ${hosts.length === 1 ? `host ${hosts[0]?.hostname}` : `${hosts.length} hosts`}`,
-    subject: saved.site.name,
-    names: hosts.map(({ hostname }) => hostname),
-  });
-  return saved.site.id;
+  const clusters = cluster === null ? before.clusters : [...before.clusters, cluster];
+  return { ...before, credentials, clusters, nodes: [...before.nodes, ...added] };
+}
+
+function importedCluster(
+  { settings, ...request }: NonNullable<AddHosts['cluster']>,
+  site: SiteDescription,
+): Cluster {
+  const defined = Object.entries(settings).filter(([, value]) => value !== undefined);
+  const cluster: Cluster = {
+    ...newCluster({ ...request, bundle: null, credential: null }, site),
+    ...Object.fromEntries(defined),
+  };
+  return { ...cluster, clusterDns: settings.clusterDns ?? dnsAddressIn(cluster.serviceCidr) };
+}
+
+/** The tenth address of the service network, as RKE2 and K3s choose it. */
+function dnsAddressIn(serviceCidr: string): string {
+  const [network] = parseNetworks(serviceCidr) ?? [];
+  return network === undefined
+    ? networkDefaults.clusterDns
+    : formatAddress({ ...network, value: network.value + 10n });
+}
+
+/** Adds the logins that the hosts need. An imported login never changes a saved one. */
+function withLogins(saved: readonly Credential[], { login, hosts }: Omit<AddHosts, 'site'>) {
+  const common = hosts.some((host) => host.login === undefined) ? withLogin(saved, login) : null;
+  const credentials = [...(common?.all ?? saved)];
+  const used = new Set(credentials.map(({ name }) => name));
+  const imported = new Map<string, CredentialId>();
+  for (const own of hosts.flatMap((host) => host.login ?? [])) {
+    if (imported.has(own.newCredential)) continue;
+    const created = newCredential({ ...own, newCredential: unusedName(own.newCredential, used) });
+    used.add(created.name);
+    credentials.push(created);
+    imported.set(own.newCredential, created.id);
+  }
+  const credentialOf = (host: AddedHost) =>
+    (host.login === undefined ? common?.chosen : imported.get(host.login.newCredential)) ?? null;
+  return { credentials, credentialOf };
 }
 
 /**
@@ -81,11 +148,6 @@ export function addCluster(
   request: NewCluster,
 ): { readonly siteId: SiteId; readonly clusterId: ClusterId } {
   const before = loadOrCreateSite(deps, request.site);
-  if (before.clusters.some(({ name }) => name === request.name)) {
-    throw new MusterError('bad-input', `${before.site.name} already has a cluster named ${request.name}.`, {
-      fix: 'Choose another name.',
-    });
-  }
   const cluster = newCluster(request, before);
   const saved = saveSite(deps, { ...before, clusters: [...before.clusters, cluster] });
   const created = saved.clusters.find(({ name }) => name === request.name);
@@ -115,6 +177,10 @@ function loadOrCreateSite(deps: AddDeps, which: SiteSelection): SiteDescription 
       fix: 'Select that site, or choose another name.',
     });
   }
+  return emptySite(name);
+}
+
+function emptySite(name: string): SiteDescription {
   const site = { id: siteIdSchema.parse('site-new'), name, notes: '' };
   return { site, credentials: [], clusters: [], nodes: [], hostKeys: [] };
 }
@@ -143,17 +209,19 @@ function withLogin(
       },
     );
   }
-  const chosen = credentialIdSchema.parse('credential-new');
-  const siteId = siteIdSchema.parse('site-new');
-  const created: Credential = {
-    id: chosen,
-    siteId,
+  const created = newCredential(login);
+  return { all: [...all, created], chosen: created.id };
+}
+
+function newCredential({ newCredential: name, user, login, sudoNeedsPassword }: NewLogin): Credential {
+  return {
+    id: credentialIdSchema.parse(`credential-new-${name}`),
+    siteId: siteIdSchema.parse('site-new'),
     name,
-    user: login.user,
-    auth: authOf(login.login),
-    ...(login.sudoNeedsPassword && { sudoPassword: { from: 'stored' } }),
+    user,
+    auth: authOf(login),
+    ...(sudoNeedsPassword && { sudoPassword: { from: 'stored' } }),
   };
-  return { all: [...all, created], chosen };
 }
 
 function authOf(login: LoginMethod): AuthMethod {
@@ -171,12 +239,12 @@ function authOf(login: LoginMethod): AuthMethod {
 
 interface NodeContext {
   readonly siteId: SiteId;
-  readonly credentialId: CredentialId;
+  readonly credentialId: CredentialId | null;
   readonly ids: ReadonlyMap<string, NodeId>;
 }
 
 function newNode(
-  { hostname, address, port, jump }: AddedHost,
+  { hostname, address, port, jump, ...imported }: AddedHost,
   { siteId, credentialId, ids }: NodeContext,
 ): Node {
   const id = ids.get(hostname);
@@ -192,17 +260,17 @@ function newNode(
     clusterId: null,
     hostname,
     internalIp: address,
-    externalIp: null,
-    useExternalIp: false,
+    externalIp: imported.externalAddress ?? null,
+    useExternalIp: imported.useExternalAddress ?? false,
     sshPort: port,
     jumpHostId,
     credentialId,
     role: null,
     isInitial: false,
     status: 'pending',
-    labels: {},
-    taints: [],
-    variables: {},
+    labels: imported.labels ?? {},
+    taints: imported.taints ?? [],
+    variables: imported.variables ?? {},
     facts: null,
     installationStartedAt: null,
     installationFinishedAt: null,
@@ -212,9 +280,14 @@ function newNode(
 }
 
 function newCluster(
-  { name, distribution, version, bundle, credential }: NewCluster,
-  { site, credentials }: SiteDescription,
+  { name, distribution, version, bundle, credential }: Omit<NewCluster, 'site'>,
+  { site, credentials, clusters }: SiteDescription,
 ): Cluster {
+  if (clusters.some((cluster) => cluster.name === name)) {
+    throw new MusterError('bad-input', `${site.name} already has a cluster named ${name}.`, {
+      fix: 'Choose another name.',
+    });
+  }
   const { defaultCni, defaultDataDir } = traitsOf(distribution);
   const login = credentials.find((one) => one.name === credential);
   if (credential !== null && login === undefined) {

@@ -43,6 +43,13 @@ export function descriptionOf({ stores }: Pick<AppDeps, 'stores'>, siteId: SiteI
  * @returns the saved rows. @throws MusterError `bad-input` with the first problem.
  */
 export function saveSite(deps: SaveDeps, edited: SiteDescription): SiteDescription {
+  const saved = deps.stores.descriptions.apply(checkedSite(deps, edited));
+  markSiteSaved(deps, saved.site.id);
+  return saved;
+}
+
+/** @returns the site in its normalized form. @throws MusterError `bad-input` with the first problem. */
+export function checkedSite(deps: Pick<AppDeps, 'siteFile'>, edited: SiteDescription): SiteDescription {
   const checked = deps.siteFile.check(edited);
   if (!checked.ok) {
     const [first] = checked.problems;
@@ -52,9 +59,7 @@ export function saveSite(deps: SaveDeps, edited: SiteDescription): SiteDescripti
       first && { fix: first.fix },
     );
   }
-  const saved = deps.stores.descriptions.apply(checked.description);
-  markSiteSaved(deps, saved.site.id);
-  return saved;
+  return checked.description;
 }
 
 /** @throws MusterError `bad-input` if the site has been saved since that revision. */

@@ -6,12 +6,14 @@ import { decodeText } from '../../../shared/rules/text/decode.ts';
 import { visible } from '../../../shared/rules/text/plain-text.ts';
 
 /** @throws MusterError `site-file` if the file is missing, unreadable, too large or not text. */
-export async function readSiteText(path: string): Promise<SiteFileText> {
-  const refuse = (reason: string, cause?: unknown) =>
+export async function readSiteText(
+  path: string,
+  refuse = (reason: string, cause?: unknown) =>
     new MusterError('site-file', `The site file ${visible(path)} ${reason}.`, {
       fix: 'Give the path of a site file. For examples, see resources/examples.',
       cause,
-    });
+    }),
+): Promise<SiteFileText> {
   try {
     const content = await readLimited(path);
     if (content === null) throw refuse('is not a regular file');

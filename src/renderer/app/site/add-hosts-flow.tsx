@@ -4,10 +4,11 @@ import type { LoginChoice } from '../../../shared/contract/hosts.ts';
 import { toWireError, type WireError } from '../../../shared/model/error.ts';
 import type { ClusterId, SiteId } from '../../../shared/model/ids.ts';
 import type { Site } from '../../../shared/model/site.ts';
+import type { SourceFile } from '../../../shared/rules/import/source.ts';
 import type { Connection } from '../../api/connection.ts';
 import { AddHostsDialog } from '../../features/add-hosts/add-hosts-dialog.tsx';
 import { NewClusterDialog } from '../../features/add-hosts/new-cluster-dialog.tsx';
-import { readText } from '../../features/site-file/read-text.ts';
+import { readTexts } from '../../features/site-file/read-text.ts';
 import type { ViewStore } from '../../stores/view/view-store.ts';
 import { useMounted } from '../../ui/use-mounted.ts';
 import { chooseFiles } from '../file-drop.tsx';
@@ -47,11 +48,13 @@ export function AddHostsFlow({ connection, fleet, view, onAdded, onClose, onFail
     }
     return hosts;
   }, [fleet]);
-  const importCsv = (onText: (content: string) => void) =>
-    chooseFiles('.csv,.tsv,.txt', (files) => {
-      void readText(files).then((read) => {
-        if (read.ok) onText(read.text);
-        else setError({ code: 'bad-input', message: read.message, fix: read.fix, retryable: false });
+  const importFiles = (onFiles: (files: readonly SourceFile[]) => void) =>
+    chooseFiles(null, (files) => {
+      void readTexts(files).then((read) => {
+        if (read.ok) onFiles(read.files);
+        setError(
+          read.ok ? null : { code: 'bad-input', message: read.message, fix: read.fix, retryable: false },
+        );
       });
     });
   return (
@@ -69,7 +72,7 @@ export function AddHostsFlow({ connection, fleet, view, onAdded, onClose, onFail
       }}
       error={error}
       adding={adding}
-      onImportCsv={importCsv}
+      onImportFiles={importFiles}
       onAdd={(request) => {
         if (client === null) return setError(notConnected);
         setAdding(true);

@@ -1,4 +1,4 @@
-import { useDeferredValue, useEffect, useMemo, useRef, useState } from 'react';
+import { type ReactNode, useDeferredValue, useEffect, useMemo, useRef, useState } from 'react';
 import { type AddHosts, type LoginChoice, loginMethodSchema } from '../../../shared/contract/hosts.ts';
 import type { WireError } from '../../../shared/model/error.ts';
 import type { SiteId } from '../../../shared/model/ids.ts';
@@ -6,12 +6,13 @@ import type { Site } from '../../../shared/model/site.ts';
 import { type ExistingHost, parseHostLines } from '../../../shared/rules/hosts/host-lines.ts';
 import { visible } from '../../../shared/rules/text/plain-text.ts';
 import { text } from '../../../shared/words/text.ts';
-import { emptyDraft, type HostsDraft } from '../../stores/view/hosts-draft.ts';
+import { emptyDraft, type HostsDraft, withFiles } from '../../stores/view/hosts-draft.ts';
 import { Dialog, DialogFooter } from '../../ui/dialog.tsx';
 import { Choice, Field } from '../../ui/forms/field.tsx';
 import { ErrorNote } from '../../ui/notes/note.tsx';
-import { type Missing, missingIn, requestOf } from './draft.ts';
+import { importOf, type Missing, missingIn, requestOf } from './draft.ts';
 import { HostList, TypedHosts } from './host-lines.tsx';
+import { ClusterFields, ImportedFiles, ImportPreview } from './imported-hosts.tsx';
 import { ScanDialog } from './scan-dialog.tsx';
 import { linesOf, type Scan } from './scan-state.ts';
 import './add-hosts.css';
@@ -24,7 +25,7 @@ export interface AddHostsDialogProps {
   readonly error: WireError | null;
   readonly adding: boolean;
   readonly scan: Scan;
-  readonly onImportCsv: (onText: (content: string) => void) => void;
+  readonly onImportFiles: (onFiles: (files: HostsDraft['files']) => void) => void;
   readonly onAdd: (request: AddHosts) => void;
   readonly onClose: () => void;
   /** The input from when the dialog was last closed, or null. */
@@ -39,27 +40,32 @@ export function AddHostsDialog(props: AddHostsDialogProps) {
   const [draft, setDraft] = useDraft(props);
   const { siteId } = draft;
   const logins = siteId === null ? noLogins : props.loginsOf(siteId);
-  // Show the site's first login until the user chooses one. Logins can load after the dialog opens.
-  const shown = draft.isLoginChosen ? draft : { ...draft, credential: logins[0]?.name ?? null };
+  const { shown, chosen } = withLogin(draft, logins);
   const taken = siteId === null ? noHosts : props.hostsOf(siteId);
   // Parsing 5,000 lines must not block typing.
   const typed = useDeferredValue(draft.text);
-  const lines = useMemo(() => parseHostLines(typed, taken), [typed, taken]);
+  const imported = useMemo(() => importOf(typed, draft.files, taken), [typed, draft.files, taken]);
+  const lines = useMemo(
+    () => (imported === null ? parseHostLines(typed, taken) : []),
+    [imported, typed, taken],
+  );
   const change = (part: Partial<HostsDraft>) => setDraft((before) => ({ ...before, ...part }));
-  const missing = missingIn(shown, lines);
-  const request = requestOf(shown, lines);
-  const validCount = lines.filter(({ host }) => host !== null).length;
+  const missing = missingIn(chosen, lines, imported);
+  const request = requestOf(chosen, lines, imported);
+  const invalidCount = lines.filter(({ host }) => host === null).length;
+  const validCount = (imported?.hosts ?? lines).length - invalidCount;
   const labels = text.addHosts;
   return (
     <Dialog
       label={labels.title}
       onClose={props.onClose}
-      head={<Header validCount={validCount} invalidCount={lines.length - validCount} />}
+      head={<Header validCount={validCount} invalidCount={invalidCount} />}
       foot={
         <Footer
           {...props}
           validCount={validCount}
           missing={missing}
+          hasCluster={request?.cluster !== undefined}
           ready={request !== null && typed === draft.text}
           onAdd={() => request !== null && props.onAdd(request)}
         />
@@ -79,17 +85,19 @@ export function AddHostsDialog(props: AddHostsDialogProps) {
         ) : null}
         <ErrorNote error={error} />
         <div className="add-hosts-lines">
-          <TypedHosts
-            value={draft.text}
-            onType={(content) => change({ text: content })}
-            onScan={() => setScanning(true)}
-            onImportCsv={() =>
-              props.onImportCsv((content) =>
-                setDraft((before) => ({ ...before, text: joined(before.text, content) })),
-              )
-            }
-          />
-          <HostList lines={lines} />
+          {draft.files.length > 0 ? (
+            <ImportedFiles files={draft.files} onClear={() => change({ files: [] })} />
+          ) : (
+            <TypedHosts
+              value={draft.text}
+              onType={(content) => change({ text: content })}
+              onScan={() => setScanning(true)}
+              onImportFiles={() =>
+                props.onImportFiles((files) => setDraft((before) => withFiles(before, files)))
+              }
+            />
+          )}
+          {imported === null ? <HostList lines={lines} /> : <ImportPreview imported={imported} />}
         </div>
         <div className="add-hosts-options">
           <SiteFields
@@ -98,7 +106,9 @@ export function AddHostsDialog(props: AddHostsDialogProps) {
             onDraft={(part) => {
               change({ ...part, isLoginChosen: false });
             }}
-          />
+          >
+            <ClusterFields imported={imported} draft={draft} onDraft={change} />
+          </SiteFields>
           <LoginFields
             draft={shown}
             logins={logins}
@@ -120,6 +130,13 @@ export function AddHostsDialog(props: AddHostsDialogProps) {
       </div>
     </Dialog>
   );
+}
+
+/** Shows the site's first login until the user chooses one, because logins can load after the dialog opens. `chosen` has its user. */
+function withLogin(draft: HostsDraft, logins: readonly LoginChoice[]) {
+  const shown = draft.isLoginChosen ? draft : { ...draft, credential: logins[0]?.name ?? null };
+  const user = logins.find(({ name }) => name === shown.credential)?.user ?? shown.user;
+  return { shown, chosen: { ...shown, user } };
 }
 
 /** Restores the previous input. If its site no longer exists, another site is selected. */
@@ -144,12 +161,13 @@ function useDraft({
 }
 
 interface SiteFieldsProps {
+  readonly children: ReactNode;
   readonly sites: readonly Site[];
   readonly draft: HostsDraft;
   readonly onDraft: (part: Partial<HostsDraft>) => void;
 }
 
-function SiteFields({ sites, draft, onDraft }: SiteFieldsProps) {
+function SiteFields({ sites, draft, onDraft, children }: SiteFieldsProps) {
   const labels = text.addHosts;
   const { siteId, newSite } = draft;
   return (
@@ -171,6 +189,7 @@ function SiteFields({ sites, draft, onDraft }: SiteFieldsProps) {
           onType={(typed) => onDraft({ newSite: typed })}
         />
       ) : null}
+      {children}
     </fieldset>
   );
 }
@@ -192,10 +211,6 @@ function addressesIn(lines: ReturnType<typeof parseHostLines>): readonly string[
   return lines.flatMap(({ host }) => host?.address ?? []);
 }
 
-function joined(before: string, content: string): string {
-  return before === '' || before.endsWith('\n') ? before + content : `${before}\n${content}`;
-}
-
 function Header({ validCount, invalidCount }: { validCount: number; invalidCount: number }) {
   const labels = text.addHosts;
   return (
@@ -210,13 +225,15 @@ function Header({ validCount, invalidCount }: { validCount: number; invalidCount
 interface FooterProps extends Pick<AddHostsDialogProps, 'adding' | 'onClose'> {
   readonly validCount: number;
   readonly missing: Missing | null;
+  readonly hasCluster: boolean;
   readonly ready: boolean;
   readonly onAdd: () => void;
 }
 
-function Footer({ adding, validCount, missing, ready, onAdd, onClose }: FooterProps) {
+function Footer({ adding, validCount, missing, hasCluster, ready, onAdd, onClose }: FooterProps) {
   const labels = text.addHosts;
-  const hint = missing === null ? labels.safetyNote : labels.missing[missing];
+  const { safetyNote } = hasCluster ? text.hostImport : labels;
+  const hint = missing === null ? safetyNote : labels.missing[missing];
   return (
     <DialogFooter
       message={adding ? labels.adding : hint}

@@ -9,12 +9,12 @@ import { withLine } from './draft.ts';
 export interface TypedHostsProps {
   readonly value: string;
   readonly onType: (value: string) => void;
-  readonly onImportCsv: () => void;
+  readonly onImportFiles: () => void;
   readonly onScan: () => void;
 }
 
 /** Single hosts and CSV files are also added as lines of text, so the user can review and edit everything. */
-export function TypedHosts({ value, onType, onImportCsv, onScan }: TypedHostsProps) {
+export function TypedHosts({ value, onType, onImportFiles, onScan }: TypedHostsProps) {
   const labels = text.addHosts;
   const [address, setAddress] = useState('');
   const [name, setName] = useState('');
@@ -59,8 +59,8 @@ export function TypedHosts({ value, onType, onImportCsv, onScan }: TypedHostsPro
         </button>
       </form>
       <div className="row">
-        <button type="button" className="btn slim" onClick={onImportCsv}>
-          {labels.importCsv}
+        <button type="button" className="btn slim" onClick={onImportFiles}>
+          {labels.importFiles}
         </button>
         <button type="button" className="btn slim" onClick={onScan}>
           {text.scan.button}

@@ -1,5 +1,6 @@
 import { SITE_FILE_LIMIT_BYTES } from '../../../shared/contract/sites.ts';
 import type { Fix } from '../../../shared/model/fix.ts';
+import type { SourceFile } from '../../../shared/rules/import/source.ts';
 import { decodeText } from '../../../shared/rules/text/decode.ts';
 import { oneLine } from '../../../shared/rules/text/plain-text.ts';
 import { text } from '../../../shared/words/text.ts';
@@ -39,4 +40,22 @@ export async function readText(files: readonly ReadableFile[]): Promise<ReadText
         : [labels.unreadable(fileName), labels.unreadableFix];
     return { ok: false, message, fix: [fix] };
   }
+}
+
+/** Reads the files of a host import, all or none. */
+export async function readTexts(
+  files: readonly ReadableFile[],
+): Promise<{ readonly ok: true; readonly files: readonly SourceFile[] } | Extract<ReadText, { ok: false }>> {
+  const texts: SourceFile[] = [];
+  for (const file of files) {
+    const read = await readText([file]);
+    if (!read.ok)
+      return {
+        ok: false,
+        message: text.hostImport.unreadable(oneLine(file.name)),
+        fix: [text.hostImport.noHostsFix],
+      };
+    texts.push({ name: read.fileName, text: read.text });
+  }
+  return { ok: true, files: texts };
 }

@@ -1,9 +1,16 @@
 import type { LoginMethod } from '../../../shared/contract/hosts.ts';
 import type { SiteId } from '../../../shared/model/ids.ts';
+import { detectFormat } from '../../../shared/rules/import/import-hosts.ts';
+import type { SourceFile } from '../../../shared/rules/import/source.ts';
 
 /** The input in the Add hosts dialog. */
 export interface HostsDraft {
   readonly text: string;
+  /** Imported files. While there are any, they replace the text. */
+  readonly files: readonly SourceFile[];
+  /** For imported hosts with roles. Null until the user replaces the value from the files. */
+  readonly clusterName: string | null;
+  readonly version: string | null;
   /** Null for a new site. */
   readonly siteId: SiteId | null;
   readonly newSite: string;
@@ -23,6 +30,9 @@ export interface HostsDraft {
 
 export const emptyDraft: HostsDraft = {
   text: '',
+  files: [],
+  clusterName: null,
+  version: null,
   siteId: null,
   newSite: '',
   credential: null,
@@ -35,3 +45,13 @@ export const emptyDraft: HostsDraft = {
   port: '22',
   jump: null,
 };
+
+/** A plain list is appended to the text, where the user can edit it. */
+export function withFiles(draft: HostsDraft, files: readonly SourceFile[]): HostsDraft {
+  const [only, second] = files;
+  const format = only === undefined || second !== undefined ? undefined : detectFormat(only.text);
+  if (only === undefined || (format !== 'list' && format !== null))
+    return { ...draft, files, clusterName: null, version: null };
+  const separator = draft.text === '' || draft.text.endsWith('\n') ? '' : '\n';
+  return { ...draft, files: [], text: draft.text + separator + only.text };
+}

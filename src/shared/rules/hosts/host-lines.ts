@@ -237,7 +237,7 @@ function portOf(text: string | undefined): number | null | 'invalid' {
 }
 
 /** Derives a hostname from the address. */
-function nameFor(address: string): string {
+export function nameFor(address: string): string {
   return `host-${address.replace(/::/g, '-x-').replace(/[.:]+/g, '-').replace(/-+/g, '-').replace(/-$/, '')}`;
 }
 
