@@ -37,6 +37,7 @@ const slow = [
   'remote/lock',
   'remote/ssh',
   'reports/pdf',
+  'rules/import/hostile',
   'secrets/vault-key',
   'serve/*',
   'site-file/{fuzz,hostile,round-trip}',

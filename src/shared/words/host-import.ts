@@ -62,6 +62,8 @@ export const hostImportText = {
   noHosts: (paths: string) => `No hosts can be imported from ${paths}.`,
   noHostsFix: 'Use an Ansible inventory, a hosts file, DHCP leases, a k0sctl.yaml or a CSV file.',
   incomplete: (paths: string) => `Cannot make a site file from ${paths} alone.`,
+  invalidVersion: (version: string) => `"${version}" is not an RKE2 or K3s version.`,
+  invalidVersionFix: 'Use a version such as v1.36.4+rke2r1 or v1.36.4+k3s1.',
   needsUser: 'Some hosts have no SSH user. Name it with `--user`.',
   needsVersion:
     'The hosts have roles, so their cluster needs a version. Add it, such as `--version v1.36.4+rke2r1`.',

@@ -1,5 +1,13 @@
 import { execFile } from 'node:child_process';
-import { copyFileSync, existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import {
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  renameSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import {
@@ -154,6 +162,22 @@ describe('staging', () => {
     expect(done).toEqual(done.toSorted((a, b) => a - b));
     expect(done.at(-1)).toBe(updates.at(-1)?.total);
     expect(readFileSync(join(directory, 'install.sh'), 'utf8')).toContain('INSTALL_RKE2');
+  });
+
+  it('uploads a renamed file under its name in the release', async () => {
+    const bundle = await readBundle();
+    renameSync(join(bundle.path, 'install.sh'), join(bundle.path, 'renamed.sh'));
+    const files = bundle.files
+      .filter(({ name }) => name === 'install.sh')
+      .map((file) => ({ ...file, localName: 'renamed.sh' }));
+    const directory = join(directoryWith({}), 'bundle');
+    const node = localNode();
+    await uploadGaps(rootContext(), node, {
+      bundle,
+      directory,
+      gaps: await findGaps(rootContext(), node, { directory, files }),
+    });
+    expect(node.sent).toEqual(['install.sh 644']);
   });
 
   it('runs no commands when nothing is missing', async () => {

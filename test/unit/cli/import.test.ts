@@ -63,5 +63,6 @@ it('names every missing option at once, and writes nothing', async () => {
   expect(err).toMatch(/--user.*--version/s);
   expect((await muster('import', join(directory, 'notes'))).err).toContain('No hosts can be imported');
   expect((await muster('import', join(directory, 'absent'))).err).toContain('absent does not exist');
+  expect((await muster('import', directory, '--version', '1.30')).err).toContain('"1.30" is not an RKE2');
   expect(existsSync(out)).toBe(false);
 });

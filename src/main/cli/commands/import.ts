@@ -72,6 +72,8 @@ async function importFiles(
 /** @throws MusterError `bad-input` if there are no hosts, or with every option that is missing. */
 function requestOf(imported: HostImport, paths: string, flags: ImportFlags): Omit<AddHosts, 'site'> {
   const { user = '', key, version = imported.cluster?.version ?? '' } = flags;
+  if (flags.version !== undefined && distributionOf(version) === null)
+    throw new MusterError('bad-input', text.invalidVersion(version), { fix: text.invalidVersionFix });
   requireComplete(imported, paths, { user, version });
   const method: LoginMethod =
     key === undefined

@@ -175,7 +175,8 @@ function readIniLine(
   if (kind === 'vars') {
     const [key, value] = splitAssignment(content);
     if (value === undefined) return false;
-    memberOf(inventory.groups, group).variables.set(key, value.replace(/^(["'])(.*)\1(?:\s*#.*)?$/, '$2'));
+    const quoted = /^(["'])(.*)\1(?:\s*#.*)?$/.exec(value)?.[2];
+    memberOf(inventory.groups, group).variables.set(key, quoted ?? value.replace(/\s#.*/, '').trim());
     return true;
   }
   const [pattern, ...words] = splitWords(content) ?? [];
