@@ -32,10 +32,11 @@ umask 077
 rm -rf -- "$1.part"; mkdir -p -- "$1.part"
 cp -p -- "$2" "$1.part/config"
 [ ! -e "$3" ] || cp -p -- "$3" "$1.part/registries"
-backup=$1; shift 3; mkdir -- "$backup.part/files"
+backup=$1; shift 3
 for file; do
   echo "$file" >>"$backup.part/paths"
-  [ ! -e "$file" ] || cp -p --parents -- "$file" "$backup.part/files"
+  [ -e "$file" ] || continue
+  mkdir -p -- "$backup.part/files\${file%/*}"; cp -p -- "$file" "$backup.part/files$file"
 done
 sync -f -- "$backup.part"; mv -- "$backup.part" "$backup"`;
 
