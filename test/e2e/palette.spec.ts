@@ -83,7 +83,7 @@ test.describe('the command palette', () => {
     await page.goto(served.server.url);
     await page.getByRole('button', { name: 'Search or run a command' }).click();
     await page.getByRole('option', { name: /Review plan: Apply km7/ }).click();
-    await expect(page.getByRole('heading', { name: 'Apply km7' })).toBeVisible();
+    await expect(page.getByRole('heading', { name: 'Apply: cluster km7' })).toBeVisible();
   });
 
   test('the legend opens with one key', async ({ page, served }, info) => {

@@ -92,7 +92,7 @@ export class MusterPage {
     await expect.poll(() => this.count('done')).toBeGreaterThanOrEqual(before);
     release();
     await expect(this.state('done')).toBeVisible({ timeout: deadlineMs });
-    for (const mark of ['pending', 'pending in this phase', 'running', 'waiting', 'failed'])
+    for (const mark of ['pending', 'queued', 'running', 'waiting', 'failed'])
       expect(await this.count(mark)).toBe(0);
   }
 }

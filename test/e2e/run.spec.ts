@@ -53,7 +53,7 @@ test.describe('a run that waits', () => {
     await page.goto(served.server.url);
     await page.getByRole('button', { name: 'Open run' }).click();
     await expect(page.locator('.band')).toContainText(
-      'Waiting for km7-s2: its etcd member to become a voter',
+      'km7-s2 is waiting for its etcd member to become a voter',
     );
   });
 
@@ -63,6 +63,7 @@ test.describe('a run that waits', () => {
     await expect(band).toContainText(/timeout \d+ min/);
     await expect(page.locator('.band-duration')).toHaveText(/^([3-9]|\d\d) s$/);
     await expect(page.locator('.notes-panel')).toContainText('km7-s2 is waiting');
+    await expect(page.getByRole('img', { name: 'km7-a1 to km7-s1: open' })).toBeAttached();
   });
 
   test('is cancelled only after confirmation, and can be resumed', async ({ page }) => {

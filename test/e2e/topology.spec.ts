@@ -229,7 +229,7 @@ test.describe('the topology of a cluster that is not installed', () => {
     await topology.drag('m-h1', 'Agents');
     await expect(page.locator('.joins .join.join-draft')).toHaveCount(1);
     await topology.card('m-s1').getByRole('button').first().click();
-    await expect(page.locator('.properties')).toContainText('canvas cell A1');
+    await expect(page.locator('.properties')).toContainText('grid position A1');
   });
 
   test('is not saved without an initial server, and says so', async ({ page }) => {
@@ -245,7 +245,7 @@ test.describe('the topology of a cluster that is not installed', () => {
   test('opens the plan for the draft', async ({ page }) => {
     await topology.drag('m-h1', 'Agents');
     await page.keyboard.press('Control+Enter');
-    await expect(page.getByRole('heading', { name: 'Apply mill' })).toBeVisible();
+    await expect(page.getByRole('heading', { name: 'Apply: cluster mill' })).toBeVisible();
     await expect(page.locator('.plan li').first()).toContainText('6 nodes');
     // The site has no bundle, which is known before any host is checked.
     await expect(page.getByText('no bundle is set')).toBeVisible();

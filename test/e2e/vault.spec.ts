@@ -53,7 +53,7 @@ test.describe('stored secrets that a key file protects, on a desktop with a keyc
   }, info) => {
     await page.goto(served.server.url);
     const dialog = page.getByRole('dialog', { name: 'Stored secrets' });
-    await expect(dialog.getByText('To replace the key file with the system keychain')).toBeVisible();
+    await expect(dialog.getByText('Muster also starts using the system keychain')).toBeVisible();
     await page.screenshot({ path: info.outputPath('key-file.png') });
     await dialog.getByLabel('New passphrase').fill(SCRIPTED_PASSPHRASE);
     await dialog.getByLabel('Repeat the passphrase').fill(SCRIPTED_PASSPHRASE);

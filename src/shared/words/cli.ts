@@ -24,7 +24,7 @@ For the options of a command, run \`muster COMMAND --help\`.`,
   options: {
     cluster: 'cluster to use, if the site file has more than one',
     accept:
-      'accept new or changed settings in the site file without a prompt (repeatable). <kind> is hosts, host-keys, logins or clusters. To get the <digest>, run `echo no | muster check site.yaml`',
+      'accept new or changed settings in the site file without a prompt (repeatable). <kind> is hosts, host-keys, logins or clusters. Without a terminal, the command fails and prints the exact options to add. To see them now, run `echo | muster check site.yaml`',
     pauseBefore: 'pause before this phase, such as join-servers (repeatable); `muster plan` lists the phases',
     pauseBetween: 'pause after each batch that changed hosts',
     skip: 'skip an optional phase; the reason is saved with the run (repeatable)',
@@ -33,7 +33,7 @@ For the options of a command, run \`muster COMMAND --help\`.`,
     dryRun: 'show the changes with diffs, but do not make them',
     without: 'continue without this unreachable host (repeatable)',
     newCluster:
-      "create the cluster although a skipped host may already run it; if it does, its data can be lost. To confirm, give the cluster's name",
+      "create a new cluster even if one might already exist, for example on a host skipped with --without. The existing cluster's data can be lost. <name> is the cluster's name, as confirmation",
     yes: "the cluster's name, to confirm without a prompt",
     remove:
       'allow Muster to drain and remove these nodes (comma-separated); also needed to change the role of a node',

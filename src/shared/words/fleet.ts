@@ -12,6 +12,7 @@ export const fleetText = {
       count(n.nodes, 'node', 'nodes'),
       ...(n.spare === 0 ? [] : [count(n.spare, 'spare host', 'spare hosts')]),
     ].join(' · '),
+  clustersIn: (n: number, health: string) => `${count(n, 'cluster', 'clusters')}: ${health}`,
   columns: {
     cluster: 'Cluster',
     version: 'Version',

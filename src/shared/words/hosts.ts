@@ -141,7 +141,7 @@ export const hostKeysText = {
   close: 'Close',
   done: 'Done',
   refresh: 'Refresh',
-  list: 'Compare with a list…',
+  list: 'Verify from a fingerprint list…',
   listResult: (n: { confirmed: number; differs: number; notListed: number }) =>
     [
       `${count(n.confirmed, 'key', 'keys')} matched and verified`,

@@ -2,9 +2,9 @@ import { count } from './grammar.ts';
 
 export const planText = {
   title: 'Plan',
-  heading: (operation: string, cluster: string) => `${operation} ${cluster}`,
+  heading: (operation: string, cluster: string) => `${operation}: cluster ${cluster}`,
   operationList: 'Operation',
-  planned: (at: string) => `planned ${at}`,
+  planned: (at: string) => `plan created ${at}`,
   creating: 'Creating the plan and verifying the bundle…',
   comparing: 'Comparing the hosts with the desired state, and verifying the bundle…',
   summary: (phases: number, steps: number) =>
@@ -58,7 +58,6 @@ export const planText = {
     others: 'Preflight still runs on all hosts.',
   },
 
-  legend: '↩ can be rolled back · phases below a double red line cannot',
   findings: 'Findings',
   findingCount: (blocks: number, warns: number) =>
     `${count(blocks, 'blocker', 'blockers')} · ${count(warns, 'warning', 'warnings')}`,

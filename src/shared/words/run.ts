@@ -2,11 +2,11 @@ import type { RunStatus } from '../model/run.ts';
 import { count } from './grammar.ts';
 
 export const runText = {
-  title: (operation: string, cluster: string) => `${operation} ${cluster}`,
+  title: (operation: string, cluster: string) => `${operation}: cluster ${cluster}`,
   nav: 'Run',
   failedSteps: (n: number) => `${count(n, 'step', 'steps')} failed`,
   started: (at: string) => `started ${at}`,
-  planned: (at: string) => `planned ${at}`,
+  planned: (at: string) => `plan created ${at}`,
   timers: { run: 'elapsed', step: 'step time', wait: 'wait time' },
   cancel: 'Cancel…',
   resume: 'Resume…',
@@ -20,7 +20,7 @@ export const runText = {
   serversHint: 'one at a time: etcd must be healthy before the next starts',
   agents: 'Agents',
   agentsHint: 'a canary first, then batches',
-  wait: (host: string) => `Waiting for ${host}:`,
+  wait: (host: string) => `${host} is waiting for`,
   andMore: (n: number) => `and ${n} more`,
   working: (title: string) => `${title}:`,
   lastStatus: (reason: string) => `last status: ${reason}`,
@@ -193,7 +193,7 @@ export const withoutText = {
 /** Creating a cluster that may already exist on one of the hosts. */
 export const createClusterText = {
   title: (cluster: string) => `Create ${cluster} as a new cluster?`,
-  body: 'A skipped host may still run an earlier cluster with this name. If the new cluster has the same join address, the old nodes join it and lose their data.',
+  body: 'A cluster with this name might already exist; the finding says why. If it does, and the new cluster has the same join address, the old nodes join the new cluster and lose their data.',
   start: 'Confirm and resume',
 } as const;
 

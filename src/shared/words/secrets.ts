@@ -38,7 +38,8 @@ export const vaultText = {
   },
   noKeychain:
     'No system keychain is used here. Only the desktop app can use one; on Linux it needs GNOME Keyring or KWallet.',
-  moveToKeychain: 'To replace the key file with the system keychain, set a passphrase.',
+  moveToKeychain:
+    'When you set a passphrase, Muster also starts using the system keychain. It deletes the key file, unless you choose to keep it.',
   oldKeyFile:
     'The old key file could not be deleted. Delete it manually: it can decrypt older copies of the database.',
   unlock: { field: 'Passphrase', button: 'Unlock', busy: 'Unlocking' },

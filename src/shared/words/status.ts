@@ -88,7 +88,7 @@ export const installStageText: Readonly<Record<InstallStage, string>> = {
 export const markText = {
   ...nodeStatusText,
   ...stepStatusText,
-  queued: 'pending in this phase',
+  queued: 'queued',
   unseen: 'not checked yet',
   warns: runStatusText['needs-attention'],
   blocks: 'blocker',

@@ -17,6 +17,7 @@ export const terminalsText = {
   showHidden: (host: string) => `Show the open terminals on ${host}`,
   splitRight: 'Split right',
   splitDown: 'Split down',
+  user: (name: string) => `user ${name}`,
   record: 'Record…',
   stopRecord: 'Stop recording',
   find: 'Find',

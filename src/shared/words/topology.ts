@@ -55,12 +55,13 @@ export const topologyText = {
   draggingOver: (hosts: string, zone: string) => `Moving ${hosts} to ${zone}.`,
   refused: 'Not allowed',
   dismiss: 'Dismiss',
+  ifDropped: 'If you drop it here:',
   alreadyHere: 'Already here.',
   voters: (n: number) => (n === 1 ? 'server' : 'servers'),
   votes: 'voters',
   quorum: 'quorum',
   mayFail: 'can fail',
-  rows: { now: 'actual', saved: 'saved', draft: 'draft', drop: 'after move' },
+  rows: { now: 'actual', saved: 'desired', draft: 'draft', drop: 'after move' },
   ring: 'etcd voters',
   cluster: {
     open: 'Edit cluster…',
@@ -206,7 +207,7 @@ export const topologyText = {
   plan: 'Review plan',
   siteFileOutdated:
     'If you use a site file, it is now out of date. Select "Export site file" before you import or apply the file again.',
-  square: (name: string) => `canvas cell ${name}`,
+  square: (name: string) => `grid position ${name}`,
   groups: {
     groupedBy: 'Group by',
     nothing: 'none',
@@ -219,7 +220,7 @@ export const topologyText = {
     allActive: 'all active',
     active: (n: number, of: number) => `${n} of ${of} active`,
     exceptions: (n: number) => (n === 0 ? 'no problems' : `${n} to review, worst first`),
-    rest: (n: number) => `${n} more`,
+    rest: (n: number) => `${n} with no problems`,
     showHosts: 'Show hosts',
     back: 'Show all groups',
     commonError: (n: number) => `${n} failed for the same reason`,

@@ -227,6 +227,10 @@ function emitFindings(emit: Emit): void {
       },
     });
   }
+  const problems = names.map((from) => names.map((to) => (from === to ? null : [])));
+  const subject = { kind: 'cluster', name: 'km7' } as const;
+  const finding = { rule: 'F150', severity: 'ok', subject, fact: 'open', why: '' } as const;
+  emit({ type: 'finding', finding: { ...finding, fix: [], matrix: { hosts: names, problems } } });
 }
 
 /** What preflight finds on one of the script's hosts. */

@@ -262,7 +262,7 @@ describe('run screen', () => {
         stepBody('join-servers', 'km7-s2', 'waiting', { waitingFor: 'a voter', lastReason: 'learner' }),
       ]),
     );
-    expect(html).toContain('Waiting for km7-s2:');
+    expect(html).toContain('km7-s2 is waiting for');
     expect(html).toContain('last status: learner');
     expect(html).toContain('Cancel…');
     expect(html).not.toContain('class="stamp');

@@ -162,7 +162,9 @@ function SiteHead({ rows, onSecrets }: { rows: SiteRows } & Pick<FleetTableProps
         {healthCounts(rows).map(([health, count]) => (
           <span key={health} className="row">
             <Mark name={healthMarks[health]} size={16} label="" />{' '}
-            {health === 'running' ? text.fleet.runsInProgress(count) : `${count} ${text.health[health]}`}
+            {health === 'running'
+              ? text.fleet.runsInProgress(count)
+              : text.fleet.clustersIn(count, text.health[health])}
           </span>
         ))}
       </span>

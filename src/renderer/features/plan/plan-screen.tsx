@@ -58,69 +58,63 @@ export function PlanScreen(props: PlanScreenProps) {
   const { plan, error, durations, votes, options, onOptions, hostOf, starting, onLeave } = props;
   const rows = plan === null ? [] : planRows(plan, durations);
   return (
-    <>
-      <main
-        className={props.dryRun === null ? 'plan-screen' : 'plan-screen has-dry-run'}
-        aria-label={text.plan.title}
-      >
-        <PlanHead {...props} />
-        <section className="plan-body" data-region="plan" aria-label={text.plan.phases}>
-          {plan === null && error === null ? (
-            <p className="prose plan-loading">{props.compares ? text.plan.comparing : text.plan.creating}</p>
-          ) : null}
-          {plan === null ? null : <PlanChanges plan={plan} />}
-          {plan?.changes === undefined ? null : (
-            <h2 className="caption plan-phases-title">{text.plan.phases}</h2>
-          )}
-          {plan === null ? null : (
-            <PlanPhases
-              rows={rows}
-              hostOf={hostOf}
-              skipWarnings={props.skipWarnings}
-              options={options}
-              onOptions={onOptions}
-            />
-          )}
-        </section>
-        <DryRunPanel
-          dryRun={props.dryRun}
-          nowMs={props.nowMs}
-          onDryRun={props.onDryRun}
-          onStop={props.onStopDryRun}
-        />
-        <aside className="plan-side" data-region="side" aria-label={text.plan.findings}>
-          <div className="plan-notes">
-            <PlanSide
-              plan={plan}
-              error={error}
-              durations={durations}
-              votes={votes}
-              dryRun={props.dryRun}
-              onFix={props.onFix}
-            />
-          </div>
-          <PlanStart
-            plan={plan}
-            planKey={props.planKey}
-            error={error}
-            dryRun={props.dryRun}
-            busy={props.busy}
-            compares={props.compares}
-            hosts={props.hosts}
+    <main
+      className={props.dryRun === null ? 'plan-screen' : 'plan-screen has-dry-run'}
+      aria-label={text.plan.title}
+    >
+      <PlanHead {...props} />
+      <section className="plan-body" data-region="plan" aria-label={text.plan.phases}>
+        {plan === null && error === null ? (
+          <p className="prose plan-loading">{props.compares ? text.plan.comparing : text.plan.creating}</p>
+        ) : null}
+        {plan === null ? null : <PlanChanges plan={plan} />}
+        {plan?.changes === undefined ? null : (
+          <h2 className="caption plan-phases-title">{text.plan.phases}</h2>
+        )}
+        {plan === null ? null : (
+          <PlanPhases
+            rows={rows}
+            hostOf={hostOf}
+            skipWarnings={props.skipWarnings}
             options={options}
             onOptions={onOptions}
-            updating={props.updating}
-            starting={starting}
-            onStart={props.onStart}
-            onLeave={onLeave}
           />
-        </aside>
-      </main>
-      <footer className="legend small muted">
-        <span className="push" />
-        {text.plan.legend}
-      </footer>
-    </>
+        )}
+      </section>
+      <DryRunPanel
+        dryRun={props.dryRun}
+        nowMs={props.nowMs}
+        onDryRun={props.onDryRun}
+        onStop={props.onStopDryRun}
+      />
+      <aside className="plan-side" data-region="side" aria-label={text.plan.findings}>
+        <div className="plan-notes">
+          <PlanSide
+            plan={plan}
+            error={error}
+            durations={durations}
+            votes={votes}
+            dryRun={props.dryRun}
+            onFix={props.onFix}
+          />
+        </div>
+        <PlanStart
+          plan={plan}
+          planKey={props.planKey}
+          error={error}
+          dryRun={props.dryRun}
+          busy={props.busy}
+          compares={props.compares}
+          hosts={props.hosts}
+          options={options}
+          onOptions={onOptions}
+          updating={props.updating}
+          starting={starting}
+          onStart={props.onStart}
+          onLeave={onLeave}
+        />
+      </aside>
+    </main>
   );
 }
 

@@ -97,7 +97,7 @@ export function Pane(props: PaneProps) {
 
 function roleOf(node: FleetNode | undefined, { user }: Terminal): string {
   const role = node?.role == null ? '' : node.isInitial ? text.fleet.initial : words.roles[node.role];
-  return [role, user].filter((word) => word !== '').join(' · ');
+  return [role, user && words.user(user)].filter((word) => word !== '').join(' · ');
 }
 
 /** Searches the scrollback. Enter finds the next match, Shift Enter the previous one, and Esc closes. */

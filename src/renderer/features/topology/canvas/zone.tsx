@@ -158,6 +158,9 @@ function DropPreview({ canvas, store, zone, drag }: RuleBoxProps & { readonly dr
     <div className={classes.join(' ')} data-rule={outcome.refusal === null ? 'allowed' : 'refused'}>
       {outcome.refusal === null ? null : <RefusalReason refusal={outcome.refusal} />}
       {outcome.moving === 0 ? <p className="prose muted">{text.topology.alreadyHere}</p> : null}
+      {over || outcome.moving === 0 || outcome.refusal !== null ? null : (
+        <p className="small muted">{text.topology.ifDropped}</p>
+      )}
       {outcome.refusal === null ? <Statements statements={outcome.statements} /> : null}
       {over && drag.by === 'touch' ? (
         <button type="button" className="btn primary" onClick={drop}>
