@@ -94,7 +94,7 @@ export const importTable: readonly ImportRule[] = [
   {
     folder: 'src/main/cli',
     imports: [...adapterBase, 'src/main/use-cases', 'src/main/app.ts', 'src/main/serve', 'src/main/api'],
-    packages: ['node:', 'commander'],
+    packages: ['node:', 'commander', 'fflate'],
   },
 
   { folder: 'src/renderer/api', imports: ['src/shared'], packages: ['zod'] },

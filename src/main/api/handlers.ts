@@ -7,6 +7,7 @@ import type { VaultKeyControl } from '../ports/secrets.ts';
 import type { TerminalServices } from '../ports/terminals.ts';
 import type { AppDeps } from '../use-cases/deps.ts';
 import { addCluster, addHosts, loginChoices } from '../use-cases/hosts/add-hosts.ts';
+import { openLogHost, readHostLog } from '../use-cases/hosts/host-logs.ts';
 import type { HostVerifier } from '../use-cases/hosts/host-verifier.ts';
 import { readNodeJournal } from '../use-cases/hosts/node-journal.ts';
 import { oneScanAtATime, scanForSsh } from '../use-cases/hosts/scan.ts';
@@ -126,6 +127,8 @@ function hostHandlers({ deps, hostVerifier }: HandlerDeps, notify: () => void) {
     }
   }
   return {
+    'log.hostSources': async ({ ctx, input }) => (await openLogHost(ctx, deps, input.nodeId)).sources,
+    'log.host': ({ ctx, input }) => readHostLog(ctx, deps, input),
     'hosts.scan': ({ ctx, input }) => scan(ctx, deps, input),
     'hosts.keys': ({ ctx, input }) => notifyAtEnd(hostVerifier.keys(ctx, input.nodeIds)),
     'hosts.test': ({ ctx, input }) => notifyAtEnd(hostVerifier.test(ctx, input.nodeIds)),

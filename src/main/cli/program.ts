@@ -20,6 +20,7 @@ import { addResumeCommand } from './commands/resume.ts';
 import { addRollbackCommand } from './commands/rollback.ts';
 import { addSecretCommands, addVaultCommands } from './commands/secrets.ts';
 import { addServeCommand } from './commands/serve.ts';
+import { addSupportBundleCommand } from './commands/support-bundle.ts';
 import { type ExitCode, exitCodes } from './exit-codes.ts';
 import type { Terminal } from './terminal.ts';
 
@@ -69,6 +70,7 @@ export async function runProgram(argv: readonly string[], deps: ProgramDeps): Pr
   addClusterCommands(program, run);
   addImportCommand(program, run);
   addHistoryCommands(program, run);
+  addSupportBundleCommand(program, run);
   addBundleCommands(program, run);
   addSecretCommands(program, run);
   addVaultCommands(program, run);

@@ -201,3 +201,94 @@ export function presentCommand(paths: readonly string[]): ReadCommand {
 export function existsCommand(path: string): ReadCommand {
   return markReadOnly({ argv: ['test', '-e', path], sudo: true, allowExit: [1] });
 }
+
+/** The last lines of the journal, with their times. `filter` holds options and matches of journalctl(1) that select entries. */
+export function journalTailCommand(filter: readonly string[], { lines, follow }: LogTail): ReadCommand {
+  const argv = ['journalctl', '--no-pager', '--quiet', '--all', '--output=short-iso', `--lines=${lines}`];
+  return markReadOnly({ argv: [...argv, ...(follow ? ['--follow'] : []), ...filter], sudo: true });
+}
+
+export interface LogTail {
+  readonly lines: number;
+  readonly follow: boolean;
+}
+
+/** Following continues after the file is rotated. */
+export function fileTailCommand(path: string, { lines, follow }: LogTail): ReadCommand {
+  return markReadOnly({
+    argv: ['tail', '-n', String(lines), ...(follow ? ['-F'] : []), '--', path],
+    sudo: true,
+  });
+}
+
+/**
+ * The kubelet writes /var/log/pods/NAMESPACE_POD_UID/CONTAINER/RESTARTS.log, so a restart starts a new file. The empty lines end the
+ * script with SIGPIPE once the connection is gone, and each tail ends with the script.
+ */
+const POD_LOG_SCRIPT = `
+pod=$1 lines=$2 follow=$3 seen=
+label() { while IFS= read -r line; do printf '%s %s\\n' "$1" "$line"; done; }
+while :; do
+  for file in $(ls -dtr /var/log/pods/"$pod"_*/*/*.log 2>/dev/null); do
+    case "$seen " in *" $file "*) continue ;; esac
+    seen="$seen $file" name=\${file#/var/log/pods/*/}
+    if [ "$follow" = true ]; then
+      tail -n "$lines" -F --pid=$$ -- "$file" 2>/dev/null | label "[\${name%.log}]" &
+    else
+      tail -n "$lines" -- "$file" | label "[\${name%.log}]"
+    fi
+  done
+  [ "$follow" = true ] && sleep 1 && echo || exit 0
+  lines=+1
+done
+`;
+
+/** The last lines of each container of a pod, prefixed with `[CONTAINER/RESTARTS]`. It needs no API server. `pod` is `NAMESPACE/NAME`. */
+export function podLogCommand(pod: string, { lines, follow }: LogTail): ReadCommand {
+  const argv = ['sh', '-s', '--', pod.replace('/', '_'), String(lines), String(follow)];
+  return markReadOnly({ argv, stdin: POD_LOG_SCRIPT, sudo: true });
+}
+
+const LOG_SOURCES_SCRIPT = `
+exec 2>/dev/null
+systemctl list-units --all --plain --no-legend --full | grep -v ' not-found '
+journalctl --field _SYSTEMD_UNIT; journalctl --field UNIT; printf '\\0'
+ls /var/log/pods; printf '\\0'
+for file; do [ -f "$file" ] && printf '%s\\n' "$file"; done; printf '\\0'
+journalctl --quiet --boot=-1 --lines=1 --output=short | wc -l
+exit 0
+`;
+
+/**
+ * Prints four sections, separated by NUL: lines that start with a unit; the log directories of pods; those of `files` that exist; and
+ * `0` if the journal has no previous boot.
+ */
+export function logSourcesCommand(files: readonly string[]): ReadCommand {
+  return markReadOnly({ argv: ['sh', '-s', '--', ...files], stdin: LOG_SOURCES_SCRIPT, sudo: true });
+}
+
+/** Processes are listed without their arguments and environment, which can contain secrets. */
+const SYSTEM_SUMMARY_SCRIPT = `
+show() { printf '\\n$ %s\\n' "$*"; timeout 10 "$@" 2>&1 </dev/null; }
+show cat /etc/os-release; show uname -a; show uptime; show date -u; show timedatectl
+show free -m; show df -hlT; show df -hli; show getenforce
+show ip address; show ip route; show ip -6 route; show ss -lntup
+show cat /etc/hosts /etc/resolv.conf; show iptables -S; show nft list ruleset
+show systemctl --failed --no-pager; show ps -eo pid,user,pcpu,pmem,etime,comm
+exit 0
+`;
+
+/** The operating system, resources and network of a host, as text for people. */
+export function systemSummaryCommand(): ReadCommand {
+  return markReadOnly({ argv: ['sh', '-s'], stdin: SYSTEM_SUMMARY_SCRIPT, sudo: true });
+}
+
+/** Tables of the nodes, pods and events of a cluster, from one of its servers. Tables contain no Secrets and no pod specs. */
+export function clusterSummaryCommand(kubectl: string, kubeconfig: string): ReadCommand {
+  // Otherwise kubectl would create a cache in root's home directory.
+  const options = ['--kubeconfig', kubeconfig, '--cache-dir=/dev/null', '--request-timeout=10s'];
+  return markReadOnly({
+    argv: [kubectl, ...options, 'get', 'nodes,pods,events', '-A', '-o', 'wide'],
+    sudo: true,
+  });
+}

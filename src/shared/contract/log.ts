@@ -35,6 +35,34 @@ export const nodeJournalSchema = z.object({
 });
 export type NodeJournal = z.infer<typeof nodeJournalSchema>;
 
+export const MAX_HOST_LOG_LINES = 100_000;
+export const unitNamePattern = /^[\w@:.\\-]{1,255}$/;
+/** `NAMESPACE/NAME`. */
+export const podNamePattern = /^[a-z0-9-]{1,63}\/[a-z0-9.-]{1,253}$/;
+
+const hostLogSourceSchema = z.discriminatedUnion('kind', [
+  z.object({ kind: z.enum(['system', 'boot', 'previous-boot']) }),
+  z.object({ kind: z.enum(['unit', 'pod']), name: z.string().max(320) }),
+]);
+export type HostLogSource = z.infer<typeof hostLogSourceSchema>;
+
+/** The boot log is longer, because its start matters. */
+export function defaultLogLines({ kind }: HostLogSource): number {
+  return kind === 'boot' ? 5000 : 200;
+}
+
+const hostLogRequestSchema = z.object({
+  nodeId: nodeIdSchema,
+  source: hostLogSourceSchema,
+  /** The number of existing lines to start with. For a pod, it applies to each container. */
+  lines: z.number().int().min(0).max(MAX_HOST_LOG_LINES),
+  follow: z.boolean(),
+});
+export type HostLogRequest = z.infer<typeof hostLogRequestSchema>;
+
+const hostLogSourcesSchema = z.object({ units: z.array(z.string()), pods: z.array(z.string()) });
+export type HostLogSources = z.infer<typeof hostLogSourcesSchema>;
+
 /** The app keeps only sequence numbers and requests the lines that it shows, so a log can be of any length. */
 export const logEntries = {
   /** The events of a run that match a filter: existing ones first, then new ones. */
@@ -46,4 +74,8 @@ export const logEntries = {
     z.object({ runId: runIdSchema, nodeId: nodeIdSchema, lines: z.number().int().min(1).max(1000) }),
     nodeJournalSchema,
   ),
+  /** The units and pods that have a log on a host. */
+  'log.hostSources': query(z.object({ nodeId: nodeIdSchema }), hostLogSourcesSchema),
+  /** Batches of lines from a host, without secrets and control characters. The first batch is empty. */
+  'log.host': stream(hostLogRequestSchema, z.array(z.string())),
 } as const;

@@ -69,3 +69,42 @@ export const logText = {
     empty: 'The journal of this unit is empty.',
   },
 } as const;
+
+export const hostLogText = {
+  open: 'Logs…',
+  action: 'show logs',
+  title: (host: string) => `Logs of ${host}`,
+  source: 'Log',
+  system: 'System journal',
+  boot: 'Boot log',
+  previousBoot: 'Journal of the previous boot',
+  pod: (name: string) => `Pod ${name}`,
+  lines: 'Last lines',
+  filter: 'Filter',
+  status: { connecting: 'Connecting…', following: 'Following.', stopped: 'Not following.' },
+  empty: 'This log is empty.',
+  cut: ' [line truncated]',
+  skipped: (n: number) =>
+    `[${count(n, 'line', 'lines')} skipped: the host writes faster than Muster can show]`,
+} as const;
+
+export const supportBundleText = {
+  reading: (host: string) => `Reading ${host}`,
+  status: 'Muster version, saved status of the nodes',
+  site: 'site file, without logins',
+  runLog: 'log of the run',
+  runReport: 'report of the run',
+  system: 'operating system, disks, network, firewall, processes',
+  settings: (path: string) => `${path}, without secrets`,
+  noFile: (path: string) => `# ${path} does not exist.\n`,
+  journal: 'system journal',
+  boot: 'boot log',
+  logOf: (name: string) => `log of ${name}`,
+  kubernetes: 'nodes, pods and events',
+  size: (bytes: number) => `${Math.ceil(bytes / 1024)} KiB`,
+  startOmitted: '[earlier lines omitted]',
+  missing: (path: string, reason: string) => `Not included: ${path}. ${reason}`,
+  privacy:
+    'Secrets that Muster knows, and text that looks like a secret, are hidden. Host names, addresses and user names are not.',
+  saved: (path: string) => `Support bundle: ${path}. Review the files before you send it.`,
+} as const;

@@ -11,7 +11,7 @@ import {
 import { auditText, historyText } from './history.ts';
 import { hostImportText } from './host-import.ts';
 import { addHostsText, hostKeysText, newClusterText, scanText } from './hosts.ts';
-import { logText } from './log.ts';
+import { hostLogText, logText } from './log.ts';
 import { planText } from './plan.ts';
 import {
   cancelText,
@@ -65,6 +65,7 @@ export const text = {
   createCluster: createClusterText,
 
   log: logText,
+  hostLog: hostLogText,
   history: historyText,
   audit: auditText,
   terminals: terminalsText,

@@ -282,6 +282,13 @@ export function scriptedApp(options: ScriptedAppOptions): ScriptedApp {
       readAt: new Date().toISOString(),
       lines: Array.from({ length: Math.min(lines, 60) }, (_, index) => `rke2[4127]: line ${index}`),
     }),
+    'log.hostSources': () => ({ units: ['rke2-agent'], pods: ['kube-system/coredns-1'] }),
+    'log.host': async function* ({ ctx, input: { source } }) {
+      for (let line = 1; !ctx.signal.aborted; line += 1) {
+        yield [`${'name' in source ? source.name : source.kind}: <b>line ${line}</b>`];
+        await new Promise((resolve) => setTimeout(resolve, 50));
+      }
+    },
     'runs.report': ({ input: { runId, format } }) => ({
       fileName: `km7-${runId}.${reportFiles[format].extension}`,
       mediaType: reportFiles[format].mediaType,

@@ -1,5 +1,6 @@
 import { readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
+import { unzipSync } from 'fflate';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { currentHolder } from '../../../src/main/store/lock.ts';
 import { type TestDatabase, testDatabase } from '../../support/database.ts';
@@ -56,6 +57,19 @@ function sampleNodeId(hostname: string) {
   if (node === undefined) throw new Error(`there is no ${hostname}`);
   return node.id;
 }
+
+describe('muster support-bundle --offline', () => {
+  it('contains the log and the report of the latest run', async () => {
+    stoppedRun();
+    const path = join(database.directory, 'support.zip');
+    const { out } = await muster('support-bundle', '--offline', '--out', path);
+    expect(out).not.toMatch(/Not included|hosts\//);
+    const files = unzipSync(await readFile(path));
+    expect(String(Buffer.from(files['runs/run-1/log.txt'] ?? []))).toContain('unit says no');
+    expect(String(Buffer.from(files['runs/run-1/report.md'] ?? []))).toContain('server-2 broke');
+    expect((await stat(path)).mode & 0o777).toBe(0o600);
+  });
+});
 
 describe('muster audit', () => {
   it('lists entries newest first, as a table and as JSON', async () => {

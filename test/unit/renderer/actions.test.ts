@@ -33,6 +33,7 @@ const declaredActions = [
   'audit',
   'about',
   'legend',
+  'logs',
   'topology',
   'run',
   'install',
@@ -109,6 +110,7 @@ const shell = () =>
     view,
     onLegend: noop,
     onHost: noop,
+    onLogs: noop,
   });
 const run = (snapshot: RunSnapshot | null, pausing = false) =>
   runActions({

@@ -10,7 +10,11 @@ const id = nodeIdSchema.parse('node-1');
 
 function setup(state: ConnectionState) {
   const store = createTopologyStore({ read: () => null, write: () => undefined });
-  const requests = topologyRequests({ state: () => state, onDidChange: () => () => undefined }, store);
+  const requests = topologyRequests(
+    { state: () => state, onDidChange: () => () => undefined },
+    store,
+    () => undefined,
+  );
   return { requests, errorMessage: () => store.getState().error?.message };
 }
 

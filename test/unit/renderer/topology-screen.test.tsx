@@ -32,6 +32,7 @@ function render(
       requests={{
         host: () => Promise.resolve(null),
         terminal: () => undefined,
+        logs: () => undefined,
         templates: () => Promise.resolve([]),
         saveTemplate: () => Promise.resolve(true),
         deleteTemplate: () => Promise.resolve(true),

@@ -22,6 +22,13 @@ import type { CommandContext, CommandRunner } from '../command-context.ts';
 import { type ExitCode, exitCodes } from '../exit-codes.ts';
 import { table } from '../output/table.ts';
 import { runLines, timelineLines } from '../output/timeline.ts';
+import {
+  addHostLogOptions,
+  type HostLogOptions,
+  isHostLog,
+  printHostLog,
+  requireHostArgument,
+} from './host-logs.ts';
 
 /** These commands only read the database, so they work while another process runs an operation. */
 export function addHistoryCommands(program: Command, run: CommandRunner): void {
@@ -36,21 +43,30 @@ export function addHistoryCommands(program: Command, run: CommandRunner): void {
     .command('show [run|cluster]')
     .description(help.show)
     .action((name?: string) => run((command) => show(command, { run: name ?? null }), 'read-only'));
-  program
-    .command('logs [run|cluster]')
+  const logsCommand = program
+    .command('logs [run|cluster|host]')
     .description(help.logs.command)
-    .option('--follow', help.logs.follow, false)
+    .option('-f, --follow', help.logs.follow, false)
     .option('--node <hostname>', help.logs.node)
     .option('--phase <phase>', help.logs.phase)
     .addOption(
       new Option('--level <level>', help.logs.level)
         .choices(['debug', 'progress', 'info', 'warn', 'error'] satisfies LogLevel[])
         .default('progress'),
-    )
-    .action((name: string | undefined, { follow, node, phase, level }: LogsOptions) => {
-      const args = { run: name ?? null, follow, node: node ?? null, phase: phase ?? null, level };
-      return run((command) => logs(command, args), 'read-only');
-    });
+    );
+  addHostLogOptions(logsCommand).action(async (name: string | undefined, options: LogsOptions) => {
+    const { follow, node, phase, level } = options;
+    const args = { run: name ?? null, follow, node: node ?? null, phase: phase ?? null, level };
+    let host: string | undefined;
+    await run(async (command) => {
+      if (!isHostLog(command.app.deps, args.run, options)) return logs(command, args);
+      host = requireHostArgument(name, logsCommand);
+      return exitCodes.ok;
+    }, 'read-only');
+    // A read-only database could not pin a host key that the user confirms.
+    const chosen = host;
+    if (chosen !== undefined) await run((command) => printHostLog(command, chosen, options), 'copy');
+  });
   program
     .command('report [run|cluster]')
     .description(help.report.command)
@@ -80,8 +96,7 @@ interface AuditOptions extends Pick<AuditFilter, 'since' | 'until' | 'result'> {
   readonly limit: number;
 }
 
-interface LogsOptions {
-  readonly follow: boolean;
+interface LogsOptions extends HostLogOptions {
   readonly node?: string;
   readonly phase?: string;
   readonly level: LogLevel;

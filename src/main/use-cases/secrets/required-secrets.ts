@@ -2,8 +2,12 @@ import type { GivenSecret, RequiredSecret } from '../../../shared/contract/sites
 import type { Credential, SecretSource } from '../../../shared/model/credential.ts';
 import { MusterError } from '../../../shared/model/error.ts';
 import type { SiteId } from '../../../shared/model/ids.ts';
+import { agentTokenOf } from '../../orchestrator/phases/distribution-node.ts';
+import type { CallContext } from '../../platform/call-context.ts';
+import type { SecretName } from '../../ports/secrets.ts';
 import { addAuditEntry } from '../audit.ts';
 import type { AppDeps } from '../deps.ts';
+import { pathsOfSite, withResolvedPaths } from '../sites/site-paths.ts';
 
 type SecretDeps = Pick<AppDeps, 'stores' | 'vault' | 'clock'>;
 
@@ -51,6 +55,47 @@ export function setSecret(deps: SecretDeps, { siteId, kind, id, value }: GivenSe
     what: required.isStored ? 'store secret' : 'enter secret for this session',
     subject: `${kind} of ${required.of}`,
   });
+}
+
+/**
+ * Makes the vault redact every secret of a site that is available without a question. The vault knows only the secrets that this
+ * process has used, and a log can contain any of them.
+ * @throws MusterError `secret-sealed` if the stored secrets are locked.
+ */
+export async function protectSiteSecrets(
+  ctx: CallContext,
+  { stores, vault }: Pick<AppDeps, 'stores' | 'vault'>,
+  siteId: SiteId,
+): Promise<void> {
+  await vault.requireKey(ctx);
+  const stored = stores.clusters
+    .list()
+    .filter((cluster) => cluster.siteId === siteId)
+    .flatMap(({ id, registry }): SecretName[] => [
+      { kind: 'cluster-token', id },
+      { kind: 'cluster-kubeconfig', id },
+      { kind: 'cluster-snapshot-key', id },
+      ...Object.keys(registry.configs).map((host) => ({
+        kind: 'registry-password' as const,
+        id: `${id}/${host}`,
+      })),
+    ]);
+  const paths = pathsOfSite({ stores }, siteId);
+  // A secret that is missing fails later, with its own message, if it is needed.
+  await Promise.allSettled([
+    ...stored.map(async (name) => {
+      const value = await vault.resolve(ctx, { from: 'stored' }, name);
+      // The agent token is derived from the server token's password, and is not stored.
+      if (name.kind === 'cluster-token') vault.protect(agentTokenOf(value.replace(/^K10.*:/, '')));
+    }),
+    ...stores.credentials.ofSite(siteId).map(async (credential) =>
+      Promise.allSettled(
+        sourcesOf(withResolvedPaths(credential, paths))
+          .filter(({ source }) => source.from !== 'ask')
+          .map(({ kind, source }) => vault.resolve(ctx, source, { kind, id: credential.id })),
+      ),
+    ),
+  ]);
 }
 
 type CredentialSecretKind = Exclude<GivenSecret['kind'], 'registry-password'>;

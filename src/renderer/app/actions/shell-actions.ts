@@ -16,6 +16,7 @@ export interface ShellActionsRequest {
   readonly view: ViewStore;
   readonly onLegend: () => void;
   readonly onHost: (clusterId: ClusterId, nodeId: NodeId) => void;
+  readonly onLogs: (node: FleetNode) => void;
 }
 
 /** Actions available on every screen: navigation, clusters, hosts and display settings. */
@@ -36,7 +37,9 @@ export function shellActions(request: ShellActionsRequest): readonly Action[] {
     ...(fleet?.clusters ?? []).flatMap((cluster) => clusterActions(cluster, request)),
     ...(fleet?.nodes ?? [])
       .filter((node) => !isDeleted(node))
-      .flatMap((node) => [hostAction(node, request) ?? [], terminalAction(node)].flat()),
+      .flatMap((node) =>
+        [hostAction(node, request) ?? [], terminalAction(node), logsAction(node, request)].flat(),
+      ),
   ];
 }
 
@@ -159,6 +162,17 @@ function hostAction(node: FleetNode, { fleet, onHost }: ShellActionsRequest): Ac
     detail: `${where} · ${internalIp}`,
     mark: own === undefined && facts === null ? 'unseen' : status,
     run: () => onHost(target.id, id),
+  };
+}
+
+function logsAction(node: FleetNode, { onLogs }: ShellActionsRequest): Action {
+  return {
+    id: `logs ${node.id}`,
+    group: 'node',
+    name: node.hostname,
+    title: text.hostLog.action,
+    keywords: 'journal boot pod',
+    run: () => onLogs(node),
   };
 }
 

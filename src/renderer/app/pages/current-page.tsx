@@ -109,6 +109,7 @@ export function CurrentPage({
           view={view}
           store={draftOf(route.clusterId)}
           onPlan={onPlan}
+          onOpenDialog={onOpenDialog}
           onLeave={toFleet}
         />
       );

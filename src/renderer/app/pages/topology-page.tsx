@@ -43,6 +43,7 @@ import { squareActions, topologyActions } from '../actions/topology-actions.ts';
 import { saveText } from '../download.ts';
 import { focusWhenShown } from '../focus.ts';
 import { goToTerminal } from '../route.ts';
+import type { SiteDialog } from '../site/site-dialogs.tsx';
 import { notConnected, useConnection } from '../use-connection.ts';
 
 export interface TopologyPageProps {
@@ -53,6 +54,7 @@ export interface TopologyPageProps {
   readonly view: ViewStore;
   readonly onPlan: (clusterId: ClusterId) => void;
   readonly onLeave: () => void;
+  readonly onOpenDialog: (dialog: SiteDialog) => void;
 }
 
 export function TopologyPage(props: TopologyPageProps) {
@@ -61,7 +63,10 @@ export function TopologyPage(props: TopologyPageProps) {
   const state = useConnection(connection);
   const client = state.status === 'open' ? state.client : null;
   // biome-ignore lint/correctness/useExhaustiveDependencies: a new object makes the screen reload after reconnecting.
-  const requests = useMemo(() => topologyRequests(connection, store), [connection, store, client]);
+  const requests = useMemo(
+    () => topologyRequests(connection, store, props.onOpenDialog),
+    [connection, store, client],
+  );
   useEffect(() => {
     const handlers: Readonly<Record<string, () => void>> = {
       z: () => undo(store),
@@ -263,7 +268,11 @@ function remainingDraft(
 }
 
 /** The requests of the topology screen. Errors are shown on the draft. */
-export function topologyRequests(connection: Connection, store: TopologyStore): TopologyRequests {
+export function topologyRequests(
+  connection: Connection,
+  store: TopologyStore,
+  onOpenDialog: TopologyPageProps['onOpenDialog'],
+): TopologyRequests {
   /** Ignores a lost connection: it is shown elsewhere, and the caller reads again after reconnecting. */
   const read = async <T,>(request: (client: Client) => Promise<T>): Promise<T | null> => {
     const state = connection.state();
@@ -291,6 +300,7 @@ export function topologyRequests(connection: Connection, store: TopologyStore): 
     removeCluster: (clusterId) => attempt((client) => client.call('clusters.remove', { clusterId })),
     removeHosts: (nodeIds) => attempt((client) => client.call('hosts.remove', { nodeIds: [...nodeIds] })),
     terminal: goToTerminal,
+    logs: (node) => onOpenDialog({ kind: 'logs', node }),
     host: (nodeId) => read((client) => client.call('topology.host', { nodeId })),
     templates: () => read(async (client) => (await client.call('topology.templates', {})).templates),
     saveTemplate: (template) => change((client) => client.call('topology.saveTemplate', template)),

@@ -136,6 +136,7 @@ function ShellActions({ draftOf, onOpenDialog, onImportFile, ...request }: Shell
   useActions(() =>
     shellActions({
       ...request,
+      onLogs: (node) => onOpenDialog({ kind: 'logs', node }),
       onHost: (clusterId, nodeId) => showHost(draftOf(clusterId), clusterId, nodeId),
     }),
   );

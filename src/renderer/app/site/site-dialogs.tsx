@@ -12,11 +12,13 @@ import { focusWhenShown } from '../focus.ts';
 import { navigate } from '../route.ts';
 import { AddHostsFlow, NewClusterFlow } from './add-hosts-flow.tsx';
 import { HostKeysFlow, type HostKeysFlowProps } from './host-keys-flow.tsx';
+import { HostLogsDialog } from './host-logs-dialog.tsx';
 import { SecretsFlow } from './secrets-flow.tsx';
 import { VaultFlow } from './vault-flow.tsx';
 
 export type SiteDialog =
   | { readonly kind: 'contact'; readonly nodes: readonly FleetNode[] }
+  | { readonly kind: 'logs'; readonly node: FleetNode }
   | { readonly kind: 'hosts' | 'cluster' | 'vault' }
   | {
       readonly kind: 'secrets';
@@ -74,9 +76,8 @@ type OpenDialogProps = SiteDialogsProps & { readonly onFailed: (failed: SaveFail
 
 function OpenDialog({ connection, fleet, view, dialog, onOpenDialog, onFailed }: OpenDialogProps) {
   const close = () => onOpenDialog(null);
-  switch (dialog?.kind) {
-    case undefined:
-      return null;
+  if (dialog === null) return null;
+  switch (dialog.kind) {
     case 'hosts':
       return (
         <AddHostsFlow
@@ -116,6 +117,10 @@ function OpenDialog({ connection, fleet, view, dialog, onOpenDialog, onFailed }:
       );
     case 'secrets':
       return <SecretsFlow {...dialog} connection={connection} onClose={close} />;
+    case 'logs':
+      return (
+        <HostLogsDialog key={dialog.node.id} connection={connection} node={dialog.node} onClose={close} />
+      );
     case 'vault':
       return <VaultFlow connection={connection} onClose={close} />;
   }

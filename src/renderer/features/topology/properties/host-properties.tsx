@@ -71,7 +71,13 @@ export function HostProperties({ canvas, store, host, group, requests, nowMs }: 
           <TerminalButton hostname={node.hostname} onOpen={() => requests.terminal(node)} />
         </div>
         <div className="mono muted">{sshAddressOf(node)}</div>
-        <div className="small muted">{route.join(' · ')}</div>
+        <div className="row">
+          <span className="small muted">{route.join(' · ')}</span>
+          <span className="push" />
+          <button type="button" className="btn slim" onClick={() => requests.logs(node)}>
+            {text.hostLog.open}
+          </button>
+        </div>
       </header>
       {editing?.node.id === node.id ? (
         <HostForm
