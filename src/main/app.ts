@@ -9,6 +9,7 @@ import type { Handlers } from './api/router.ts';
 import { createBundleLibrary } from './bundles/bundle-library.ts';
 import { createClusterAccess } from './kube/cluster-access.ts';
 import { rewriteKubeconfig } from './kube/kubeconfig.ts';
+import { mergeKubeconfig } from './kube/merge-kubeconfig.ts';
 import { type CrashHook, noCrash } from './orchestrator/engine/crash-points.ts';
 import type { CallContext } from './platform/call-context.ts';
 import { systemClock } from './platform/clock.ts';
@@ -208,6 +209,7 @@ function createDeps(request: DepsRequest): AppDeps {
     crash: options.crash ?? noCrash,
     installedSettings,
     portableKubeconfig: (text, cluster, address) => rewriteKubeconfig(text, { address, name: cluster.name }),
+    mergeKubeconfig,
     inventory: (cluster, nodes) => {
       const targets = targetsOf({ stores }, cluster);
       const targetOf = (node: (typeof nodes)[number]) => {

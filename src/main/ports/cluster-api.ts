@@ -118,3 +118,15 @@ export interface ClusterAccess {
   ): Promise<void>;
   close(): Promise<void>;
 }
+
+/** Adds a cluster to a kubeconfig on the laptop. */
+export interface KubeconfigMerge {
+  /** The cluster's admin kubeconfig. */
+  readonly text: string;
+  /** Identifies the entries of an earlier merge. */
+  readonly clusterId: string;
+  /** Of the context, and of its cluster and user. */
+  readonly name: string;
+  /** Null for the file that kubectl uses. */
+  readonly path: string | null;
+}

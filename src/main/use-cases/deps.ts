@@ -5,7 +5,7 @@ import type { CrashHook } from '../orchestrator/engine/crash-points.ts';
 import type { Clock } from '../platform/clock.ts';
 import type { LogSink } from '../platform/log.ts';
 import type { BundleLibrary } from '../ports/bundles.ts';
-import type { ClusterAccess } from '../ports/cluster-api.ts';
+import type { ClusterAccess, KubeconfigMerge } from '../ports/cluster-api.ts';
 import type { ClusterLocks } from '../ports/cluster-lock.ts';
 import type { Hosts } from '../ports/hosts.ts';
 import type { InstalledSettings } from '../ports/installed-settings.ts';
@@ -39,6 +39,8 @@ export interface AppDeps {
   readonly crash: CrashHook;
   readonly installedSettings: InstalledSettings;
   readonly portableKubeconfig: (text: string, cluster: Cluster, address: string | null) => string;
+  /** @returns the path of the file. */
+  readonly mergeKubeconfig: (merge: KubeconfigMerge) => Promise<string>;
   /** Ansible inventory of a cluster as text, without secrets. */
   readonly inventory: (cluster: Cluster, nodes: readonly Node[]) => string;
 }

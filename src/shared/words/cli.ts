@@ -75,6 +75,9 @@ For the options of a command, run \`muster COMMAND --help\`.`,
   kubeconfig: {
     command: 'print or save the admin kubeconfig of a cluster',
     out: 'save it to a new file that only you can read',
+    merge:
+      'add it as a context to ~/.kube/config (or KUBECONFIG, or the file in --out); other entries are kept',
+    context: "name of the context (default: the cluster's name)",
   },
   inventory: 'print the Ansible inventory of a cluster, without secrets',
   import: {
@@ -296,6 +299,9 @@ export const dbText = {
 export const clusterText = {
   none: 'No clusters yet. Write a site file, then run `muster up site.yaml`.',
   cleanup: (what: string) => `  To clean up: ${what}`,
+  kubeconfigMerged: (context: string, path: string) => `Saved context ${context} in ${path}.`,
+  switchContext: (context: string, path: string | null) =>
+    `To use it, run \`kubectl ${path === null ? '' : `--kubeconfig "${path}" `}config use-context ${context}\`.`,
   kubeconfigSaved: (path: string) => `Saved to ${path}. Only you can read it.`,
 } as const;
 

@@ -1,15 +1,15 @@
-import { open, rm } from 'node:fs/promises';
 import { resolve } from 'node:path';
-import type { Command } from 'commander';
+import { type Command, InvalidArgumentError, Option } from 'commander';
 import { MusterError } from '../../../shared/model/error.ts';
 import { commandStep } from '../../../shared/model/fix.ts';
 import { operationTitle } from '../../../shared/operations/index.ts';
+import { plainNameProblem } from '../../../shared/rules/hosts/names.ts';
 import { cleanupText } from '../../../shared/rules/runs/cleanup.ts';
 import { describeLockOwner } from '../../../shared/rules/runs/lock.ts';
 import { oneLine } from '../../../shared/rules/text/plain-text.ts';
 import { clusterText, help, lockText } from '../../../shared/words/cli.ts';
 import { describeNodeStatus } from '../../../shared/words/status.ts';
-import { restrictToOwner } from '../../platform/own-directory.ts';
+import { createPrivateFile } from '../../platform/private-file.ts';
 import { fleetStatus } from '../../use-cases/clusters/status.ts';
 import { type ClusterLockReport, readClusterLock, unlockCluster } from '../../use-cases/clusters/unlock.ts';
 import { clusterNamed, exportSite } from '../../use-cases/sites/sites.ts';
@@ -27,8 +27,10 @@ export function addClusterCommands(program: Command, run: CommandRunner): void {
     .command('kubeconfig [cluster]')
     .description(help.kubeconfig.command)
     .option('--out <file>', help.kubeconfig.out)
-    .action((cluster: string | undefined, { out }: { out?: string }) =>
-      run((command) => kubeconfig(command, { cluster: cluster ?? null, out: out ?? null }), 'read-only'),
+    .option('--merge', help.kubeconfig.merge, false)
+    .addOption(new Option('--context <name>', help.kubeconfig.context).argParser(contextName))
+    .action((cluster: string | undefined, options: KubeconfigOptions) =>
+      run((command) => kubeconfig(command, cluster ?? null, options), 'read-only'),
     );
   program
     .command('inventory [cluster]')
@@ -77,13 +79,26 @@ async function status(command: CommandContext): Promise<ExitCode> {
   return exitCodes.ok;
 }
 
+interface KubeconfigOptions {
+  readonly out?: string;
+  readonly merge: boolean;
+  readonly context?: string;
+}
+
+function contextName(name: string): string {
+  const problem = plainNameProblem(name);
+  if (problem === null) return name;
+  throw new InvalidArgumentError(`Choose another name: ${problem}.`);
+}
+
 /** The only place where the admin kubeconfig leaves the database. */
 async function kubeconfig(
   command: CommandContext,
-  args: { readonly cluster: string | null; readonly out: string | null },
+  clusterName: string | null,
+  { out, merge, context }: KubeconfigOptions,
 ): Promise<ExitCode> {
   const { app } = command;
-  const cluster = clusterNamed(app.deps, args.cluster);
+  const cluster = clusterNamed(app.deps, clusterName);
   await app.deps.vault.requireKey(command.ctx);
   const sealed = app.deps.vault.open({ kind: 'cluster-kubeconfig', id: cluster.id });
   if (sealed === null) {
@@ -95,28 +110,23 @@ async function kubeconfig(
     });
   }
   // Older versions saved the host's file without checking its content.
-  const text = app.deps.portableKubeconfig(sealed, cluster, null);
-  if (args.out === null) {
+  const name = context ?? cluster.name;
+  const text = app.deps.portableKubeconfig(sealed, { ...cluster, name }, null);
+  if (merge) {
+    const path = await app.deps.mergeKubeconfig({ text, name, clusterId: cluster.id, path: out ?? null });
+    command.print(
+      clusterText.kubeconfigMerged(name, path),
+      clusterText.switchContext(name, out === undefined ? null : path),
+    );
+    command.json({ type: 'kubeconfig', path, context: name });
+    return exitCodes.ok;
+  }
+  if (out === undefined) {
     command.printDocument('kubeconfig', text);
     return exitCodes.ok;
   }
-  const path = resolve(args.out);
-  const file = await open(path, 'wx', 0o600).catch((error: unknown) => {
-    throw new MusterError('bad-input', `Cannot write the kubeconfig to ${path}.`, {
-      fix: 'Choose a new file in an existing directory.',
-      cause: error,
-    });
-  });
-  try {
-    // Windows ignores the mode.
-    if (process.platform === 'win32') restrictToOwner(path);
-    await file.writeFile(text);
-  } catch (error) {
-    await rm(path, { force: true });
-    throw error;
-  } finally {
-    await file.close();
-  }
+  const path = resolve(out);
+  await createPrivateFile(path, 'the kubeconfig', () => text);
   command.print(clusterText.kubeconfigSaved(path));
   command.json({ type: 'kubeconfig', path });
   return exitCodes.ok;
