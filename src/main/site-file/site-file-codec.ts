@@ -5,6 +5,7 @@ import type { SiteDescription } from '../ports/stores.ts';
 import { checkSite } from './check-site.ts';
 import { checkDescription, fromDescription, toDescription } from './convert.ts';
 import { MAX_PROBLEMS, quoted } from './site-problem.ts';
+import { expandSshAliases } from './ssh-aliases.ts';
 import { locateProblem, problemAt, type YamlFile } from './yaml/positions.ts';
 import { checkNodes, readDocument } from './yaml/read-document.ts';
 
@@ -42,7 +43,8 @@ export function parseSiteFile({ text, fileName, now }: SiteFileText): SiteFileRe
   if (nodeProblems.length > 0) return { ok: false, problems: sortProblems(nodeProblems) };
   const notes = renameOldKeys(file);
   readLabelsAsText(file);
-  const checked = checkSite(file.document.toJS({ maxAliasCount: 0 }));
+  const expanded = expandSshAliases(file.document.toJS({ maxAliasCount: 0 }));
+  const checked = expanded.ok ? checkSite(expanded.site) : expanded;
   return checked.ok
     ? { ok: true, description: toDescription(checked.site, now), notes }
     : { ok: false, problems: sortProblems(checked.problems.map((problem) => locateProblem(file, problem))) };

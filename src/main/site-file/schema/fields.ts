@@ -56,6 +56,9 @@ export const batchSize = z
 
 export const user = matching('a user name', loginName);
 
+/** It becomes an argument of ssh, so it cannot be an option or contain shell characters. */
+export const sshAlias = matching('a Host from ~/.ssh/config', /^[A-Za-z0-9_][A-Za-z0-9_.-]{0,252}$/);
+
 export const environmentName = matching('the name of an environment variable', /^[A-Za-z_][A-Za-z0-9_]*$/);
 
 export const sha256 = matching('64 lowercase hex digits, as printed by sha256sum', /^[0-9a-f]{64}$/);

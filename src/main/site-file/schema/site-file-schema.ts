@@ -48,6 +48,11 @@ const host = z
   .strictObject(
     {
       address: field.address.describe('Internal IP address. The node advertises it to the other nodes.'),
+      sshAlias: field.sshAlias
+        .optional()
+        .describe(
+          'A Host from ~/.ssh/config. It supplies the address, port, jump and credential, unless they are set here.',
+        ),
       externalAddress: field.address.optional().describe('IP address as seen from outside the site.'),
       useExternalAddress: field.flag.optional().describe('Use externalAddress for SSH.'),
       port: field.port.optional().describe('SSH port. Default: 22.'),
@@ -217,7 +222,15 @@ export type FileRegistry = z.infer<typeof registry>;
 
 /** The JSON Schema that is published in resources/schema for editors. */
 export function siteFileJsonSchema(): string {
-  const schema = z.toJSONSchema(siteFileSchema, { target: 'draft-2020-12' });
+  const schema = z.toJSONSchema(siteFileSchema, {
+    target: 'draft-2020-12',
+    // Aliases are resolved before a file is checked against `siteFileSchema`.
+    override: ({ jsonSchema }) => {
+      if (jsonSchema.properties?.sshAlias === undefined) return;
+      delete jsonSchema.required;
+      jsonSchema.anyOf = [{ required: ['address'] }, { required: ['sshAlias'] }];
+    },
+  });
   const titled = { ...schema, title: 'Muster site file, version 1' };
   return `${JSON.stringify(titled, null, 2)}\n`;
 }
