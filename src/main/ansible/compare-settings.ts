@@ -130,7 +130,7 @@ function compareConfig(files: Files, desired: DesiredSettings): readonly Setting
   });
 }
 
-/** The `flannel-iface` that the install chose is kept. It is never added later, because that would move a working pod network. */
+/** The `flannel-iface` that the install chose, if the file has it. The facts may be from before the install. */
 export function chosenInterface(main: Settings, { cluster, node }: DesiredSettings): Settings {
   const chosen = flannelInterface(cluster, node);
   return chosen !== null && main['flannel-iface'] === chosen ? { 'flannel-iface': chosen } : {};

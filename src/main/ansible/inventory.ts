@@ -3,7 +3,7 @@ import { Document, isScalar, Scalar, visit } from 'yaml';
 import type { Cluster } from '../../shared/model/cluster.ts';
 import { MusterError } from '../../shared/model/error.ts';
 import { type Node, stayingNodes } from '../../shared/model/node.ts';
-import { fileList, fileListPath, managedFiles } from '../../shared/rules/cluster/managed-files.ts';
+import { managedFiles } from '../../shared/rules/cluster/managed-files.ts';
 import { hostnameProblem, loginName } from '../../shared/rules/hosts/names.ts';
 import { flannelInterface } from '../../shared/rules/preflight/routing.ts';
 import type { HostTarget } from '../ports/host-target.ts';
@@ -86,8 +86,7 @@ export function exportInventory(request: ExportRequest): string {
 
 function filesOf(cluster: Cluster, node: Node, nodes: readonly Node[]): Settings {
   const files = managedFiles(cluster, node, nodes).map(({ path, content }) => ({ path, content }));
-  const list = { path: fileListPath(cluster.distribution), content: fileList(files.map(({ path }) => path)) };
-  return files.length === 0 ? {} : { node_files: [list, ...files] };
+  return files.length === 0 ? {} : { node_files: files };
 }
 
 function connectionVariables(target: HostTarget): Settings {

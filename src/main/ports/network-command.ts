@@ -111,9 +111,8 @@ def resolve(name):
     except OSError:
         return []
 
-def look_up(names):
-    for index, name in enumerate(names):
-        answers.append(('name', index, *resolve(name)))
+def look_up(index, name):
+    answers.append(('name', index, *resolve(name)))
 
 def ask(address, port):
     sock = new_socket('tcp', address)
@@ -159,7 +158,7 @@ say('ready', *bound)
 request = eval(sys.stdin.readline() or 'sys.exit()')
 watch(sys.stdin, select.POLLIN, lambda _: posix._exit(0))
 started, sent, api = time.monotonic(), 0, ['unresolved']
-looking = in_thread(look_up, request['names'])
+looking = [in_thread(look_up, *each) for each in enumerate(request['names'])]
 asking = request['api'] and in_thread(check_api, *request['api'][0], api)
 for index, each in enumerate(request['probes']):
     probe(index, *each)
@@ -171,7 +170,7 @@ while True:
         elif sock.type & 0xf == net.SOCK_DGRAM:
             send(sock)
     sent = elapsed + RESEND if elapsed >= sent else sent
-    if not (pending or looking and elapsed < LOOKUP or asking and elapsed < 2 * TIMEOUT):
+    if not (pending or any(looking) and elapsed < LOOKUP or asking and elapsed < 2 * TIMEOUT):
         break
     serve(20)
 lines = list(answers) + [('api', *api) for _ in request['api']] + [('done',)]

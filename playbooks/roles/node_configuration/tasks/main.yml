@@ -8,6 +8,15 @@
       agent-token: "{{ cluster_agent_token if cluster_node_role == 'server' and cluster_agent_token else none }}"
   notify: Restart the running service
 
+# Paths are only added. Muster deletes a listed file, and its line, when the site file no longer has it.
+- name: List the files from the site file
+  ansible.builtin.lineinfile:
+    path: "/etc/rancher/{{ cluster_distribution }}/muster-files"
+    line: "{{ item }}"
+    create: true
+    mode: '0644'
+  loop: "{{ node_files | map(attribute='path') | list }}"
+
 - name: Write the files from the site file
   private_file:
     path: "{{ item.path }}"

@@ -162,6 +162,10 @@ export async function readSettings(
   const unit = units[node.role ?? 'agent'];
   const runner = await tools.hosts.reader(ctx, targetOf(tools.desired, node));
   const named = requiredFiles(cluster, node).map(({ path }) => path);
+  const managed = managedFiles(cluster, node);
+  const readAtStart = managed.flatMap(({ path, setting }) =>
+    setting.startsWith('files.manifests/') ? [] : [path],
+  );
   const command = nodeStateCommand({
     unit: `${unit}.service`,
     certificate: dataPathsOf(cluster.distribution, cluster.dataDir).kubeletCertificate,
@@ -169,8 +173,8 @@ export async function readSettings(
     config: configFile,
     registries: registriesFile,
     list: fileListPath(cluster.distribution),
-    managed: [proxyPath(cluster, node), ...managedFiles(cluster, node).map(({ path }) => path)],
-    watched: [...environmentFiles(unit), ...named],
+    managed: [proxyPath(cluster, node), ...managed.map(({ path }) => path)],
+    watched: [...environmentFiles(unit), ...named, ...readAtStart],
   });
   const { stdout } = await runner.read(ctx, command);
   const [state = '', changed = '', forwarding = '', hostsFile = '', certificate = '', ...configuration] =

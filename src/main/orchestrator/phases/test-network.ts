@@ -5,7 +5,6 @@ import {
   apiOutcomes,
   type HostResult,
   hostsToTest,
-  isJoining,
   type NetworkResult,
   type Probe,
   peersOf,
@@ -13,7 +12,7 @@ import {
   probeOutcomes,
   probesBetween,
 } from '../../../shared/rules/network/plan-probes.ts';
-import type { InspectedNode, PreflightInput } from '../../../shared/rules/preflight/rule.ts';
+import { type InspectedNode, isJoining, type PreflightInput } from '../../../shared/rules/preflight/rule.ts';
 import { type CallContext, withDeadline } from '../../platform/call-context.ts';
 import { networkCommand } from '../../ports/commands.ts';
 import type { ListenRequest, ProbeRequest } from '../../ports/network-command.ts';

@@ -64,7 +64,9 @@ export function sudoError(target: HostTarget, output: string, wrongPassword: boo
   const { user, name } = target.credential;
   const at = describeTarget(target);
   const [, owner = user] = /\[sudo\] password for ([\w.@-]{1,64}):/.exec(output) ?? [];
-  if (owner !== user) {
+  // SSSD may add a domain, or change the case.
+  const nameOf = (account: string) => account.toLowerCase().replace(/@.*|.*\\/g, '');
+  if (nameOf(owner) !== nameOf(user)) {
     const message = `sudo on ${at} asks for the password of ${owner}, not that of ${user} (login "${name}").`;
     const fix = `Set the password of ${owner} as the sudo password of this login, or remove rootpw and targetpw from sudoers.`;
     return new SudoError('wrong-password', { message, fix, detail: output });

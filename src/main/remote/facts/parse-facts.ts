@@ -74,6 +74,7 @@ export function parseFacts(stdout: string, info: ProbeInfo): HostFacts {
     installed: parseInstalled(sections),
     clusterData: parseClusterData(sections),
     ...parseDataDirectory(sections),
+    ...(sections.text('flannel') !== '' && { flannelInterface: sections.text('flannel') }),
     ...(info.paths !== undefined && parseScope(sections, info.paths)),
     bootId: sections.text('boot-id'),
     uptimeSeconds: numberOrZero(sections.text('uptime').split(' ')[0]),

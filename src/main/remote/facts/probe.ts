@@ -141,8 +141,8 @@ s routes; ip -4 route show; ip -6 route show
 s resolv; cat /etc/resolv.conf
 s upstream; cat /run/systemd/resolve/resolv.conf
 s mounts; cat /proc/self/mounts
-s real-paths; real=; [ $# = 0 ] || real=$(realpath -m -- "$@"); echo "$real"
-s existing; for x; do [ -e "$x" ] && echo "$x"; done
+s real-paths; real=; [ $# = 0 ] || real=$(timeout 10 realpath -m -- "$@"); echo "$real"
+s existing; [ -z "$real" ] || for x; do [ -e "$x" ] && echo "$x"; done
 s accounts; for x in $accounts; do id -u "$x" >/dev/null && getent group "$x" >/dev/null || echo "$x"; done
 s parameters; for x in $parameters; do read -r v <"/proc/sys/$x" && echo "$x $v"; done
 set --
@@ -199,6 +199,7 @@ for x in rke2 k3s; do
   if [ -e "$d/server/db/etcd/member/wal" ] && [ ! -e "$d/server/db/etcd/tombstone" ] || [ -e "$d/server/db/state.db" ]; then b=yes; fi
   [ -n "$c$b" ] && printf '%s\\t%s\\t%s\\t%s\\n' "$x" "\${c%% *}" "$b" "$d"
 done
+s flannel; [ -e /etc/rancher/k3s/config.yaml ] && sed -n 's/^flannel-iface: *"\\(.*\\)"$/\\1/p' /etc/rancher/k3s/config.yaml
 s data-directory
 if [ -n "$data" ]; then
   echo "$data"

@@ -136,7 +136,9 @@ function stoppedAtKey(
 function withBanner(error: MusterError, { banner = '' }: Progress, target: HostTarget): MusterError {
   if (error.code !== 'host-login' || banner.trim() === '') return error;
   const isAccount =
-    /nologin|system is (?:booting|going down)|account (?:has )?expired|account is locked/i.test(banner);
+    /pam_nologin|^"?System is (?:booting up|going down)|^Your account has expired|^The account is locked due to/m.test(
+      banner,
+    );
   const fix =
     'Wait until the host accepts logins, or unlock the account on its console. Check /run/nologin and /etc/nologin there.';
   const explained = isAccount

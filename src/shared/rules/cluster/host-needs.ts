@@ -14,7 +14,9 @@ export interface DirectoryNeed {
   readonly runsPrograms?: true;
   /** Whether it gets a copy of the bundle. */
   readonly holdsBundle?: true;
-  /** Used instead if `path` is read-only. */
+  /** Whether any file system will do. */
+  readonly hasPlainFiles?: true;
+  /** Used instead if `path` is read-only, or /usr/local is a mount (RKE2's install script). */
   readonly fallback?: string;
 }
 
@@ -67,7 +69,7 @@ export function requiredDirectories(cluster: Cluster, node: NodeSettings): reado
         ];
   const ofServers = [
     { path: `${dataDir}/server/db`, use: 'etcd' },
-    named('etcd-snapshot-dir', 'the etcd snapshots'),
+    { ...named('etcd-snapshot-dir', 'the etcd snapshots'), hasPlainFiles: true as const },
   ];
   const directories: readonly DirectoryNeed[] = [
     { path: `${dataDir}/data`, use: 'the unpacked programs', runsPrograms: true },
@@ -131,13 +133,28 @@ export function requiredKernelParameters(
     : {};
 }
 
+/** The files in the configuration directory that an install would overwrite. An existing `config.yaml` counts as an installation. */
+export function writtenFiles(cluster: Cluster): readonly string[] {
+  const { mirrors, configs } = cluster.registry;
+  const hasRegistries = Object.keys({ ...mirrors, ...configs }).length > 0;
+  const files = managedFiles(cluster, { role: 'agent' }).filter(({ setting }) => setting !== 'proxy');
+  return [
+    ...(hasRegistries ? [traitsOf(cluster.distribution).registriesFile] : []),
+    ...files.map(({ path }) => path),
+  ];
+}
+
 export function factsScopeOf(cluster: Cluster, node: NodeSettings): FactsScope {
   const directories = requiredDirectories(cluster, node).flatMap(({ path, fallback }) =>
     [path, fallback ?? []].flat(),
   );
   return {
     dataDirectory: cluster.dataDir,
-    paths: [...directories, ...requiredFiles(cluster, node).map(({ path }) => path)],
+    paths: [
+      ...directories,
+      ...writtenFiles(cluster),
+      ...requiredFiles(cluster, node).map(({ path }) => path),
+    ],
     accounts: requiredAccounts(cluster, node),
     kernelParameters: Object.keys(requiredKernelParameters(cluster, node)),
   };

@@ -18,10 +18,16 @@ const MANIFESTS = 'manifests/';
 const LIST = 'muster-files';
 const PROXY_DROP_IN = '90-muster-proxy.conf';
 
+/** RKE2 and K3s docs: managing packaged components. */
+const packagedManifest =
+  /^manifests\/(?:rke2-(?!.*-config\.)|metrics-server\/|(?:ccm|coredns|local-storage|rolebindings|runtimes|traefik)\.yaml$)/;
+
 /** Why a name cannot be a key of `files` (as a clause), or null. */
 export function fileNameProblem(name: string): string | null {
   if (!/^\w[\w.-]{0,99}(?:\/\w[\w.-]{0,99}){0,3}$/.test(name))
     return 'it must be a relative path of letters, digits, ".", "_" and "-", such as audit-policy.yaml';
+  if (packagedManifest.test(name))
+    return 'the distribution rewrites that manifest at each start; use a HelmChartConfig in a file with another name';
   return /^(?:(?:config|registries|rke2|k3s)\.yaml|muster-|manifests$)/.test(name)
     ? 'Muster or the distribution writes that file'
     : null;
@@ -29,7 +35,11 @@ export function fileNameProblem(name: string): string | null {
 
 /** Why a file cannot have this content (as a clause), or null. */
 export function fileContentProblem(content: string): string | null {
-  return /PRIVATE KEY-----|^[\s-]*["']?kind["']?: *["']?(?:Secret|EncryptionConfiguration)\b/m.test(content)
+  // A reference to a Secret has no data.
+  const isSecret = (document: string) =>
+    /\bkind["']? ?: {0,9}["']?Secret\b/.test(document) && /\b(?:data|stringData)["']? ?:/.test(document);
+  const hasKey = /PRIVATE KEY-----|client-key-data|\bEncryptionConfiguration\b/.test(content);
+  return hasKey || content.split(/^---/m).some(isSecret)
     ? 'it contains a private key or a Secret, and a site file must not contain secrets'
     : null;
 }

@@ -5,7 +5,6 @@ import { contains, normalizeAddress, parseAddress, parseNetwork } from '../hosts
 import {
   block,
   findingOf,
-  type InspectedNode,
   inspectedNodes,
   nodeSubject,
   type PreflightInput,
@@ -32,7 +31,8 @@ export function checkApiAddress(input: PreflightInput, tested: readonly HostResu
     const isReportedByOthers =
       isHarmless && tested.some((other) => other.host !== host && other.api !== null);
     if (isReportedByOthers) return [];
-    const severity = isHarmless ? 'warn' : violation.severity;
+    // A node that has joined before knows the servers, and repairing it may be what brings the address back.
+    const severity = isHarmless || host.facts.clusterData.length > 0 ? 'warn' : violation.severity;
     return [findingOf(rule, { ...violation, severity, subject: nodeSubject(host.node) })];
   });
 }
@@ -43,11 +43,28 @@ function problemOf(
 ): Violation | null {
   const { apiAddress } = input.cluster;
   const owner = ownerOf(addresses, input);
-  // The test of the ports covers a server's own address.
-  if (owner?.node.role === 'server') return null;
-  if (owner !== undefined && outcome !== 'open' && outcome !== 'in-use')
+  if (owner?.node.role === 'server') {
+    // The test of the ports covers a server's own address, but not its other ones.
+    const isCovered = owner.node.hostname === apiAddress || addresses.includes(owner.node.internalIp);
+    if (isCovered || (outcome !== 'timeout' && outcome !== 'unreachable')) return null;
     return block(
-      `apiAddress ${apiAddress} belongs to the agent ${owner.node.hostname}`,
+      `it cannot reach apiAddress ${apiAddress}, which is on ${owner.node.hostname}`,
+      'Check the routes and firewalls between the hosts, or choose an address that all nodes reach.',
+    );
+  }
+  return checkOtherAddress({ outcome, addresses }, owner?.node.hostname, input);
+}
+
+/** @param agent the name of the agent that has the address, if any. */
+function checkOtherAddress(
+  { outcome, addresses }: NonNullable<HostResult['api']>,
+  agent: string | undefined,
+  input: PreflightInput,
+): Violation | null {
+  const { apiAddress } = input.cluster;
+  if (agent !== undefined && outcome !== 'open' && outcome !== 'in-use')
+    return block(
+      `apiAddress ${apiAddress} belongs to the agent ${agent}`,
       'Set apiAddress to a server, a virtual IP or a load balancer.',
     );
   if (outcome === 'unresolved')
@@ -80,11 +97,7 @@ function checkAnswer(
       `a machine has ${endpoint}, but rejects connections`,
       'If it is a load balancer, make it forward this port to the servers. Otherwise, choose another address.',
     );
-  return unclaimed(
-    endpoint,
-    addresses,
-    hosts.filter(({ node }) => node.role === 'server'),
-  );
+  return unclaimed(endpoint, addresses, input);
 }
 
 /** Muster adds the names of all nodes to /etc/hosts, so they need not resolve yet. */
@@ -98,15 +111,16 @@ function ownerOf(addresses: readonly string[], input: PreflightInput) {
   );
 }
 
-function unclaimed(
-  endpoint: string,
-  addresses: readonly string[],
-  servers: readonly InspectedNode[],
-): Violation {
+function unclaimed(endpoint: string, addresses: readonly string[], input: PreflightInput): Violation {
+  const servers = inspectedNodes(input).filter(({ node }) => node.role === 'server');
+  // kube-vip, for example.
+  const manifest = Object.entries(input.cluster.files ?? {}).find(([, content]) =>
+    addresses.some((address) => content.includes(address)),
+  );
   const fact = `nothing answers at ${endpoint}`;
-  const claimer = servers
-    .flatMap(({ facts }) => facts.activeServices)
-    .find((name) => claimingServices.includes(name));
+  const claimer =
+    servers.flatMap(({ facts }) => facts.activeServices).find((name) => claimingServices.includes(name)) ??
+    manifest?.[0];
   if (claimer !== undefined)
     return warn(fact, `Check that ${claimer} claims the address once the initial server is running.`);
   const subnets = servers.flatMap(({ facts }) =>
@@ -118,7 +132,7 @@ function unclaimed(
   // Some load balancers drop connections until they have a healthy backend.
   return isLocal
     ? block(
-        `${fact}, and no server runs keepalived or pacemaker to claim it`,
+        `${fact}, and neither keepalived, pacemaker nor a manifest in the site file will claim it`,
         'Set up the load balancer or the virtual IP first.',
         'Or install without apiAddress, and add it once the address answers.',
       )

@@ -6,6 +6,7 @@ import {
   clusterSubject,
   findingOf,
   type InspectedNode,
+  isJoining,
   nodeSubject,
   type PreflightInput,
   warn,
@@ -43,7 +44,12 @@ export function checkNetwork(input: PreflightInput, { tested, untested }: Networ
     .filter(({ to }) => !untested.some(({ host }) => host === to));
   const byTarget = [...Map.groupBy(results, ({ to }) => to)];
   const closed = byTarget.flatMap(([host, probes]) => checkPorts(host, probes));
-  const notChecked = untested.map(({ host, reason }) =>
+  const silent = tested.flatMap(({ host }) =>
+    isJoining(host) && tested.length > 1 && !results.some(({ to }) => to === host)
+      ? [{ host, reason: 'its ports are reserved for the installed service, which is not listening' }]
+      : [],
+  );
+  const notChecked = [...untested, ...silent].map(({ host, reason }) =>
     findingOf(rules.untested, {
       ...warn(`its network was not checked, because ${reason}`, 'Check the host, then run the check again.'),
       subject: nodeSubject(host.node),

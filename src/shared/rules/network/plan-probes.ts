@@ -2,7 +2,13 @@ import type { Cluster } from '../../model/cluster.ts';
 import { desiredRoleOf } from '../../model/node.ts';
 import { type PortNeed, portsOf } from '../cluster/ports.ts';
 import { normalizeAddress } from '../hosts/addresses.ts';
-import { type InspectedNode, inspectedNodes, isResidue, type PreflightInput } from '../preflight/rule.ts';
+import {
+  type InspectedNode,
+  inspectedNodes,
+  isJoining,
+  isResidue,
+  type PreflightInput,
+} from '../preflight/rule.ts';
 
 /** The process name of the test's listeners, so that a second check does not report their ports as taken. */
 export const LISTENER_NAME = 'muster-net-test';
@@ -48,10 +54,6 @@ export function portName({ first, protocol }: Pick<PortNeed, 'first' | 'protocol
   return `${first}/${protocol}`;
 }
 
-export function isJoining({ node }: InspectedNode): boolean {
-  return node.status !== 'active';
-}
-
 /** The hosts that take part, with their desired roles. Empty if no node has to join: a running cluster is its own proof. */
 export function hostsToTest(input: PreflightInput): readonly InspectedNode[] {
   const hosts = inspectedNodes(input).flatMap(({ node, facts }) => {
@@ -89,13 +91,17 @@ function inboundPorts({ node }: InspectedNode, cluster: Cluster): readonly PortN
     );
 }
 
-function isBare({ facts }: InspectedNode): boolean {
-  return facts.installed.every(isResidue);
-}
-
-/** None on a host with a distribution: its service may start at any moment, and must find its ports free. */
+/** Never a port of an installed service: it may start at any moment, and must find its ports free. */
 export function portsToListenOn(host: InspectedNode, cluster: Cluster): readonly PortNeed[] {
-  return isBare(host) ? inboundPorts(host, cluster) : [];
+  const { node, facts } = host;
+  if (facts.installed.every(isResidue)) return inboundPorts(host, cluster);
+  const isAgent =
+    facts.clusterData.length > 0 && facts.clusterData.every(({ hasDatastore }) => !hasDatastore);
+  if (node.reassignment !== 'server' || node.status !== 'active' || !isAgent) return [];
+  const ofAgent = portsOf({ ...cluster, role: 'agent' });
+  return inboundPorts(host, cluster).filter(
+    ({ first }) => !ofAgent.some((need) => need.first <= first && first <= need.last),
+  );
 }
 
 /** The hosts that `from` sends packets to. */
@@ -120,7 +126,6 @@ export function probesBetween(
 ): readonly Probe[] {
   const isServed = ({ protocol, first }: PortNeed) =>
     protocol === 'tcp' &&
-    !isJoining(to) &&
     to.facts.listeners.some(
       (each) => each.protocol === 'tcp' && each.port === first && !/^127\.|^::1$/.test(each.address),
     );

@@ -7,6 +7,7 @@ import {
   type HostRule,
   hostRule,
   type InspectedNode,
+  isJoining,
   isOwnInstall,
   type PreflightInput,
   type Rule,
@@ -38,7 +39,9 @@ function locate(
 ): Mount | null {
   const realPath = facts.paths?.find((each) => each.path === path)?.realPath;
   const mount = realPath === undefined ? null : mountOf(facts, realPath);
-  return mount?.options.includes('ro') && fallback !== undefined ? locate(facts, { path: fallback }) : mount;
+  return (mount?.options.includes('ro') || mount?.path === '/usr/local') && fallback !== undefined
+    ? locate(facts, { path: fallback })
+    : mount;
 }
 
 /** Creates a rule that checks each file system of a host that is yet to be installed. All its problems make one finding. */
@@ -49,7 +52,7 @@ function placementRule(
   return hostRule({
     ...heading,
     checkHost: (host, input) => {
-      if (isOwnInstall(host, input)) return null;
+      if (!isJoining(host)) return null;
       const needs = requiredDirectories(input.cluster, host.node);
       const violations = [...Map.groupBy(needs, (need) => locate(host.facts, need))].flatMap(
         ([mount, onMount]) => (mount === null ? [] : (check({ mount, needs: onMount }, host, input) ?? [])),
@@ -93,9 +96,10 @@ const writable = placementRule(
         `${mount.path} is read-only, but ${needed(needs)}`,
         `Mount ${mount.path} read-write. If the kernel made it read-only, check the disk first.`,
       );
-    return unsuitableTypes.includes(mount.type)
+    const strict = needs.filter(({ hasPlainFiles }) => !hasPlainFiles);
+    return unsuitableTypes.includes(mount.type) && strict.length > 0
       ? block(
-          `${mount.path} is a ${mount.type} file system, but ${needed(needs)}`,
+          `${mount.path} is a ${mount.type} file system, but ${needed(strict)}`,
           `Use ext4 or XFS for ${mount.path}.`,
         )
       : null;
@@ -115,9 +119,11 @@ const room = placementRule(
     title: 'All directories have free space and inodes',
     why: 'A full file system stops the install, or the node later.',
   },
-  ({ mount, needs }, { facts }, { bundle }) => {
+  ({ mount, needs }, host, input) => {
+    const [{ facts }, { bundle }] = [host, input];
     if (mount.options.includes('ro')) return null;
-    const copies = needs.filter(({ holdsBundle }) => holdsBundle);
+    // An earlier attempt may have made the copies.
+    const copies = needs.filter(({ holdsBundle }) => holdsBundle && !isOwnInstall(host, input));
     const bytes =
       MINIMUM_BYTES + copies.length * (bundle === null ? 0 : bundleBytes(bundle, facts.architecture));
     if (mount.freeBytes < bytes) {
@@ -145,7 +151,7 @@ const located = hostRule({
   why: 'Otherwise, space and mount options cannot be checked.',
   checkHost: (host, input) => {
     // Facts that were gathered without a cluster have no paths.
-    if (host.facts.paths === undefined || isOwnInstall(host, input)) return null;
+    if (host.facts.paths === undefined || !isJoining(host)) return null;
     const unknown = requiredDirectories(input.cluster, host.node).find(
       (need) => locate(host.facts, need) === null,
     );

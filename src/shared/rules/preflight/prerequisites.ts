@@ -1,18 +1,14 @@
-import { requiredFiles, requiredKernelParameters } from '../cluster/host-needs.ts';
-import { block, hostRule, type InspectedNode, type Rule, type Violation, warn } from './rule.ts';
-
-/** A running node needs its prerequisites only at its next start, so they must not block other work. */
-function severityFor({ node }: InspectedNode): typeof block {
-  return node.status === 'active' ? warn : block;
-}
+import { requiredFiles, requiredKernelParameters, writtenFiles } from '../cluster/host-needs.ts';
+import { block, clusterSubject, hostRule, isJoining, isOwnInstall, type Rule, warn } from './rule.ts';
 
 const files = hostRule({
   number: 'F160',
   title: 'The files that the settings name exist',
   why: 'Without them, the service does not start or cannot pull images.',
-  checkHost: ({ node, facts }, { cluster }): Violation | null => {
+  checkHost: (host, { cluster }) => {
+    const { node, facts } = host;
     // F232 covers nodes that have joined.
-    if (node.status === 'active') return null;
+    if (!isJoining(host)) return null;
     const missing = requiredFiles(cluster, node).filter(({ path }) =>
       facts.paths?.some((each) => each.path === path && !each.exists),
     );
@@ -24,6 +20,50 @@ const files = hostRule({
   },
 });
 
+const foreignFiles = hostRule({
+  number: 'F164',
+  title: 'The install overwrites no file',
+  why: 'A rollback could not restore its content.',
+  checkHost: (host, input) => {
+    if (isOwnInstall(host, input)) return null;
+    const existing = writtenFiles(input.cluster).filter((path) =>
+      host.facts.paths?.some((each) => each.path === path && each.exists),
+    );
+    if (existing.length === 0) return null;
+    return block(
+      `the install would overwrite ${existing.join(', ')}`,
+      'Move the files away. To keep using them, remove their settings from the site file instead.',
+    );
+  },
+});
+
+const registryProxy: Rule = {
+  number: 'F212',
+  title: 'Registries are exempt from the proxy',
+  why: "A web proxy often cannot reach the site's own registry.",
+  needs: 'config',
+  check: (input) => {
+    const { proxy, registry } = input.cluster;
+    if (proxy === undefined) return [];
+    const urls = [
+      ...Object.values(registry.mirrors).flatMap(({ endpoints }) => endpoints),
+      registry.systemDefault ?? [],
+    ].flat();
+    const names = urls.flatMap(
+      (url) => /^([\w.-]*[a-z][\w.-]*)(?:[:/]|$)/i.exec(url.replace(/^https?:\/\//, ''))?.[1] ?? [],
+    );
+    const isExempt = (name: string) =>
+      proxy.noProxy.some((each) => `.${name}`.endsWith(each.replace(/^\.?/, '.')));
+    const proxied = [...new Set(names)].filter((name) => !isExempt(name));
+    if (proxied.length === 0) return [];
+    const violation = warn(
+      `images from ${proxied.join(', ')} are pulled through the proxy`,
+      'If the registry is inside the site, add its name to proxy.noProxy.',
+    );
+    return [{ ...violation, subject: clusterSubject(input) }];
+  },
+};
+
 const accounts = hostRule({
   number: 'F161',
   title: 'The users that the settings need exist',
@@ -31,7 +71,7 @@ const accounts = hostRule({
   checkHost: (host) => {
     const [name] = host.facts.missingAccounts ?? [];
     if (name !== 'etcd') return null;
-    return severityFor(host)(
+    return block(
       'the user or the group etcd does not exist',
       'Run `sudo useradd --system --user-group --no-create-home --shell /sbin/nologin etcd` on the host.',
     );
@@ -49,7 +89,7 @@ const kernelParameters = hostRule({
       ([name, value]) => actual[name] !== value,
     );
     if (wrong.length === 0) return null;
-    return severityFor(host)(
+    return block(
       wrong.map(([name, value]) => `${name} is ${actual[name] ?? 'unknown'} (required: ${value})`).join(', '),
       `Add ${wrong.map((pair) => pair.join('=')).join(', ')} to a file in /etc/sysctl.d on the host, then run \`sudo sysctl --system\`.`,
     );
@@ -69,4 +109,11 @@ const swap = hostRule({
         ),
 });
 
-export const prerequisiteRules: readonly Rule[] = [files, accounts, kernelParameters, swap];
+export const prerequisiteRules: readonly Rule[] = [
+  files,
+  foreignFiles,
+  registryProxy,
+  accounts,
+  kernelParameters,
+  swap,
+];

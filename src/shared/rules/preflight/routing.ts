@@ -10,8 +10,8 @@ import {
   parseNetwork,
   parseNetworks,
 } from '../hosts/addresses.ts';
-import { interfaceOf, isJoining } from '../network/plan-probes.ts';
-import { block, hostRule, inspectedNodes, isOwnInstall, type Rule, warn } from './rule.ts';
+import { interfaceOf } from '../network/plan-probes.ts';
+import { block, hostRule, inspectedNodes, isJoining, isOwnInstall, type Rule, warn } from './rule.ts';
 
 function clusterNetworks({ clusterCidr, serviceCidr }: Cluster) {
   return Object.entries({ clusterCidr, serviceCidr }).flatMap(([setting, text]) =>
@@ -103,12 +103,15 @@ function interfaceOffDefaultRoute({ facts, ...node }: Node): string | null {
   return own === undefined || routed === undefined || own === routed ? null : own;
 }
 
-/** The value of `flannel-iface` that Muster writes when it installs a K3s node. Null if none is needed, or the site file sets one. */
+/**
+ * The value of `flannel-iface` that Muster writes for a K3s node. Null if none is needed, or the site file sets one. A node that has
+ * joined without it never gets it, because that would move a working pod network.
+ */
 export function flannelInterface(cluster: Cluster, node: Node): string | null {
-  const isSet = 'flannel-iface' in cluster.variables || 'flannel-iface' in node.variables;
-  return cluster.distribution === 'k3s' && cluster.cni === 'flannel' && !isSet
-    ? interfaceOffDefaultRoute(node)
-    : null;
+  const isSet = 'flannel-iface' in { ...cluster.variables, ...node.variables };
+  if (cluster.distribution !== 'k3s' || cluster.cni !== 'flannel' || isSet) return null;
+  const chosen = interfaceOffDefaultRoute(node);
+  return node.facts?.clusterData.length === 0 || node.facts?.flannelInterface === chosen ? chosen : null;
 }
 
 const podInterface = hostRule({

@@ -103,6 +103,12 @@ export function isOwnInstall({ node, facts }: InspectedNode, input: PreflightInp
   return touched && !foreign;
 }
 
+/** Whether a run would install the node: it is new, has failed, gets another role, or its host was rebuilt. */
+export function isJoining({ node, facts }: InspectedNode): boolean {
+  const isRebuilt = facts.sudo !== 'denied' && facts.installed.every(isResidue);
+  return node.status !== 'active' || node.reassignment !== null || isRebuilt;
+}
+
 /** Every distribution leaves these paths behind, and they are harmless on their own. */
 const harmlessPaths = ['/etc/rancher/node', '/var/lib/kubelet', '/run/k3s'];
 

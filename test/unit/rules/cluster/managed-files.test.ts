@@ -17,12 +17,16 @@ it.each([
   'config.yaml.d/x.yaml',
   'rke2.yaml',
   'muster-files',
+  'manifests/rke2-canal.yaml',
+  'manifests/traefik.yaml',
 ])('refuses the file name %s', (name) => expect(fileNameProblem(name)).not.toBeNull());
 
-it.each(['-----BEGIN EC PRIVATE KEY-----', 'apiVersion: v1\nkind: Secret', 'items:\n  - kind: "Secret"'])(
-  'refuses a file with the secret %j',
-  (content) => expect(fileContentProblem(content)).not.toBeNull(),
-);
+it.each([
+  '-----BEGIN EC PRIVATE KEY-----',
+  'kind: Secret\nstringData: {}',
+  '{"kind":"Secret","data":{}}',
+  'client-key-data: AA',
+])('refuses a file with the secret %j', (content) => expect(fileContentProblem(content)).not.toBeNull());
 
 it.each(['/etc/hosts', '/etc/rancher/rke2/config.yaml', '/etc/rancher/rke2/../../shadow', ''])(
   'never treats %j as a file of its own',
@@ -49,4 +53,9 @@ it('exempts public node addresses from the proxy, and does not change when a pri
     )[0]?.content;
   expect(contentWith('198.51.100.7')).toContain(',api.example,198.51.100.7,.site\n');
   expect(contentWith('198.51.100.7', '192.168.1.9')).toBe(contentWith('198.51.100.7'));
+});
+
+it('accepts a HelmChartConfig, and a reference to a Secret', () => {
+  expect(fileNameProblem('manifests/rke2-canal-config.yaml')).toBeNull();
+  expect(fileContentProblem('certificateRefs:\n  - kind: Secret\n---\nkind: ConfigMap\ndata: {}')).toBeNull();
 });

@@ -383,3 +383,43 @@ describe('the bundle', () => {
     expect(seen.every((text) => /^the bundle has no .+ for arm64$/.test(text))).toBe(true);
   });
 });
+
+describe('a node that is installed again', () => {
+  const mounts = [{ ...goodMount, options: ['noexec'] }];
+
+  it.each<[string, Parameters<typeof withFirst>[0]]>([
+    ['after a failure', { node: { status: 'failed' }, facts: { mounts, installed: [running()] } }],
+    ['on a rebuilt host', { node: { status: 'active' }, facts: { mounts } }],
+    [
+      'with another role',
+      { node: { status: 'active', reassignment: 'agent' }, facts: { mounts, installed: [running()] } },
+    ],
+  ])('has its directories checked %s', (_, changes) => {
+    expect(findingsOf(withFirst(changes), 'F123')).toHaveLength(1);
+  });
+});
+
+describe('the prerequisites of the settings', () => {
+  it('block a running server too, because the run would restart it', () => {
+    const facts = { installed: [running()], missingAccounts: ['etcd'] };
+    expect(problems(withFirst({ node: { status: 'active' }, facts }))).toEqual(['F161 block server-1']);
+  });
+
+  it('block an install that would overwrite a file', () => {
+    const path = '/etc/rancher/rke2/audit.yaml';
+    const input = withFirst(
+      { facts: { paths: [{ path, realPath: path, exists: true }] } },
+      { cluster: goodCluster({ files: { 'audit.yaml': '' } }) },
+    );
+    expect(findingsOf(input, 'F164')).toHaveLength(1);
+  });
+
+  it.each([
+    [[], 1],
+    [['.site'], 0],
+  ])('warn about a registry behind the proxy with the exceptions %j: %i', (noProxy, warnings) => {
+    const registry = { systemDefault: 'registry.site:5000', mirrors: {}, configs: {} };
+    const cluster = goodCluster({ registry, proxy: { url: 'http://proxy:3128', noProxy } });
+    expect(findingsOf(goodInput({ cluster }), 'F212')).toHaveLength(warnings);
+  });
+});

@@ -79,7 +79,11 @@ describe('the findings of the network test', () => {
     ['9345/tcp', 'block'],
     ['10250/tcp', 'warn'],
   ])('rate a closed port %s as %s, and mark it in the matrix', (port, severity) => {
-    const tested = [timedOut(port), { ...timedOut(''), host: other }];
+    const back = probesBetween(other, one, new Set([port]), input.cluster).map((probe) => ({
+      ...probe,
+      outcome: 'open' as const,
+    }));
+    const tested = [timedOut(port), { ...timedOut(''), host: other, probes: back }];
     expect(checkNetwork(input, { tested, untested: [] })).toMatchObject([
       {
         rule: 'F150',
@@ -87,7 +91,7 @@ describe('the findings of the network test', () => {
         matrix: {
           problems: [
             [null, [port]],
-            [null, null],
+            [[], null],
           ],
         },
       },
@@ -122,4 +126,13 @@ describe('the API address', () => {
     ]);
     expect(findings.map(({ severity }) => severity)).toEqual(expected);
   });
+});
+
+it('only warns about a free API address that a manifest in the site file names', () => {
+  const cluster = goodCluster({ files: { 'manifests/kube-vip.yaml': 'value: 192.168.7.100' } });
+  const input = goodInput({ cluster, nodes: [goodHost(1), goodHost(4)] });
+  const api = { outcome: 'unreachable', addresses: ['192.168.7.100'] } as const;
+  expect(checkApiAddress(input, [{ host: pair(input)[1], probes: [], names: new Map(), api }])).toMatchObject(
+    [{ severity: 'warn' }],
+  );
 });

@@ -29,7 +29,7 @@ function pathsOf(cluster: Cluster, node: Node): NonNullable<HostFacts['paths']> 
   ];
   return clusters
     .flatMap((each) => factsScopeOf(each, node).paths)
-    .map((path) => ({ path, realPath: path, exists: true }));
+    .map((path) => ({ path, realPath: path, exists: false }));
 }
 
 /** A host that passes all checks. Each position has its own IDs and addresses. */
