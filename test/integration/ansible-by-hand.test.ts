@@ -31,7 +31,7 @@ function installedOn(distribution: string): Promise<string[]> {
   const files = `find ${paths} -printf '%y %m %u %p %l\\n' | sort; find ${paths} -type f ! -name config.yaml -exec sha256sum {} + | sort -k2`;
   const rest = `sysctl net.ipv4.ip_forward fs.inotify; systemctl list-unit-files '${distribution}*'`;
   // Muster joins with the secure form of the token, which names the CA of that one cluster.
-  const config = `sed 's/K10.*::server://' /etc/rancher/${distribution}/config.yaml`;
+  const config = `sed -E 's/K10.*::(server|node)://' /etc/rancher/${distribution}/config.yaml`;
   return Promise.all(lab.hosts.map(({ name }) => lab.sh(name, `${files}; ${config}; ${rest}`)));
 }
 
@@ -42,14 +42,20 @@ async function installWithMuster(distribution: 'rke2' | 'k3s') {
   const up = await cli.run(['up', await siteFor(lab, cli, { distribution, user: 'keyed' })]);
   expect(up.code, up.stderr).toBe(0);
   await writeFile(join(directory, 'inventory.yml'), (await cli.run(['inventory'])).stdout);
-  const token: string = parse(await lab.sh('server-1', `cat /etc/rancher/${distribution}/config.yaml`)).token;
+  const config = parse(await lab.sh('server-1', `cat /etc/rancher/${distribution}/config.yaml`));
+  const tokens: Tokens = { cluster_token: config.token, cluster_agent_token: config['agent-token'] };
   const installed = await installedOn(distribution);
   for (const { name } of lab.hosts) await lab.reset(name);
-  return { token, installed };
+  return { tokens, installed };
 }
 
-function writeToken(cluster_token: string): Promise<void> {
-  return writeFile(join(directory, 'secrets.yml'), stringify({ cluster_token }), { mode: 0o600 });
+interface Tokens {
+  readonly cluster_token: string;
+  readonly cluster_agent_token: string;
+}
+
+function writeTokens(tokens: Tokens): Promise<void> {
+  return writeFile(join(directory, 'secrets.yml'), stringify(tokens), { mode: 0o600 });
 }
 
 /** Runs a playbook and returns how many tasks changed something, over all hosts. */
@@ -91,14 +97,14 @@ describe.skipIf(!isRoot)('the playbooks by hand (skipped without root: lab hosts
     'install the same %s cluster as Muster, change nothing the second time, and uninstall it',
     async (distribution) => {
       const ctx = rootContext();
-      const { token, installed } = await installWithMuster(distribution);
+      const { tokens, installed } = await installWithMuster(distribution);
       const from = await packDistribution(ctx, { distribution, version: defaultVersions[distribution] });
       for (const { name: host } of lab.hosts) {
         await copyBundle(ctx, lab, { host, from, to: bundleDirectory });
         // The playbooks place every archive they find. Muster sends only those that the cluster needs.
         await lab.sh(host, `rm -f ${bundleDirectory}/rke2-images-*`);
       }
-      await writeToken(token);
+      await writeTokens(tokens);
       const installs = [
         'prepare_hosts',
         'install_initial_server',
@@ -108,11 +114,11 @@ describe.skipIf(!isRoot)('the playbooks by hand (skipped without root: lab hosts
       for (const playbook of installs.slice(0, -1))
         expect(await byHand(playbook), playbook).toBeGreaterThan(0);
       // An agent with a wrong token keeps retrying with the token it read at startup, so it must be restarted.
-      await writeToken('wrong');
+      await writeTokens({ ...tokens, cluster_agent_token: 'wrong' });
       await expect(byHand('install_agents', { cluster_verification_retries: 3 })).rejects.toThrow(
         'agent-1 has not registered yet',
       );
-      await writeToken(token);
+      await writeTokens(tokens);
       expect(await byHand('install_agents')).toBeGreaterThan(0);
       expect(await byHand('verify_cluster')).toBe(0);
       expect(await installedOn(distribution)).toEqual(installed);
