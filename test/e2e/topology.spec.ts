@@ -28,7 +28,7 @@ test.describe('the topology of a cluster that is not installed', () => {
       '4 servers tolerate 1 failure, the same as 3 servers. 5 servers tolerate 2 failures.',
     );
     await expect(topology.rule('Agents')).toContainText('mill will have 3 agents.');
-    await expect(page.locator('.voters-drop')).toHaveText('after move431');
+    await expect(page.locator('.voters-drop')).toHaveText('on drop431');
     await page.keyboard.press('Escape');
     await topology.drop();
     await expect(topology.in('Spare hosts', 'm-h1')).toBeVisible();
