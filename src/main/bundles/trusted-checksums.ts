@@ -95,9 +95,21 @@ export function checkTrust(inventory: Inventory, trusted: TrustedChecksums): rea
     trustedFiles.some(
       (checksumFile) => checksumFile.sums.has(name) && checksumFile.sums.get(name) === sums.get(name),
     );
-  const wrong = artifacts.filter(({ name }) => expected(name).length > 0 && !isVerified(name));
+  // Renaming an archive to another format must not turn a wrong checksum into a missing one.
+  const stemOf = (name: string) => name.replace(/\.(?:tar|t[a-z0-9]{2,3})(?:\.\w+)?$/, '');
+  const trustedNames = [...Object.keys(trusted.pinned), ...trusted.imported.map(({ name }) => name)];
+  const stems = new Set(trustedNames.map(stemOf));
+  const wrong = artifacts.filter(({ name, role }) =>
+    expected(name).length > 0
+      ? !isVerified(name)
+      : role === 'images' && stems.has(stemOf(name)) && !isListed(name),
+  );
   const unverifiedFiles = artifacts.filter(
-    ({ name, role }) => mustBeVerified.includes(role) && expected(name).length === 0 && !isListed(name),
+    ({ name, role }) =>
+      mustBeVerified.includes(role) &&
+      expected(name).length === 0 &&
+      !isListed(name) &&
+      !wrong.some((each) => each.name === name),
   );
   const missing = Object.keys(trusted.pinned).filter((name) => !sums.has(name));
   return [

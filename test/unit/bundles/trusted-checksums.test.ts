@@ -158,3 +158,13 @@ it('hashes every file again when requested, regardless of timestamps', async () 
   expect(await sum(false)).toBe(sha256(release[script] ?? ''));
   expect(await sum(true)).not.toBe(sha256(release[script] ?? ''));
 });
+
+it('blocks an image archive that replaces a trusted one under another extension', async () => {
+  const name =
+    Object.keys(release).find((each) => each.startsWith('rke2-images') && each.includes('.tar')) ?? '';
+  const { [name]: _replaced, ...others } = release;
+  const renamed = name.replace(/\.tar.*/, '.tzst');
+  expect(await trustFindings({ ...others, [renamed]: 'evil' }, {}, official)).toContainEqual(
+    expect.stringContaining(`block: ${renamed} has sha256`),
+  );
+});
