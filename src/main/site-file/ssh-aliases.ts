@@ -99,6 +99,7 @@ class Expansion {
     }
     const isExternal =
       address !== null && typeof host.address === 'string' && normalizeAddress(host.address) !== address;
+    if (isExternal) requireSameExternal(host, address, alias);
     return {
       address,
       port,
@@ -207,4 +208,18 @@ function parseHop(hop: string): { readonly alias: string; readonly options: read
     alias,
     options: [...(user === undefined ? [] : ['-l', user]), ...(port === undefined ? [] : ['-p', port])],
   };
+}
+
+/** Otherwise SSH would go to an address that neither the alias nor the file chose for it. */
+function requireSameExternal(
+  { externalAddress, useExternalAddress }: Host,
+  address: string,
+  alias: string,
+): void {
+  if (typeof externalAddress !== 'string' || useExternalAddress !== undefined) return;
+  if (normalizeAddress(externalAddress) === address) return;
+  throw aliasError(
+    `it connects to ${address}, which is neither "address" nor "externalAddress"`,
+    `Set "useExternalAddress" on the host with "sshAlias: ${alias}", or correct its addresses.`,
+  );
 }

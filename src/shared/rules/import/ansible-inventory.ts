@@ -15,6 +15,9 @@ import {
   textOf,
 } from './source.ts';
 
+/** Each host gets a copy of its groups' variables. This limits all copies together. */
+const MAX_VALUES = 5_000_000;
+
 type Assignments = readonly (readonly [string, unknown])[];
 
 interface Member {
@@ -50,7 +53,15 @@ export function readInventory(
   const fromFiles = readVariableFiles(inventory, files.variables);
   const depths = depthsOf(inventory.groups);
   const first = [...inventory.order].flatMap(([group, hosts]) => (isFirstGroup(group) ? [...hosts] : []));
-  return [...new Set([...first, ...inventory.hosts.keys()])].map((name) => {
+  const members = [...inventory.groups.values()].map(({ variables }) => variables.size);
+  const shared = [
+    ...members,
+    ...[...fromFiles].map(([name, list]) => (name.startsWith('group_vars/') ? [...list].length : 0)),
+  ];
+  const limit = Math.floor(MAX_VALUES / shared.reduce((sum, size) => sum + size, 1));
+  const names = [...new Set([...first, ...inventory.hosts.keys()])];
+  if (names.length > limit) addNote(text.tooMany(limit));
+  return names.slice(0, limit).map((name) => {
     const host = memberOf(inventory.hosts, name);
     const groups = ancestorsOf(inventory, host).toSorted(
       (a, b) => (depths.get(a) ?? 0) - (depths.get(b) ?? 0) || (a < b ? -1 : 1),

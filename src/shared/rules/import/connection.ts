@@ -84,7 +84,12 @@ function parseProxyCommand(text: string): Hop | null {
   const [program, ...words] = splitWords(option.replace(/^.*?proxycommand[=\s]/i, '')) ?? [];
   const { options, targets } = parseSshArguments(words);
   const [target = '', second] = targets;
-  const isUnderstood = program === 'ssh' && options.has('-W') && !options.has('-J') && second === undefined;
+  const isUnderstood =
+    program === 'ssh' &&
+    options.has('-W') &&
+    !options.has('-J') &&
+    !options.has('-F') &&
+    second === undefined;
   return isUnderstood && !option.includes(UNRESOLVED) ? hopWith(target, options) : null;
 }
 
@@ -92,10 +97,25 @@ function parseSshArguments(words: string[]) {
   const options = new Map<string, string | undefined>();
   const targets: string[] = [];
   for (let word = words.shift(); word !== undefined; word = words.shift()) {
-    if (/^-[WpiloFJ]/.test(word)) options.set(word.slice(0, 2), word.slice(2) || words.shift());
+    if (/^-[WpiloFJ]/.test(word)) options.set(...asFlag(word.slice(0, 2), word.slice(2) || words.shift()));
     else if (!word.startsWith('-')) targets.push(word);
   }
   return { options, targets };
+}
+
+const flagsByOption = new Map([
+  ['port', '-p'],
+  ['user', '-l'],
+  ['identityfile', '-i'],
+  ['proxyjump', '-J'],
+  ['hostname', '-F'],
+]);
+
+/** Turns `-o Port=2222` into `-p 2222`. Like `-F`, a HostName means that the target is not the address. */
+function asFlag(flag: string, value: string | undefined): [string, string | undefined] {
+  const [, name = '', setting] = flag === '-o' ? (/^(\w+)[= ](.*)$/.exec(value ?? '') ?? []) : [];
+  const other = flagsByOption.get(name.toLowerCase());
+  return other === undefined ? [flag, value] : [other, setting];
 }
 
 function hopWith(target: string, options: ReadonlyMap<string, string | undefined>): Hop | null {

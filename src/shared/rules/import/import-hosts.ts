@@ -54,13 +54,18 @@ export function detectFormat(content: string): HostFormat | null {
   return detectLineFormat(content);
 }
 
+/** A host, then only assignments up to an Ansible variable. One regular expression for this would backtrack exponentially. */
+function hasAnsibleVariable([host = '', ...words]: readonly string[]): boolean {
+  const at = words.findIndex((word) => /^ansible_\w+=/.test(word));
+  return !host.endsWith(':') && at >= 0 && words.slice(0, at).every((word) => word.includes('='));
+}
+
 function detectLineFormat(content: string): HostFormat | null {
   const lines = linesOf(content)
     .map((line) => line.text)
     .filter((line) => !/^(?:[#;]|$)/.test(line));
   const isIni = (line: string) =>
-    INI_SECTION.test(line) ||
-    /^[^\s:]+(?::\S+)?\s+(?:\S+=\S*\s+)*ansible_\w+=|^[\w.-]+\[\w+:[\w:]+\]/.test(line);
+    INI_SECTION.test(line) || /^[\w.-]+\[\w+:[\w:]+\]/.test(line) || hasAnsibleVariable(line.split(/\s+/));
   if (lines.some(isIni)) return 'ini';
   // A hosts file differs from Muster's own lines only by its loopback entries and its aliases.
   const isHostsEntry = (line: string) =>

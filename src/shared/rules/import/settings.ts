@@ -180,9 +180,16 @@ function readConfig(reader: VariableReader, role: NodeRole | null): Config {
   for (const name of configVariables[role]) {
     const value = reader.value(name);
     const entries = configEntries(name, value, () => reader.reject(name));
-    for (const [key, item] of entries) config.set(key, item);
+    for (const [key, item] of entries)
+      config.set(key, key === 'write-kubeconfig-mode' ? modeText(item) : item);
   }
   return config;
+}
+
+/** YAML 1.1 reads `0644` as the number 420. Unlike 644 or 600, none of these numbers is a plausible mode when read as text. */
+function modeText(mode: unknown): unknown {
+  const usual = [0o400, 0o440, 0o444, 0o600, 0o640, 0o644, 0o660, 0o664, 0o666];
+  return typeof mode === 'number' && usual.includes(mode) ? `0${mode.toString(8)}` : mode;
 }
 
 function configEntries(
