@@ -74,8 +74,9 @@ export function changeLines(changes: readonly NodeChange[]): readonly string[] {
 export const changeText = {
   title: 'Changes',
   afterwards: (quorum: string) => `etcd afterwards: ${quorum}`,
-  mayDiffer: 'Nothing was changed, but the cluster may differ from the site file. See the findings above.',
+  mayDiffer:
+    'Nothing was changed. The findings above list differences that Muster cannot fix or could not check.',
   /** After a shortcut has edited the saved site. */
   updateSiteFile: (file: string) =>
-    `If you keep a site file, make the same change in ${file}, or write a new one with \`muster export\`. Otherwise the next \`muster up\` plans the opposite change.`,
+    `If you keep a site file, make the same change in ${file}, or write a new one with \`muster export\`. Otherwise the next \`muster up\` tries to restore the nodes that the old file lists.`,
 } as const;

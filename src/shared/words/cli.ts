@@ -25,7 +25,7 @@ For the options of a command, run \`muster COMMAND --help\`.`,
     cluster: 'cluster to use, if the site file has more than one',
     accept:
       'accept new or changed settings in the site file without a prompt (repeatable). <kind> is hosts, host-keys, logins or clusters. Without a terminal, the command fails and prints the exact options to add. To see them now, run `echo | muster check site.yaml`',
-    pauseBefore: 'pause before this phase, such as join-servers (repeatable); `muster plan` lists the phases',
+    pauseBefore: 'pause before this phase, such as preflight (repeatable); a wrong name lists all phases',
     pauseBetween: 'pause after each batch that changed hosts',
     skip: 'skip an optional phase; the reason is saved with the run (repeatable)',
     limit:
@@ -53,9 +53,10 @@ For the options of a command, run \`muster COMMAND --help\`.`,
   restart: 'restart RKE2 or K3s on these nodes (default: all), servers one at a time; pods keep running',
 
   open: 'open the desktop app, or the browser if the desktop app cannot run; downloads Electron once if it is missing',
-  plan: 'import a site file, and show the plan and the preflight findings; changes no hosts',
+  plan: 'show the plan and the preflight findings; saves the site on this laptop, but changes no hosts',
   check: {
-    command: 'run the preflight checks and write a report; changes no hosts',
+    command:
+      'run the preflight checks and write a report; saves the site on this laptop, but changes no hosts',
     report: 'path of the report, without the file extension',
   },
   resume: {
@@ -99,15 +100,15 @@ For the options of a command, run \`muster COMMAND --help\`.`,
     command:
       'print the log of a run (default: the latest run), or a log of a host (default: its system journal)',
     follow: 'keep printing new lines; for a run, until it ends, even if another process started it',
-    unit: 'host: the journal of this systemd unit, or the log of kubelet or containerd',
-    pod: 'host: the logs of all containers of this pod; works without the Kubernetes API',
-    boot: 'host: the messages of the kernel and systemd since the last boot',
-    previousBoot: 'host: the end of the journal before the last boot',
-    list: 'host: list the units and pods that have a log',
-    lines: 'host: number of lines (default: 200, or 5000 with --boot); for a pod, per container',
-    node: 'show only lines for this node',
-    phase: 'show only lines for this phase, such as join-servers',
-    level: 'lowest log level to show',
+    unit: 'for a host, show the journal of this systemd unit, or the log of kubelet or containerd',
+    pod: 'for a host, show the logs of all containers of this pod; works without the Kubernetes API',
+    boot: 'for a host, show the messages of the kernel and systemd since the last boot',
+    previousBoot: 'for a host, show the end of the journal before the last boot',
+    list: 'for a host, list the units and pods that have a log',
+    lines: 'for a host, the number of lines (default: 200, or 5000 with --boot); for a pod, per container',
+    node: 'for a run, show only lines for this node',
+    phase: 'for a run, show only lines for this phase, such as join-servers',
+    level: 'for a run, the lowest log level to show',
   },
   supportBundle: {
     command: "save a cluster's settings, latest runs and host logs in a ZIP file, without secrets",
@@ -178,7 +179,7 @@ export const confirmText = {
     'If you are sure that no earlier cluster with this name still exists, type the name to create a new one. To cancel, press Enter: ',
   irreversible: 'This cannot be rolled back.',
   notInstalledHere: 'not installed from this laptop: make sure that this is the right host',
-  skippedEarlier: 'skipped by an earlier run; cleaned up now if it is reachable',
+  skippedEarlier: 'skipped by an earlier run; will be uninstalled too if it is reachable',
   skipped: (hosts: readonly string[]) =>
     `Skipped: ${hosts.join(', ')}. Nothing is removed from these hosts. If they are still up, RKE2 or K3s keeps running on them.`,
 } as const;
@@ -230,7 +231,7 @@ export const rollbackText = {
   afterDryRun: 'To roll back, run the same command without `--dry-run`.',
   done: (runId: string) => `Run ${runId} is rolled back.`,
   partlyDone: (runId: string, cluster: string) =>
-    `Run ${runId} is partly rolled back. To resume it, run \`muster resume ${cluster}\`. To roll back the rest, run \`muster rollback ${runId}\`.`,
+    `Run ${runId} is partly rolled back. To apply its changes again, run \`muster resume ${cluster}\`. To roll back the rest, run \`muster rollback ${runId}\`.`,
 } as const;
 
 const dryRunStatus: Readonly<Record<DryRunStatus, string>> = {

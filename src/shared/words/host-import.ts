@@ -44,7 +44,7 @@ export const hostImportText = {
   noServer: 'There is no server, so the agents are imported as spare hosts.',
   passwords: 'Passwords are not imported. Enter them again in Muster.',
   unusable: (names: string) =>
-    `These settings have a template, a secret or a value that Muster cannot use: ${names}.`,
+    `These settings were skipped or only partly imported, because they contain a Jinja template, a secret or an unsupported value: ${names}.`,
   differs: (name: string) =>
     `${name} differs between the servers. The value of the first server was imported.`,
   unknownVariables: (names: string) => `These variables have no equivalent in Muster: ${names}.`,

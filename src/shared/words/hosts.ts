@@ -169,8 +169,8 @@ export const hostKeysText = {
   currentKey: 'Current key',
   differ: (n: number) =>
     `${count(n, 'character differs', 'characters differ')} (underlined). The first characters are hidden.`,
-  sent: 'Sent to this host',
-  nothingSent: 'no password, key or token',
+  sent: 'Credentials',
+  nothingSent: 'not sent to this host',
   reinstall: 'If it was reinstalled',
   reinstallHint: 'A reinstall creates a new key. Find out whether the host was reinstalled.',
   checkOnHost: 'Check the fingerprint on the console of the host.',

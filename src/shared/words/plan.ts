@@ -42,7 +42,7 @@ export const planText = {
     noneBody: 'The hosts, their configuration and the cluster match the desired state.',
     noneInLimit: 'The selected hosts match the desired state. The others may differ.',
     blocked: 'Nothing can be applied until the blockers are fixed. See the findings.',
-    mayDiffer: 'Nothing to apply, but the cluster may differ from the site. See the findings.',
+    mayDiffer: 'Nothing to apply. The findings list differences that Muster cannot fix or could not check.',
     more: (n: number) => `and ${n} more`,
     moreRows: (n: number) => `Show ${count(n, 'more change', 'more changes')}`,
     fewer: 'Show fewer',

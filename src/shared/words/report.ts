@@ -63,7 +63,7 @@ export const reportText = {
     continueRollback: `To resume the rollback, run \`muster rollback\`. ${SAME_ROLLBACK_OPTION}`,
     restart: (command: string) => `To start a new run, run \`${command}\`.`,
     partlyRolledBack:
-      'The run is partly rolled back. To resume it, run `muster resume`. To roll back the rest, run `muster rollback`.',
+      'The run is partly rolled back. To apply its changes again, run `muster resume`. To roll back the rest, run `muster rollback`.',
   },
 
   preflight: {

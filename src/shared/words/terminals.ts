@@ -54,8 +54,8 @@ export const terminalsText = {
   receives: 'Receiving',
   whileBroadcasting: 'While broadcasting',
   broadcastRule:
-    'Input goes to all panes with a double border. You must confirm a multi-line paste. While any pane shows a password prompt, input goes only to the active pane.',
-  doubleBorder: 'double border: receives broadcast input',
+    'Input goes to all panes marked "Receiving". You must confirm a multi-line paste. While any pane shows a password prompt, input goes only to the active pane.',
+  doubleBorder: 'receives broadcast input',
   asksPassword: (host: string) => `${host} is asking for a password: input goes only to the active pane.`,
   empty: 'No open terminals',
   emptyHint: 'Select a host on the left to open a terminal with its saved login.',

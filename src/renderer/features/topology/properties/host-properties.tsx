@@ -156,9 +156,8 @@ function rowsOf({ host, savedNode, details, variables }: RowsInput): readonly Ro
   return [...always, ...filled, [names.status, describeNodeStatus(node), '']];
 }
 
-function sshText({ useExternalIp, sshPort }: FleetNode): string {
-  const words = text.topology.form;
-  return `${useExternalIp ? words.external : words.internal}, ${text.topology.port(sshPort)}`;
+function sshText(node: FleetNode): string {
+  return `${sshAddressOf(node)}, ${text.topology.port(node.sshPort)}`;
 }
 
 interface StateTableProps {
