@@ -14,7 +14,7 @@ async function longRun(page: Page, { app, server }: ServedApp) {
   const runId = app.start();
   await page.goto(server.url);
   await page.getByRole('button', { name: 'Open run' }).click();
-  await expect(page.locator('.band')).toContainText('Waiting for km7-s2');
+  await expect(page.locator('.band')).toContainText('km7-s2 is waiting for');
   const bodies = Array.from({ length: LINES }, (_, index): RunEventBody => {
     const text = index === 12_345 ? 'needle <img src=x onerror=alert(1)>\u001b[2J' : `line ${index} of many`;
     const level = index === 20_000 ? 'error' : 'info';
