@@ -27,7 +27,7 @@ interface Options {
 export const IMAGE = 'rancher/mirrored-pause:3.6';
 const SERVICE_IP = '10.43.0.80';
 
-/** Pods stop after their endpoint is gone, as those of any service must if they are to lose no request. */
+/** There is no budget, so a drain evicts both pods at once. They must keep serving until their replacements are ready, even on a busy machine. */
 const workload = `
 apiVersion: apps/v1
 kind: Deployment
@@ -47,7 +47,7 @@ spec:
           image: "${IMAGE}"
           args: [serve, "8080"]
           readinessProbe: {tcpSocket: {port: 8080}, periodSeconds: 1}
-          lifecycle: {preStop: {sleep: {seconds: 5}}}
+          lifecycle: {preStop: {sleep: {seconds: 12}}}
 ---
 apiVersion: v1
 kind: Service
