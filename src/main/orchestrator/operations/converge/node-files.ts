@@ -11,7 +11,7 @@ import {
 } from '../../../../shared/rules/cluster/managed-files.ts';
 import { isApplicable } from '../../../../shared/rules/preflight/installed.ts';
 import type { CallContext } from '../../../platform/call-context.ts';
-import { catCommand, catEachCommand, existsCommand } from '../../../ports/commands.ts';
+import { type Command, catCommand, catEachCommand, existsCommand } from '../../../ports/commands.ts';
 import type { ReadRunner, WriteRunner } from '../../../ports/hosts.ts';
 import type { ReadTools, WriteTools } from '../../engine/phase.ts';
 import { desiredSettingsOf, readSettings } from '../../phases/actual-state.ts';
@@ -61,25 +61,26 @@ fi
 rm -rf -- "$1.part"; mv -- "$1" "$1.part"; rm -r -- "$1.part"
 rmdir --ignore-fail-on-non-empty -- "\${1%/*}"`;
 
-async function runScript(ctx: CallContext, node: Node, script: string, tools: WriteTools): Promise<void> {
-  const { cluster } = tools.desired;
-  const { configFile, registriesFile } = traitsOf(cluster.distribution);
-  const writer = await tools.hosts.writer(ctx, targetOf(tools.desired, node));
-  const managed =
-    script === BACK_UP
-      ? [fileListPath(cluster.distribution), ...(await managedPaths(ctx, writer, node, tools))]
-      : [];
-  const argv = ['sh', '-s', '--', backupDirectory(tools), configFile, registriesFile, ...managed];
-  await writer.exec(ctx, { argv, stdin: `{\n${script}\n}\n`, sudo: true });
+/** Runs a script with the backup directory, `config.yaml`, `registries.yaml` and `more` as its arguments. */
+function scriptCommand(script: string, tools: ReadTools, more: readonly string[] = []): Command {
+  const { configFile, registriesFile } = traitsOf(tools.desired.cluster.distribution);
+  const argv = ['sh', '-s', '--', backupDirectory(tools), configFile, registriesFile, ...more];
+  return { argv, stdin: `{\n${script}\n}\n`, sudo: true };
 }
 
-export function backUpFiles(ctx: CallContext, node: Node, tools: WriteTools): Promise<void> {
-  return runScript(ctx, node, BACK_UP, tools);
+export async function backUpFiles(ctx: CallContext, node: Node, tools: WriteTools): Promise<void> {
+  const writer = await tools.hosts.writer(ctx, targetOf(tools.desired, node));
+  const list = fileListPath(tools.desired.cluster.distribution);
+  await writer.exec(
+    ctx,
+    scriptCommand(BACK_UP, tools, [list, ...(await managedPaths(ctx, writer, node, tools))]),
+  );
 }
 
 /** Does not restart the service. */
-export function restoreFiles(ctx: CallContext, node: Node, tools: WriteTools): Promise<void> {
-  return runScript(ctx, node, RESTORE, tools);
+export async function restoreFiles(ctx: CallContext, node: Node, tools: WriteTools): Promise<void> {
+  const writer = await tools.hosts.writer(ctx, targetOf(tools.desired, node));
+  await writer.exec(ctx, scriptCommand(RESTORE, tools));
 }
 
 /** The managed files that the node has or should have. The list on the host counts only for paths that Muster could have written. */
