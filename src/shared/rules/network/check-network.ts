@@ -7,6 +7,7 @@ import {
   findingOf,
   type InspectedNode,
   isJoining,
+  isResidue,
   nodeSubject,
   type PreflightInput,
   warn,
@@ -41,7 +42,8 @@ export function checkNetwork(input: PreflightInput, { tested, untested }: Networ
   // A host that dropped out has closed its ports.
   const results = tested
     .flatMap(({ probes }) => probes)
-    .filter(({ to }) => !untested.some(({ host }) => host === to));
+    .filter(({ to }) => !untested.some(({ host }) => host === to))
+    .filter((result) => !mayHaveRestarted(result));
   const byTarget = [...Map.groupBy(results, ({ to }) => to)];
   const closed = byTarget.flatMap(([host, probes]) => checkPorts(host, probes));
   const silent = tested.flatMap(({ host }) =>
@@ -68,6 +70,11 @@ export function checkNetwork(input: PreflightInput, { tested, untested }: Networ
   if (first === undefined) return [];
   const isDrawn = results.length > 0 && hosts.length <= FULL_MATRIX_HOSTS;
   return [isDrawn ? { ...first, matrix: matrixOf(hosts, results) } : first, ...others];
+}
+
+/** A service in a crash loop closes its ports between the facts and the test. That must not block the run that repairs it. */
+function mayHaveRestarted({ to, outcome }: Result): boolean {
+  return outcome === 'refused' && to.node.status !== 'active' && !to.facts.installed.every(isResidue);
 }
 
 function passed(input: PreflightInput, probes: number): Finding {

@@ -136,3 +136,21 @@ it('only warns about a free API address that a manifest in the site file names',
     [{ severity: 'warn' }],
   );
 });
+
+it('does not blame a firewall when the service of a failed node has just closed its port', () => {
+  const failed = { ...running(2), node: { ...running(2).node, status: 'failed' as const } };
+  const input = goodInput({ nodes: [running(1), failed] });
+  const [one, other] = pair(input);
+  const probes = probesBetween(one, other, new Set(), input.cluster).map((probe) => ({
+    ...probe,
+    outcome: 'refused' as const,
+  }));
+  const tested = [one, other].map((host) => ({
+    host,
+    probes: host === one ? probes : [],
+    names: new Map(),
+    api: null,
+  }));
+  expect(probes).toHaveLength(1);
+  expect(checkNetwork(input, { tested, untested: [] })).toMatchObject([{ rule: 'F154', severity: 'warn' }]);
+});
