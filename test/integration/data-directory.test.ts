@@ -97,6 +97,7 @@ describe.skipIf(!isRoot)('the data directory (skipped without root: lab hosts ne
           paths: [],
           accounts: [],
           kernelParameters: [],
+          packages: [],
         })
       ).dataDirectory?.writablePath;
     for (const [dataDir, path] of [

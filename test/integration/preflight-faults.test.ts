@@ -168,7 +168,7 @@ describe.skipIf(process.getuid?.() !== 0)(
       await lab.sh('server-1', 'sysctl -q vm.overcommit_memory=0 kernel.panic=10 kernel.panic_on_oops=1');
       expect(await problems(cis)).toEqual([
         'F161 block server-1: the user or the group etcd does not exist',
-        'F162 block server-1: vm.overcommit_memory is 0 (required: 1)',
+        'F162 warn server-1: vm.overcommit_memory is 0 (required: 1)',
       ]);
       await lab.sh('server-1', 'useradd --system --user-group etcd; sysctl -q vm.overcommit_memory=1');
       expect(await problems(cis)).toEqual([]);

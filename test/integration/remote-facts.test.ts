@@ -51,6 +51,20 @@ describe('facts', () => {
     expect(facts).toMatchObject({ hostname: 'jump', sudo, missingCommands: [] });
   });
 
+  it('have every digit of a kernel parameter', async () => {
+    const { hosts, ctx } = at.harness();
+    const scope = {
+      dataDirectory: '/data',
+      paths: [],
+      accounts: [],
+      packages: [],
+      kernelParameters: ['net.ipv4.ip_default_ttl'],
+    };
+    expect((await hosts.facts(ctx, at.server(), scope)).kernelParameters).toEqual({
+      'net.ipv4.ip_default_ttl': '64',
+    });
+  });
+
   it('fail with a wrong sudo password', async () => {
     const { hosts, ctx } = at.harness({ secrets: { 'credential-sudo/asking': 'wrong' } });
     expect(await errorOf(hosts.facts(ctx, at.jump(logins.asking)))).toMatchObject({

@@ -103,6 +103,14 @@ export const faults = {
   nologin: file('/run/nologin', 'System is going down for maintenance.', 'logins are disabled'),
   'root-password': file('/etc/sudoers.d/zz-fault', 'Defaults:asking rootpw', "sudo asks for root's password"),
 
+  swap: {
+    description:
+      'a swap device is on, and listed in /etc/fstab. It is swap of this machine too, so repair it before you remove the lab',
+    apply: `head -c 16M /dev/zero > /swap; mkswap -q /swap 2>/dev/null; mknod /dev/loop-control c 10 237
+      device=$(losetup --find); device=\${device%% *}; mknod -m 600 $device b 7 \${device#/dev/loop}; losetup $device /swap
+      echo "$device none swap sw,pri=7 0 0" >> /etc/fstab; swapon --priority 7 $device`,
+    repair: `swapoff /dev/loop[0-9]* || true; losetup --detach /dev/loop[0-9]*; sed -i /swap/d /etc/fstab; rm /swap /dev/loop*`,
+  },
   'audit-policy': file(
     '/etc/rancher/rke2/audit.yaml',
     'kind: Policy',

@@ -81,6 +81,8 @@ function superviseScript(host: HostState, own: HostPaths, groups: readonly strin
     '--link-journal=no --resolv-conf=off --timezone=off --capability=all',
     // runc gives each container a keyring, and on cgroup v2 a BPF program for its devices.
     '--system-call-filter=@keyring --system-call-filter=bpf',
+    // A host can reach only the swap that it has a device file for.
+    '--system-call-filter=@swap',
     `--network-namespace-path=/run/netns/${own.netns}`,
     `--machine=${own.machine} --hostname=${host.name} --directory=${own.root}`,
     ...moduleBinds(),

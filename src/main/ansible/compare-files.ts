@@ -1,19 +1,23 @@
 import { createHash } from 'node:crypto';
 import { stayingNodes } from '../../shared/model/node.ts';
-import { managedFiles, settingOfPath } from '../../shared/rules/cluster/managed-files.ts';
+import { managedFiles, renderFile, settingOfPath } from '../../shared/rules/cluster/managed-files.ts';
 import { NOT_SET, type SettingDifference } from '../../shared/rules/preflight/installed.ts';
+import { hasReference } from '../../shared/rules/site/secret-references.ts';
 import type { DesiredSettings } from '../ports/installed-settings.ts';
 
 /** Compares the checksums of a node's managed files, which are lines of sha256sum(1) in `configuration`, with the site file. */
 export function compareFiles(
   configuration: string,
-  { cluster, node, nodes }: DesiredSettings,
+  { cluster, node, nodes, secrets }: DesiredSettings,
 ): readonly SettingDifference[] {
   const sums = new Map(
     [...configuration.matchAll(/^([0-9a-f]{64}) {2}(\/.*)$/gm)].map(([, sum, path = '']) => [path, sum]),
   );
   const desired = managedFiles(cluster, node, stayingNodes(nodes));
-  const changed = desired.flatMap(({ path, content, setting }): SettingDifference[] => {
+  const changed = desired.flatMap((file): SettingDifference[] => {
+    const { path, setting } = file;
+    if (secrets === undefined && hasReference(file.content)) return [];
+    const { content } = renderFile(file, secrets ?? new Map());
     if (sums.get(path) === createHash('sha256').update(content).digest('hex')) return [];
     return [
       {
@@ -28,5 +32,6 @@ export function compareFiles(
     const setting = desired.some((file) => file.path === path) ? null : settingOfPath(path, cluster, node);
     return setting === null ? [] : [{ setting, actual: 'on the host', desired: NOT_SET, kind: 'file' }];
   });
-  return [...changed, ...removed];
+  // The proxy can have two files.
+  return [...new Map([...removed, ...changed].map((each) => [each.setting, each])).values()];
 }

@@ -3,6 +3,7 @@ import type { Cluster } from '../../shared/model/cluster.ts';
 import { type Node, stayingNodes } from '../../shared/model/node.ts';
 import { imageKey, traitsOf } from '../../shared/rules/cluster/distributions.ts';
 import { type Labelled, parseTaint } from '../../shared/rules/cluster/labels.ts';
+import { secretVariables } from '../../shared/rules/cluster/managed-files.ts';
 import { NOT_SET, type SettingDifference } from '../../shared/rules/preflight/installed.ts';
 import { flannelInterface } from '../../shared/rules/preflight/routing.ts';
 import { protectedVariables } from '../../shared/rules/site/protected-variables.ts';
@@ -65,6 +66,7 @@ export function compareSettings(configuration: string, desired: DesiredSettings)
   }
   const differences = [
     ...compareConfig(files, desired),
+    ...findOverriddenSecrets(files, desired),
     ...compareTlsNames(files, desired),
     ...compareApiAddress(files, desired),
     ...compareJoinAddress(files, desired),
@@ -128,6 +130,15 @@ function compareConfig(files: Files, desired: DesiredSettings): readonly Setting
     const kind = override === undefined ? kindOf(key, desired.node) : 'overridden';
     return [differenceOf(settingName(key, desired.cluster), { actual: found, desired: expected[key], kind })];
   });
+}
+
+function findOverriddenSecrets(
+  { dropIns }: Files,
+  { cluster, node }: DesiredSettings,
+): readonly SettingDifference[] {
+  return Object.keys(secretVariables(cluster, node))
+    .filter((key) => !key.endsWith('+') && dropIns.some((dropIn) => key in dropIn))
+    .map((key) => ({ setting: `variables.${key}`, actual: HIDDEN, desired: HIDDEN, kind: 'overridden' }));
 }
 
 /** The `flannel-iface` that the install chose, if the file has it. The facts may be from before the install. */

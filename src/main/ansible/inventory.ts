@@ -3,9 +3,13 @@ import { Document, isScalar, Scalar, visit } from 'yaml';
 import type { Cluster } from '../../shared/model/cluster.ts';
 import { MusterError } from '../../shared/model/error.ts';
 import { type Node, stayingNodes } from '../../shared/model/node.ts';
-import { managedFiles } from '../../shared/rules/cluster/managed-files.ts';
+import { hostFixes, programPackages } from '../../shared/rules/cluster/host-fixes.ts';
+import { requiredKernelParameters } from '../../shared/rules/cluster/host-needs.ts';
+import { type ManagedFile, managedFiles, renderFile } from '../../shared/rules/cluster/managed-files.ts';
 import { hostnameProblem, loginName } from '../../shared/rules/hosts/names.ts';
 import { flannelInterface } from '../../shared/rules/preflight/routing.ts';
+import { isJoining } from '../../shared/rules/preflight/rule.ts';
+import { hasReference, type SecretValues } from '../../shared/rules/site/secret-references.ts';
 import type { HostTarget } from '../ports/host-target.ts';
 import type { PlaybookName, PlaybookRequest } from '../ports/playbook-runner.ts';
 import type { JsonValue, Settings } from './variables.ts';
@@ -32,7 +36,11 @@ export function renderJobInventory(request: PlaybookRequest, node: Node): string
     withRemoved: isRollback,
     variables: {
       ...(isRollback
-        ? { ...buildBaseVariables(request), host_restoration_names: [...names] }
+        ? {
+            ...buildBaseVariables(request),
+            host_restoration_names: [...names],
+            host_restoration_packages: [...(request.packages ?? [])],
+          }
         : buildClusterVariables({
             cluster,
             siteName,
@@ -53,7 +61,8 @@ export function renderJobInventory(request: PlaybookRequest, node: Node): string
       ansible_connection: 'local',
       ansible_become: false,
       node_config: { ...buildNodeConfig(node), ...(flannel !== null && { 'flannel-iface': flannel }) },
-      ...(token !== undefined && filesOf(cluster, node, request.allNodes)),
+      ...(playbook === 'prepare_hosts' && preparationOf(cluster, node)),
+      ...(token !== undefined && filesOf(managedFiles(cluster, node, request.allNodes), request.secrets)),
     }),
   });
 }
@@ -79,14 +88,40 @@ export function exportInventory(request: ExportRequest): string {
     hostVariables: (node) => ({
       ...connectionVariables(targetOf(node)),
       node_config: { ...buildNodeConfig(node) },
-      ...filesOf(cluster, node, stayingNodes(nodes)),
+      ...preparationOf(cluster, node),
+      ...filesOf(managedFiles(cluster, node, stayingNodes(nodes))),
     }),
   });
 }
 
-function filesOf(cluster: Cluster, node: Node, nodes: readonly Node[]): Settings {
-  const files = managedFiles(cluster, node, nodes).map(({ path, content }) => ({ path, content }));
-  return files.length === 0 ? {} : { node_files: files };
+/** Tasks that have nothing to do are omitted, because each one costs a start of Python. */
+function preparationOf(cluster: Cluster, node: Node): Settings {
+  const { facts } = node;
+  const parameters = requiredKernelParameters(cluster, node);
+  const missing = facts !== null && isJoining({ node, facts }) ? facts.missingCommands : [];
+  const programs = Object.entries(programPackages).filter(([name]) => missing.includes(name));
+  return {
+    ...(cluster.packages !== undefined && { node_packages: cluster.packages }),
+    ...(programs.length > 0 && {
+      node_programs: Object.fromEntries(programs.map(([name, packages]) => [name, [...packages]])),
+    }),
+    ...(Object.keys(parameters).length > 0 && { node_kernel_parameters: parameters }),
+    ...(facts !== null && hostFixes(cluster, node, facts).swap.length > 0 && { node_disable_swap: true }),
+  };
+}
+
+/** Without `secrets`, a file that contains one is listed without its content. */
+function filesOf(files: readonly ManagedFile[], secrets?: SecretValues): Settings {
+  if (files.length === 0) return {};
+  const secretFiles = files.filter(({ content }) => hasReference(content));
+  return {
+    node_files: files.map(({ path, content }) => ({ path, ...(!hasReference(content) && { content }) })),
+    ...(secrets !== undefined && {
+      node_secret_files: Object.fromEntries(
+        secretFiles.map((file) => [file.path, renderFile(file, secrets).content]),
+      ),
+    }),
+  };
 }
 
 function connectionVariables(target: HostTarget): Settings {

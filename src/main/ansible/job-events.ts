@@ -3,7 +3,8 @@ import { MusterError } from '../../shared/model/error.ts';
 import { stuckPlaybookFix } from '../../shared/rules/hosts/playbooks.ts';
 import type { TaskEvent } from '../ports/playbook-runner.ts';
 
-const task = z.string();
+/** Ansible puts the role's name before the task's. */
+const task = z.string().transform((name) => name.replace(/^\w+ : /, ''));
 /** One line from the launcher or from its callback plugin. */
 const eventSchema = z.discriminatedUnion('event', [
   z.object({ event: z.enum(['started', 'skipped', 'ok', 'changed']), task }),

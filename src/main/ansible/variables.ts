@@ -1,9 +1,11 @@
 import type { Cluster, RegistrySettings } from '../../shared/model/cluster.ts';
 import { MusterError } from '../../shared/model/error.ts';
 import type { Node, Variables } from '../../shared/model/node.ts';
-import { imageKey, replaceableImages } from '../../shared/rules/cluster/distributions.ts';
+import { imageKey, isAgentKey, replaceableImages } from '../../shared/rules/cluster/distributions.ts';
 import { type Labelled, taintText } from '../../shared/rules/cluster/labels.ts';
 import { variableKeyProblem } from '../../shared/rules/site/protected-variables.ts';
+import { withoutReferences } from '../../shared/rules/site/secret-references.ts';
+import { mapValues, omitUndefined } from '../platform/records.ts';
 
 export type JsonValue = Variables[string];
 
@@ -123,52 +125,6 @@ function pick(settings: Settings, predicate: (key: string) => boolean): Record<s
   return Object.fromEntries(Object.entries(settings).filter(([key]) => predicate(key)));
 }
 
-/**
- * Configuration keys that agents support as well as servers (RKE2 docs, "Linux agent configuration reference"; K3s docs, "k3s
- * agent"). An agent would log a warning for any other key at each start.
- */
-const agentKeys: ReadonlySet<string> = new Set([
-  'bind-address',
-  'container-runtime-endpoint',
-  'containerd-arg',
-  'debug',
-  'default-runtime',
-  'disable-apiserver-lb',
-  'disable-default-registry-endpoint',
-  'docker',
-  'enable-pprof',
-  'flannel-conf',
-  'flannel-cni-conf',
-  'flannel-iface',
-  'image-credential-provider-bin-dir',
-  'image-credential-provider-config',
-  'image-service-endpoint',
-  'kube-proxy-arg',
-  'kube-proxy-image',
-  'kubelet-arg',
-  'kubelet-path',
-  'lb-server-port',
-  'log',
-  'node-external-dns',
-  'node-internal-dns',
-  'nonroot-devices',
-  'pause-image',
-  'prefer-bundled-bin',
-  'profile',
-  'protect-kernel-defaults',
-  'resolv-conf',
-  'rootless',
-  'runtime-image',
-  'selinux',
-  'snapshotter',
-  'v',
-  'vmodule',
-]);
-
-export function isAgentKey(key: string): boolean {
-  return agentKeys.has(key.replace(/\+$/, ''));
-}
-
 /** @throws MusterError `bad-input` for an image that cannot be overridden. */
 export function imageSettings(cluster: Pick<Cluster, 'name' | 'distribution' | 'imageOverrides'>): Settings {
   const entries = Object.entries(cluster.imageOverrides).map(([name, image]) => {
@@ -186,8 +142,8 @@ export function imageSettings(cluster: Pick<Cluster, 'name' | 'distribution' | '
 }
 
 /**
- * Returns the user's variables if none overrides a key that Muster sets. The site file check has the same rule, but saved rows may
- * predate it.
+ * Returns the user's variables for `config.yaml`, if none overrides a key that Muster sets. The site file check has the same rule,
+ * but saved rows may predate it. Variables with secrets go to a file of their own (`managed-files.ts`).
  * @throws MusterError `bad-input`.
  */
 export function checkVariables(of: string, variables: Settings): Settings {
@@ -202,7 +158,7 @@ export function checkVariables(of: string, variables: Settings): Settings {
       },
     );
   }
-  return variables;
+  return withoutReferences(variables);
 }
 
 export function buildLabelConfig({ labels, taints }: Labelled): Settings {
@@ -238,13 +194,14 @@ export function buildRegistries(
   const hosts = new Set([...Object.keys(registry.configs), ...Object.keys(passwords)]);
   const configs: Record<string, JsonValue> = {};
   for (const host of hosts) {
-    const { username, caFile, insecureSkipVerify } = registry.configs[host] ?? {};
-    const password = passwords[host];
-    const auth = { ...(username !== undefined && { username }), ...(password !== undefined && { password }) };
-    const tls = {
-      ...(caFile !== undefined && { ca_file: caFile }),
-      ...(insecureSkipVerify !== undefined && { insecure_skip_verify: insecureSkipVerify }),
-    };
+    const { username, caFile, certFile, keyFile, insecureSkipVerify } = registry.configs[host] ?? {};
+    const auth = omitUndefined({ username, password: passwords[host] });
+    const tls = omitUndefined({
+      ca_file: caFile,
+      cert_file: certFile,
+      key_file: keyFile,
+      insecure_skip_verify: insecureSkipVerify,
+    });
     configs[host] = { ...(hasKeys(auth) && { auth }), ...(hasKeys(tls) && { tls }) };
   }
   return { ...(hasKeys(mirrors) && { mirrors }), ...(hasKeys(configs) && { configs }) };
@@ -252,11 +209,4 @@ export function buildRegistries(
 
 function hasKeys(value: object): boolean {
   return Object.keys(value).length > 0;
-}
-
-function mapValues<T>(
-  record: Readonly<Record<string, T>>,
-  map: (value: T) => JsonValue,
-): Record<string, JsonValue> {
-  return Object.fromEntries(Object.entries(record).map(([key, value]) => [key, map(value)]));
 }

@@ -1,3 +1,4 @@
+import { SECRETS_DROP_IN } from '../../shared/rules/cluster/managed-files.ts';
 import { NETWORK_SCRIPT } from './network-command.ts';
 
 /** Always an argument vector, never a concatenated string. The runner quotes it for the remote shell. */
@@ -56,7 +57,7 @@ printf '\\0'
 [ -e "$prepared" ] && cat /proc/sys/net/ipv4/ip_forward; printf '\\0'
 cat /etc/hosts; printf '\\0'
 sed '/END CERTIFICATE/q' "$certificate"; printf '\\0'
-grep -RHsaEv -e '^[[:blank:]]*["'\\'']?(agent-)?token["'\\'']?[[:blank:]]*:' -- "$config" "$config.d" "$registries"
+grep -RHsaEv --exclude=${SECRETS_DROP_IN} -e '^[[:blank:]]*["'\\'']?(agent-)?token["'\\'']?[[:blank:]]*:' -- "$config" "$config.d" "$registries"
 set -f; set --
 for file in $managed $([ -e "$list" ] && cat -- "$list"); do [ -f "$file" ] && set -- "$@" "$file"; done
 [ $# = 0 ] || sha256sum -- "$@"

@@ -4,6 +4,7 @@ import type { Node } from '../../shared/model/node.ts';
 import type { Plan } from '../../shared/model/plan.ts';
 import type { Labelled } from '../../shared/rules/cluster/labels.ts';
 import type { SettingDifference } from '../../shared/rules/preflight/installed.ts';
+import type { SecretValues } from '../../shared/rules/site/secret-references.ts';
 
 export interface DesiredSettings {
   readonly cluster: Cluster;
@@ -14,6 +15,8 @@ export interface DesiredSettings {
   readonly unavailable?: ReadonlySet<NodeId>;
   /** The saved passwords of private registries, by host. */
   readonly registryPasswords: Readonly<Record<string, string>>;
+  /** If absent, the files that contain secrets are not compared. */
+  readonly secrets?: SecretValues | undefined;
   /** The desired state of earlier runs. It tells the addresses of former servers from unknown ones. */
   readonly earlier: () => readonly Plan['desired'][];
 }

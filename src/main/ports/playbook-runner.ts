@@ -3,6 +3,7 @@ import type { WireError } from '../../shared/model/error.ts';
 import type { NodeId } from '../../shared/model/ids.ts';
 import type { Node } from '../../shared/model/node.ts';
 import type { HostsEntry } from '../../shared/rules/hosts/hosts-file.ts';
+import type { SecretValues } from '../../shared/rules/site/secret-references.ts';
 import type { CallContext } from '../platform/call-context.ts';
 import type { HostTarget } from './host-target.ts';
 
@@ -44,8 +45,12 @@ export interface PlaybookRequest {
   readonly bundleDirectory: string;
   /** Passwords of private registries by host. */
   readonly registryPasswords?: Readonly<Record<string, string>>;
+  /** For playbooks that write a configuration. */
+  readonly secrets?: SecretValues;
   /** For `restore_names`: the entries that /etc/hosts should have. */
   readonly names?: readonly HostsEntry[];
+  /** For `restore_names`: the packages to remove. */
+  readonly packages?: readonly string[];
   /** Check mode with diffs: nothing is changed. */
   readonly check?: boolean;
 }

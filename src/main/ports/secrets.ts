@@ -12,7 +12,8 @@ export interface SecretName {
     | 'credential-passphrase'
     | 'credential-password'
     | 'credential-sudo'
-    | 'registry-password';
+    | 'registry-password'
+    | 'setting-secret';
   readonly id: string;
 }
 

@@ -148,6 +148,7 @@ const secretKindNames: Readonly<Record<SecretName['kind'], readonly [what: strin
   'credential-password': ['password', 'login'],
   'credential-sudo': ['sudo password', 'login'],
   'registry-password': ['password', 'registry'],
+  'setting-secret': ['value', 'secret'],
 };
 
 /** Example: `the sudo password of login "ops"`. */

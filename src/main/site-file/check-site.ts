@@ -4,7 +4,8 @@ import { findDuplicates } from '../../shared/rules/cluster/topology.ts';
 import { versionProblem } from '../../shared/rules/cluster/versions.ts';
 import { normalizeAddress } from '../../shared/rules/hosts/addresses.ts';
 import { hostnameProblem, labelKeyProblem, plainNameProblem } from '../../shared/rules/hosts/names.ts';
-import { isSecretName, variableKeyProblem } from '../../shared/rules/site/protected-variables.ts';
+import { variableKeyProblem } from '../../shared/rules/site/protected-variables.ts';
+import { checkSecrets } from './check-secrets.ts';
 import { parseHostKey } from './host-key-text.ts';
 import { explainIssues } from './schema/explain-issues.ts';
 import { authority } from './schema/fields.ts';
@@ -32,7 +33,11 @@ export function checkSite(site: unknown): CheckedSite {
   if (unsafe.length > 0) return { ok: false, problems: unsafe };
   const parsed = siteFileSchema.safeParse(site);
   if (!parsed.success) return { ok: false, problems: explainIssues(parsed.error.issues, site) };
-  const problems = [...checkNames(parsed.data), ...checkReferences(parsed.data)];
+  const problems = [
+    ...checkNames(parsed.data),
+    ...checkSecrets(parsed.data),
+    ...checkReferences(parsed.data),
+  ];
   return problems.length === 0 ? { ok: true, site: parsed.data } : { ok: false, problems };
 }
 
@@ -45,31 +50,6 @@ function checkKeys(map: object | undefined, path: Path, check: NameCheck): reado
     const message = `${quoted(key)} is not a valid key in ${formatPath(path)}: ${problem}.`;
     return [{ path: [...path, key], atKey: true, message, fix: 'Use another name, or remove it.' }];
   });
-}
-
-/** Finds keys that look like secrets at any depth of the variables. */
-function findSecrets(value: unknown, path: Path): readonly SiteProblem[] {
-  if (Array.isArray(value)) return value.flatMap((item, index) => findSecrets(item, [...path, index]));
-  if (value === null || typeof value !== 'object') return [];
-  return Object.entries(value).flatMap(([key, inner]) => {
-    const here = [...path, key];
-    if (!isSecretName(key)) return findSecrets(inner, here);
-    const message = `${formatPath(here)} looks like a secret, and a site file must not contain secrets.`;
-    return [
-      {
-        path: here,
-        atKey: true,
-        message,
-        fix: 'Remove it. Muster prompts for secrets and stores them encrypted.',
-      },
-    ];
-  });
-}
-
-function checkVariables(values: FileHost['variables'], path: Path): readonly SiteProblem[] {
-  const named = checkKeys(values, path, variableKeyProblem);
-  const deeper = Object.entries(values ?? {}).flatMap(([key, value]) => findSecrets(value, [...path, key]));
-  return [...named, ...deeper];
 }
 
 function checkHostKeys(host: FileHost, path: Path): readonly SiteProblem[] {
@@ -88,7 +68,11 @@ function checkHostKeys(host: FileHost, path: Path): readonly SiteProblem[] {
 function checkHostNames(name: string, host: FileHost): readonly SiteProblem[] {
   const path = ['hosts', name];
   const labels = checkKeys(host.labels, [...path, 'labels'], labelKeyProblem);
-  return [...labels, ...checkVariables(host.variables, [...path, 'variables']), ...checkHostKeys(host, path)];
+  return [
+    ...labels,
+    ...checkKeys(host.variables, [...path, 'variables'], variableKeyProblem),
+    ...checkHostKeys(host, path),
+  ];
 }
 
 function registryNameProblem(name: string): string | null {
@@ -103,7 +87,8 @@ function checkClusterNames(name: string, cluster: FileCluster): readonly SitePro
   const isImage = (text: string) =>
     imageKey(cluster.distribution, text) === null ? `it is not one of ${known}` : null;
   return [
-    ...checkVariables(cluster.variables, [...path, 'variables']),
+    ...checkKeys(cluster.variables, [...path, 'variables'], variableKeyProblem),
+    ...checkKeys(cluster.secrets, [...path, 'secrets'], plainNameProblem),
     ...checkKeys(cluster.registry?.mirrors, [...path, 'registry', 'mirrors'], registryNameProblem),
     ...checkKeys(cluster.registry?.configs, [...path, 'registry', 'configs'], registryNameProblem),
     ...checkKeys(cluster.files, [...path, 'files'], fileNameProblem),

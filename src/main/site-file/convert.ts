@@ -20,6 +20,14 @@ import {
 } from '../../shared/rules/cluster/distributions.ts';
 import { normalizeAddress } from '../../shared/rules/hosts/addresses.ts';
 import { formatTaint, parseTaint } from '../../shared/rules/hosts/names.ts';
+import {
+  mapValues,
+  omitDefault,
+  omitEmptyList,
+  omitEmptyMap,
+  omitUndefined,
+  withoutUndefined,
+} from '../platform/records.ts';
 import type { SiteCheck } from '../ports/site-file.ts';
 import type { SiteDescription } from '../ports/stores.ts';
 import { checkSite } from './check-site.ts';
@@ -121,8 +129,22 @@ function orNull<T>(text: string | undefined, read: (text: string) => T): T | nul
   return text === undefined ? null : read(text);
 }
 
-function toProxy(file: FileCluster['proxy']): Cluster['proxy'] {
-  return file && { url: file.url, noProxy: file.noProxy ?? [] };
+function optionalSettings({
+  files = {},
+  proxy,
+  secrets = {},
+  packages = [],
+  keepSwap,
+  timeouts = {},
+}: FileCluster) {
+  return omitUndefined({
+    files: omitEmptyMap(files),
+    proxy: proxy && { url: proxy.url, noProxy: proxy.noProxy ?? [] },
+    secrets: omitEmptyMap(mapValues(secrets, secretSource)),
+    packages: omitEmptyList(packages),
+    keepSwap: omitDefault(keepSwap, false),
+    timeouts: omitEmptyMap(timeouts),
+  });
 }
 
 function toRegistry(file: FileRegistry | undefined): RegistrySettings {
@@ -152,30 +174,13 @@ function toCluster(ids: SiteIds, [name, file]: readonly [string, FileCluster]): 
     tlsSans: (file.tlsSans ?? []).map(addressText),
     registry: toRegistry(file.registry),
     imageOverrides: file.imageOverrides ?? {},
-    ...omitUndefined({ files: omitEmptyMap(file.files ?? {}), proxy: toProxy(file.proxy) }),
+    ...optionalSettings(file),
     variables: file.variables ?? {},
     credentialId: orNull(file.credential, ids.credential),
     bundlePath: file.bundle ?? null,
     bundleChecksums: file.bundleChecksums ?? {},
     installStage: 'none',
   };
-}
-
-type Defined<T> = { [K in keyof T]: Exclude<T[K], undefined> };
-
-/** The schema types an absent setting as `undefined`, but the model omits the key. */
-function omitUndefined<T extends object>(settings: T): Partial<Defined<T>> {
-  const given = Object.entries(settings).filter(([, value]) => value !== undefined);
-  // The cast is safe: only keys without a value were removed.
-  return Object.fromEntries(given) as Partial<Defined<T>>;
-}
-
-function withoutUndefined<T extends object>(map: Readonly<Record<string, T>>): Record<string, Defined<T>> {
-  // The cast is safe: a required setting is never undefined, so none was removed.
-  const entries = Object.entries(map).map(
-    ([name, settings]) => [name, omitUndefined(settings) as Defined<T>] as const,
-  );
-  return Object.fromEntries(entries);
 }
 
 function membershipsIn(file: SiteFile): ReadonlyMap<string, Membership> {
@@ -278,18 +283,6 @@ function fileCredential({ user, auth, sudoPassword }: Credential): FileCredentia
   return { user, ...fileLogin(auth), ...(sudoPassword && { sudoPassword: fileSecret(sudoPassword) }) };
 }
 
-function omitEmptyMap<T extends object>(map: T): T | undefined {
-  return Object.keys(map).length === 0 ? undefined : map;
-}
-
-function omitEmptyList<T>(list: readonly T[]): T[] | undefined {
-  return list.length === 0 ? undefined : [...list];
-}
-
-function omitDefault<T>(value: T, defaults: T): T | undefined {
-  return value === defaults ? undefined : value;
-}
-
 function nameOf<Id>(
   rows: readonly { readonly id: Id; readonly name: string }[],
   id: Id | null,
@@ -357,6 +350,10 @@ function fileCluster(cluster: Cluster, description: SiteDescription): FileCluste
       url: cluster.proxy.url,
       ...omitUndefined({ noProxy: omitEmptyList(cluster.proxy.noProxy) }),
     },
+    secrets: cluster.secrets && mapValues(cluster.secrets, fileSecret),
+    packages: cluster.packages,
+    keepSwap: cluster.keepSwap,
+    timeouts: cluster.timeouts,
     agentBatchSize: omitDefault(cluster.agentBatchSize, defaults.agentBatchSize),
     servers: fileServers(nodes),
     agents: omitEmptyList(nodes.filter(({ role }) => role === 'agent').map(({ hostname }) => hostname)),

@@ -48,6 +48,10 @@ export const clusters = sqliteTable('clusters', {
   installStage: text('install_stage').notNull(),
   files: text('files'),
   proxy: text('proxy'),
+  secrets: text('secrets'),
+  packages: text('packages'),
+  keepSwap: text('keep_swap'),
+  timeouts: text('timeouts'),
 });
 
 export const nodes = sqliteTable('nodes', {

@@ -77,6 +77,7 @@ export const givenSecretKindSchema = z.enum([
   'credential-password',
   'credential-sudo',
   'registry-password',
+  'setting-secret',
 ]);
 
 /** A secret that the user must enter for a site. Never includes the value. */
@@ -84,7 +85,7 @@ export const requiredSecretSchema = z.object({
   kind: givenSecretKindSchema,
   /** The id in the vault. */
   id: z.string().min(1).max(400),
-  /** The name of the login or registry. */
+  /** The name of the login, registry or secret. */
   of: z.string(),
   /** Whether it is stored encrypted in the database. Otherwise it is forgotten when Muster exits. */
   isStored: z.boolean(),

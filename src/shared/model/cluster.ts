@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { secretSourceSchema } from './credential.ts';
 import { clusterIdSchema, credentialIdSchema, siteIdSchema } from './ids.ts';
 import { variablesSchema } from './node.ts';
 
@@ -19,7 +20,7 @@ export const installStageSchema = z.enum([
 ]);
 export type InstallStage = z.infer<typeof installStageSchema>;
 
-/** Mirrors and private registries, in the shape of `registries.yaml`. Passwords are encrypted and saved separately. */
+/** Mirrors and private registries, in the shape of `registries.yaml`. */
 export const registrySettingsSchema = z.object({
   /** `system-default-registry`: an authority such as `registry.site:5000`, no scheme, no path. */
   systemDefault: z.string().nullable(),
@@ -31,7 +32,11 @@ export const registrySettingsSchema = z.object({
     z.string(),
     z.object({
       username: z.string().optional(),
+      /** A reference to a secret. Without it, the password is a stored secret. */
+      password: z.string().optional(),
       caFile: z.string().optional(),
+      certFile: z.string().optional(),
+      keyFile: z.string().optional(),
       insecureSkipVerify: z.boolean().optional(),
     }),
   ),
@@ -73,6 +78,14 @@ export const clusterSchema = z.object({
   /** Name → content; see `rules/cluster/managed-files.ts`. */
   files: z.record(z.string(), z.string()).optional(),
   proxy: proxySettingsSchema.optional(),
+  /** Name → source; see `rules/site/secret-references.ts`. */
+  secrets: z.record(z.string(), secretSourceSchema).optional(),
+  /** Operating system packages that every node needs. */
+  packages: z.array(z.string()).optional(),
+  /** Otherwise swap is disabled on a host before it joins. */
+  keepSwap: z.boolean().optional(),
+  /** Phase id → minutes. Overrides the phase's own timeout. */
+  timeouts: z.record(z.string(), z.number()).optional(),
   /** Default credential for the nodes. */
   credentialId: credentialIdSchema.nullable(),
   /** Bundle directory on the laptop. */

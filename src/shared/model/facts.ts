@@ -73,6 +73,8 @@ export const hostFactsSchema = z.object({
   cpus: z.number().int(),
   memoryBytes: z.number(),
   swapBytes: z.number(),
+  /** Absent if no file or device of this host is used for swap. A container sees the swap of its machine, but cannot change it. */
+  swap: z.object({ paths: z.array(z.string()), fitsInMemory: z.boolean() }).optional(),
   addresses: z.array(
     z.object({
       interface: z.string(),
@@ -113,6 +115,9 @@ export const hostFactsSchema = z.object({
   missingAccounts: z.array(z.string()).optional(),
   /** The values of the kernel parameters of the scope, by name. */
   kernelParameters: z.record(z.string(), z.string()).optional(),
+  readOnlyParameters: z.array(z.string()).optional(),
+  /** The packages of the scope that are not installed. Only apt can tell quickly that its repositories lack one. */
+  missingPackages: z.array(z.object({ name: z.string(), isUnavailable: z.boolean() })).optional(),
   bootId: z.string(),
   uptimeSeconds: z.number(),
   /** The host's clock minus the laptop's, corrected by half the round-trip time. */
@@ -128,4 +133,5 @@ export interface FactsScope {
   /** Each needs a user and a group of that name. */
   readonly accounts: readonly string[];
   readonly kernelParameters: readonly string[];
+  readonly packages: readonly string[];
 }

@@ -142,7 +142,7 @@ For the options of a command, run \`muster COMMAND --help\`.`,
     set: 'encrypt and save a secret that the site file marks as "stored", or a registry password; reads it from a prompt or stdin',
     delete: 'delete a stored secret',
     kind: 'type of secret',
-    name: '[<site>/]<login>, as named under "credentials" in the site file; for a registry, [<site>/]<cluster>/<registry>',
+    name: '[<site>/]<login>, as named under "credentials" in the site file; for a registry or a setting, [<site>/]<cluster>/<name>',
   },
   vault: {
     group: 'show or change how stored secrets are protected',

@@ -65,10 +65,11 @@ const phases = {
   },
   prepareHosts: {
     title: 'Prepare hosts',
-    purpose: 'Load kernel modules, set kernel parameters, and add the nodes to /etc/hosts.',
-    undo: "Restores the host's previous kernel settings and /etc/hosts.",
+    purpose:
+      'Install missing packages, disable swap, apply kernel settings, and add the nodes to /etc/hosts.',
+    undo: 'Removes the new packages, and restores swap, the kernel settings and /etc/hosts.',
     skipWarning:
-      'Skip this phase only if the kernel settings and /etc/hosts are already set up on all hosts.',
+      'Skip this phase only if packages, swap, kernel settings and /etc/hosts are already set up on all hosts.',
   },
   installInitialServer: {
     title: 'Install initial server',

@@ -10,6 +10,7 @@ export const secretsText = {
     'credential-password': (login: string) => `Password for ${login}`,
     'credential-sudo': (login: string) => `sudo password for ${login}`,
     'registry-password': (registry: string) => `Password for registry ${registry}`,
+    'setting-secret': (name: string) => `Secret ${name}`,
   },
   stored: 'stored encrypted',
   notStored: 'kept only until Muster exits',

@@ -82,6 +82,7 @@ async function findingsFor(clusterState: ClusterState): Promise<readonly string[
       ...etcdAnswers({ s1: 'up' }),
       namesMissingFromCertificate: () => Promise.reject(new MusterError('host-unreachable', 'No answer.')),
     },
+    readSecrets: async () => new Map(),
     installedSettings: { compare: () => ({ differences: [difference], managed: node }) },
     // The comparison uses nothing else.
   } as unknown as ReadTools;

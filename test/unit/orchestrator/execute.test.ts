@@ -142,6 +142,13 @@ describe('a run', () => {
     expect(statuses(harness.journal.steps(result.run.id))['toy/a2']).toBe('failed');
   });
 
+  it("uses the site file's timeout, also if it was edited after the plan was made", async () => {
+    const phases = [toyPhase(toys, { stuck: new Set(['a2']) })];
+    const { run } = await harness.run({ phases }, { deadlineMs: 80 });
+    harness.desired.cluster.timeouts = { toy: 1.6 / 60 };
+    expect((await harness.resume(run.id, { phases })).error?.message).toContain('took longer than 2 s');
+  });
+
   it('stops immediately when the user cancels', async () => {
     const stop = new AbortController();
     harness.journal.onDidAppend((events) => {

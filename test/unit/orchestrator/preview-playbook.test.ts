@@ -55,9 +55,9 @@ describe('a preview of a playbook', () => {
   it('lists the tasks that would change something, with their diffs', async () => {
     const tools = toolsOf(
       [
-        { task: 'distribution_state : Detect the installed distribution', outcome: 'ok' },
-        { task: 'host_preparation : Keep kernel modules', outcome: 'changed', diff: '+overlay\n\n' },
-        { task: 'node_service : Start', outcome: 'changed' },
+        { task: 'Detect the installed distribution', outcome: 'ok' },
+        { task: 'Keep kernel modules', outcome: 'changed', diff: '+overlay\n\n' },
+        { task: 'Start', outcome: 'changed' },
       ],
       fine,
     );
@@ -72,7 +72,7 @@ describe('a preview of a playbook', () => {
   });
 
   it('reports no changes if check mode finds none', async () => {
-    expect(await check(toolsOf([{ task: 'a : b', outcome: 'ok' }], fine))).toMatchObject([
+    expect(await check(toolsOf([{ task: 'b', outcome: 'ok' }], fine))).toMatchObject([
       { would: 'nothing', diff: null },
     ]);
   });

@@ -1,10 +1,15 @@
 import { describe, expect, it } from 'vitest';
 import { renderSiteFile } from '../../../src/main/site-file/site-file-codec.ts';
+import { referenceTo } from '../../../src/shared/rules/site/secret-references.ts';
 import { changed, descriptionOf, goodText, problemsOf } from './sample-file.ts';
 
 const secret = 'hunter2-correct-horse';
 const keyBlock = `|\n      -----BEGIN OPENSSH PRIVATE KEY-----\n      ${secret}\n      -----END OPENSSH PRIVATE KEY-----`;
 const login = 'key:\n      file: ~/.ssh/id_ed25519';
+
+const withSettings = (...lines: readonly string[]) =>
+  changed('    servers:', [...lines, 'servers:'].map((line) => `    ${line}`).join('\n'));
+const s3 = referenceTo('s3');
 
 describe('a secret in the file', () => {
   it.each([
@@ -42,6 +47,10 @@ describe('a secret in the file', () => {
         `    credential: field\n    registry: { configs: { "r:5000": { password: ${secret} } } }`,
       ),
     ],
+    ['a proxy password', withSettings(`proxy: { url: "http://field:${secret}@proxy:3128" }`)],
+    ['a source that is the secret', withSettings(`secrets: { s3: ${secret} }`)],
+    ['an S3 key', withSettings(`variables: { etcd-s3-secret-key: ${secret} }`)],
+    ['a manifest with a Secret', withSettings(`files: { a.yaml: "{kind: Secret, data: {a: ${secret}}}" }`)],
   ])('refuses %s without quoting it', (_what, text) => {
     const problems = problemsOf(text);
     expect(problems.length).toBeGreaterThan(0);
@@ -51,9 +60,7 @@ describe('a secret in the file', () => {
 
   it('is reported with the valid secret sources', () => {
     const [problem] = problemsOf(changed(login, `password: ${secret}`));
-    expect(problem?.message).toBe(
-      'credentials.field.password is not a valid secret source. It may be the secret itself.',
-    );
+    expect(problem?.message).toBe('credentials.field.password is not valid. It may contain a secret.');
     expect(problem?.fix).toContain('{ env: NAME }');
     expect(problem).toMatchObject({ line: 8, column: 15 });
   });
@@ -68,6 +75,46 @@ describe('a secret in the file', () => {
     ]) {
       expect(JSON.stringify(problemsOf(changed(login, broken)))).not.toContain(secret);
     }
+  });
+});
+
+describe('a reference to a secret', () => {
+  it('survives import and export', () => {
+    const text = withSettings(
+      'variables:',
+      `  etcd-s3-secret-key: ${s3}`,
+      'secrets:',
+      '  s3:',
+      '    env: S3_KEY',
+    );
+    expect(renderSiteFile(descriptionOf(text))).toBe(text);
+  });
+
+  it.each([
+    [
+      'is not defined',
+      `variables: { a: ["b=${referenceTo('other')}"] }`,
+      /a\[0\] refers to the secret "other"/,
+    ],
+    [
+      'is in a setting that the plan needs',
+      `variables: { etcd-snapshot-dir: "${s3}" }`,
+      /cannot refer to a secret/,
+    ],
+    ['is in a path on the laptop', `bundle: "${s3}"`, /cannot refer to a secret/],
+    ['replaces the join token', `variables: { token: "${s3}" }`, /Muster sets it/],
+  ])('is refused if it %s', (_why, line, message) => {
+    expect(problemsOf(withSettings(line, 'secrets: { s3: ask }'))).toMatchObject([
+      { message: expect.stringMatching(message) },
+    ]);
+  });
+
+  it('in the variables of a host must be defined in its cluster', () => {
+    const text = changed(
+      '    address: 10.0.0.2',
+      `    address: 10.0.0.2\n    variables: { vpn-auth: "${s3}" }`,
+    );
+    expect(problemsOf(text)[0]?.message).toContain('not defined under clusters.mill.secrets');
   });
 });
 

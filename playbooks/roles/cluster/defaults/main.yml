@@ -9,5 +9,9 @@ cluster_registries: {}
 cluster_hosts: []
 node_config: {}
 node_files: []
+node_packages: []
+node_programs: {}
+node_kernel_parameters: {}
+node_disable_swap: false
 bundle_dir: /var/lib/muster/bundle
 wait_for_ready: true

@@ -23,10 +23,14 @@ argument_specs:
       node_files:
         type: list
         elements: dict
-        description: Further files of one node, such as an audit policy. They are readable by all users.
+        description: Further files of one node, such as an audit policy.
         options:
           path: {type: path, required: true, description: Absolute path.}
-          content: {type: str, required: true, description: Text.}
+          content: {type: str, description: Text that all users may read. Without it the text is taken from node_secret_files.}
+      node_packages: {type: list, elements: str, description: Packages to install.}
+      node_programs: {type: dict, description: Programs to install if possible; see library/host_packages.py.}
+      node_kernel_parameters: {type: dict, description: Further kernel parameters.}
+      node_disable_swap: {type: bool, description: Whether to disable swap.}
       bundle_dir: {type: path, description: Where the verified artifacts lie on the nodes.}
       bundle_images: {type: list, elements: str, description: Image archives to place by file name. All in bundle_dir if it is not set.}
       wait_for_ready: {type: bool, description: Whether an install waits until its nodes are Ready.}

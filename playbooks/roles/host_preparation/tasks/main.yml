@@ -4,11 +4,23 @@
     record: "{{ host_preparation_directory }}/directories.json"
     paths: "{{ host_preparation_missing_directories }}"
 
+- name: Install missing packages
+  host_packages:
+    record: "{{ host_preparation_directory }}/packages.json"
+    names: "{{ node_packages }}"
+    programs: "{{ node_programs }}"
+  when: node_packages | length > 0 or node_programs | length > 0
+
+- name: Disable swap
+  swap_settings:
+    record: "{{ host_preparation_directory }}/swap.json"
+  when: node_disable_swap
+
 - name: Load kernel modules and set kernel parameters
   kernel_settings:
     record: "{{ host_preparation_directory }}/before.json"
     modules: "{{ host_preparation_modules }}"
-    parameters: "{{ host_preparation_parameters }}"
+    parameters: "{{ host_preparation_parameters | combine(node_kernel_parameters) }}"
     watched: "{{ host_preparation_watched }}"
 
 - name: Load kernel modules at boot
@@ -41,5 +53,5 @@
 - name: Set kernel parameters at boot
   private_file:
     path: /etc/sysctl.d/90-muster.conf
-    content: "{% for name, value in host_preparation_parameters | dictsort %}-{{ name }} = {{ value }}\n{% endfor %}"
+    content: "{% for name, value in host_preparation_parameters | combine(node_kernel_parameters) | dictsort %}-{{ name }} = {{ value }}\n{% endfor %}"
     mode: '0644'

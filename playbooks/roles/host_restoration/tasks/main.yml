@@ -21,6 +21,17 @@
     state: restored
     record: "{{ host_restoration_directory }}/before.json"
 
+- name: Restore swap
+  swap_settings:
+    state: restored
+    record: "{{ host_restoration_directory }}/swap.json"
+
+# This follows the kernel modules, because kmod may be one of the packages.
+- name: Remove the new packages
+  host_packages:
+    state: restored
+    record: "{{ host_restoration_directory }}/packages.json"
+
 - name: Remove new directories that are empty
   missing_directories:
     state: restored

@@ -3,3 +3,10 @@
   host_names:
     kept: "{{ host_restoration_directory }}/hosts.before"
     names: "{{ host_restoration_names }}"
+
+- name: Remove the packages of the last preparation
+  host_packages:
+    state: restored
+    record: "{{ host_restoration_directory }}/packages.json"
+    names: "{{ host_restoration_packages }}"
+  when: host_restoration_packages | length > 0

@@ -23,9 +23,17 @@
     # Without the filter, Ansible would parse a file that contains JSON.
     content: "{{ item.content | string }}"
     mode: '0644'
-  loop: "{{ node_files }}"
+  loop: "{{ node_files | selectattr('content', 'defined') | list }}"
   loop_control:
     label: "{{ item.path }}"
+  notify: Restart the running service
+
+- name: Write the files that contain secrets
+  private_file:
+    path: "{{ item.path }}"
+    content: "{{ node_secret_files[item.path] | string }}"
+  loop: "{{ node_files | rejectattr('content', 'defined') | list }}"
+  no_log: true
   notify: Restart the running service
 
 # If the site file no longer lists registries, Muster's file is removed. A file from another source stays.

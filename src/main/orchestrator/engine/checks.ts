@@ -102,7 +102,10 @@ function explainTimeout(error: unknown, wait: Wait, fix: Fix | string | undefine
   if (!(error instanceof MusterError) || error.code !== 'deadline') return error;
   const message = `${error.message} It was waiting for ${wait.waitingFor}; last status: ${wait.lastReason}`;
   return new MusterError('deadline', message, {
-    fix: fix ?? error.fix ?? 'Fix the problem shown in the last status.',
+    fix:
+      fix ??
+      error.fix ??
+      'Fix the problem shown in the last status. If the hosts are only slow, raise the timeout of the phase under "timeouts" in the site file.',
     detail: error.detail,
     cause: error,
   });

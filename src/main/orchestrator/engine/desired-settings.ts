@@ -1,7 +1,7 @@
 import { stayingNodes } from '../../../shared/model/node.ts';
 import type { Desired } from './phase.ts';
 
-/** Ids, facts and progress are not settings: they change without the user editing anything. */
+/** Ids, facts and progress are not settings: they change without the user editing anything. A timeout may be edited before a resume. */
 const ignoredFields: ReadonlySet<string> = new Set([
   'id',
   'siteId',
@@ -13,6 +13,7 @@ const ignoredFields: ReadonlySet<string> = new Set([
   'installationFinishedAt',
   'installationError',
   'installStage',
+  'timeouts',
 ]);
 
 /** The desired state as a flat map, as it is saved in a plan. It contains no secrets. */

@@ -23,6 +23,7 @@ import {
   repeats,
   rollbackOf,
   type Step,
+  timeoutMsOf,
   toStep,
   worksWithoutHost,
 } from './phase.ts';
@@ -56,8 +57,9 @@ async function executePhase<S extends Step>(
   if (isForward) deps.crash('phase-started', { phaseId: planned.id });
   const what = `${isForward ? 'The phase' : 'Rolling back'} "${planned.title}"`;
   const phaseCtx = direction.phase.kind === 'observe' ? interruptible(ctx) : ctx;
+  const ms = timeoutMsOf(planned.id, tools.desired) ?? planned.deadlineMs;
   try {
-    return await withDeadline(phaseCtx, { ms: planned.deadlineMs, what }, async (limited) => {
+    return await withDeadline(phaseCtx, { ms, what }, async (limited) => {
       let changed = 0;
       let pause: Pause | null = null;
       for (const [index, batch] of batches.entries()) {

@@ -5,7 +5,7 @@ import { PLAN_VERSION, type Plan, type PlannedPhase } from '../../../shared/mode
 import { appVersion } from '../../platform/version.ts';
 import { desiredSettings } from './desired-settings.ts';
 import { limitedBatches } from './limit.ts';
-import { type Desired, type Operation, type Phase, repeats, rollbackOf } from './phase.ts';
+import { type Desired, type Operation, type Phase, repeats, rollbackOf, timeoutMsOf } from './phase.ts';
 
 /** Options that every operation has. They are saved in the plan. */
 export interface RunOptions {
@@ -53,7 +53,9 @@ export function makePlan(request: PlanRequest): Plan {
         skip: options.skip.get(id) ?? null,
         pauseBefore: options.pauseBefore.includes(id),
         deadlineMs:
-          request.deadlineMs ?? (timeout.seconds + (timeout.secondsPerStep ?? 0) * stepCount) * 1000,
+          timeoutMsOf(id, desired) ??
+          request.deadlineMs ??
+          (timeout.seconds + (timeout.secondsPerStep ?? 0) * stepCount) * 1000,
         batches,
       },
     ];

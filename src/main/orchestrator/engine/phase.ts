@@ -12,6 +12,7 @@ import type { StepBefore } from '../../../shared/model/run.ts';
 import type { Site } from '../../../shared/model/site.ts';
 import type { OperationInfo } from '../../../shared/operations/index.ts';
 import type { ActualState } from '../../../shared/rules/converge/actual-state.ts';
+import type { SecretValues } from '../../../shared/rules/site/secret-references.ts';
 import type { CallContext } from '../../platform/call-context.ts';
 import type { BundleLibrary } from '../../ports/bundles.ts';
 import type { ClusterAccess, ClusterNode } from '../../ports/cluster-api.ts';
@@ -133,6 +134,8 @@ export interface ReadTools {
   readonly liveCluster: LiveClusterReader;
   readonly bundles: Pick<BundleLibrary, 'verify' | 'filesFor' | 'findGaps' | 'stagingDirectory'>;
   readonly vault: Pick<SecretVault, 'open' | 'has' | 'protect'>;
+  /** The values of the cluster's `secrets`. @throws the errors of `SecretVault.resolve`. */
+  readonly readSecrets: (ctx: CallContext) => Promise<SecretValues>;
   /** Includes the latest saved facts, unlike `desired.nodes`. */
   readonly nodeById: (id: NodeId) => Node;
   /** From reading the bundle before the run. */
@@ -274,6 +277,12 @@ export interface Operation extends OperationInfo {
   observe?(ctx: CallContext, tools: ReadTools): Promise<Observation | null>;
   /** Called when a run has failed or was cancelled. It may not have the lock, and `ctx` may be aborted. Never throws. */
   afterFailure?(ctx: CallContext, tools: WriteTools, error: MusterError): Promise<void>;
+}
+
+/** The timeout that the site file sets for a phase, or null. It may have been raised since the plan was made. */
+export function timeoutMsOf(phaseId: string, { cluster }: Pick<Desired, 'cluster'>): number | null {
+  const minutes = cluster.timeouts?.[phaseId];
+  return minutes === undefined ? null : minutes * 60_000;
 }
 
 export function worksWithoutHost(phase: Phase): boolean {

@@ -18,6 +18,7 @@ import { planChanges } from '../../../shared/rules/converge/plan-changes.ts';
 import { sysctlFile } from '../../../shared/rules/hosts/playbooks.ts';
 import { hasChangedKey, isUnreachable } from '../../../shared/rules/hosts/unreachable.ts';
 import { replacedCluster } from '../../../shared/rules/preflight/membership.ts';
+import type { SecretValues } from '../../../shared/rules/site/secret-references.ts';
 import { type CallContext, withDeadline } from '../../platform/call-context.ts';
 import { mapLimited } from '../../platform/concurrency.ts';
 import type { ClusterNode } from '../../ports/cluster-api.ts';
@@ -48,6 +49,8 @@ export async function readActualState(
   tools: ReadTools,
   factsOf: (node: Node) => Promise<HostFacts>,
 ): Promise<ActualState> {
+  // A missing secret is one error, and no problem of any host.
+  await tools.readSecrets(ctx);
   const installed = tools.desired.nodes.filter(({ status }) => isOccupied(status));
   const hosts = await mapLimited(installed, PARALLEL_HOSTS, async (node) => ({
     node,
@@ -157,6 +160,24 @@ export async function readSettings(
   node: Node,
   tools: ReadTools,
 ): Promise<Omit<HostState, 'facts'>> {
+  return readAndCompare(ctx, node, tools, await tools.readSecrets(ctx));
+}
+
+/** Like {@link readSettings}, but needs no secrets, so a rollback works without them. */
+export function readService(
+  ctx: CallContext,
+  node: Node,
+  tools: ReadTools,
+): Promise<Omit<HostState, 'facts' | 'differences'>> {
+  return readAndCompare(ctx, node, tools, undefined);
+}
+
+async function readAndCompare(
+  ctx: CallContext,
+  node: Node,
+  tools: ReadTools,
+  secrets: SecretValues | undefined,
+): Promise<Omit<HostState, 'facts'>> {
   const { cluster } = tools.desired;
   const { units, configFile, registriesFile } = traitsOf(cluster.distribution);
   const unit = units[node.role ?? 'agent'];
@@ -194,7 +215,7 @@ export async function readSettings(
     isPrepared: forwarding.trim() === '1',
     hostsFile,
     certificateExpiresAt: expiryOf(certificate),
-    ...tools.installedSettings.compare(configuration.join(''), desiredSettingsOf(node, tools)),
+    ...tools.installedSettings.compare(configuration.join(''), desiredSettingsOf(node, tools, secrets)),
   };
 }
 
@@ -217,7 +238,11 @@ function expiryOf(pem: string): string | null {
   }
 }
 
-export function desiredSettingsOf(node: Node, tools: ReadTools): DesiredSettings {
+export function desiredSettingsOf(
+  node: Node,
+  tools: ReadTools,
+  secrets: SecretValues | undefined,
+): DesiredSettings {
   const { cluster } = tools.desired;
   const nodes = currentNodes(tools);
   const unavailable = new Set(
@@ -232,15 +257,16 @@ export function desiredSettingsOf(node: Node, tools: ReadTools): DesiredSettings
     node,
     nodes,
     unavailable,
-    registryPasswords: knownPasswords(tools),
+    secrets,
+    registryPasswords: secrets === undefined ? {} : knownPasswords(tools, secrets),
     earlier: tools.earlierSettings,
   };
 }
 
 /** A laptop without the vault key cannot compare passwords. It cannot start a run either. */
-function knownPasswords(tools: ReadTools): Readonly<Record<string, string>> {
+function knownPasswords(tools: ReadTools, secrets: SecretValues): Readonly<Record<string, string>> {
   try {
-    return registryPasswords(tools).registryPasswords ?? {};
+    return registryPasswords(tools, secrets);
   } catch (error) {
     if (error instanceof MusterError && error.code === 'secret-sealed') return {};
     throw error;

@@ -5,6 +5,7 @@ import { type Node, stayingNodes } from '../../../shared/model/node.ts';
 import { dataPathsOf, traitsOf } from '../../../shared/rules/cluster/distributions.ts';
 import { clusterDataOf } from '../../../shared/rules/cluster/existing-cluster.ts';
 import type { HostsEntry } from '../../../shared/rules/hosts/hosts-file.ts';
+import { insertSecrets, type SecretValues } from '../../../shared/rules/site/secret-references.ts';
 import type { CallContext } from '../../platform/call-context.ts';
 import { withFields } from '../../platform/call-context.ts';
 import { existsCommand } from '../../ports/commands.ts';
@@ -146,6 +147,7 @@ export interface PlaybookOptions {
   /** The address of the server to join through. */
   readonly joinAddress?: string;
   readonly names?: readonly HostsEntry[];
+  readonly packages?: readonly string[];
 }
 
 /** Each step gets the result of its own node. */
@@ -177,7 +179,7 @@ async function runOnSameArchitecture(
   tools: WriteTools,
   options: ArchitectureOptions,
 ): Promise<ReadonlyMap<StepId, ApplyResult>> {
-  const request = playbookRequest(batch, tools, options);
+  const request = await playbookRequest(ctx, batch, tools, options);
   const names = new Map(request.hosts.map(({ node }) => [node.id, node.hostname]));
   const result = await tools.playbooks.run(ctx, request, (event) => logTask(ctx, names, event));
   return new Map(
@@ -191,12 +193,14 @@ async function runOnSameArchitecture(
 
 export type ArchitectureOptions = PlaybookOptions & { readonly architecture: string };
 
-export function playbookRequest(
+export async function playbookRequest(
+  ctx: CallContext,
   batch: readonly Step[],
   tools: ReadTools,
   options: ArchitectureOptions,
-): PlaybookRequest {
+): Promise<PlaybookRequest> {
   const { desired } = tools;
+  const secrets = options.token === undefined ? undefined : await tools.readSecrets(ctx);
   const nodes = batch.map((step) => tools.nodeById(nodeOf(step).id));
   return {
     playbook: options.playbook,
@@ -212,7 +216,8 @@ export function playbookRequest(
     }),
     ...(options.agentToken !== undefined && { agentToken: options.agentToken }),
     ...(options.names !== undefined && { names: options.names }),
-    ...registryPasswords(tools),
+    ...(options.packages !== undefined && { packages: options.packages }),
+    ...(secrets !== undefined && { secrets, registryPasswords: registryPasswords(tools, secrets) }),
   };
 }
 
@@ -229,15 +234,19 @@ function imageArchives(tools: ReadTools, architecture: string): readonly string[
 }
 
 /** Passwords of private registries, by host. @throws MusterError `secret-sealed`. */
-export function registryPasswords(tools: Pick<ReadTools, 'desired' | 'vault'>): {
-  readonly registryPasswords?: Readonly<Record<string, string>>;
-} {
-  const { id, registry } = tools.desired.cluster;
-  const passwords = Object.keys(registry.configs).flatMap((host): [string, string][] => {
-    const password = tools.vault.open({ kind: 'registry-password', id: `${id}/${host}` });
+export function registryPasswords(
+  { desired, vault }: Pick<ReadTools, 'desired' | 'vault'>,
+  secrets: SecretValues,
+): Readonly<Record<string, string>> {
+  const { id, registry } = desired.cluster;
+  const passwords = Object.entries(registry.configs).flatMap(([host, config]): [string, string][] => {
+    const password =
+      config.password === undefined
+        ? vault.open({ kind: 'registry-password', id: `${id}/${host}` })
+        : insertSecrets(config.password, secrets);
     return password === null ? [] : [[host, password]];
   });
-  return passwords.length === 0 ? {} : { registryPasswords: Object.fromEntries(passwords) };
+  return Object.fromEntries(passwords);
 }
 
 function logTask(ctx: CallContext, names: ReadonlyMap<string, string>, event: TaskEvent): void {

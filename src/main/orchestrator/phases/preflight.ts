@@ -71,6 +71,8 @@ export async function checkHosts(
   ofRun: readonly Finding[] | null = null,
 ): Promise<{ readonly findings: readonly Finding[]; readonly locked: MusterError | null }> {
   const { desired } = tools;
+  // A missing secret must stop the run before it changes a host.
+  await tools.readSecrets(ctx);
   const ignored = new Set(
     desired.nodes.flatMap((node) =>
       isSkipped(desired, node.id) || desiredRoleOf(node) === null ? [node.hostname] : [],

@@ -40,7 +40,8 @@ async function previewSameArchitecture(
   options: PreviewOptions & ArchitectureOptions,
 ): Promise<readonly Preview[]> {
   const changed = new Map<NodeId, TaskEvent[]>();
-  const result = await tools.checkPlaybook(ctx, playbookRequest(batch, tools, options), (event) => {
+  const request = await playbookRequest(ctx, batch, tools, options);
+  const result = await tools.checkPlaybook(ctx, request, (event) => {
     if (event.outcome !== 'changed') return;
     changed.set(event.nodeId, [...(changed.get(event.nodeId) ?? []), event]);
   });
@@ -60,7 +61,7 @@ async function previewSameArchitecture(
 
 function previewFromTasks(events: readonly TaskEvent[]): Omit<Preview, 'nodeId'> {
   if (events.length === 0) return { would: 'nothing', text: 'check mode found no changes', diff: null };
-  return { would: 'change', text: events.map(({ task }) => taskName(task)).join('; '), diff: diffOf(events) };
+  return { would: 'change', text: events.map(({ task }) => task).join('; '), diff: diffOf(events) };
 }
 
 /** Only a failed task makes the result unknown. Other errors, such as an unreachable host, end the dry run. */
@@ -78,12 +79,7 @@ function describeFailure(
 
 function diffOf(events: readonly TaskEvent[]): string | null {
   const diffs = events.flatMap(({ task, diff }) =>
-    diff === undefined ? [] : [`# ${taskName(task)}\n${diff.trimEnd()}\n`],
+    diff === undefined ? [] : [`# ${task}\n${diff.trimEnd()}\n`],
   );
   return diffs.length === 0 ? null : diffs.join('');
-}
-
-/** Ansible puts the role's name before the task's. */
-function taskName(task: string): string {
-  return task.replace(/^\w+ : /, '');
 }

@@ -30,8 +30,20 @@ export async function gatherFacts(ctx: CallContext, remote: Remote, scope?: Fact
   return sudoProblem === undefined ? facts : { ...facts, sudoProblem };
 }
 
-function argumentsOf({ dataDirectory, accounts, kernelParameters, paths }: FactsScope): readonly string[] {
-  return [dataDirectory, accounts.join(' '), kernelParameters.join(' ').replaceAll('.', '/'), ...paths];
+function argumentsOf({
+  dataDirectory,
+  accounts,
+  kernelParameters,
+  packages,
+  paths,
+}: FactsScope): readonly string[] {
+  return [
+    dataDirectory,
+    accounts.join(' '),
+    kernelParameters.join(' ').replaceAll('.', '/'),
+    packages.join(' '),
+    ...paths,
+  ];
 }
 
 interface ProbeResult {

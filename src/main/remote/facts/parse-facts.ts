@@ -56,6 +56,7 @@ export function parseFacts(stdout: string, info: ProbeInfo): HostFacts {
     cpus: Math.trunc(numberOrZero(sections.lines('cpus')[0])),
     memoryBytes: parseMemory(sections, 'MemTotal'),
     swapBytes: parseMemory(sections, 'SwapTotal'),
+    ...parseSwap(sections),
     addresses: parseAddresses(sections),
     routes: parseRoutes(sections),
     macAddresses: parseMacAddresses(sections),
@@ -88,7 +89,19 @@ function parseScope(sections: Sections, paths: readonly string[]): Partial<HostF
     paths: parsePaths(sections, paths),
     missingAccounts: sections.lines('accounts'),
     kernelParameters: Object.fromEntries(parameters.map(([name, value = '']) => [name, value])),
+    readOnlyParameters: sections.lines('read-only').map((line) => line.replaceAll('/', '.')),
+    missingPackages: sections.lines('packages').map((line) => {
+      const [name = '', status] = line.split(' ');
+      return { name, isUnavailable: status === 'unavailable' };
+    }),
   };
+}
+
+function parseSwap(sections: Sections): Pick<HostFacts, 'swap'> {
+  const paths = sections.lines('swap');
+  const usedBytes = parseMemory(sections, 'SwapTotal') - parseMemory(sections, 'SwapFree');
+  const fitsInMemory = usedBytes <= parseMemory(sections, 'MemAvailable');
+  return paths.length === 0 ? {} : { swap: { paths, fitsInMemory } };
 }
 
 /** Three lines: the path, `yes` if Muster created it, and the first file in it. A file name is cut at a line break. */
@@ -149,7 +162,10 @@ export function parseArchitecture(sections: Sections): string {
 }
 
 /** A value of /proc/meminfo in bytes. */
-function parseMemory(sections: Sections, name: 'MemTotal' | 'SwapTotal'): number {
+function parseMemory(
+  sections: Sections,
+  name: 'MemTotal' | 'MemAvailable' | 'SwapTotal' | 'SwapFree',
+): number {
   const line = sections.lines('memory').find((candidate) => candidate.startsWith(`${name}:`));
   return numberOrZero(line?.replace(/\D+/g, '')) * 1024;
 }

@@ -112,17 +112,19 @@ const traceUnits = Object.values(traceOf)
 /**
  * A POSIX sh script that prints a host's facts. Without root it prints fewer, and a missing program leaves its section empty.
  * Each section starts with the line `<marker> <name>`. The marker is random, so content cannot be mistaken for a section.
- * It prefers shell builtins, because starting programs is slow on small hosts. It prints once, because each write becomes an SSH packet.
- * Arguments: the marker, and optionally a scope: the data directory, the accounts and the kernel parameters (each separated by spaces), and the paths.
+ * It prefers shell builtins, because starting programs is slow on small hosts. But dash's `read` gets only the first digit
+ * of a kernel parameter. It prints once, because each write becomes an SSH packet.
+ * Arguments: the marker, and optionally a scope: the data directory, the accounts, kernel parameters and packages (each
+ * separated by spaces), and the paths.
  */
 export const PROBE_SCRIPT = `
 exec 2>/dev/null
 m=$1
 data=
 named=$2
-accounts=$3 parameters=$4
+accounts=$3 parameters=$4 packages=$5
 [ -n "$2" ] && data=$(realpath -m -- "$2")
-if [ $# -gt 4 ]; then shift 4; else set --; fi
+if [ $# -gt 5 ]; then shift 5; else set --; fi
 nl='
 '
 s() { printf '\\n%s %s\\n' "$m" "$1"; }
@@ -144,7 +146,16 @@ s mounts; cat /proc/self/mounts
 s real-paths; real=; [ $# = 0 ] || real=$(timeout 10 realpath -m -- "$@"); echo "$real"
 s existing; [ -z "$real" ] || for x; do [ -e "$x" ] && echo "$x"; done
 s accounts; for x in $accounts; do id -u "$x" >/dev/null && getent group "$x" >/dev/null || echo "$x"; done
-s parameters; for x in $parameters; do read -r v <"/proc/sys/$x" && echo "$x $v"; done
+s parameters; for x in $parameters; do v=$(cat "/proc/sys/$x") && echo "$x $v"; done
+s read-only; for x in $parameters; do [ -w "/proc/sys/$x" ] || echo "$x"; done
+s swap; while read -r x v; do [ "$x" != Filename ] && [ -e "$x" ] && echo "$x"; done </proc/swaps
+s packages
+for x in $packages; do
+  if command -v apt-get >/dev/null; then
+    dpkg-query --show --showformat '\${db:Status-Status}\\n' "$x" | grep -qx installed && continue
+    timeout 30 apt-get install --simulate --no-remove --no-install-recommends "$x" </dev/null | grep -qF "Inst $x " && echo "$x" || echo "$x unavailable"
+  else rpm --query --quiet "$x" || echo "$x"; fi
+done
 set --
 for d in ${mountCandidates}; do [ -d "$d" ] && set -- "$@" "$d"; done
 set -f; IFS=$nl

@@ -73,23 +73,29 @@ function suggestValue(issue: Issue, value: unknown, expected: string): string {
   return near === null ? `Use ${expected}.` : `Use ${near} (${expected}).`;
 }
 
-/** An invalid secret source is probably the secret itself, so the message does not quote it. */
+/** An invalid source of a secret, or reference to one, is probably the secret itself, so the message does not quote it. */
 function inlineSecret(path: Path, expected: string): SiteProblem {
   return {
     path,
-    message: `${formatPath(path)} is not a valid secret source. It may be the secret itself.`,
+    message: `${formatPath(path)} is not valid. It may contain a secret.`,
     fix: `Use ${expected}. If this is a real secret, change it, because the file may have been copied.`,
   };
+}
+
+function isUrlWithAccount(value: unknown): boolean {
+  return typeof value === 'string' && /^\w+:\/\/\S*@/.test(value);
 }
 
 function wrongValue(issue: Issue, path: Path, value: unknown): SiteProblem {
   const expected = issue.code === 'custom' ? String(issue.params?.expected ?? '') : issue.message;
   if (value === undefined) return missing(path, expected);
-  if (mayBeSecret(path)) return inlineSecret(path, expected);
+  if (mayBeSecret(path) || isUrlWithAccount(value)) return inlineSecret(path, expected);
   const bare = namesWithoutColons(path, value);
   if (bare !== null) return bare;
   const why = issue.code === 'custom' ? `: ${issue.message}` : '';
-  const message = `${formatPath(path)} is ${formatValue(value)}${why === '' ? ', which is not valid' : why}.`;
+  // The content of a file is refused because it has a secret.
+  const shown = path[2] === 'files' && why !== '' ? 'not valid' : formatValue(value);
+  const message = `${formatPath(path)} is ${shown}${why === '' ? ', which is not valid' : why}.`;
   return { path, message, fix: suggestValue(issue, value, expected) };
 }
 

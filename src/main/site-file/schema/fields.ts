@@ -8,6 +8,7 @@ import {
   parseTaint,
 } from '../../../shared/rules/hosts/names.ts';
 import { dataDirProblem } from '../../../shared/rules/site/data-dir.ts';
+import { referenceTo } from '../../../shared/rules/site/secret-references.ts';
 
 /**
  * Schemas for single values. The `error` text completes the sentence "Use …". A check can add a clause with details, such as "it
@@ -120,16 +121,30 @@ export const endpointUrl = matching(
 );
 
 export const proxyUrl = matching(
-  'a URL such as http://proxy.site:3128, without a user name or password',
-  /^https?:\/\/[A-Za-z0-9.[\]:_-]{1,255}\/?$/,
+  `a URL such as http://proxy.site:3128 or http://user:${referenceTo('NAME')}@proxy.site:3128, never the password itself`,
+  /^https?:\/\/(?:(?:[\w.%-]+|\$\{secret:[\w.-]+\}):\$\{secret:[\w.-]+\}@)?[A-Za-z0-9.[\]:_-]{1,255}\/?$/,
 );
+
+export const secretReference = matching(
+  `${referenceTo('NAME')}, never the secret itself`,
+  /^\$\{secret:[\w.-]+\}$/,
+);
+
+/** It becomes an argument of the package manager, so it cannot be an option, a path or a pattern. apt reads a final "-" as "remove". */
+export const packageName = matching('a package name such as open-iscsi', /^[A-Za-z0-9][\w.+-]{0,98}[\w+]$/);
+
+const minutesRange = { error: 'a number of minutes from 1 to 1440' };
+export const minutes = z.int(minutesRange).min(1, minutesRange).max(1440, minutesRange);
 
 export const proxyException = matching(
   'a name, a domain such as .site, an address or a CIDR',
   /^[A-Za-z0-9.:/_-]{1,255}$/,
 );
 
-export const fileContent = checked('the text of the file', fileContentProblem);
+export const fileContent = checked(
+  `the text of the file, with ${referenceTo('NAME')} in place of each secret`,
+  fileContentProblem,
+);
 
 export const imageName = matching('an image name', /^[A-Za-z0-9][A-Za-z0-9._/:@-]{0,254}$/);
 

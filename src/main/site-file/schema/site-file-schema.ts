@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { cniSchema, distributionSchema } from '../../../shared/model/cluster.ts';
+import { referenceTo } from '../../../shared/rules/site/secret-references.ts';
 import * as field from './fields.ts';
 
 const secretForms = '"ask", "stored", { env: NAME } or { file: PATH }, never the secret itself';
@@ -97,10 +98,15 @@ const registry = z
           z.string(),
           z.strictObject(
             {
-              username: field.line
+              username: field.line.optional().describe('Registry user name.'),
+              password: field.secretReference
                 .optional()
-                .describe('Registry user name. Muster prompts for the password and stores it encrypted.'),
+                .describe(
+                  'A reference to a secret. Without it, Muster uses the password that you have stored.',
+                ),
               caFile: field.nodePath.optional().describe('Path of the CA certificate on the nodes.'),
+              certFile: field.nodePath.optional().describe('Path of the client certificate on the nodes.'),
+              keyFile: field.nodePath.optional().describe('Path of the client key on the nodes.'),
               insecureSkipVerify: field.flag.optional(),
             },
             { error: 'a map of settings' },
@@ -182,6 +188,21 @@ const cluster = z
         )
         .optional()
         .describe('Web proxy for RKE2 or K3s and its image pulls.'),
+      secrets: z
+        .record(z.string(), secretSource, { error: 'a map of names to sources' })
+        .optional()
+        .describe(
+          `Sources of secrets, by name. Refer to one as ${referenceTo('NAME')} in variables, files, proxy.url or a registry password.`,
+        ),
+      packages: z
+        .array(field.packageName, { error: 'a list of package names' })
+        .optional()
+        .describe("Packages to install on every node that lacks them, from the host's own repositories."),
+      keepSwap: field.flag.optional().describe('Leave swap on. By default, Muster disables it on new nodes.'),
+      timeouts: z
+        .record(z.string(), field.minutes, { error: 'a map of phases to minutes' })
+        .optional()
+        .describe('Timeouts in minutes, by phase, such as join-agents: 5.'),
       agentBatchSize: field.batchSize
         .optional()
         .describe('Number of agents that are changed in parallel after the canary has succeeded.'),

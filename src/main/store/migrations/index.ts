@@ -10,6 +10,7 @@ import { siteRevision } from './0008-site-revision.ts';
 import { reassignments } from './0009-reassignments.ts';
 import { networkMatrix } from './0010-network-matrix.ts';
 import { clusterFiles } from './0011-cluster-files.ts';
+import { clusterSettings } from './0012-cluster-settings.ts';
 
 export const migrations: readonly Migration[] = [
   initial,
@@ -23,4 +24,5 @@ export const migrations: readonly Migration[] = [
   reassignments,
   networkMatrix,
   clusterFiles,
+  clusterSettings,
 ];

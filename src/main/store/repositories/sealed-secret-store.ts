@@ -63,7 +63,7 @@ export function createSealedSecretStore(db: MusterDatabase): SealedSecretStore {
 }
 
 function ownerName(db: MusterDatabase, { kind, id }: SecretName): string | null {
-  if (kind === 'registry-password') return null;
+  if (kind === 'registry-password' || kind === 'setting-secret') return id.slice(id.indexOf('/') + 1);
   const table = kind.startsWith('cluster-') ? clusters : credentials;
   return db.orm.select({ name: table.name }).from(table).where(eq(table.id, id)).get()?.name ?? null;
 }

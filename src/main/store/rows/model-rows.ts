@@ -35,12 +35,14 @@ export const credentialReader = rowReader({
   absentWhenNull: ['sudoPassword'],
 });
 
+const optionalClusterColumns = ['files', 'proxy', 'secrets', 'packages', 'keepSwap', 'timeouts'] as const;
+
 export const clusterReader = rowReader({
   table: clusters,
   schema: clusterSchema,
   key: ['id'],
-  json: ['tlsSans', 'registry', 'imageOverrides', 'variables', 'bundleChecksums', 'files', 'proxy'],
-  absentWhenNull: ['files', 'proxy'],
+  json: ['tlsSans', 'registry', 'imageOverrides', 'variables', 'bundleChecksums', ...optionalClusterColumns],
+  absentWhenNull: optionalClusterColumns,
 });
 
 export const nodeReader = rowReader({
@@ -137,18 +139,22 @@ export function credentialRow(credential: Credential, position: number): typeof 
 }
 
 export function clusterRow(cluster: Cluster, position: number): typeof clusters.$inferInsert {
-  const { tlsSans, registry, imageOverrides, variables, bundleChecksums, files, proxy, ...columns } =
-    clusterSchema.parse(cluster);
+  const row = clusterSchema.parse(cluster);
+  const optional = (value: unknown) => (value === undefined ? null : JSON.stringify(value));
   return {
-    ...columns,
+    ...row,
     position,
-    tlsSans: JSON.stringify(tlsSans),
-    registry: JSON.stringify(registry),
-    imageOverrides: JSON.stringify(imageOverrides),
-    files: files === undefined ? null : JSON.stringify(files),
-    proxy: proxy === undefined ? null : JSON.stringify(proxy),
-    variables: JSON.stringify(variables),
-    bundleChecksums: JSON.stringify(bundleChecksums),
+    tlsSans: JSON.stringify(row.tlsSans),
+    registry: JSON.stringify(row.registry),
+    imageOverrides: JSON.stringify(row.imageOverrides),
+    variables: JSON.stringify(row.variables),
+    bundleChecksums: JSON.stringify(row.bundleChecksums),
+    files: optional(row.files),
+    proxy: optional(row.proxy),
+    secrets: optional(row.secrets),
+    packages: optional(row.packages),
+    keepSwap: optional(row.keepSwap),
+    timeouts: optional(row.timeouts),
   };
 }
 

@@ -18,6 +18,7 @@ import type { ClusterLock } from '../../ports/cluster-lock.ts';
 import type { DesiredReading } from '../clusters/desired.ts';
 import type { AppDeps } from '../deps.ts';
 import { saveSnapshotFile, snapshotPath } from '../run-files/snapshot-file.ts';
+import { createSecretsReader } from '../secrets/cluster-secrets.ts';
 import { cleanupsOf } from './cleanups.ts';
 import { reportExists, writeRunReport } from './reports.ts';
 import { createRunLog, loggedProgress } from './run-log.ts';
@@ -114,6 +115,7 @@ export function toolsFor(
     bundles: deps.bundles,
     playbooks: deps.playbooks,
     vault: deps.vault,
+    readSecrets: createSecretsReader(deps, reading.desired.cluster),
     stores,
     nodeById: (id) => requireNode(deps, id),
     saveFacts: (id, facts) => stores.nodes.setFacts(id, facts),
@@ -180,6 +182,7 @@ export function previewTools(
       has: (name) => vault.has(name),
       protect: (value) => vault.protect(value),
     },
+    readSecrets: createSecretsReader(deps, desired.cluster),
     clusterAccess,
     liveCluster: createLiveCluster({ desired, clusterAccess, nodeById }),
     nodeById,

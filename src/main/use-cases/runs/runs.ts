@@ -142,6 +142,7 @@ export async function planRun(
   const operation = operations[request.operation];
   const returning = operation.deletesCluster ? await nodesToClean(ctx, deps, request.clusterId) : [];
   const read = await readDesired(ctx, deps, request.clusterId, { withoutBundle: true, returning });
+  checkTimeouts(read.desired);
   const limit = request.limit && resolveLimit(operation, read.desired, request.limit);
   const desired = await withoutHosts(ctx, deps, read.desired, {
     names: request.without ?? [],
@@ -178,6 +179,20 @@ export async function planRun(
     options: request.options ?? defaultRunOptions,
   });
   return { ...reading, plan, operation, returning };
+}
+
+/** @throws MusterError `bad-input` for a timeout of a phase that no operation has. */
+function checkTimeouts({ cluster }: Desired): void {
+  const ids = new Set(Object.values(operations).flatMap(({ phases }) => phases.map(({ id }) => id)));
+  const unknown = Object.keys(cluster.timeouts ?? {}).find((id) => !ids.has(id));
+  if (unknown === undefined) return;
+  throw new MusterError(
+    'bad-input',
+    `clusters.${cluster.name}.timeouts has "${unknown}", which is not a phase.`,
+    {
+      fix: `Use one of: ${[...ids].join(', ')}.`,
+    },
+  );
 }
 
 /** Makes a plan for the user to confirm. */

@@ -7,32 +7,45 @@ import type { CallContext } from '../../platform/call-context.ts';
 import type { SecretName } from '../../ports/secrets.ts';
 import { addAuditEntry } from '../audit.ts';
 import type { AppDeps } from '../deps.ts';
-import { pathsOfSite, withResolvedPaths } from '../sites/site-paths.ts';
+import { pathsOfSite, withResolvedPath, withResolvedPaths } from '../sites/site-paths.ts';
+import { clusterSecrets } from './cluster-secrets.ts';
 
 type SecretDeps = Pick<AppDeps, 'stores' | 'vault' | 'clock'>;
 
 /** The secrets that the user must enter for a site, including those already entered. Never returns a value. */
 export function requiredSecrets({ stores, vault }: SecretDeps, siteId: SiteId): readonly RequiredSecret[] {
-  const ofCredentials = stores.credentials.ofSite(siteId).flatMap((credential) =>
-    sourcesOf(credential).flatMap(({ kind, source }): RequiredSecret[] => {
-      if (source.from !== 'stored' && source.from !== 'ask') return [];
-      const name = { kind, id: credential.id } as const;
-      const isStored = source.from === 'stored';
-      const isGiven = isStored ? vault.has(name) : vault.isAnswered(name);
-      return [{ ...name, of: credential.name, isStored, isGiven }];
-    }),
-  );
-  const ofRegistries = stores.clusters
+  const required = (
+    name: Pick<RequiredSecret, 'kind' | 'id'>,
+    of: string,
+    { from }: SecretSource,
+  ): RequiredSecret[] => {
+    if (from !== 'stored' && from !== 'ask') return [];
+    const isStored = from === 'stored';
+    return [{ ...name, of, isStored, isGiven: isStored ? vault.has(name) : vault.isAnswered(name) }];
+  };
+  const ofCredentials = stores.credentials
+    .ofSite(siteId)
+    .flatMap((credential) =>
+      sourcesOf(credential).flatMap(({ kind, source }) =>
+        required({ kind, id: credential.id }, credential.name, source),
+      ),
+    );
+  const ofClusters = stores.clusters
     .list()
     .filter((cluster) => cluster.siteId === siteId)
-    .flatMap((cluster) =>
-      Object.entries(cluster.registry.configs).flatMap(([registry, { username }]): RequiredSecret[] => {
-        if (username === undefined) return [];
-        const name = { kind: 'registry-password', id: `${cluster.id}/${registry}` } as const;
-        return [{ ...name, of: registry, isStored: true, isGiven: vault.has(name) }];
-      }),
-    );
-  return [...ofCredentials, ...ofRegistries];
+    .flatMap((cluster) => [
+      ...Object.entries(cluster.registry.configs)
+        .filter(([, { username, password }]) => username !== undefined && password === undefined)
+        .flatMap(([registry]) =>
+          required({ kind: 'registry-password', id: `${cluster.id}/${registry}` }, registry, {
+            from: 'stored',
+          }),
+        ),
+      ...clusterSecrets(cluster).flatMap(({ name, source, vaultName }) =>
+        required(vaultName, `${cluster.name}/${name}`, source),
+      ),
+    ]);
+  return [...ofCredentials, ...ofClusters];
 }
 
 /**
@@ -68,18 +81,16 @@ export async function protectSiteSecrets(
   siteId: SiteId,
 ): Promise<void> {
   await vault.requireKey(ctx);
-  const stored = stores.clusters
-    .list()
-    .filter((cluster) => cluster.siteId === siteId)
-    .flatMap(({ id, registry }): SecretName[] => [
-      { kind: 'cluster-token', id },
-      { kind: 'cluster-kubeconfig', id },
-      { kind: 'cluster-snapshot-key', id },
-      ...Object.keys(registry.configs).map((host) => ({
-        kind: 'registry-password' as const,
-        id: `${id}/${host}`,
-      })),
-    ]);
+  const clusters = stores.clusters.list().filter((cluster) => cluster.siteId === siteId);
+  const stored = clusters.flatMap(({ id, registry }): SecretName[] => [
+    { kind: 'cluster-token', id },
+    { kind: 'cluster-kubeconfig', id },
+    { kind: 'cluster-snapshot-key', id },
+    ...Object.keys(registry.configs).map((host) => ({
+      kind: 'registry-password' as const,
+      id: `${id}/${host}`,
+    })),
+  ]);
   const paths = pathsOfSite({ stores }, siteId);
   // A secret that is missing fails later, with its own message, if it is needed.
   await Promise.allSettled([
@@ -88,6 +99,10 @@ export async function protectSiteSecrets(
       // The agent token is derived from the server token's password, and is not stored.
       if (name.kind === 'cluster-token') vault.protect(agentTokenOf(value.replace(/^K10.*:/, '')));
     }),
+    ...clusters
+      .flatMap(clusterSecrets)
+      .filter(({ source }) => source.from !== 'ask')
+      .map(async ({ source, vaultName }) => vault.resolve(ctx, withResolvedPath(source, paths), vaultName)),
     ...stores.credentials.ofSite(siteId).map(async (credential) =>
       Promise.allSettled(
         sourcesOf(withResolvedPaths(credential, paths))
@@ -98,7 +113,7 @@ export async function protectSiteSecrets(
   ]);
 }
 
-type CredentialSecretKind = Exclude<GivenSecret['kind'], 'registry-password'>;
+type CredentialSecretKind = Exclude<GivenSecret['kind'], 'registry-password' | 'setting-secret'>;
 
 function sourcesOf({
   auth,

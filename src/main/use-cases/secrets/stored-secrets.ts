@@ -4,8 +4,9 @@ import type { SecretName } from '../../ports/secrets.ts';
 import { addAuditEntry } from '../audit.ts';
 import type { AppDeps } from '../deps.ts';
 import { clusterNamed, findNamed } from '../sites/sites.ts';
+import { clusterSecrets } from './cluster-secrets.ts';
 
-export const storedSecretKinds = ['key', 'passphrase', 'password', 'sudo', 'registry'] as const;
+export const storedSecretKinds = ['key', 'passphrase', 'password', 'sudo', 'registry', 'setting'] as const;
 export type StoredSecretKind = (typeof storedSecretKinds)[number];
 
 const credentialKinds = {
@@ -17,7 +18,7 @@ const credentialKinds = {
 
 export interface StoredSecret {
   readonly kind: StoredSecretKind;
-  /** `[<site>/]<credential>`. For a registry: `[<site>/]<cluster>/<registry>`, or only the registry if there is one cluster. */
+  /** `[<site>/]<credential>`. For a registry or a setting: `[<site>/]<cluster>/<name>`, or only the name if there is one cluster. */
   readonly of: string;
 }
 
@@ -48,6 +49,7 @@ function subjectOf({ kind, of }: StoredSecret): string {
 }
 
 function nameOf(deps: SecretDeps, { kind, of }: StoredSecret): SecretName {
+  if (kind === 'setting') return settingSecret(deps, of);
   return kind === 'registry' ? registryPassword(deps, of) : credentialSecret(deps, kind, of);
 }
 
@@ -74,4 +76,19 @@ function registryPassword(deps: SecretDeps, of: string): SecretName {
   throw new MusterError('not-found', `Cluster ${cluster.name} has no registry "${registry}".`, {
     fix: `Name a registry from registry.configs in the site file: ${known.join(', ') || 'there are none'}.`,
   });
+}
+
+function settingSecret(deps: SecretDeps, of: string): SecretName {
+  const slash = of.lastIndexOf('/');
+  const cluster = clusterNamed(deps, slash < 0 ? null : of.slice(0, slash));
+  const stored = clusterSecrets(cluster).filter(({ source }) => source.from === 'stored');
+  const found = stored.find(({ name }) => name === of.slice(slash + 1));
+  if (found !== undefined) return found.vaultName;
+  throw new MusterError(
+    'not-found',
+    `Cluster ${cluster.name} has no stored secret "${of.slice(slash + 1)}".`,
+    {
+      fix: `Name an entry under "secrets" whose source is "stored": ${stored.map(({ name }) => name).join(', ') || 'there are none'}.`,
+    },
+  );
 }

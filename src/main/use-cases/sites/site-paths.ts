@@ -80,9 +80,13 @@ export function realPath(path: string): string | null {
   }
 }
 
+/** @throws MusterError `bad-input` if the file is a link that the site file does not show. */
+export function withResolvedPath(source: SecretSource, resolve: ResolvePath): SecretSource {
+  return source.from === 'file' ? { ...source, path: secretPath(source.path, resolve) } : source;
+}
+
 export function withResolvedPaths(credential: Credential, resolve: ResolvePath): Credential {
-  const source = (from: SecretSource): SecretSource =>
-    from.from === 'file' ? { ...from, path: secretPath(from.path, resolve) } : from;
+  const source = (from: SecretSource) => withResolvedPath(from, resolve);
   return {
     ...credential,
     auth: resolvedAuth(credential.auth, source),

@@ -77,12 +77,12 @@ function SecretField({
         </span>
       </div>
       <div className="row">
-        {kind === 'credential-key' ? (
+        {kind === 'credential-key' || kind === 'setting-secret' ? (
           <textarea
             {...field}
             className="mono masked"
             rows={3}
-            placeholder={labels.keyHint}
+            placeholder={kind === 'credential-key' ? labels.keyHint : ''}
             onChange={(event) => setTyped(event.target.value)}
           />
         ) : (

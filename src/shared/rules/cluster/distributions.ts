@@ -204,3 +204,49 @@ export function imageKey(distribution: Distribution, name: string): string | nul
   const key = `${name.replaceAll('_', '-').replace(/-image$/, '')}-image`;
   return replaceableImages[distribution].includes(key) ? key : null;
 }
+
+/**
+ * Configuration keys that agents support as well as servers (RKE2 docs, "Linux agent configuration reference"; K3s docs, "k3s
+ * agent"). An agent would log a warning for any other key at each start.
+ */
+const agentKeys: ReadonlySet<string> = new Set([
+  'bind-address',
+  'container-runtime-endpoint',
+  'containerd-arg',
+  'debug',
+  'default-runtime',
+  'disable-apiserver-lb',
+  'disable-default-registry-endpoint',
+  'docker',
+  'enable-pprof',
+  'flannel-conf',
+  'flannel-cni-conf',
+  'flannel-iface',
+  'image-credential-provider-bin-dir',
+  'image-credential-provider-config',
+  'image-service-endpoint',
+  'kube-proxy-arg',
+  'kube-proxy-image',
+  'kubelet-arg',
+  'kubelet-path',
+  'lb-server-port',
+  'log',
+  'node-external-dns',
+  'node-internal-dns',
+  'nonroot-devices',
+  'pause-image',
+  'prefer-bundled-bin',
+  'profile',
+  'protect-kernel-defaults',
+  'resolv-conf',
+  'rootless',
+  'runtime-image',
+  'selinux',
+  'snapshotter',
+  'v',
+  'vmodule',
+]);
+
+export function isAgentKey(key: string): boolean {
+  return agentKeys.has(key.replace(/\+$/, ''));
+}

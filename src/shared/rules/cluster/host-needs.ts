@@ -95,14 +95,17 @@ const serverFiles =
 
 /** The service does not start without these, or cannot pull images. */
 export function requiredFiles(cluster: Cluster, node: NodeSettings): readonly FileNeed[] {
-  const ofRegistries = Object.entries(cluster.registry.configs).flatMap(([host, { caFile }]) =>
-    caFile === undefined ? [] : [{ path: caFile, setting: `caFile of ${host}` }],
+  const ofRegistries = Object.entries(cluster.registry.configs).flatMap(([host, config]) =>
+    (['caFile', 'certFile', 'keyFile'] as const).flatMap((key) => {
+      const path = config[key];
+      return path === undefined ? [] : [{ path, setting: `${key} of ${host}` }];
+    }),
   );
   const ofVariables = settingsOf(cluster, node)
     .filter(([setting]) => nodeFiles.test(setting) || (isServer(node) && serverFiles.test(setting)))
     .map(([setting, path]) => ({ path, setting }));
   const byPath = new Map([...ofRegistries, ...ofVariables].map((file) => [file.path, file]));
-  for (const { path } of managedFiles(cluster, { role: isServer(node) ? 'server' : 'agent' }))
+  for (const { path } of managedFiles(cluster, { role: isServer(node) ? 'server' : 'agent', variables: {} }))
     byPath.delete(path);
   return [...byPath.values()].filter(({ path }) => isPlainPath(path));
 }
@@ -137,7 +140,9 @@ export function requiredKernelParameters(
 export function writtenFiles(cluster: Cluster): readonly string[] {
   const { mirrors, configs } = cluster.registry;
   const hasRegistries = Object.keys({ ...mirrors, ...configs }).length > 0;
-  const files = managedFiles(cluster, { role: 'agent' }).filter(({ setting }) => setting !== 'proxy');
+  const files = managedFiles(cluster, { role: 'agent', variables: {} }).filter(({ setting }) =>
+    setting.startsWith('files.'),
+  );
   return [
     ...(hasRegistries ? [traitsOf(cluster.distribution).registriesFile] : []),
     ...files.map(({ path }) => path),
@@ -157,5 +162,6 @@ export function factsScopeOf(cluster: Cluster, node: NodeSettings): FactsScope {
     ],
     accounts: requiredAccounts(cluster, node),
     kernelParameters: Object.keys(requiredKernelParameters(cluster, node)),
+    packages: cluster.packages ?? [],
   };
 }

@@ -1,19 +1,36 @@
 import type { Cluster, Distribution, ProxySettings } from '../../model/cluster.ts';
 import type { Node } from '../../model/node.ts';
 import { contains, parseAddress, parseNetwork } from '../hosts/addresses.ts';
-import { traitsOf } from './distributions.ts';
+import {
+  hasReference,
+  insertSecrets,
+  type SecretEncoding,
+  type SecretValues,
+} from '../site/secret-references.ts';
+import { isAgentKey, traitsOf } from './distributions.ts';
 
-/** A file that Muster writes to a node besides `config.yaml` and `registries.yaml`. It never contains a secret. */
+/** A file that Muster writes to a node besides `config.yaml` and `registries.yaml`. */
 export interface ManagedFile {
   readonly path: string;
+  /** With references instead of secrets. */
   readonly content: string;
   /** As the site file names it. */
   readonly setting: string;
+  readonly encoding?: SecretEncoding;
 }
 
-/** Public, because systemd complains about a drop-in that is not. */
-export const MANAGED_FILE_MODE = 0o644;
+/** The file as it is on the node. Only root can read one with a secret. Others are public, because systemd complains about a drop-in that is not. */
+export function renderFile(
+  { content, encoding }: ManagedFile,
+  secrets: SecretValues,
+): { readonly content: string; readonly mode: number } {
+  return { content: insertSecrets(content, secrets, encoding), mode: hasReference(content) ? 0o600 : 0o644 };
+}
 
+/** Has the variables that refer to secrets. Muster compares only its checksum, so not even an old secret can appear in a diff. */
+export const SECRETS_DROP_IN = '90-muster-secrets.yaml';
+
+const HEADER = '# Written by Muster. Changes made here are overwritten.\n';
 const MANIFESTS = 'manifests/';
 const LIST = 'muster-files';
 const PROXY_DROP_IN = '90-muster-proxy.conf';
@@ -35,13 +52,14 @@ export function fileNameProblem(name: string): string | null {
 
 /** Why a file cannot have this content (as a clause), or null. */
 export function fileContentProblem(content: string): string | null {
-  // A reference to a Secret has no data.
-  const isSecret = (document: string) =>
-    /\bkind["']? ?: {0,9}["']?Secret\b/.test(document) && /\b(?:data|stringData)["']? ?:/.test(document);
-  const hasKey = /PRIVATE KEY-----|client-key-data|\bEncryptionConfiguration\b/.test(content);
-  return hasKey || content.split(/^---/m).some(isSecret)
-    ? 'it contains a private key or a Secret, and a site file must not contain secrets'
-    : null;
+  const needsReference = (document: string) =>
+    /client-key-data|\bEncryptionConfiguration\b/.test(document) ||
+    // A reference to a Secret has no data.
+    (/\bkind["']? ?: {0,9}["']?Secret\b/.test(document) && /\b(?:data|stringData)["']? ?:/.test(document));
+  const hasSecret = content
+    .split(/^---/m)
+    .some((document) => needsReference(document) && !hasReference(document));
+  return hasSecret || content.includes('PRIVATE KEY-----') ? 'it contains a private key or a Secret' : null;
 }
 
 /** Lists the files from `files` on a node, one path per line, so that one is deleted when the site file no longer has it. */
@@ -53,13 +71,29 @@ export function proxyPath({ distribution }: Cluster, { role }: Pick<Node, 'role'
   return `/etc/systemd/system/${traitsOf(distribution).units[role ?? 'agent']}.service.d/${PROXY_DROP_IN}`;
 }
 
+function proxyEnvironmentPath({ distribution }: Cluster): string {
+  return `${traitsOf(distribution).configDirectory}/muster-proxy.env`;
+}
+
+function secretsPath({ distribution }: Cluster): string {
+  return `${traitsOf(distribution).configFile}.d/${SECRETS_DROP_IN}`;
+}
+
+const SECRET_VARIABLES = 'variables with secrets';
+
+/** Whether a setting is one of those that {@link managedFiles} returns. */
+export function isFileSetting(setting: string): boolean {
+  return setting === 'proxy' || setting === SECRET_VARIABLES || setting.startsWith('files.');
+}
+
 function manifestsDirectory({ dataDir }: Cluster): string {
   return `${dataDir}/server/${MANIFESTS}`;
 }
 
 /** The setting that a path on a node comes from. Null for any path that Muster would never write, and so must never delete. */
 export function settingOfPath(path: string, cluster: Cluster, node: Pick<Node, 'role'>): string | null {
-  if (path === proxyPath(cluster, node)) return 'proxy';
+  if (path === proxyPath(cluster, node) || path === proxyEnvironmentPath(cluster)) return 'proxy';
+  if (path === secretsPath(cluster)) return SECRET_VARIABLES;
   const roots = [
     [manifestsDirectory(cluster), MANIFESTS],
     [`${traitsOf(cluster.distribution).configDirectory}/`, ''],
@@ -72,7 +106,7 @@ export function settingOfPath(path: string, cluster: Cluster, node: Pick<Node, '
 /** The files of one node, without their list. Manifests go to servers only. */
 export function managedFiles(
   cluster: Cluster,
-  node: Pick<Node, 'role'>,
+  node: Pick<Node, 'role' | 'variables'>,
   nodes: readonly Node[] = [],
 ): readonly ManagedFile[] {
   const { configDirectory } = traitsOf(cluster.distribution);
@@ -82,9 +116,55 @@ export function managedFiles(
     const path = `${manifestsDirectory(cluster)}${name.slice(MANIFESTS.length)}`;
     return node.role === 'server' ? [{ path, content, setting }] : [];
   });
-  if (cluster.proxy === undefined) return files;
-  const content = proxyDropIn(cluster.proxy, cluster, nodes);
-  return [...files, { path: proxyPath(cluster, node), content, setting: 'proxy' }];
+  return [...files, ...secretsDropIn(cluster, node), ...proxyFiles(cluster, node, nodes)];
+}
+
+/** A drop-in replaces the whole list, so `KEY+` must move there with `KEY`. */
+export function secretVariables(cluster: Cluster, node: Pick<Node, 'role' | 'variables'>): Node['variables'] {
+  const ofCluster = Object.entries(cluster.variables).filter(
+    ([key]) => node.role === 'server' || isAgentKey(key),
+  );
+  const all = { ...Object.fromEntries(ofCluster), ...node.variables };
+  return Object.fromEntries(
+    Object.entries(all).filter(([key, value]) => hasReference([value, all[key.replace(/\+$/, '')]])),
+  );
+}
+
+function secretsDropIn(cluster: Cluster, node: Pick<Node, 'role' | 'variables'>): readonly ManagedFile[] {
+  const variables = secretVariables(cluster, node);
+  const lines = Object.keys(variables)
+    .toSorted()
+    .map((key) => `${key}: ${JSON.stringify(variables[key])}\n`);
+  if (lines.length === 0) return [];
+  return [
+    {
+      path: secretsPath(cluster),
+      content: HEADER + lines.join(''),
+      setting: SECRET_VARIABLES,
+      encoding: 'json',
+    },
+  ];
+}
+
+/** Any user can read the `Environment=` lines of a unit with systemctl, so a password goes to an environment file. */
+function proxyFiles(
+  cluster: Cluster,
+  node: Pick<Node, 'role'>,
+  nodes: readonly Node[],
+): readonly ManagedFile[] {
+  if (cluster.proxy === undefined) return [];
+  const variables = proxyVariables(cluster.proxy, cluster, nodes);
+  const dropIn = (lines: readonly string[]): ManagedFile => ({
+    path: proxyPath(cluster, node),
+    content: `${HEADER}[Service]\n${lines.join('')}`,
+    setting: 'proxy',
+  });
+  if (!hasReference(variables)) return [dropIn(variables.map((line) => `Environment=${line}`))];
+  const path = proxyEnvironmentPath(cluster);
+  return [
+    { path, content: HEADER + variables.join(''), setting: 'proxy', encoding: 'url' },
+    dropIn([`EnvironmentFile=${path}\n`]),
+  ];
 }
 
 export function fileList(paths: readonly string[]): string {
@@ -98,7 +178,11 @@ export function fileList(paths: readonly string[]): string {
 const privateNetworks = ['127.0.0.0/8', '10.0.0.0/8', '172.16.0.0/12', '192.168.0.0/16', 'fc00::/7'];
 
 /** Traffic inside the cluster never goes through the proxy. */
-function proxyDropIn({ url, noProxy }: ProxySettings, cluster: Cluster, nodes: readonly Node[]): string {
+function proxyVariables(
+  { url, noProxy }: ProxySettings,
+  cluster: Cluster,
+  nodes: readonly Node[],
+): readonly string[] {
   const networks = privateNetworks.flatMap((text) => parseNetwork(text) ?? []);
   const isPrivate = (text: string) => {
     const address = parseAddress(text);
@@ -116,6 +200,5 @@ function proxyDropIn({ url, noProxy }: ProxySettings, cluster: Cluster, nodes: r
     ...noProxy,
   ]);
   const variables = { HTTP_PROXY: url, HTTPS_PROXY: url, NO_PROXY: [...exceptions].join(',') };
-  const lines = Object.entries(variables).map(([name, value]) => `Environment=${name}=${value}\n`);
-  return `# Written by Muster. Changes made here are overwritten.\n[Service]\n${lines.join('')}`;
+  return Object.entries(variables).map(([name, value]) => `${name}=${value}\n`);
 }

@@ -3,6 +3,7 @@ import type { Cluster } from '../../model/cluster.ts';
 import { desiredRoleOf, type Node, type NodeRole, stayingNodes } from '../../model/node.ts';
 import { traitsOf } from '../cluster/distributions.ts';
 import { clusterDataOf } from '../cluster/existing-cluster.ts';
+import { describeFixes, hostFixes } from '../cluster/host-fixes.ts';
 import {
   customLabels,
   describePatch,
@@ -118,7 +119,7 @@ function changesOf(node: Node, input: ConvergeInput): readonly NodeChange[] {
   }
   const problem = healthProblem(node, { host, api }, input.actual);
   return [
-    ...(problem === null ? prepare(node, host, input.nodes) : [change('repair', node, role, [problem])]),
+    ...(problem === null ? prepare(node, host, input) : [change('repair', node, role, [problem])]),
     ...(api === null ? [] : relabel(node, host, api)),
     ...restart(node, { ...state, host, isHealthy: problem === null }, input),
   ];
@@ -181,11 +182,12 @@ function isNotReady({ role }: Node, api: ApiState | null): boolean {
   return api?.ready === 'False' || (api?.ready === 'Unknown' && role === 'server');
 }
 
-function prepare(node: Node, host: HostState, nodes: readonly Node[]): readonly NodeChange[] {
+function prepare(node: Node, host: HostState, { cluster, nodes }: ConvergeInput): readonly NodeChange[] {
   const problem = host.isPrepared
     ? hostsFileProblem(host.hostsFile, stayingNodes(nodes), leavingNames(nodes))
     : 'its kernel settings are missing';
-  return problem === null ? [] : [change('prepare', node, node.role ?? 'agent', [problem])];
+  const details = [problem ?? [], describeFixes(hostFixes(cluster, node, host.facts))].flat();
+  return details.length === 0 ? [] : [change('prepare', node, node.role ?? 'agent', details)];
 }
 
 /** Names of the nodes that leave the cluster for good. */

@@ -12,7 +12,7 @@ import {
   plainNameProblem,
 } from '../hosts/names.ts';
 import { dataDirProblem } from '../site/data-dir.ts';
-import { variableKeyProblem } from '../site/protected-variables.ts';
+import { isSecretName, variableKeyProblem } from '../site/protected-variables.ts';
 import { maskSetting } from '../text/mask-settings.ts';
 import {
   entriesOf,
@@ -165,7 +165,8 @@ function safeVariables(config: Config, reader: VariableReader): Node['variables'
   const safe = [...config].filter(([key, value]) => {
     const json = JSON.stringify(value);
     const hasSecret = JSON.stringify(maskSetting(key, value)) !== json;
-    const isSafe = variableKeyProblem(key) === null && !hasSecret && !json.includes(UNRESOLVED);
+    const isSafe =
+      variableKeyProblem(key) === null && !isSecretName(key) && !hasSecret && !json.includes(UNRESOLVED);
     if (!isSafe) reader.reject(key);
     return isSafe;
   });

@@ -1,5 +1,15 @@
-import { requiredFiles, requiredKernelParameters, writtenFiles } from '../cluster/host-needs.ts';
-import { block, clusterSubject, hostRule, isJoining, isOwnInstall, type Rule, warn } from './rule.ts';
+import { hostFixes } from '../cluster/host-fixes.ts';
+import { requiredFiles, writtenFiles } from '../cluster/host-needs.ts';
+import {
+  block,
+  clusterSubject,
+  fixedByPlan,
+  hostRule,
+  isJoining,
+  isOwnInstall,
+  type Rule,
+  warn,
+} from './rule.ts';
 
 const files = hostRule({
   number: 'F160',
@@ -82,17 +92,19 @@ const kernelParameters = hostRule({
   number: 'F162',
   title: 'Kernel parameters match the settings',
   why: 'With the CIS profile or protect-kernel-defaults, the node does not start unless they have these values.',
-  checkHost: (host, { cluster }) => {
-    const actual = host.facts.kernelParameters;
-    if (actual === undefined) return null;
-    const wrong = Object.entries(requiredKernelParameters(cluster, host.node)).filter(
-      ([name, value]) => actual[name] !== value,
-    );
+  checkHost: ({ node, facts }, { cluster }) => {
+    const wrong = Object.entries(hostFixes(cluster, node, facts).kernelParameters);
     if (wrong.length === 0) return null;
-    return block(
-      wrong.map(([name, value]) => `${name} is ${actual[name] ?? 'unknown'} (required: ${value})`).join(', '),
-      `Add ${wrong.map((pair) => pair.join('=')).join(', ')} to a file in /etc/sysctl.d on the host, then run \`sudo sysctl --system\`.`,
-    );
+    const actual = facts.kernelParameters ?? {};
+    const fact = wrong
+      .map(([name, value]) => `${name} is ${actual[name] ?? 'unknown'} (required: ${value})`)
+      .join(', ');
+    return wrong.some(([name]) => facts.readOnlyParameters?.includes(name))
+      ? block(
+          `${fact}, and cannot be changed on this host`,
+          'If the host is a container, set the parameters on the machine that runs it.',
+        )
+      : warn(fact, fixedByPlan('sets them'));
   },
 });
 
@@ -100,13 +112,40 @@ const swap = hostRule({
   number: 'F163',
   title: 'Swap is off',
   why: 'RKE2 and K3s start with swap, but etcd and the kubelet stall when they are swapped out.',
-  checkHost: ({ node, facts }) =>
-    facts.swapBytes === 0 || node.status === 'active'
+  checkHost: ({ node, facts }, { cluster }) => {
+    const paths = hostFixes(cluster, node, facts).swap;
+    if (paths.length === 0) return null;
+    const keep = 'To leave swap on, set "keepSwap: true" for the cluster.';
+    return facts.swap?.fitsInMemory === true
+      ? warn(`swap is on: ${paths.join(', ')}`, fixedByPlan('disables it, also in /etc/fstab'), keep)
+      : block(
+          'swap cannot be disabled, because its content does not fit in the free memory',
+          'Stop the programs that use the memory, or reboot the host.',
+          keep,
+        );
+  },
+});
+
+const packages = hostRule({
+  number: 'F165',
+  title: 'The listed packages are installed',
+  why: 'The site file lists them under "packages".',
+  checkHost: ({ facts: { missingPackages = [] } }) => {
+    const names = (list: typeof missingPackages) => list.map(({ name }) => name).join(', ');
+    const unavailable = missingPackages.filter(({ isUnavailable }) => isUnavailable);
+    if (unavailable.length > 0) {
+      return block(
+        `apt cannot install ${names(unavailable)}`,
+        'Check the names under "packages". Then run `sudo apt-get update` on the host, or install the packages from files.',
+      );
+    }
+    return missingPackages.length === 0
       ? null
       : warn(
-          'swap is on',
-          'Run `sudo swapoff -a` on the host, and disable swap in /etc/fstab and in services such as zram or dphys-swapfile.',
-        ),
+          `packages are missing: ${names(missingPackages)}`,
+          fixedByPlan("installs them from the host's repositories"),
+        );
+  },
 });
 
 export const prerequisiteRules: readonly Rule[] = [
@@ -116,4 +155,5 @@ export const prerequisiteRules: readonly Rule[] = [
   accounts,
   kernelParameters,
   swap,
+  packages,
 ];

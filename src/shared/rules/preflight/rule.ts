@@ -5,6 +5,7 @@ import type { HostFacts, InstalledDistribution } from '../../model/facts.ts';
 import type { Finding, FindingSubject, Severity } from '../../model/finding.ts';
 import type { Fix } from '../../model/fix.ts';
 import type { Node } from '../../model/node.ts';
+import { phaseText } from '../../words/phases.ts';
 
 export interface PreflightNode {
   readonly node: Node;
@@ -89,6 +90,11 @@ export function block(fact: string, ...fix: Fix): Violation {
 
 export function warn(fact: string, ...fix: Fix): Violation {
   return { severity: 'warn', fact, fix };
+}
+
+/** @param action what the phase does, as a clause without its subject. */
+export function fixedByPlan(action: string): string {
+  return `No action is needed: "${phaseText.prepareHosts.title}" ${action}.`;
 }
 
 /**

@@ -1,6 +1,17 @@
 import { traitsOf } from '../cluster/distributions.ts';
+import { programPackages } from '../cluster/host-fixes.ts';
 import { supportedPython } from '../hosts/playbooks.ts';
-import { block, hostRule, type InspectedNode, nodeSubject, type Rule, type Violation, warn } from './rule.ts';
+import {
+  block,
+  fixedByPlan,
+  hostRule,
+  type InspectedNode,
+  isJoining,
+  nodeSubject,
+  type Rule,
+  type Violation,
+  warn,
+} from './rule.ts';
 
 const reachable: Rule = {
   number: 'F101',
@@ -65,12 +76,16 @@ const commands = hostRule({
   number: 'F104',
   title: 'Required programs are installed',
   why: 'The install script and the host checks need these programs.',
-  checkHost: ({ facts }) => {
-    const missing = facts.missingCommands;
+  checkHost: (host) => {
+    const missing = host.facts.missingCommands;
     if (missing.length === 0) return null;
     const fact = `required programs are missing: ${missing.join(', ')}`;
     const fix = `Install the packages that provide ${missing.join(', ')}.`;
-    return missing.some((name) => needed.includes(name)) ? block(fact, fix) : warn(fact, fix);
+    if (missing.some((name) => needed.includes(name))) return block(fact, fix);
+    const isFixable = isJoining(host) && missing.every((name) => Object.hasOwn(programPackages, name));
+    return isFixable
+      ? warn(fact, fixedByPlan("installs them if the host's repositories have them"))
+      : warn(fact, fix);
   },
 });
 

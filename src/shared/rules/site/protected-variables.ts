@@ -42,7 +42,6 @@ export function variableKeyProblem(key: string): string | null {
   const plain = key.replace(/\+$/, '').replaceAll('_', '-').toLowerCase();
   const owner = Object.hasOwn(protectedVariables, plain) ? protectedVariables[plain] : undefined;
   if (owner !== undefined) return `Muster sets it from ${owner}`;
-  if (isSecretName(key)) return 'it looks like a secret, and variables are saved and shown in plain text';
   return /^[a-z][a-z0-9-]{0,62}\+?$/.test(key)
     ? null
     : 'a configuration key must start with a lowercase letter and contain only lowercase letters, digits and "-" (at most 63 characters; end it with "+" to append to a list)';

@@ -115,6 +115,8 @@ function clusterLines(
     variables,
     files = {},
     proxy,
+    secrets = {},
+    packages = [],
   }: Cluster,
   pathOf: (path: string) => string,
 ): string[] {
@@ -129,17 +131,21 @@ function clusterLines(
       `mirror of ${name}: ${endpoints.join(' ')}`,
       ...settingLines(`rewrite of ${name}`, rewrite),
     ]),
-    ...Object.entries(configs).map(([name, { username, caFile, insecureSkipVerify }]) =>
+    ...Object.entries(configs).map(([name, { username, password, caFile, certFile, insecureSkipVerify }]) =>
       [
         `registry ${name}`,
         ...(username === undefined ? [] : [`user ${username}`]),
+        ...(password === undefined ? [] : [`password ${password}`]),
         ...(caFile === undefined ? [] : [`CA ${caFile}`]),
+        ...(certFile === undefined ? [] : [`client certificate ${certFile}`]),
         ...(insecureSkipVerify === true ? ['certificate not verified'] : []),
       ].join(' '),
     ),
     ...settingLines('image', imageOverrides),
     ...settingLines('variable', variables),
     ...(proxy === undefined ? [] : [`proxy ${[proxy.url, ...proxy.noProxy].join(' except ')}`]),
+    ...Object.entries(secrets).map(([name, source]) => `secret ${name} ${sourceText(source, pathOf)}`),
+    ...packages.map((name) => `package ${name}`),
     // A manifest can run anything on the nodes, so every line is shown.
     ...Object.entries(files).flatMap(([name, content]) => [
       `file ${name}:`,

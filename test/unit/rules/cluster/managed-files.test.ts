@@ -3,8 +3,10 @@ import {
   fileContentProblem,
   fileNameProblem,
   managedFiles,
+  secretVariables,
   settingOfPath,
 } from '../../../../src/shared/rules/cluster/managed-files.ts';
+import { referenceTo } from '../../../../src/shared/rules/site/secret-references.ts';
 import { clusterRow, nodeRow } from '../../../support/descriptions.ts';
 
 it.each([
@@ -35,7 +37,8 @@ it.each(['/etc/hosts', '/etc/rancher/rke2/config.yaml', '/etc/rancher/rke2/../..
 
 it('gives manifests to servers only', () => {
   const cluster = clusterRow({ dataDir: '/data', files: { 'manifests/a.yaml': '', 'ca.pem': '' } });
-  const pathsOf = (role: 'server' | 'agent') => managedFiles(cluster, { role }).map(({ path }) => path);
+  const pathsOf = (role: 'server' | 'agent') =>
+    managedFiles(cluster, { role, variables: {} }).map(({ path }) => path);
   expect(pathsOf('server')).toEqual(['/data/server/manifests/a.yaml', '/etc/rancher/rke2/ca.pem']);
   expect(pathsOf('agent')).toEqual(['/etc/rancher/rke2/ca.pem']);
 });
@@ -48,7 +51,7 @@ it('exempts public node addresses from the proxy, and does not change when a pri
   const contentWith = (...addresses: string[]) =>
     managedFiles(
       cluster,
-      { role: 'agent' },
+      { role: 'agent', variables: {} },
       addresses.map((internalIp) => nodeRow('a1', 'agent', { internalIp })),
     )[0]?.content;
   expect(contentWith('198.51.100.7')).toContain(',api.example,198.51.100.7,.site\n');
@@ -58,4 +61,21 @@ it('exempts public node addresses from the proxy, and does not change when a pri
 it('accepts a HelmChartConfig, and a reference to a Secret', () => {
   expect(fileNameProblem('manifests/rke2-canal-config.yaml')).toBeNull();
   expect(fileContentProblem('certificateRefs:\n  - kind: Secret\n---\nkind: ConfigMap\ndata: {}')).toBeNull();
+});
+
+it('never gives an agent the secrets of the servers', () => {
+  const cluster = clusterRow({ variables: { 'etcd-s3-secret-key': referenceTo('s3') } });
+  expect(managedFiles(cluster, { role: 'agent', variables: {} })).toEqual([]);
+});
+
+it("keeps a node's additions to a list that has a secret, and drops a secret that the node overrides", () => {
+  const cluster = clusterRow({
+    variables: { 'kubelet-arg': [referenceTo('a')], log: referenceTo('a'), v: 1 },
+  });
+  expect(secretVariables(cluster, { role: 'agent', variables: { 'kubelet-arg+': ['b'], log: 'c' } })).toEqual(
+    {
+      'kubelet-arg': [referenceTo('a')],
+      'kubelet-arg+': ['b'],
+    },
+  );
 });

@@ -53,7 +53,23 @@ describe('host rules', () => {
     ['one processor', { cpus: 1 }, ['F120 warn server-1']],
     ['1 GiB of memory', { memoryBytes: gib }, ['F121 warn server-1']],
     ['3.8 GiB, a "4 GB" host', { memoryBytes: 3.8 * gib }, []],
-    ['swap', { swapBytes: 4 * gib }, ['F163 warn server-1']],
+    ['swap', { swap: { paths: ['/swapfile'], fitsInMemory: true } }, ['F163 warn server-1']],
+    [
+      'more swap in use than free memory',
+      { swap: { paths: ['/swapfile'], fitsInMemory: false } },
+      ['F163 block server-1'],
+    ],
+    ["the swap of a container's machine", { swapBytes: 4 * gib }, []],
+    [
+      'a missing package',
+      { missingPackages: [{ name: 'socat', isUnavailable: false }] },
+      ['F165 warn server-1'],
+    ],
+    [
+      'a package that no repository has',
+      { missingPackages: [{ name: 'sokat', isUnavailable: true }] },
+      ['F165 block server-1'],
+    ],
     ['no known file systems', { mounts: [] }, ['F129 warn server-1']],
     [
       'a route that includes the pod network',

@@ -76,6 +76,7 @@ describe('preflightRules', () => {
         "F162": "Kernel parameters match the settings",
         "F163": "Swap is off",
         "F164": "The install overwrites no file",
+        "F165": "The listed packages are installed",
         "F201": "Exactly one initial server",
         "F202": "Recommended number of servers",
         "F203": "Names are unique",

@@ -37,10 +37,8 @@ describe('variableKeyProblem', () => {
     'my-password',
     'vpn_passphrase',
     'bootstrap.token',
-  ])('refuses the secret %s', (key) => {
-    expect(variableKeyProblem(key)).toBe(
-      'it looks like a secret, and variables are saved and shown in plain text',
-    );
+  ])('recognises the secret %s', (key) => {
+    expect(isSecretName(key)).toBe(true);
   });
 
   it.each([

@@ -4,9 +4,10 @@ import { traitsOf } from '../../../../shared/rules/cluster/distributions.ts';
 import {
   fileList,
   fileListPath,
-  MANAGED_FILE_MODE,
+  isFileSetting,
   managedFiles,
   proxyPath,
+  renderFile,
   settingOfPath,
 } from '../../../../shared/rules/cluster/managed-files.ts';
 import { isApplicable } from '../../../../shared/rules/preflight/installed.ts';
@@ -109,13 +110,14 @@ async function writeManagedFiles(
   const kept = files.map(({ path }) => path);
   const all = await managedPaths(ctx, writer, node, tools);
   const list = fileListPath(cluster.distribution);
-  const write = (remotePath: string, content: string) =>
-    writer.write(ctx, { remotePath, content, mode: MANAGED_FILE_MODE });
-  await write(list, fileList(all));
-  for (const { path, content } of files) await write(path, content);
+  const writeList = (paths: readonly string[]) =>
+    writer.write(ctx, { remotePath: list, content: fileList(paths), mode: 0o644 });
+  await writeList(all);
+  const secrets = await tools.readSecrets(ctx);
+  for (const file of files) await writer.write(ctx, { remotePath: file.path, ...renderFile(file, secrets) });
   const obsolete = [...all.filter((path) => !kept.includes(path)), ...(kept.length === 0 ? [list] : [])];
   if (obsolete.length > 0) await writer.exec(ctx, { argv: ['rm', '-f', '--', ...obsolete], sudo: true });
-  if (kept.length > 0) await write(list, fileList(kept));
+  if (kept.length > 0) await writeList(kept);
 }
 
 export async function reconfigure(ctx: CallContext, node: Node, tools: WriteTools): Promise<void> {
@@ -140,7 +142,8 @@ export async function reconfigure(ctx: CallContext, node: Node, tools: WriteTool
   const { stdout } = await writer.read(ctx, catEachCommand([configFile, registriesFile]));
   const [config = '', registries = ''] = stdout.split('\0');
   const present = { config, registries: registries === '' ? null : registries };
-  const files = tools.installedSettings.rewrite(present, desiredSettingsOf(node, tools));
+  const desired = desiredSettingsOf(node, tools, await tools.readSecrets(ctx));
+  const files = tools.installedSettings.rewrite(present, desired);
   await backUpFiles(ctx, node, tools);
   // This comes first: if the run ends here, its time shows that a restart is pending.
   await writer.write(ctx, { remotePath: configFile, content: files.config, mode: 0o600 });
@@ -148,7 +151,7 @@ export async function reconfigure(ctx: CallContext, node: Node, tools: WriteTool
     await writer.exec(ctx, { argv: ['rm', '-f', '--', registriesFile], sudo: true });
   else if (files.registries !== present.registries)
     await writer.write(ctx, { remotePath: registriesFile, content: files.registries, mode: 0o600 });
-  if (differences.some(({ setting }) => setting === 'proxy' || setting.startsWith('files.')))
+  if (differences.some(({ setting }) => isFileSetting(setting)))
     await writeManagedFiles(ctx, writer, node, tools);
   await restartUnit(ctx, writer, node, tools);
 }

@@ -1,7 +1,10 @@
 import { type NodeChange, removedNames } from '../../../../shared/model/change.ts';
+import { MusterError } from '../../../../shared/model/error.ts';
 import type { StepId } from '../../../../shared/model/ids.ts';
 import { stayingNodes } from '../../../../shared/model/node.ts';
 import { hostBeforeSchema } from '../../../../shared/model/run.ts';
+import { describeFixes, type HostFixes, hostFixes } from '../../../../shared/rules/cluster/host-fixes.ts';
+import { factsScopeOf } from '../../../../shared/rules/cluster/host-needs.ts';
 import { leavingNames } from '../../../../shared/rules/converge/plan-changes.ts';
 import {
   HOSTS_BEGIN,
@@ -26,13 +29,18 @@ import type {
 import { runPlaybook } from '../../phases/distribution-node.ts';
 import { previewPlaybook } from '../../phases/preview-playbook.ts';
 import { applyEach, changedNodes, currentNodes, inOneBatch, nodeOf, targetOf } from '../../phases/steps.ts';
+import { firstUnmet } from '../../waits/first-unmet.ts';
 import { playbookFinished } from '../../waits/playbook-finished.ts';
+
+const PACKAGES_RECORD = '/var/lib/muster/packages.json';
 
 /** All files that the playbook writes. A rollback deletes the saved original state last. */
 const WRITTEN_FILES = [
   sysctlFile,
   '/etc/modules-load.d/90-muster.conf',
   '/etc/NetworkManager/conf.d/90-muster.conf',
+  PACKAGES_RECORD,
+  '/var/lib/muster/swap.json',
   '/var/lib/muster/hosts.before',
   '/var/lib/muster/before.json',
   '/var/lib/muster/directories.json',
@@ -40,7 +48,7 @@ const WRITTEN_FILES = [
 
 /**
  * The original settings are saved on the host. A run that adds a node also changes the hosts of the running cluster; on those, a
- * rollback restores the previous names and keeps the kernel settings.
+ * rollback restores the previous names, removes this run's packages, and keeps the kernel settings.
  */
 export const prepareHosts: ChangingPhase = {
   kind: 'change',
@@ -63,24 +71,34 @@ export const prepareHosts: ChangingPhase = {
     const runner = await tools.hosts.reader(ctx, targetOf(tools.desired, nodeOf(step)));
     const written = await runner.read(ctx, presentCommand(WRITTEN_FILES));
     const hosts = await runner.read(ctx, catCommand('/etc/hosts'));
-    return { prepared: written.stdout.trim() !== '', names: namesIn(hosts.stdout) };
+    const prepared = written.stdout.trim() !== '';
+    const missingPackages = prepared ? (await pendingFixes(ctx, step, tools)).packages : [];
+    return { prepared, names: namesIn(hosts.stdout), missingPackages: [...missingPackages] };
   },
   rollback: {
-    planUndo: (before) =>
-      hostBeforeSchema.parse(before).prepared
-        ? {
-            action: 'restore',
-            description: 'Restores the node names in /etc/hosts. Kernel settings are kept.',
-          }
-        : { action: 'restore' },
+    planUndo: (before) => {
+      const { prepared, missingPackages } = hostBeforeSchema.parse(before);
+      if (!prepared) return { action: 'restore' };
+      const removal = missingPackages.length === 0 ? '' : ` Removes ${missingPackages.join(', ')}.`;
+      return {
+        action: 'restore',
+        description: `Restores the node names in /etc/hosts.${removal} Kernel settings are kept.`,
+      };
+    },
     isUndone: async (ctx, step, tools) => {
       const idle = await playbookFinished(
         ctx,
         await tools.hosts.reader(ctx, targetOf(tools.desired, nodeOf(step))),
       );
       if (idle.state !== 'met') return idle;
-      const { prepared, names } = hostBeforeSchema.parse(step.before);
-      return prepared ? namesAreRestored(ctx, step, tools, names) : hostIsRestored(ctx, step, tools);
+      const { prepared, names, missingPackages } = hostBeforeSchema.parse(step.before);
+      if (!prepared) return hostIsRestored(ctx, step, tools);
+      return firstUnmet([
+        ...(missingPackages.length === 0
+          ? []
+          : [() => packagesAreRemoved(ctx, step, tools, missingPackages)]),
+        () => namesAreRestored(ctx, step, tools, names),
+      ]);
     },
     undo: restoreHosts,
   },
@@ -137,13 +155,32 @@ async function restoreHosts(
   const results = new Map<StepId, ApplyResult>();
   const groups = Map.groupBy(batch, ({ before }) => JSON.stringify(hostBeforeSchema.parse(before)));
   for (const [before, steps] of groups) {
-    const { prepared, names } = hostBeforeSchema.parse(JSON.parse(before));
+    const { prepared, names, missingPackages } = hostBeforeSchema.parse(JSON.parse(before));
     const options = prepared
-      ? ({ playbook: 'restore_names', names } as const)
+      ? ({ playbook: 'restore_names', names, packages: missingPackages } as const)
       : ({ playbook: 'restore_hosts' } as const);
     for (const [id, result] of await runPlaybook(ctx, steps, tools, options)) results.set(id, result);
   }
   return results;
+}
+
+/** A package that another one needs by now stays installed, so the record on the host decides. */
+async function packagesAreRemoved(
+  ctx: CallContext,
+  step: Step,
+  tools: ReadTools,
+  packages: readonly string[],
+): Promise<CheckResult> {
+  const node = nodeOf(step);
+  const runner = await tools.hosts.reader(ctx, targetOf(tools.desired, node));
+  const { stdout } = await runner.read(ctx, catCommand(PACKAGES_RECORD));
+  const left = packages.find((name) => stdout.includes(JSON.stringify(name)));
+  if (left === undefined) return { state: 'met', evidence: 'the new packages are removed' };
+  return {
+    state: 'pending',
+    waitingFor: `the new packages on ${node.hostname} to be removed`,
+    reason: `${left} is installed`,
+  };
 }
 
 async function namesAreRestored(
@@ -195,8 +232,25 @@ async function hostIsPrepared(ctx: CallContext, step: Step, tools: ReadTools): P
       ...leavingNames(nodes),
       ...removedForGood(tools.desired.changes),
     ]);
-  if (reason === null) return { state: 'met', evidence: 'kernel settings and /etc/hosts are set' };
-  return { state: 'pending', waitingFor: `${node.hostname} to be prepared`, reason };
+  const waitingFor = `${node.hostname} to be prepared`;
+  if (reason !== null) return { state: 'pending', waitingFor, reason };
+  const fixes = describeFixes(await pendingFixes(ctx, step, tools));
+  if (fixes.length === 0) return { state: 'met', evidence: 'kernel settings and /etc/hosts are set' };
+  if (step.appliedAt === null)
+    return { state: 'pending', waitingFor, reason: `still to do: ${fixes.join(', ')}` };
+  const message = `These changes on ${node.hostname} did not take effect: ${fixes.join(', ')}.`;
+  const fix = 'Check whether a service on the host, such as tuned or Puppet, reverts them.';
+  return { state: 'failed', error: new MusterError('node-failed', message, { fix }) };
+}
+
+/** The host is inspected again only if its facts from the start of the run call for a fix. */
+async function pendingFixes(ctx: CallContext, step: Step, tools: ReadTools): Promise<HostFixes> {
+  const { cluster } = tools.desired;
+  const node = tools.nodeById(nodeOf(step).id);
+  const saved = node.facts && hostFixes(cluster, node, node.facts);
+  if (saved !== null && describeFixes(saved).length === 0) return saved;
+  const facts = await tools.hosts.facts(ctx, targetOf(tools.desired, node), factsScopeOf(cluster, node));
+  return hostFixes(cluster, node, facts);
 }
 
 /** A dead node is removed before the hosts are prepared, so a resumed run no longer has it among its nodes. */

@@ -25,7 +25,7 @@ import type {
   UndoStep,
   WriteTools,
 } from '../../engine/phase.ts';
-import { readSettings } from '../../phases/actual-state.ts';
+import { readService } from '../../phases/actual-state.ts';
 import { connectApi, readNode } from '../../phases/leave-cluster.ts';
 import {
   applyEach,
@@ -77,7 +77,7 @@ function relabelPhase(id: string, stage: Stage, text: typeof phaseText.relabelNo
     verify: (ctx, step, tools) => isLabelled(ctx, step, desiredLabelling(step, tools), tools),
     preview: async (_ctx, batch, { desired }) => previewChanges(desired, batch, 'relabel'),
     before: async (ctx, step, tools) => {
-      const { managed } = await readSettings(ctx, nodeOf(step), tools);
+      const { managed } = await readService(ctx, nodeOf(step), tools);
       const patch = inversePatch(desiredLabelling(step, tools).patch, await requireNode(ctx, step, tools));
       return { patch, labels: { ...managed.labels }, taints: managed.taints.map(taintText) };
     },
@@ -114,7 +114,7 @@ async function isLabelled(
 ): Promise<CheckResult> {
   const node = nodeOf(step);
   const live = await requireNode(ctx, step, tools);
-  const { managed } = await readSettings(ctx, node, tools);
+  const { managed } = await readService(ctx, node, tools);
   const [reason] = [
     ...describePatch(remainingPatch(patch, live)).map((change) => `still to do: ${change}`),
     ...(hasLabelsOf(file, managed) ? [] : ['its configuration file has different labels or taints']),

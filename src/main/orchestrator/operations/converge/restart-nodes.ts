@@ -5,7 +5,7 @@ import { isApplicable } from '../../../../shared/rules/preflight/installed.ts';
 import { phaseText } from '../../../../shared/words/phases.ts';
 import type { CallContext } from '../../../platform/call-context.ts';
 import type { ChangingPhase, CheckResult, ReadTools, Step, UndoStep } from '../../engine/phase.ts';
-import { missingTlsNames, readSettings } from '../../phases/actual-state.ts';
+import { missingTlsNames, readService, readSettings } from '../../phases/actual-state.ts';
 import { nodeJoined, withJournal } from '../../phases/distribution-node.ts';
 import { readNode } from '../../phases/leave-cluster.ts';
 import {
@@ -102,7 +102,7 @@ export const backUpSettings: ChangingPhase = {
     batch.map(({ nodeId }) => ({ nodeId, would: 'change', text: 'back up the settings', diff: null })),
   run: (ctx, batch, tools) => applyEach(batch, 1, (step) => backUpFiles(ctx, nodeOf(step), tools)),
   before: async (ctx, step, tools) => ({
-    invocationId: (await readSettings(ctx, nodeOf(step), tools)).invocationId,
+    invocationId: (await readService(ctx, nodeOf(step), tools)).invocationId,
   }),
   rollback: {
     gate: mayRestart,
@@ -118,7 +118,7 @@ export const backUpSettings: ChangingPhase = {
 
 /** If not, the run ended before the repair, and the service has never seen the desired settings. */
 async function hasRestarted(ctx: CallContext, step: UndoStep, tools: ReadTools): Promise<boolean> {
-  return (await readSettings(ctx, nodeOf(step), tools)).invocationId !== step.before.invocationId;
+  return (await readService(ctx, nodeOf(step), tools)).invocationId !== step.before.invocationId;
 }
 
 /** The node was unhealthy with these settings, and may be again. A server is awaited anyway, because the next one must not restart yet. */
@@ -168,7 +168,7 @@ async function isBack(ctx: CallContext, step: Step, tools: ReadTools): Promise<C
 
 /** A node stays Ready for most of a minute after its kubelet has died, and the unit of RKE2 is active without one. */
 async function kubeletHasReported(ctx: CallContext, node: Node, tools: ReadTools): Promise<CheckResult> {
-  const { startedAt } = await readSettings(ctx, node, tools);
+  const { startedAt } = await readService(ctx, node, tools);
   const found = await readNode(ctx, node, tools);
   const heartbeat = found === undefined ? null : (conditionOf(found, 'Ready')?.lastHeartbeatTime ?? null);
   if (heartbeat !== null && Date.parse(heartbeat) >= startedAt)
@@ -206,7 +206,7 @@ async function hasPreviousSettings(ctx: CallContext, step: Step, tools: ReadTool
   const waitingFor = `the previous settings on ${node.hostname}`;
   if (await hasBackup(ctx, node, tools))
     return { state: 'pending', waitingFor, reason: 'it has the settings from this run' };
-  if ((await readSettings(ctx, node, tools)).changedFiles.length > 0)
+  if ((await readService(ctx, node, tools)).changedFiles.length > 0)
     return { state: 'pending', waitingFor, reason: 'it has not restarted yet' };
   return { state: 'met', evidence: 'restarted with the previous settings' };
 }

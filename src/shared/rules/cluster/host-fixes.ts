@@ -1,0 +1,53 @@
+import type { Cluster } from '../../model/cluster.ts';
+import type { HostFacts } from '../../model/facts.ts';
+import type { Node } from '../../model/node.ts';
+import { isJoining } from '../preflight/rule.ts';
+import { requiredKernelParameters } from './host-needs.ts';
+
+/** What "Prepare hosts" must change on one host, besides the settings that every node gets. */
+export interface HostFixes {
+  readonly packages: readonly string[];
+  /** The required values of the kernel parameters that have another one. */
+  readonly kernelParameters: Readonly<Record<string, string>>;
+  /** Paths of the swap files and devices to disable. */
+  readonly swap: readonly string[];
+}
+
+/** Swap stays on a running node: its pods may need that memory. */
+export function hostFixes(cluster: Cluster, node: Node, facts: HostFacts): HostFixes {
+  const actual = facts.kernelParameters;
+  const parameters = Object.entries(requiredKernelParameters(cluster, node));
+  const disablesSwap = cluster.keepSwap !== true && isJoining({ node, facts }) && node.reassignment === null;
+  return {
+    packages: (facts.missingPackages ?? [])
+      .map(({ name }) => name)
+      .filter((name) => cluster.packages?.includes(name)),
+    kernelParameters: Object.fromEntries(
+      parameters.filter(([name, value]) => actual !== undefined && actual[name] !== value),
+    ),
+    swap: disablesSwap ? (facts.swap?.paths ?? []) : [],
+  };
+}
+
+/** One clause per fix; empty if there is none. */
+export function describeFixes({ packages, kernelParameters, swap }: HostFixes): readonly string[] {
+  return [
+    ...packages.map((name) => `install ${name}`),
+    ...Object.entries(kernelParameters).map(([name, value]) => `set ${name} to ${value}`),
+    ...swap.map((path) => `disable swap on ${path}`),
+  ];
+}
+
+/**
+ * The scripts of RKE2 and K3s use these programs, but a node runs without them. Each has the name of its Debian package, then that
+ * of its RPM package.
+ */
+export const programPackages: Readonly<Record<string, readonly [string, string]>> = {
+  curl: ['curl', 'curl'],
+  find: ['findutils', 'findutils'],
+  ip: ['iproute2', 'iproute'],
+  'iptables-save': ['iptables', 'iptables'],
+  modprobe: ['kmod', 'kmod'],
+  ps: ['procps', 'procps-ng'],
+  ss: ['iproute2', 'iproute'],
+};
