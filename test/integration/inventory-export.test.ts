@@ -32,8 +32,8 @@ hosts:
   "no": { address: 10.0.0.21, taints: ["db=only:NoSchedule"], variables: { kubelet-arg: ["a=[1] #x"] } }
 clusters:
   mill:
-    distribution: rke2
-    version: v1.36.4+rke2r1
+    distribution: k3s
+    version: v1.36.4+k3s1
     credential: field
     servers: { s1: {}, s2: { initial: true } }
     agents: ["no"]
@@ -67,6 +67,7 @@ test('ansible-inventory and muster import read the same hosts and variables from
     ['s1'],
     ['no'],
   ]);
+  expect([listed.k3s_master.children, listed.k3s_agents.children]).toEqual([['servers'], ['agents']]);
   for (const exported of [out, json]) {
     expect(hostsIn(exported)).toMatchObject([
       { hostname: 's2', address: '10.0.0.12', externalAddress: 'fd00::12', useExternalAddress: true },

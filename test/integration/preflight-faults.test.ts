@@ -138,7 +138,7 @@ describe.skipIf(process.getuid?.() !== 0)(
     });
 
     test('checks the data directory that the site file names now', async () => {
-      await lab.sh('agent-1', 'mount -t tmpfs -o noexec,mode=755,size=50g none /srv');
+      await lab.sh('agent-1', 'mount -t tmpfs -o noexec,mode=755,size=70g none /srv');
       onTestFinished(async () => void (await lab.sh('agent-1', 'umount /srv')));
       expect(await problems(setting('dataDir', '/srv/rke2'))).toEqual([
         expect.stringMatching(/^F123 block agent-1: \/srv is mounted noexec/),

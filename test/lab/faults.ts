@@ -41,19 +41,19 @@ function fakePython(body: string, description: string): Fault {
 export const faults = {
   'noexec-data': tmpfs(
     '/var/lib/rancher',
-    'noexec,size=50g',
+    'noexec,size=70g',
     'the default data directory is on a noexec mount',
   ),
   'linked-noexec': {
     description: '/usr/local/bin is a link to a noexec mount',
     apply:
-      'mount -t tmpfs -o noexec,size=50g none /mnt; mv /usr/local/bin /usr/local/bin.old; ln -s /mnt /usr/local/bin',
+      'mount -t tmpfs -o noexec,size=70g none /mnt; mv /usr/local/bin /usr/local/bin.old; ln -s /mnt /usr/local/bin',
     repair: 'rm /usr/local/bin; mv /usr/local/bin.old /usr/local/bin; umount /mnt',
   },
   'small-kubelet': tmpfs('/var/lib/kubelet', 'size=20m,nr_inodes=1m', '/var/lib/kubelet has 20 MiB'),
   'few-inodes': tmpfs(
     '/var/lib/rancher',
-    'size=50g,nr_inodes=100',
+    'size=70g,nr_inodes=100',
     'the default data directory has 100 inodes',
   ),
   'read-only-etc': tmpfs('/etc/rancher', 'ro', '/etc/rancher is read-only'),

@@ -84,6 +84,7 @@ export function exportInventory(request: ExportRequest): string {
   const clusterVariables = buildClusterVariables({ ...request, nodes: stayingNodes(nodes) });
   return renderInventory({
     nodes,
+    withK3sGroups: cluster.distribution === 'k3s',
     variables: { ...clusterVariables, cluster_registries: { ...buildRegistries(cluster.registry) } },
     hostVariables: (node) => ({
       ...connectionVariables(targetOf(node)),
@@ -168,9 +169,15 @@ export interface InventoryRequest {
   readonly hostVariables: (node: Node) => Settings;
   /** The cluster is already running, so the initial server joins like any other. */
   readonly joinsRunningCluster?: boolean;
+  /** Add the group names that other K3s playbooks use. */
+  readonly withK3sGroups?: boolean;
   /** Include removed nodes, for a rollback. */
   readonly withRemoved?: boolean;
 }
+
+const k3sGroups = {
+  children: { k3s_master: { children: { servers: null } }, k3s_agents: { children: { agents: null } } },
+};
 
 type Group = 'initial_server' | 'joining_servers' | 'agents';
 
@@ -206,6 +213,7 @@ export function renderInventory(request: InventoryRequest): string {
   };
   const children = {
     k8s_cluster: { children: { servers, agents: { hosts: groups.agents } } },
+    ...(request.withK3sGroups === true && { k3s_cluster: k3sGroups }),
   };
   return toUnsafeYaml({ all: { vars: { ...request.variables }, hosts, children } });
 }

@@ -19,6 +19,7 @@ export const fleetClusterSchema = clusterSchema
     origin: true,
     apiAddress: true,
     cni: true,
+    dataDir: true,
     bundlePath: true,
     installStage: true,
   })

@@ -8,6 +8,7 @@ export const hostImportText = {
     ini: 'Ansible inventory',
     yaml: 'Ansible inventory',
     k0sctl: 'k0sctl.yaml',
+    nodes: 'JSON node list',
     hosts: 'hosts file',
     leases: 'DHCP leases',
     list: 'host list',
@@ -17,6 +18,9 @@ export const hostImportText = {
   unknownFile: (file: string) => `${file} has no hosts, and no variables of a known host or group.`,
   invalidYaml: (where: string) => `${where} is not valid YAML or JSON, so the file was skipped.`,
   moreDocuments: (file: string) => `Only the first YAML document of ${file} was read.`,
+  otherClusters: (file: string) => `Only the first cluster of ${file} that has nodes was read.`,
+  missingColons: (file: string, group: string) =>
+    `${file}: the hosts of group ${group} have no colons, so Ansible reads them as one name. They were imported separately.`,
   encrypted: (file: string) => `${file} is encrypted with Ansible Vault, and was skipped.`,
   invalidGroup: (file: string, group: string) => `${file}: part of group ${group} is not understood.`,
   invalidRange: (where: string, limit: number) =>

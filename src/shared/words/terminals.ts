@@ -20,6 +20,7 @@ export const terminalsText = {
   user: (name: string) => `user ${name}`,
   record: 'Record…',
   stopRecord: 'Stop recording',
+  typeCommand: (command: string) => `Type "${command}"`,
   find: 'Find',
   smaller: 'Decrease font size',
   larger: 'Increase font size',

@@ -178,6 +178,7 @@ export const topologyText = {
   memory: 'memory',
   architecture: 'architecture',
   gib: (n: number) => `${n} GiB`,
+  gibOf: (n: number, total: number) => `${n} of ${total} GiB`,
   port: (n: number) => `port\u00a0${n}`,
   via: (host: string) => `via ${host}`,
   moveTo: 'Move to',

@@ -83,6 +83,7 @@ const declaredActions = [
   'terminal.retry',
   'terminal.again',
   'terminal.close',
+  'terminal.kubectl',
   'terminal.broadcast',
   'terminal.target',
   'terminal.next',
@@ -212,6 +213,8 @@ const terminals = ({ kind = 'open', isOn = false, ids = ['t-1', 't-2'] }: Panes)
     onClose: logCall('close'),
     onReconnect: logCall('retry'),
     onOpenAgain: ({ id }) => done.push(`again ${id}`),
+    clusterOfServer: () => ({ distribution: 'rke2', dataDir: '/data' }),
+    onType: (id, text) => done.push(`type ${id} ${text}`),
     onShowHidden: logCall('show'),
   });
 };
@@ -322,6 +325,15 @@ describe('the palette', () => {
     const none = refused({ ids: [] });
     expect(none['terminal.right']).toBe('no active terminal');
     expect(Object.keys(none)).not.toContain('terminal.larger');
+  });
+
+  it("types kubectl with the cluster's own paths, without pressing Enter", () => {
+    terminals({})
+      .find(({ id }) => id === 'terminal.kubectl get nodes')
+      ?.run();
+    expect(done.at(-1)).toBe(
+      'type t-2 sudo /data/bin/kubectl --kubeconfig /etc/rancher/rke2/rke2.yaml get nodes',
+    );
   });
 
   it('opens the topology dialogs and names the hosts to remove', () => {

@@ -1,5 +1,7 @@
+import type { FleetCluster } from '../../../shared/contract/fleet.ts';
 import type { Terminal } from '../../../shared/contract/terminals.ts';
 import type { NodeId, TerminalId } from '../../../shared/model/ids.ts';
+import { dataPathsOf, traitsOf } from '../../../shared/rules/cluster/distributions.ts';
 import { text } from '../../../shared/words/text.ts';
 import type { TerminalAction } from '../../features/terminals/keys.ts';
 import { terminalsOf } from '../../stores/view/terminal-layout.ts';
@@ -20,6 +22,10 @@ export interface TerminalActionsRequest {
   readonly onClose: (id: TerminalId) => void;
   readonly onReconnect: (id: TerminalId) => void;
   readonly onOpenAgain: (ended: Terminal) => void;
+  /** The cluster of a host, if it is a server. */
+  readonly clusterOfServer: (nodeId: NodeId) => Pick<FleetCluster, 'distribution' | 'dataDir'> | undefined;
+  /** Types text without pressing Enter. */
+  readonly onType: (id: TerminalId, text: string) => void;
   readonly onShowHidden: (nodeId: NodeId) => void;
 }
 
@@ -29,6 +35,7 @@ const group = 'do' as const;
 export function terminalActions(request: TerminalActionsRequest): readonly Action[] {
   return [
     ...paneActions(request),
+    ...commandActions(request),
     ...broadcastActions(request),
     ...tabActions(request),
     ...fontActions(request),
@@ -70,6 +77,21 @@ function paneActions(request: TerminalActionsRequest): readonly Action[] {
       : []),
     { id: 'terminal.close', title: labels.closePane, ...on(({ id }) => request.onClose(id)) },
   ];
+}
+
+function commandActions(request: TerminalActionsRequest): readonly Action[] {
+  const active = activeTerminal(request);
+  const cluster = active === null ? undefined : request.clusterOfServer(active.nodeId);
+  if (active === null || cluster === undefined) return [];
+  const { distribution, dataDir } = cluster;
+  const kubectl = `sudo ${dataPathsOf(distribution, dataDir).kubectl} --kubeconfig ${traitsOf(distribution).kubeconfigFile}`;
+  return ['get nodes', 'get pods -A'].map((words) => ({
+    id: `terminal.kubectl ${words}`,
+    group,
+    title: labels.typeCommand(`kubectl ${words}`),
+    detail: active.hostname,
+    run: () => request.onType(active.id, `${kubectl} ${words}`),
+  }));
 }
 
 function broadcastActions(request: TerminalActionsRequest): readonly Action[] {

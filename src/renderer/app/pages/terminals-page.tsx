@@ -39,7 +39,7 @@ interface Opened {
 /** The layout survives navigation and reloads. The shells also survive closing the window. */
 export function TerminalsPage({ placeId, nodeId, connection, live, view, files }: TerminalsPageProps) {
   const opened = useTerminalManager(connection, placeId);
-  useActions(() => (opened === null ? [] : actionsOn(opened, files)));
+  useActions(() => (opened === null ? [] : actionsOn(opened, files, live.known)));
   if (opened === null) return null;
   return (
     <TerminalsScreen
@@ -61,7 +61,11 @@ function chooseAny(onFiles: (files: readonly File[]) => void): void {
   chooseFiles('', onFiles);
 }
 
-function actionsOn({ manager, layout }: Opened, files: Transfers): readonly Action[] {
+function actionsOn(
+  { manager, layout }: Opened,
+  files: Transfers,
+  fleet: FleetSnapshot | null,
+): readonly Action[] {
   const actions = new TerminalActions(manager, layout);
   return terminalActions({
     layout: layout.getState(),
@@ -74,6 +78,11 @@ function actionsOn({ manager, layout }: Opened, files: Transfers): readonly Acti
     onClose: (id) => manager.close(id),
     onReconnect: (id) => manager.reconnect(id),
     onOpenAgain: (ended) => void actions.reopen(ended),
+    clusterOfServer: (nodeId) => {
+      const server = fleet?.nodes.find(({ id, role }) => id === nodeId && role === 'server');
+      return fleet?.clusters.find(({ id }) => id === server?.clusterId);
+    },
+    onType: (id, text) => manager.view(id).paste(text),
     onShowHidden: (nodeId) => actions.showHidden(nodeId),
   });
 }

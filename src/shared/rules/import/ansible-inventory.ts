@@ -216,7 +216,9 @@ function readGroup(inventory: Inventory, where: string, group: string, body: unk
     : { hosts: body, children: null, vars: null };
   if (Object.keys(rest).length > 0) inventory.addNote(text.invalidGroup(where, group));
   for (const [key, value] of entriesOf(vars)) variables.set(key, value);
-  for (const [pattern, own] of namedEntries(hosts))
+  const names = typeof hosts === 'string' ? hosts.trim().split(/\s+/) : null;
+  if (names !== null && names.length > 1) inventory.addNote(text.missingColons(where, group));
+  for (const [pattern, own] of namedEntries(names ?? hosts))
     addHosts(inventory, { group, pattern, where }, entriesOf(own));
   for (const [child, childBody] of namedEntries(children)) {
     memberOf(inventory.groups, child).parents.add(group);

@@ -9,6 +9,7 @@ import {
   readHostsFile,
   readK0sctl,
   readLeases,
+  readNodeList,
   readPlainList,
 } from './other-formats.ts';
 import { type ImportedHost, isServerGroup, readHosts } from './read-hosts.ts';
@@ -45,6 +46,7 @@ export function detectFormat(content: string): HostFormat | null {
     )
   )
     return 'yaml';
+  if (/^\s{0,8}[[{]\s{0,8}[{"]/.test(content) && /"role\\?"/.test(content)) return 'nodes';
   if (
     /^[ \t]*lease[ \t]+[\d.]+\s*\{/m.test(content) ||
     KEA_HEADER.test(content) ||
@@ -97,6 +99,7 @@ export function importHosts(
   const inventory = [
     ...readInventory({ ini: of('ini'), yaml: of('yaml'), variables: of(null) }, isServerGroup, addNote),
     ...of('k0sctl').flatMap((file) => readK0sctl(file, addNote)),
+    ...of('nodes').flatMap((file) => readNodeList(file, addNote)),
   ];
   const listed = (['hosts', 'leases', 'list'] as const).flatMap((format) =>
     of(format).flatMap((file) => {

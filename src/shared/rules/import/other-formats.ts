@@ -146,3 +146,29 @@ function bastionArguments({ address, user = 'root', port = 22, keyPath }: Record
   const key = keyPath === undefined ? '' : ` -i '${textOf(keyPath)}'`;
   return `-o ProxyCommand="ssh -W %h:%p -p ${textOf(port)}${key} ${textOf(user)}@${textOf(address)}"`;
 }
+
+/**
+ * A JSON list of nodes, each with a name, an address and a role. It may be the `nodes` of a cluster, or of a list of clusters, as
+ * a database exports them. `nodes` may itself be JSON text. Only the first cluster with nodes is read.
+ */
+export function readNodeList(file: SourceFile, addNote: AddNote): readonly SourceHost[] {
+  const items = listOf(parseData(file, addNote)).map(recordOf);
+  const clusters = items.some((item) => 'nodes' in item) ? items : [{ nodes: items }];
+  const lists = clusters.map(({ name, nodes }: Record<string, unknown>) => ({
+    name,
+    nodes: listOf(typeof nodes === 'string' ? parseData({ ...file, text: nodes }, addNote) : nodes),
+  }));
+  const first = lists.find(({ nodes }) => nodes.length > 0);
+  if (lists.some((list) => list !== first)) addNote(text.otherClusters(file.name));
+  const hosts = (first?.nodes ?? []).map((node) => {
+    const { hostname, name, internal_ip, ip, address, role, ...rest } = recordOf(node);
+    const known = { ansible_host: internal_ip ?? ip ?? address, cluster_name: first?.name };
+    return {
+      name: textOf(hostname ?? name ?? known.ansible_host),
+      groups: [/server|master|control/i.test(textOf(role)) ? 'servers' : 'agents'],
+      variables: new Map(Object.entries({ ...rest, ...known })),
+      isInitial: /^initial/i.test(textOf(role)),
+    };
+  });
+  return hosts.toSorted((one, other) => Number(other.isInitial) - Number(one.isInitial));
+}

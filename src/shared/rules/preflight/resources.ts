@@ -64,9 +64,16 @@ const disk = hostRule({
     const mount = dataMountOf(host.facts, input.cluster);
     if (mount === null || isOwnInstall(host, input)) return null;
     const free = `only ${gib(mount.freeBytes)} is free on ${mount.path}`;
-    if (mount.freeBytes >= minimumFreeDiskBytes) return null;
+    // Disks are sold in decimal units, and the boot partition and the file system take their share.
+    const isSmall = mount.totalBytes < 0.85 * recommendedDiskBytes;
+    const isFull = mount.freeBytes < minimumFreeDiskBytes;
+    if (!isFull && !isSmall) return null;
     const fix = `Provide at least ${gib(minimumFreeDiskBytes)} for ${input.cluster.dataDir} (recommended: ${gib(recommendedDiskBytes)}).`;
-    return warn(free, fix);
+    if (isFull) return warn(free, fix);
+    return warn(
+      `${mount.path} has a size of ${gib(mount.totalBytes)} (recommended: ${gib(recommendedDiskBytes)})`,
+      'Use a larger disk if the node will run many different images.',
+    );
   },
 });
 

@@ -127,6 +127,27 @@ const separateNetworks = clusterRule(
   },
 );
 
+const podNetworkSize = clusterRule(
+  {
+    number: 'F213',
+    title: 'The pod network is large enough',
+    why: 'Each node gets its own subnet of clusterCidr. A node without one cannot run pods, and clusterCidr cannot be changed later.',
+  },
+  (input) => {
+    const { clusterCidr, variables } = input.cluster;
+    const nodes = stayingNodes(nodesOf(input)).length;
+    return (parseNetworks(clusterCidr) ?? []).flatMap(({ family, prefix }) => {
+      // The defaults and flags of kube-controller-manager.
+      const flag = new RegExp(`node-cidr-mask-size(?:-ipv${family})?=(\\d+)`);
+      const subnet = Number(flag.exec(JSON.stringify(variables))?.[1] ?? (family === 4 ? 24 : 64));
+      const capacity = Math.floor(2 ** (subnet - prefix));
+      if (nodes <= capacity) return [];
+      const fact = `clusterCidr ${clusterCidr} has room for ${capacity} of ${nodes} nodes (one /${subnet} each)`;
+      return [block(fact, 'Choose a larger network for clusterCidr in the site file.')];
+    });
+  },
+);
+
 const clusterDns = clusterRule(
   {
     number: 'F207',
@@ -207,6 +228,7 @@ export const topologyRules: readonly Rule[] = [
   uniqueAddresses,
   validNames,
   separateNetworks,
+  podNetworkSize,
   clusterDns,
   registrationAddress,
   product,

@@ -170,3 +170,40 @@ spec:
     expect(detectFormat(text)).toBe(format);
   });
 });
+
+describe('a JSON node list', () => {
+  const nodes = [
+    { hostname: 'a1', ip: '10.0.0.21', role: 'agent' },
+    { hostname: 's1', ip: '10.0.0.11', role: 'server' },
+    { hostname: 's2', internal_ip: '10.0.0.12', role: 'initial_master' },
+  ];
+  const rows = ['s2 10.0.0.12 server', 'a1 10.0.0.21 agent', 's1 10.0.0.11 server'];
+
+  it.each([
+    ['on its own', nodes],
+    ['in a cluster', { name: 'edge', nodes }],
+    ['as text in a cluster', [{ name: 'edge', nodes: JSON.stringify(nodes) }]],
+  ])('is read %s, with the initial server first', (_where, data) => {
+    expect(read(JSON.stringify(data, null, 2)).rows).toEqual(rows);
+  });
+
+  it('skips a cluster without nodes, and says so', () => {
+    const result = read(
+      JSON.stringify([
+        { name: 'empty', nodes: null },
+        { name: 'edge', nodes },
+      ]),
+    );
+    expect(result).toMatchObject({
+      rows,
+      cluster: { name: 'edge' },
+      notes: expect.stringContaining('Only the first cluster'),
+    });
+  });
+});
+
+it('imports hosts that lack their colons separately, and says that Ansible does not', () => {
+  const { rows, notes } = read('k3s_master:\n  hosts:\n    10.0.0.1\n    10.0.0.2\n');
+  expect(rows).toEqual(['host-10-0-0-1 10.0.0.1 server', 'host-10-0-0-2 10.0.0.2 server']);
+  expect(notes).toContain('have no colons');
+});

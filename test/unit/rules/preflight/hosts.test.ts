@@ -70,6 +70,11 @@ describe('host rules', () => {
       { missingPackages: [{ name: 'sokat', isUnavailable: true }] },
       ['F165 block server-1'],
     ],
+    [
+      'a disk of 40 GiB',
+      { mounts: [{ ...goodMount, totalBytes: 40 * gib, freeBytes: 35 * gib }] },
+      ['F122 warn server-1'],
+    ],
     ['no known file systems', { mounts: [] }, ['F129 warn server-1']],
     [
       'a route that includes the pod network',

@@ -88,6 +88,7 @@ describe('preflightRules', () => {
         "F209": "The version and CNI are supported",
         "F210": "Node labels are allowed",
         "F212": "Registries are exempt from the proxy",
+        "F213": "The pod network is large enough",
         "F350": "A bundle is available",
         "F351": "The bundle has the right version",
         "F352": "The bundle is complete for these hosts",

@@ -71,6 +71,19 @@ describe('topology rules', () => {
       ['F207 block lab: clusterDns 10.44.0.10 is not in serviceCidr 10.43.0.0/16'],
     ],
     [
+      'a pod network that is too small',
+      { clusterCidr: '10.42.0.0/25' },
+      ['F213 block lab: clusterCidr 10.42.0.0/25 has room for 0 of 1 nodes (one /24 each)'],
+    ],
+    [
+      'a small pod network with smaller subnets',
+      {
+        clusterCidr: '10.42.0.0/24',
+        variables: { 'kube-controller-manager-arg': 'node-cidr-mask-size=27' },
+      },
+      [],
+    ],
+    [
       'a moved service network',
       { serviceCidr: '10.99.0.0/16' },
       ['F207 block lab: clusterDns 10.43.0.10 is not in serviceCidr 10.99.0.0/16'],

@@ -32,6 +32,7 @@ import { applyEach, changedNodes, currentNodes, inOneBatch, nodeOf, targetOf } f
 import { firstUnmet } from '../../waits/first-unmet.ts';
 import { playbookFinished } from '../../waits/playbook-finished.ts';
 
+const BRIDGE_FILTER = '/proc/sys/net/bridge/bridge-nf-call-iptables';
 const PACKAGES_RECORD = '/var/lib/muster/packages.json';
 
 /** All files that the playbook writes. A rollback deletes the saved original state last. */
@@ -220,14 +221,12 @@ async function hostIsPrepared(ctx: CallContext, step: Step, tools: ReadTools): P
   const runner = await tools.hosts.reader(ctx, targetOf(tools.desired, node));
   const { stdout } = await runner.read(
     ctx,
-    catEachCommand([sysctlFile, '/proc/sys/net/ipv4/ip_forward', '/etc/hosts']),
+    catEachCommand([sysctlFile, '/proc/sys/net/ipv4/ip_forward', BRIDGE_FILTER, '/etc/hosts']),
   );
-  const [settings = '', forwarding = '', hosts = ''] = stdout.split('\0');
+  const [settings = '', forwarding = '', bridge = '', hosts = ''] = stdout.split('\0');
   const nodes = currentNodes(tools);
-  const kernelProblem =
-    settings === '' ? `${sysctlFile} is missing` : forwarding.trim() === '1' ? null : 'IP forwarding is off';
   const reason =
-    kernelProblem ??
+    kernelProblem(settings, forwarding.trim(), bridge.trim()) ??
     hostsFileProblem(hosts, stayingNodes(nodes), [
       ...leavingNames(nodes),
       ...removedForGood(tools.desired.changes),
@@ -241,6 +240,13 @@ async function hostIsPrepared(ctx: CallContext, step: Step, tools: ReadTools): P
   const message = `These changes on ${node.hostname} did not take effect: ${fixes.join(', ')}.`;
   const fix = 'Check whether a service on the host, such as tuned or Puppet, reverts them.';
   return { state: 'failed', error: new MusterError('node-failed', message, { fix }) };
+}
+
+/** Without br_netfilter there is no value. Preflight warns about that, because some CNIs do not need the module. */
+function kernelProblem(settings: string, forwarding: string, bridge: string): string | null {
+  if (settings === '') return `${sysctlFile} is missing`;
+  if (forwarding !== '1') return 'IP forwarding is off';
+  return bridge === '0' ? 'bridged traffic does not pass through iptables' : null;
 }
 
 /** The host is inspected again only if its facts from the start of the run call for a fix. */

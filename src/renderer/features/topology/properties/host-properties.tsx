@@ -286,11 +286,12 @@ function systemFacts(details: HostDetails | null): readonly (readonly [string, s
   const facts = details?.facts ?? null;
   if (facts === null) return [];
   const words = text.topology;
-  const fullest = facts.mounts.toSorted((a, b) => a.freeBytes - b.freeBytes)[0];
-  const free =
-    fullest === undefined
-      ? []
-      : [[words.freeAt(fullest.path), words.gib(oneDigit(fullest.freeBytes / GIB))] as const];
+  const free = facts.mounts
+    .filter(({ type }) => type !== 'tmpfs')
+    .map(
+      ({ path, freeBytes, totalBytes }) =>
+        [words.freeAt(path), words.gibOf(oneDigit(freeBytes / GIB), Math.round(totalBytes / GIB))] as const,
+    );
   return [[words.system, facts.os.name], [words.kernel, facts.kernel], ...free];
 }
 
