@@ -10,6 +10,7 @@ export const sites = sqliteTable('sites', {
   name: text('name').notNull(),
   notes: text('notes').notNull(),
   revision: integer('revision').notNull(),
+  loginKey: integer('login_key', { mode: 'boolean' }),
 });
 
 export const credentials = sqliteTable('credentials', {

@@ -11,6 +11,7 @@ import { reassignments } from './0009-reassignments.ts';
 import { networkMatrix } from './0010-network-matrix.ts';
 import { clusterFiles } from './0011-cluster-files.ts';
 import { clusterSettings } from './0012-cluster-settings.ts';
+import { loginKey } from './0013-login-key.ts';
 
 export const migrations: readonly Migration[] = [
   initial,
@@ -25,4 +26,5 @@ export const migrations: readonly Migration[] = [
   networkMatrix,
   clusterFiles,
   clusterSettings,
+  loginKey,
 ];
