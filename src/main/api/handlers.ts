@@ -9,6 +9,7 @@ import type { AppDeps } from '../use-cases/deps.ts';
 import { addCluster, addHosts, loginChoices } from '../use-cases/hosts/add-hosts.ts';
 import { openLogHost, readHostLog } from '../use-cases/hosts/host-logs.ts';
 import type { HostVerifier } from '../use-cases/hosts/host-verifier.ts';
+import { createLoginKeys, loginKeyStatus } from '../use-cases/hosts/login-key.ts';
 import { readNodeJournal } from '../use-cases/hosts/node-journal.ts';
 import { oneScanAtATime, scanForSsh } from '../use-cases/hosts/scan.ts';
 import type { ActiveRuns } from '../use-cases/runs/active-runs.ts';
@@ -119,6 +120,7 @@ function siteHandlers({ deps, offered }: HandlerDeps, notify: () => void) {
 
 function hostHandlers({ deps, hostVerifier }: HandlerDeps, notify: () => void) {
   const scan = oneScanAtATime(scanForSsh);
+  const loginKeys = createLoginKeys(deps, { canPrompt: false });
   async function* notifyAtEnd<T>(items: AsyncIterable<T>): AsyncGenerator<T> {
     try {
       yield* items;
@@ -129,6 +131,9 @@ function hostHandlers({ deps, hostVerifier }: HandlerDeps, notify: () => void) {
   return {
     'log.hostSources': async ({ ctx, input }) => (await openLogHost(ctx, deps, input.nodeId)).sources,
     'log.host': ({ ctx, input }) => readHostLog(ctx, deps, input),
+    'loginKey.status': ({ input }) => loginKeyStatus(deps, input.siteId),
+    'loginKey.install': ({ ctx, input }) => loginKeys.install(ctx, input.siteId),
+    'loginKey.remove': ({ ctx, input }) => loginKeys.remove(ctx, input.siteId),
     'hosts.scan': ({ ctx, input }) => scan(ctx, deps, input),
     'hosts.keys': ({ ctx, input }) => notifyAtEnd(hostVerifier.keys(ctx, input.nodeIds)),
     'hosts.test': ({ ctx, input }) => notifyAtEnd(hostVerifier.test(ctx, input.nodeIds)),

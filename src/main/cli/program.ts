@@ -12,6 +12,7 @@ import { addClusterCommands } from './commands/cluster.ts';
 import { addDbCommands } from './commands/db.ts';
 import { addHistoryCommands } from './commands/history.ts';
 import { addImportCommand } from './commands/import.ts';
+import { addLoginKeyCommands } from './commands/login-key.ts';
 import { addNodeCommands } from './commands/nodes.ts';
 import { addOpenCommand } from './commands/open.ts';
 import { addOperationCommands } from './commands/operations.ts';
@@ -72,6 +73,7 @@ export async function runProgram(argv: readonly string[], deps: ProgramDeps): Pr
   addHistoryCommands(program, run);
   addSupportBundleCommand(program, run);
   addBundleCommands(program, run);
+  addLoginKeyCommands(program, run);
   addSecretCommands(program, run);
   addVaultCommands(program, run);
   addDbCommands(program, run);

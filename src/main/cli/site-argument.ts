@@ -1,14 +1,22 @@
+import { existsSync } from 'node:fs';
 import { type Command, InvalidArgumentError } from 'commander';
 import type { SiteFileText } from '../../shared/contract/sites.ts';
 import type { Cluster } from '../../shared/model/cluster.ts';
 import { MusterError } from '../../shared/model/error.ts';
+import type { Site } from '../../shared/model/site.ts';
 import { trustKinds } from '../../shared/rules/site/site-trust.ts';
 import { visible } from '../../shared/rules/text/plain-text.ts';
 import { help, trustText } from '../../shared/words/cli.ts';
 import { requireNamedRemovals } from '../use-cases/runs/runs.ts';
 import { readSiteText } from '../use-cases/sites/site-file-text.ts';
 import { trustLine } from '../use-cases/sites/site-trust.ts';
-import { importSite, nodesLeavingFile, problemLine, trustInFile } from '../use-cases/sites/sites.ts';
+import {
+  importSite,
+  nodesLeavingFile,
+  problemLine,
+  siteNamed,
+  trustInFile,
+} from '../use-cases/sites/sites.ts';
 import type { CommandContext } from './command-context.ts';
 
 export interface SiteOptions {
@@ -27,9 +35,11 @@ export interface SiteArgument {
 }
 
 export function addSiteOptions(command: Command): Command {
-  return command
-    .option('--cluster <name>', help.options.cluster)
-    .option('--accept <kind=digest>', help.options.accept, parseAccept, []);
+  return addAcceptOption(command.option('--cluster <name>', help.options.cluster));
+}
+
+export function addAcceptOption(command: Command): Command {
+  return command.option('--accept <kind=digest>', help.options.accept, parseAccept, []);
 }
 
 export function siteArgument(siteFile: string, { cluster, accept }: SiteOptions): SiteArgument {
@@ -54,9 +64,7 @@ export async function clusterFromSiteFile(command: CommandContext, argument: Sit
   const leaving = nodesLeavingFile(command.app.deps, file, argument.cluster);
   // Checked before the import, so that a file that lost hosts by mistake changes nothing at all.
   if (argument.remove !== undefined) requireNamedRemovals(leaving, argument.remove);
-  const accepted = await confirmTrust(command, file, argument.accept);
-  const { description, notes } = importSite(command.app.deps, file, accepted);
-  command.print(...notes.map((note) => `note: ${problemLine(note)}`));
+  const description = await importConfirmed(command, file, argument.accept);
   const clusters = description.clusters.filter(
     ({ name }) => argument.cluster === null || name === argument.cluster,
   );
@@ -70,6 +78,28 @@ export async function clusterFromSiteFile(command: CommandContext, argument: Sit
       fix: 'Choose one with `--cluster`.',
     },
   );
+}
+
+/** Finds a saved site by its name, or imports a site file. Null means the only site. */
+export async function siteFromArgument(
+  command: CommandContext,
+  argument: string | null,
+  accept: readonly string[],
+): Promise<Site> {
+  const { deps } = command.app;
+  if (argument === null || deps.stores.sites.byName(argument) !== null) return siteNamed(deps, argument);
+  if (!existsSync(argument) && !/\.ya?ml$/i.test(argument)) return siteNamed(deps, argument);
+  const file = await readSiteText(argument);
+  // Refuses role changes during an unfinished install, as every other import does.
+  nodesLeavingFile(deps, file, null);
+  return (await importConfirmed(command, file, accept)).site;
+}
+
+async function importConfirmed(command: CommandContext, file: SiteFileText, accept: readonly string[]) {
+  const accepted = await confirmTrust(command, file, accept);
+  const { description, notes } = importSite(command.app.deps, file, accepted);
+  command.print(...notes.map((note) => `note: ${problemLine(note)}`));
+  return description;
 }
 
 /** @returns everything that was accepted, with `--accept` or at the prompt. */

@@ -140,7 +140,20 @@ export interface HostProbes {
   readBanner(ctx: CallContext, endpoint: Endpoint): Promise<string | null>;
 }
 
+/** The site's login key, or the method that the site file names for the login. */
+export type LoginMethod = 'login-key' | 'credential';
+
 export interface Hosts extends HostWriter, HostShells, HostProbes {
+  /**
+   * Runs one command on a new connection, which proves that this method works now.
+   * @throws MusterError `host-login` if the host rejects it, and the errors of `writer` and `exec`.
+   */
+  execInNewLogin(
+    ctx: CallContext,
+    target: HostTarget,
+    method: LoginMethod,
+    command: Command,
+  ): Promise<ExecResult>;
   close(): Promise<void>;
 }
 

@@ -1,5 +1,6 @@
 import type { KeyStorageKind, NewPassphrase, VaultStatus } from '../../shared/contract/vault.ts';
 import type { SecretSource } from '../../shared/model/credential.ts';
+import type { SiteId } from '../../shared/model/ids.ts';
 import type { CallContext } from '../platform/call-context.ts';
 
 /** The kind and owner of a secret: `cluster-token/<cluster id>`, `credential-key/<credential id>` … */
@@ -8,6 +9,7 @@ export interface SecretName {
     | 'cluster-token'
     | 'cluster-kubeconfig'
     | 'cluster-snapshot-key'
+    | 'site-login-key'
     | 'credential-key'
     | 'credential-passphrase'
     | 'credential-password'
@@ -15,6 +17,11 @@ export interface SecretName {
     | 'registry-password'
     | 'setting-secret';
   readonly id: string;
+}
+
+/** The private key that Muster creates for a site, to replace its passwords. */
+export function loginKeyName(siteId: SiteId): SecretName {
+  return { kind: 'site-login-key', id: siteId };
 }
 
 /** Keeps secrets encrypted in the database and decrypts them in memory. Every value is registered with the redactor. */

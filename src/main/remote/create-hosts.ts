@@ -56,6 +56,15 @@ export function createHosts({ vault, hostKeys, decider, clock, agentSocket }: Ho
       await pool.get(ctx, target);
       return writeRunner(remote(target));
     },
+    execInNewLogin: async (ctx, target, method, command) => {
+      const connection = await pool.open(ctx, target, method);
+      const single = { get: () => Promise.resolve(connection) };
+      try {
+        return await run(ctx, createRemote({ pool: single, vault, killers }, target), command);
+      } finally {
+        await connection.close();
+      }
+    },
     facts: (ctx, target, scope) => gatherFacts(ctx, remote(target), scope),
     tunnel: (ctx: CallContext, target: HostTarget, port: number): Promise<Duplex> =>
       openTunnel(ctx, pool, { target, port }),

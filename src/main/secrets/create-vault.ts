@@ -143,6 +143,7 @@ const secretKindNames: Readonly<Record<SecretName['kind'], readonly [what: strin
   'cluster-token': ['join token', 'cluster'],
   'cluster-snapshot-key': ['snapshot key', 'cluster'],
   'cluster-kubeconfig': ['kubeconfig', 'cluster'],
+  'site-login-key': ['login key', 'site'],
   'credential-key': ['private key', 'login'],
   'credential-passphrase': ['key passphrase', 'login'],
   'credential-password': ['password', 'login'],

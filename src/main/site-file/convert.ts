@@ -255,11 +255,12 @@ function toHostKeys(file: SiteFile, nodes: readonly Node[], now: string): readon
 export function toDescription(file: SiteFile, now: string): SiteDescription {
   const ids = siteIds(file.site.name);
   const memberships = membershipsIn(file);
+  const loginKey = file.site.loginKey === false && { loginKey: file.site.loginKey };
   const nodes = Object.entries(file.hosts).map(([name, host]) =>
     toNode(ids, { name, file: host, membership: memberships.get(name) }),
   );
   return {
-    site: { id: ids.site, name: file.site.name, notes: file.site.notes ?? '' },
+    site: { id: ids.site, name: file.site.name, notes: file.site.notes ?? '', ...loginKey },
     credentials: Object.entries(file.credentials ?? {}).map((entry) => toCredential(ids, entry)),
     clusters: Object.entries(file.clusters ?? {}).map((entry) => toCluster(ids, entry)),
     nodes,
@@ -372,7 +373,7 @@ export function fromDescription(description: SiteDescription): SiteFile {
   const { site, credentials, clusters, nodes } = description;
   return {
     muster: 1,
-    site: { name: site.name, notes: omitDefault(site.notes, '') },
+    site: { name: site.name, notes: omitDefault(site.notes, ''), loginKey: site.loginKey },
     credentials: omitEmptyMap(byName(credentials, fileCredential)),
     hosts: Object.fromEntries(nodes.map((node) => [node.hostname, fileHost(node, description)])),
     clusters: omitEmptyMap(byName(clusters, (cluster) => fileCluster(cluster, description))),

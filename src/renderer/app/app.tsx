@@ -100,6 +100,7 @@ export function App({ connection, fleet, view, draftOf, files }: AppProps) {
         files={siteFiles}
         offered={route.screen === 'open'}
         onFiles={importFiles}
+        onOpenDialog={setDialog}
         onDone={() => {
           setSiteFiles(null);
           // Leave the route, so that the system can use it again to open another file.

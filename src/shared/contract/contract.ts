@@ -4,6 +4,7 @@ import { fleetEntries } from './fleet.ts';
 import { hostVerificationEntries } from './host-verification.ts';
 import { hostsEntries } from './hosts.ts';
 import { logEntries } from './log.ts';
+import { loginKeyEntries } from './login-key.ts';
 import { runsEntries } from './runs.ts';
 import { sitesEntries } from './sites.ts';
 import { terminalsEntries } from './terminals.ts';
@@ -16,6 +17,7 @@ export const contract = {
   ...hostVerificationEntries,
   ...fleetEntries,
   ...logEntries,
+  ...loginKeyEntries,
   ...hostsEntries,
   ...runsEntries,
   ...topologyEntries,

@@ -90,6 +90,8 @@ export const requiredSecretSchema = z.object({
   /** Whether it is stored encrypted in the database. Otherwise it is forgotten when Muster exits. */
   isStored: z.boolean(),
   isGiven: z.boolean(),
+  /** Set for a password if all hosts of its login have the login key. */
+  isOptional: z.literal(true).optional(),
 });
 export type RequiredSecret = z.infer<typeof requiredSecretSchema>;
 

@@ -29,3 +29,7 @@ export const credentialSchema = z.object({
   sudoPassword: secretSourceSchema.optional(),
 });
 export type Credential = z.infer<typeof credentialSchema>;
+
+export function usesPassword({ auth }: Credential): boolean {
+  return auth.method === 'password' || auth.method === 'keyboard-interactive';
+}

@@ -6,6 +6,8 @@ export const siteSchema = z.object({
   id: siteIdSchema,
   name: z.string().min(1),
   notes: z.string(),
+  /** False if Muster must not install a login key on the hosts. */
+  loginKey: z.literal(false).optional(),
 });
 export type Site = z.infer<typeof siteSchema>;
 

@@ -16,6 +16,7 @@ export const secretsText = {
   notStored: 'kept only until Muster exits',
   entered: 'entered',
   missing: 'missing',
+  optional: 'needed only to remove the login key',
   keyHint: 'Paste the whole file, starting with "-----BEGIN".',
   save: 'Save',
   use: 'Use for this session',

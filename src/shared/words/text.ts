@@ -12,6 +12,7 @@ import { auditText, historyText } from './history.ts';
 import { hostImportText } from './host-import.ts';
 import { addHostsText, hostKeysText, newClusterText, scanText } from './hosts.ts';
 import { hostLogText, logText } from './log.ts';
+import { loginKeyText } from './login-key.ts';
 import { planText } from './plan.ts';
 import {
   cancelText,
@@ -52,6 +53,7 @@ export const text = {
 
   siteFile: siteFileText,
   secrets: secretsText,
+  loginKey: loginKeyText,
   vault: vaultText,
   topology: topologyText,
   plan: planText,

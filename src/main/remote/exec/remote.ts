@@ -19,7 +19,7 @@ export interface Remote {
 }
 
 export interface RemoteDeps {
-  readonly pool: ConnectionPool;
+  readonly pool: Pick<ConnectionPool, 'get'>;
   readonly vault: SecretVault;
   readonly killers: Killers;
 }

@@ -14,7 +14,7 @@ import type { SecretSource } from '../../../shared/model/credential.ts';
 import { MusterError } from '../../../shared/model/error.ts';
 import type { CallContext } from '../../platform/call-context.ts';
 import type { HostTarget } from '../../ports/host-target.ts';
-import type { SecretName, SecretVault } from '../../ports/secrets.ts';
+import { loginKeyName, type SecretName, type SecretVault } from '../../ports/secrets.ts';
 import { loginFailed, messageOf, systemCode } from './errors.ts';
 
 /** A login with its secrets resolved. Kept only until the handshake ends. */
@@ -56,6 +56,16 @@ export async function resolveAuth(
     case 'agent':
       return { kind: 'agent', socket: await agentSocketOf(target, sources.agentSocket) };
   }
+}
+
+/** The key that Muster created for the target's site. @throws the vault's errors. */
+export async function resolveLoginKey(
+  ctx: CallContext,
+  target: HostTarget,
+  vault: SecretVault,
+): Promise<ResolvedAuth> {
+  const text = await vault.resolve(ctx, { from: 'stored' }, loginKeyName(target.credential.siteId));
+  return { kind: 'key', key: parsePrivateKey(target, text, undefined) };
 }
 
 /** Null if the login has no sudo password. */

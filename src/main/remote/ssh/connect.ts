@@ -1,8 +1,12 @@
 import { createConnection, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
+import { usesPassword } from '../../../shared/model/credential.ts';
+import { type ErrorCode, MusterError } from '../../../shared/model/error.ts';
 import { type CallContext, withDeadline } from '../../platform/call-context.ts';
 import type { HostTarget } from '../../ports/host-target.ts';
-import { type AuthSources, resolveAuth } from './auth.ts';
+import type { LoginMethod } from '../../ports/hosts.ts';
+import { loginKeyName } from '../../ports/secrets.ts';
+import { type AuthSources, resolveAuth, resolveLoginKey } from './auth.ts';
 import { isChannelRefusal, SshConnection } from './connection.ts';
 import { abortError, forwardRefused, jumpHostError, unreachableError } from './errors.ts';
 import { handshake } from './handshake.ts';
@@ -16,17 +20,48 @@ export interface Connector extends AuthSources {
   readonly connectToJump: (ctx: CallContext, jump: HostTarget) => Promise<SshConnection>;
 }
 
-/**
- * Connects to a host, through its jump host if it has one, and logs in.
- * An unknown key is confirmed between two connections, so that the user has no time limit. If only a fingerprint is pinned, it
- * requests one key type after another until one matches.
- */
+/** A login with a password tries the site's login key first, and needs the password only if the host rejects that key. */
 export async function connect(
   ctx: CallContext,
   target: HostTarget,
   connector: Connector,
 ): Promise<SshConnection> {
-  const auth = await resolveAuth(ctx, target, connector);
+  const { credential } = target;
+  if (!usesPassword(credential) || !connector.vault.has(loginKeyName(credential.siteId)))
+    return connectWith(ctx, target, connector, 'credential');
+  try {
+    return await connectWith(ctx, target, connector, 'login-key');
+  } catch (keyError) {
+    if (!hasCode(keyError, 'host-login') && !hasCode(keyError, 'secret-sealed')) throw keyError;
+    // This is a second connection, so that sshd does not time out while the user types the password.
+    return connectWith(ctx, target, connector, 'credential').catch((error: unknown) => {
+      if (!hasCode(error, 'not-found')) throw error;
+      if (keyError.code === 'secret-sealed') throw keyError;
+      const message = `${target.name} does not accept the login key. ${error.message}`;
+      throw new MusterError(error.code, message, { fix: error.fix, detail: keyError.message, cause: error });
+    });
+  }
+}
+
+function hasCode(error: unknown, code: ErrorCode): error is MusterError {
+  return error instanceof MusterError && error.code === code;
+}
+
+/**
+ * Connects to a host, through its jump host if it has one, and logs in.
+ * An unknown key is confirmed between two connections, so that the user has no time limit. If only a fingerprint is pinned, it
+ * requests one key type after another until one matches.
+ */
+export async function connectWith(
+  ctx: CallContext,
+  target: HostTarget,
+  connector: Connector,
+  method: LoginMethod,
+): Promise<SshConnection> {
+  const auth =
+    method === 'login-key'
+      ? await resolveLoginKey(ctx, target, connector.vault)
+      : await resolveAuth(ctx, target, connector);
   const others: OfferedKey[] = [];
   for (;;) {
     const socket = await openSocket(ctx, target, connector);

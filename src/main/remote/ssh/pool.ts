@@ -1,9 +1,9 @@
 import { endpointOf } from '../../../shared/model/host-key.ts';
 import type { CallContext } from '../../platform/call-context.ts';
 import type { HostTarget } from '../../ports/host-target.ts';
-import type { HostKeyCheck } from '../../ports/hosts.ts';
+import type { HostKeyCheck, LoginMethod } from '../../ports/hosts.ts';
 import { checkHostKey } from './check-host-key.ts';
-import { type Connector, connect } from './connect.ts';
+import { type Connector, connect, connectWith } from './connect.ts';
 import type { SshConnection } from './connection.ts';
 import { abortError } from './errors.ts';
 import { Semaphore } from './semaphore.ts';
@@ -43,6 +43,12 @@ export class ConnectionPool {
     } finally {
       entry.waiting -= 1;
     }
+  }
+
+  /** Opens a connection that is not shared. The caller must close it. */
+  async open(ctx: CallContext, target: HostTarget, method: LoginMethod): Promise<SshConnection> {
+    this.#requireOpen();
+    return connectWith(ctx, target, this.#connector, method);
   }
 
   /** Checks a host's key without logging in to that host. */

@@ -223,7 +223,13 @@ export const siteFileSchema = z
     {
       muster: field.fileVersion.describe('Version of the file format.'),
       site: z.strictObject(
-        { name: field.siteName, notes: field.notes.optional() },
+        {
+          name: field.siteName,
+          notes: field.notes.optional(),
+          loginKey: field.flag
+            .optional()
+            .describe('Set it to false if Muster must not install its SSH key on the hosts. Default: true.'),
+        },
         { error: 'a map with name' },
       ),
       credentials: z.record(z.string(), credential, { error: 'a map of credentials' }).optional(),

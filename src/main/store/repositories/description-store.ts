@@ -102,16 +102,16 @@ function applyDescription(db: MusterDatabase, description: SiteDescription): Sit
 }
 
 function applySite(db: MusterDatabase, site: Site): SiteId {
-  const { name, notes } = siteSchema.parse(site);
+  const { name, notes, loginKey = null } = siteSchema.parse(site);
   const existing = db.orm.select().from(sites).where(eq(sites.name, name)).get();
   if (existing === undefined) {
     const id = freeId(db, sites, { desired: site.id, prefix: 'site' });
-    db.orm.insert(sites).values({ id, name, notes, revision: 1 }).run();
+    db.orm.insert(sites).values({ id, name, notes, loginKey, revision: 1 }).run();
     return siteIdSchema.parse(id);
   }
   db.orm
     .update(sites)
-    .set({ notes, revision: existing.revision + 1 })
+    .set({ notes, loginKey, revision: existing.revision + 1 })
     .where(eq(sites.id, existing.id))
     .run();
   return siteIdSchema.parse(existing.id);

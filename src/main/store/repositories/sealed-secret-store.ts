@@ -7,7 +7,7 @@ import {
   secretLabel,
 } from '../../ports/secrets.ts';
 import { type MusterDatabase, read, transact } from '../database.ts';
-import { clusters, credentials, sealedSecrets, settings, vaultKeys } from '../tables.ts';
+import { clusters, credentials, sealedSecrets, settings, sites, vaultKeys } from '../tables.ts';
 
 const OLD_KEY_FILE = 'vault/old-key-file';
 
@@ -64,7 +64,7 @@ export function createSealedSecretStore(db: MusterDatabase): SealedSecretStore {
 
 function ownerName(db: MusterDatabase, { kind, id }: SecretName): string | null {
   if (kind === 'registry-password' || kind === 'setting-secret') return id.slice(id.indexOf('/') + 1);
-  const table = kind.startsWith('cluster-') ? clusters : credentials;
+  const table = kind.startsWith('site-') ? sites : kind.startsWith('cluster-') ? clusters : credentials;
   return db.orm.select({ name: table.name }).from(table).where(eq(table.id, id)).get()?.name ?? null;
 }
 

@@ -25,7 +25,12 @@ import {
 } from '../tables.ts';
 import { type RowReader, rowReader } from './row-reader.ts';
 
-export const siteReader = rowReader({ table: sites, schema: siteSchema, key: ['id'] });
+export const siteReader = rowReader({
+  table: sites,
+  schema: siteSchema,
+  key: ['id'],
+  absentWhenNull: ['loginKey'],
+});
 
 export const credentialReader = rowReader({
   table: credentials,

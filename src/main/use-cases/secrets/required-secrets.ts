@@ -7,6 +7,7 @@ import type { CallContext } from '../../platform/call-context.ts';
 import type { SecretName } from '../../ports/secrets.ts';
 import { addAuditEntry } from '../audit.ts';
 import type { AppDeps } from '../deps.ts';
+import { loginsWithKey } from '../hosts/login-key.ts';
 import { pathsOfSite, withResolvedPath, withResolvedPaths } from '../sites/site-paths.ts';
 import { clusterSecrets } from './cluster-secrets.ts';
 
@@ -23,12 +24,19 @@ export function requiredSecrets({ stores, vault }: SecretDeps, siteId: SiteId): 
     const isStored = from === 'stored';
     return [{ ...name, of, isStored, isGiven: isStored ? vault.has(name) : vault.isAnswered(name) }];
   };
+  const withKey = loginsWithKey({ stores, vault }, siteId);
   const ofCredentials = stores.credentials
     .ofSite(siteId)
     .flatMap((credential) =>
       sourcesOf(credential).flatMap(({ kind, source }) =>
         required({ kind, id: credential.id }, credential.name, source),
       ),
+    )
+    .map(
+      (secret): RequiredSecret =>
+        secret.kind === 'credential-password' && withKey.has(secret.id)
+          ? { ...secret, isOptional: true }
+          : secret,
     );
   const ofClusters = stores.clusters
     .list()

@@ -129,9 +129,13 @@ function changesOf(
 
 function siteChange(before: SiteDescription | null, { site }: SiteDescription): SiteChange[] {
   if (before === null) return [{ kind: 'adds', what: 'site', name: site.name, details: [] }];
-  return before.site.notes === site.notes
-    ? []
-    : [{ kind: 'changes', what: 'site', name: site.name, details: ['notes changed'] }];
+  const details = [
+    ...(before.site.notes === site.notes ? [] : ['notes changed']),
+    ...(before.site.loginKey === site.loginKey
+      ? []
+      : [`login key ${site.loginKey === false ? 'turned off' : 'allowed'}`]),
+  ];
+  return details.length === 0 ? [] : [{ kind: 'changes', what: 'site', name: site.name, details }];
 }
 
 const trusted = {

@@ -4,6 +4,7 @@ import type { Cluster } from '../../../shared/model/cluster.ts';
 import { MusterError } from '../../../shared/model/error.ts';
 import { commandStep } from '../../../shared/model/fix.ts';
 import type { ClusterId, SiteId } from '../../../shared/model/ids.ts';
+import type { Site } from '../../../shared/model/site.ts';
 import { isBootstrapped, isOccupied } from '../../../shared/rules/cluster/lifecycle.ts';
 import type { SiteFileProblem } from '../../ports/site-file.ts';
 import type { SiteDescription } from '../../ports/stores.ts';
@@ -136,6 +137,18 @@ export function clusterNamed(deps: Pick<AppDeps, 'stores'>, name: string | null)
   if (clusters.length > 0) return findNamed(deps, clusters, { kind: 'cluster', name });
   throw new MusterError('not-found', 'There is no cluster in the database yet.', {
     fix: [commandStep('To install a cluster from a site file', 'up', 'site.yaml')],
+  });
+}
+
+/**
+ * A null name means the only site.
+ * @throws MusterError `not-found` with the available names.
+ */
+export function siteNamed(deps: Pick<AppDeps, 'stores'>, name: string | null): Site {
+  const sites = deps.stores.sites.list().map((site) => ({ site, siteId: site.id, name: site.name }));
+  if (sites.length > 0) return findNamed(deps, sites, { kind: 'site', name }).site;
+  throw new MusterError('not-found', 'There is no site in the database yet.', {
+    fix: [commandStep('To import a site file', 'plan', 'site.yaml')],
   });
 }
 

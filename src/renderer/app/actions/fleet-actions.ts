@@ -40,6 +40,15 @@ export function fleetActions({ fleet, onOpenDialog, onImportFile }: FleetActions
         run: () => onOpenDialog({ kind: 'secrets', siteId, siteName, onlyMissing: false }),
       }),
     ),
+    ...sites.map(
+      ({ id: siteId, name: siteName }): Action => ({
+        id: `fleet.login-key ${siteId}`,
+        group,
+        title: text.loginKey.open(siteName),
+        keywords: 'ssh-copy-id authorized_keys password',
+        run: () => onOpenDialog({ kind: 'login-key', siteId, siteName }),
+      }),
+    ),
     ...sites.map(({ id: siteId, name }): Action => {
       const nodes = (fleet?.nodes ?? []).filter((node) => node.siteId === siteId);
       return {

@@ -12,11 +12,19 @@ export interface SecretsFlowProps {
   readonly siteName: string;
   /** Show the dialog only if a secret is missing. */
   readonly onlyMissing: boolean;
+  readonly onLoginKey: () => void;
   readonly onClose: () => void;
 }
 
 /** Lists the secrets a site needs and sends them to the vault. Values are never read back. */
-export function SecretsFlow({ connection, siteId, siteName, onlyMissing, onClose }: SecretsFlowProps) {
+export function SecretsFlow({
+  connection,
+  siteId,
+  siteName,
+  onlyMissing,
+  onLoginKey,
+  onClose,
+}: SecretsFlowProps) {
   const [secrets, setSecrets] = useState<readonly RequiredSecret[] | null>(null);
   const [error, setError] = useState<WireError | null>(null);
   const state = useConnection(connection);
@@ -27,7 +35,7 @@ export function SecretsFlow({ connection, siteId, siteName, onlyMissing, onClose
     client?.call('sites.secrets', { siteId }).then(
       (list) => {
         if (isStale) return;
-        if (onlyMissing && list.every(({ isGiven }) => isGiven)) onClose();
+        if (onlyMissing && list.every(({ isGiven, isOptional }) => isGiven || isOptional)) onClose();
         else setSecrets(list);
       },
       (failure: unknown) => isStale || setError(toWireError(failure)),
@@ -46,5 +54,5 @@ export function SecretsFlow({ connection, siteId, siteName, onlyMissing, onClose
   };
   if (secrets === null && error === null) return null;
   const shown = { siteName, error, secrets: secrets ?? [] };
-  return <SecretsDialog {...shown} onSubmit={submit} onClose={onClose} />;
+  return <SecretsDialog {...shown} onSubmit={submit} onLoginKey={onLoginKey} onClose={onClose} />;
 }

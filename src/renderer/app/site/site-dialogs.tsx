@@ -13,6 +13,7 @@ import { navigate } from '../route.ts';
 import { AddHostsFlow, NewClusterFlow } from './add-hosts-flow.tsx';
 import { HostKeysFlow, type HostKeysFlowProps } from './host-keys-flow.tsx';
 import { HostLogsDialog } from './host-logs-dialog.tsx';
+import { LoginKeyDialog } from './login-key-dialog.tsx';
 import { SecretsFlow } from './secrets-flow.tsx';
 import { VaultFlow } from './vault-flow.tsx';
 
@@ -20,6 +21,7 @@ export type SiteDialog =
   | { readonly kind: 'contact'; readonly nodes: readonly FleetNode[] }
   | { readonly kind: 'logs'; readonly node: FleetNode }
   | { readonly kind: 'hosts' | 'cluster' | 'vault' }
+  | { readonly kind: 'login-key'; readonly siteId: SiteId; readonly siteName: string }
   | {
       readonly kind: 'secrets';
       readonly siteId: SiteId;
@@ -48,7 +50,7 @@ export function SiteDialogs(props: SiteDialogsProps) {
   const labels = failed?.kind === 'cluster' ? text.newCluster : text.addHosts;
   return (
     <>
-      <OpenDialog {...props} onFailed={setFailed} />
+      {props.dialog === null ? null : <OpenDialog {...props} dialog={props.dialog} onFailed={setFailed} />}
       {failed === null ? null : (
         <ConfirmDialog
           title={labels.failed}
@@ -72,11 +74,13 @@ export function SiteDialogs(props: SiteDialogsProps) {
   );
 }
 
-type OpenDialogProps = SiteDialogsProps & { readonly onFailed: (failed: SaveFailure) => void };
+type OpenDialogProps = SiteDialogsProps & {
+  readonly dialog: SiteDialog;
+  readonly onFailed: (failed: SaveFailure) => void;
+};
 
 function OpenDialog({ connection, fleet, view, dialog, onOpenDialog, onFailed }: OpenDialogProps) {
   const close = () => onOpenDialog(null);
-  if (dialog === null) return null;
   switch (dialog.kind) {
     case 'hosts':
       return (
@@ -116,7 +120,16 @@ function OpenDialog({ connection, fleet, view, dialog, onOpenDialog, onFailed }:
         />
       );
     case 'secrets':
-      return <SecretsFlow {...dialog} connection={connection} onClose={close} />;
+      return (
+        <SecretsFlow
+          {...dialog}
+          connection={connection}
+          onLoginKey={() => onOpenDialog({ ...dialog, kind: 'login-key' })}
+          onClose={close}
+        />
+      );
+    case 'login-key':
+      return <LoginKeyDialog key={dialog.siteId} {...dialog} connection={connection} onClose={close} />;
     case 'logs':
       return (
         <HostLogsDialog key={dialog.node.id} connection={connection} node={dialog.node} onClose={close} />

@@ -14,6 +14,7 @@ import { useMounted } from '../../ui/use-mounted.ts';
 import { chooseFiles, FileDrop } from '../file-drop.tsx';
 import { notConnected, useConnection, useFailure } from '../use-connection.ts';
 import { SecretsFlow } from './secrets-flow.tsx';
+import type { SiteDialog } from './site-dialogs.tsx';
 
 export interface SiteFileImportProps {
   readonly connection: Connection;
@@ -24,13 +25,19 @@ export interface SiteFileImportProps {
   readonly onFiles: (files: readonly ReadableFile[]) => void;
   /** Called when the import and its secrets dialog are finished or cancelled. */
   readonly onDone: () => void;
+  readonly onOpenDialog: (dialog: SiteDialog) => void;
 }
 
 /** Accepts a site file on any screen, previews it, then asks for the secrets it needs. */
-export function SiteFileImport({ connection, files, offered, onFiles, onDone }: SiteFileImportProps) {
+export function SiteFileImport(props: SiteFileImportProps) {
+  const { connection, files, offered, onFiles, onDone, onOpenDialog } = props;
   const [saved, setSaved] = useState<{ siteId: SiteId; siteName: string } | null>(null);
   const [failed, setFailed] = useState<{ fileName: string; error: WireError } | null>(null);
   const open = files !== null || offered;
+  const finish = () => {
+    setSaved(null);
+    onDone();
+  };
   return (
     <>
       <FileDrop onFiles={open ? null : onFiles} />
@@ -49,10 +56,11 @@ export function SiteFileImport({ connection, files, offered, onFiles, onDone }: 
           {...saved}
           connection={connection}
           onlyMissing
-          onClose={() => {
-            setSaved(null);
-            onDone();
+          onLoginKey={() => {
+            finish();
+            onOpenDialog({ kind: 'login-key', ...saved });
           }}
+          onClose={finish}
         />
       )}
       {failed === null ? null : (

@@ -13,13 +13,21 @@ export interface SecretsDialogProps {
   readonly error: WireError | null;
   /** The field is cleared whether or not this succeeds. */
   readonly onSubmit: (secret: RequiredSecret, value: string) => void;
+  readonly onLoginKey: () => void;
   readonly onClose: () => void;
 }
 
 /** Each value is sent once and not kept in the window. */
-export function SecretsDialog({ siteName, secrets, error, onSubmit, onClose }: SecretsDialogProps) {
+export function SecretsDialog({
+  siteName,
+  secrets,
+  error,
+  onSubmit,
+  onLoginKey,
+  onClose,
+}: SecretsDialogProps) {
   const title = text.secrets.title(visible(siteName));
-  const open = secrets.filter(({ isGiven }) => !isGiven).length;
+  const open = secrets.filter(({ isGiven, isOptional }) => !isGiven && !isOptional).length;
   return (
     <Dialog
       label={title}
@@ -31,6 +39,11 @@ export function SecretsDialog({ siteName, secrets, error, onSubmit, onClose }: S
             {open === 0 ? text.secrets.noneMissing : text.secrets.missingCount(open)}
           </span>
           <span className="push" />
+          {secrets.some(({ kind }) => kind === 'credential-password') ? (
+            <button type="button" className="btn" onClick={onLoginKey}>
+              {text.loginKey.button}
+            </button>
+          ) : null}
           <button type="button" className={open === 0 ? 'btn primary' : 'btn'} onClick={onClose}>
             {open === 0 ? text.secrets.done : text.secrets.later}
           </button>
@@ -46,13 +59,16 @@ export function SecretsDialog({ siteName, secrets, error, onSubmit, onClose }: S
   );
 }
 
-function SecretField({
+export function SecretField({
   secret,
   onSubmit,
 }: { secret: RequiredSecret } & Pick<SecretsDialogProps, 'onSubmit'>) {
   const [typed, setTyped] = useState('');
-  const { kind, of, isStored, isGiven } = secret;
+  const { kind, of, isStored, isGiven, isOptional } = secret;
   const labels = text.secrets;
+  const absent = isOptional
+    ? ({ mark: 'skipped', label: labels.optional } as const)
+    : ({ mark: 'warns', label: labels.missing } as const);
   const label = labels.kinds[kind](visible(of));
   const submit = (event: FormEvent) => {
     event.preventDefault();
@@ -70,10 +86,10 @@ function SecretField({
   return (
     <form className="secret" onSubmit={submit} data-secret={kind}>
       <div className="row">
-        <Mark name={isGiven ? 'done' : 'warns'} label="" />
+        <Mark name={isGiven ? 'done' : absent.mark} label="" />
         <b>{label}</b>
         <span className="small muted">
-          {isGiven ? labels.entered : labels.missing}, {isStored ? labels.stored : labels.notStored}
+          {isGiven ? labels.entered : absent.label}, {isStored ? labels.stored : labels.notStored}
         </span>
       </div>
       <div className="row">
