@@ -33,6 +33,14 @@ def results_of(result):
     return [each for each in items or [result._result] if not each.get('_ansible_no_log')]
 
 
+def warnings_of(result):
+    """The warnings of Muster's modules, which all start with "Cannot". Ansible's own are of no use to the user."""
+    found = [warning for each in results_of(result) for warning in each.get('warnings') or []]
+    # Since ansible-core 2.19, a warning is an object.
+    texts = [str(getattr(getattr(warning, 'event', None), 'msg', warning)) for warning in found]
+    return [text_of(text) for text in texts if text.startswith('Cannot ')]
+
+
 def write(event, **fields):
     os.write(int(os.environ['MUSTER_EVENTS_FD']), (json.dumps(dict(event=event, **fields)) + '\n').encode('ascii'))
 
@@ -46,7 +54,7 @@ class CallbackModule(CallbackBase):
         write('started', task=task.get_name())
 
     def v2_runner_on_ok(self, result):
-        write('changed' if result._result.get('changed') else 'ok', task=result._task.get_name())
+        write('changed' if result._result.get('changed') else 'ok', task=result._task.get_name(), warnings=warnings_of(result))
 
     def v2_runner_on_skipped(self, result):
         write('skipped', task=result._task.get_name())

@@ -92,7 +92,7 @@ def run_or_fail(module, argv, fix):
 
 def set_disabled(module):
     active, lines = active_swap(), read_fstab()
-    if not active:
+    if not active and not any(is_swap_line(line) for line in lines):
         module.exit_json(changed=False)
     units = swap_units(module)
     if not module.check_mode:
@@ -101,10 +101,10 @@ def set_disabled(module):
         record['units'].update(units)
         write_record(module.params['record'], record)
         fix = 'Disable swap on the host, or set keepSwap in the site file.'
-        if any(is_swap_line(line) for line in lines):
-            write_fstab([MARK + line if is_swap_line(line) else line for line in lines])
         for unit in sorted(units):
             run_or_fail(module, ['systemctl', units[unit], '--', unit], fix)
+        if any(is_swap_line(line) for line in lines):
+            write_fstab([MARK + line if is_swap_line(line) else line for line in lines])
         # This comes last: as long as swap is on, another attempt repeats the steps above.
         for path in sorted(active_swap()):
             run_or_fail(module, ['swapoff', path], fix)

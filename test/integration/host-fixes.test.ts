@@ -10,9 +10,9 @@ import type { MusterCli } from '../support/muster-cli.ts';
 
 const name = `test-fixes-${process.pid}`;
 
-/** A repository on the host itself. `tool` needs `library`, and `addon` needs `extra`. */
+/** A repository on the host itself. `tool` needs `library`, `addon` needs `extra`, and `other` needs `curl`. */
 const repository = `mkdir -p /srv/debs; cd /srv/debs
-for each in library: tool:library extra: addon:extra other: curl:; do
+for each in library: tool:library extra: addon:extra other:curl curl:; do
   package=\${each%:*}; mkdir -p /tmp/$package/DEBIAN
   printf 'Package: %s\\nVersion: 1\\nArchitecture: all\\nMaintainer: none\\nDescription: none\\n' $package > /tmp/$package/DEBIAN/control
   [ -z "\${each#*:}" ] || echo "Depends: \${each#*:}" >> /tmp/$package/DEBIAN/control
@@ -82,8 +82,11 @@ describe.skipIf(process.getuid?.() !== 0)(
         'the environment variable S3_KEY is not set',
       );
       expect(await muster(3, ['up', await site({ packages: ['to.l'] })])).toContain(
-        'apt cannot install to.l',
+        'apt cannot find or download to.l',
       );
+      await sh('mv /srv/debs /srv/unreachable');
+      expect(await muster(3, ['check', await site()])).toContain('apt cannot find or download tool');
+      await sh('mv /srv/unreachable /srv/debs');
       expect([await hostState(), await leftoversOn(lab, 'server-1')]).toEqual([original, '']);
     });
 
@@ -91,8 +94,17 @@ describe.skipIf(process.getuid?.() !== 0)(
       const output = await muster(0, ['up', await site(), '--dry-run']);
       for (const line of ['install tool', 'swapoff /dev/loop', 'kernel.panic = 10'])
         expect(output).toContain(line);
-      expect(await muster(0, ['check', await site({ keepSwap: true })])).not.toContain('swap is on');
+      expect(await muster(0, ['check', await site({ keepSwap: true })])).not.toContain('swap is enabled');
       expect(await hostState()).toBe(original);
+    });
+
+    test('restores a new host exactly, and warns about a package that another one needs by now', async () => {
+      await muster(0, ['up', await site(), '--pause-before', 'install-initial-server']);
+      await sh('apt-get install -qq other; echo "# by hand" >> /etc/fstab');
+      expect(await rollBack()).toContain('Cannot remove curl, because another package needs');
+      expect(await installed()).toBe('curl other');
+      await sh('dpkg --purge other curl; grep -qx "# by hand" /etc/fstab && sed -i /by.hand/d /etc/fstab');
+      expect([await hostState(), await leftoversOn(lab, 'server-1')]).toEqual([original, '']);
     });
 
     test('installs the packages, disables swap for good, and sets the kernel parameters', async () => {
@@ -134,7 +146,17 @@ describe.skipIf(process.getuid?.() !== 0)(
       ]);
     });
 
-    test('deletes a secret from the host when no setting refers to it any more', async () => {
+    test('notices a secret that others can read, and parameters that a reboot would lose', async () => {
+      await sh('chmod 644 /etc/rancher/k3s/client.key; sed -i /kernel.panic/d /etc/sysctl.d/90-muster.conf');
+      expect(await muster(0, ['up', await site()])).toMatch(
+        /set kernel.panic to 10[\s\S]*readable by all users/,
+      );
+      expect(
+        await sh('stat -c %a /etc/rancher/k3s/client.key; grep -c kernel.panic /etc/sysctl.d/90-muster.conf'),
+      ).toBe('600\n2');
+    });
+
+    test("deletes a secret's file when no setting refers to it any more", async () => {
       const plain = {
         secrets: {},
         variables: {},
@@ -158,11 +180,10 @@ describe.skipIf(process.getuid?.() !== 0)(
       expect([printed, ...saved].join()).not.toMatch(/\$key|second-s3|p@ss|p%40ss|line-one/);
     });
 
-    test('restores the host, and keeps a package and an fstab line that were added by hand', async () => {
-      await sh('apt-get install -qq other; echo "# by hand" >> /etc/fstab');
+    test('restores swap at an uninstall, but keeps the packages, which the host may need to boot', async () => {
       await muster(0, ['down', 'edge', '--yes', 'edge'], {});
-      expect(await installed()).toBe('other');
-      await sh('dpkg --purge other; grep -qx "# by hand" /etc/fstab && sed -i /by.hand/d /etc/fstab');
+      expect(await installed()).toBe('curl library tool');
+      await sh('dpkg --purge curl library tool');
       expect([await hostState(), await leftoversOn(lab, 'server-1')]).toEqual([original, '']);
     });
   },

@@ -18,7 +18,12 @@ export function compareFiles(
     const { path, setting } = file;
     if (secrets === undefined && hasReference(file.content)) return [];
     const { content } = renderFile(file, secrets ?? new Map());
-    if (sums.get(path) === createHash('sha256').update(content).digest('hex')) return [];
+    if (sums.get(path) === createHash('sha256').update(content).digest('hex')) {
+      const isExposed = hasReference(file.content) && configuration.includes(`\npublic ${path}\n`);
+      return isExposed
+        ? [{ setting, actual: 'readable by all users', desired: 'readable by root', kind: 'file' }]
+        : [];
+    }
     return [
       {
         setting,

@@ -3,7 +3,7 @@ import { Document, isScalar, Scalar, visit } from 'yaml';
 import type { Cluster } from '../../shared/model/cluster.ts';
 import { MusterError } from '../../shared/model/error.ts';
 import { type Node, stayingNodes } from '../../shared/model/node.ts';
-import { hostFixes, programPackages } from '../../shared/rules/cluster/host-fixes.ts';
+import { hostFixes, packagesOfPrograms } from '../../shared/rules/cluster/host-fixes.ts';
 import { requiredKernelParameters } from '../../shared/rules/cluster/host-needs.ts';
 import { type ManagedFile, managedFiles, renderFile } from '../../shared/rules/cluster/managed-files.ts';
 import { hostnameProblem, loginName } from '../../shared/rules/hosts/names.ts';
@@ -39,7 +39,9 @@ export function renderJobInventory(request: PlaybookRequest, node: Node): string
         ? {
             ...buildBaseVariables(request),
             host_restoration_names: [...names],
-            host_restoration_packages: [...(request.packages ?? [])],
+            ...(request.packageInstalls !== undefined && {
+              host_restoration_package_installs: request.packageInstalls,
+            }),
           }
         : buildClusterVariables({
             cluster,
@@ -100,12 +102,10 @@ function preparationOf(cluster: Cluster, node: Node): Settings {
   const { facts } = node;
   const parameters = requiredKernelParameters(cluster, node);
   const missing = facts !== null && isJoining({ node, facts }) ? facts.missingCommands : [];
-  const programs = Object.entries(programPackages).filter(([name]) => missing.includes(name));
+  const programs = packagesOfPrograms(cluster, missing);
   return {
     ...(cluster.packages !== undefined && { node_packages: cluster.packages }),
-    ...(programs.length > 0 && {
-      node_programs: Object.fromEntries(programs.map(([name, packages]) => [name, [...packages]])),
-    }),
+    ...(programs.length > 0 && { node_optional_packages: programs.map((names) => [...names]) }),
     ...(Object.keys(parameters).length > 0 && { node_kernel_parameters: parameters }),
     ...(facts !== null && hostFixes(cluster, node, facts).swap.length > 0 && { node_disable_swap: true }),
   };

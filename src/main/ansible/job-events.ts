@@ -7,7 +7,11 @@ import type { TaskEvent } from '../ports/playbook-runner.ts';
 const task = z.string().transform((name) => name.replace(/^\w+ : /, ''));
 /** One line from the launcher or from its callback plugin. */
 const eventSchema = z.discriminatedUnion('event', [
-  z.object({ event: z.enum(['started', 'skipped', 'ok', 'changed']), task }),
+  z.object({
+    event: z.enum(['started', 'skipped', 'ok', 'changed']),
+    task,
+    warnings: z.array(z.string()).default([]),
+  }),
   z.object({ event: z.literal('diff'), diff: z.string() }),
   z.object({
     event: z.literal('failed'),
@@ -94,8 +98,7 @@ export class JobEvents {
     } else if ('task' in event) {
       this.#ranTasks = true;
       if (event.event === 'changed') this.changed += 1;
-      onTask({ task: event.task, outcome: event.event, ...(this.#diff !== '' && { diff: this.#diff }) });
-      this.#diff = '';
+      this.#report(event);
     } else if (event.event === 'exit') this.error = this.#exitError(event);
     else if (event.event === 'busy') {
       this.error = new MusterError('run-locked', `Another playbook is still running on ${host}.`, {
@@ -112,6 +115,16 @@ export class JobEvents {
         },
       );
     }
+  }
+
+  #report({ task, event, warnings }: Extract<JobEvent, { warnings: unknown }>): void {
+    this.#options.onTask({
+      task,
+      outcome: event,
+      ...(this.#diff !== '' && { diff: this.#diff }),
+      ...(warnings.length > 0 && { warnings }),
+    });
+    this.#diff = '';
   }
 
   /** Ansible also exits with 0 if no play matched the host. */

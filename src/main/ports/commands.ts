@@ -60,7 +60,7 @@ sed '/END CERTIFICATE/q' "$certificate"; printf '\\0'
 grep -RHsaEv --exclude=${SECRETS_DROP_IN} -e '^[[:blank:]]*["'\\'']?(agent-)?token["'\\'']?[[:blank:]]*:' -- "$config" "$config.d" "$registries"
 set -f; set --
 for file in $managed $([ -e "$list" ] && cat -- "$list"); do [ -f "$file" ] && set -- "$@" "$file"; done
-[ $# = 0 ] || sha256sum -- "$@"
+[ $# = 0 ] || { sha256sum -- "$@"; find "$@" -maxdepth 0 -perm /044 -printf 'public %p\\n'; }
 exit 0
 `;
 
@@ -68,7 +68,7 @@ exit 0
  * Prints the state of an installed node in six sections, separated by NUL: properties of the unit; files that changed after it
  * started, and `missing PATH` for each watched file that does not exist; `1` if the host is prepared; /etc/hosts; the certificate;
  * and the lines of the configuration files, each prefixed with its path and a colon. Lines that set a token are filtered out on the host.
- * The last section ends with the checksums of the managed files.
+ * The last section ends with the checksums of the managed files, and `public PATH` for each that other users can read.
  */
 export function nodeStateCommand(paths: {
   readonly unit: string;

@@ -49,8 +49,8 @@ export interface PlaybookRequest {
   readonly secrets?: SecretValues;
   /** For `restore_names`: the entries that /etc/hosts should have. */
   readonly names?: readonly HostsEntry[];
-  /** For `restore_names`: the packages to remove. */
-  readonly packages?: readonly string[];
+  /** For `restore_names`: how many package installs to keep. Later ones are rolled back. */
+  readonly packageInstalls?: number;
   /** Check mode with diffs: nothing is changed. */
   readonly check?: boolean;
 }
@@ -61,6 +61,8 @@ export interface TaskEvent {
   readonly outcome: 'started' | 'ok' | 'changed' | 'skipped' | 'failed';
   readonly diff?: string;
   readonly message?: string;
+  /** Changes that the task could not make, although it succeeded. */
+  readonly warnings?: readonly string[];
 }
 
 /** A host without a result has failed. */

@@ -66,6 +66,14 @@ function checkReference(
   cluster: string | undefined,
   secrets: FileCluster['secrets'] = {},
 ): readonly SiteProblem[] {
+  if (typeof value === 'string' && /\$\{(?!secret:)\s*secrets?\s*[:.](?![-=?+])/i.test(value))
+    return [
+      {
+        path,
+        message: `${formatPath(path)} has a misspelled reference to a secret.`,
+        fix: `Write ${referenceTo('NAME')}.`,
+      },
+    ];
   if (!hasReference(value)) return [];
   const [section, , ...setting] = path;
   const isPlanned = setting[0] === 'variables' && plannedVariable.test(String(setting[1]));

@@ -23,10 +23,7 @@ const secretKeys = new Set(['password', 'passphrase', 'sudoPassword', 'key', 'to
 
 /** Whether the value at this path could be a secret that was pasted into the file by mistake. */
 export function mayBeSecret(path: Path): boolean {
-  return (
-    (path[2] === 'secrets' && path.length > 3) ||
-    path.some((part) => typeof part === 'string' && secretKeys.has(part))
-  );
+  return path[2] === 'secrets' || path.some((part) => typeof part === 'string' && secretKeys.has(part));
 }
 
 /** Formats a value for a message: quoted, on one line, and truncated. */

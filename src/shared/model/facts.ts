@@ -73,7 +73,7 @@ export const hostFactsSchema = z.object({
   cpus: z.number().int(),
   memoryBytes: z.number(),
   swapBytes: z.number(),
-  /** Absent if no file or device of this host is used for swap. A container sees the swap of its machine, but cannot change it. */
+  /** Absent if no file or device of this host is used for swap, now or at boot. A container sees the swap of its machine, but cannot change it. */
   swap: z.object({ paths: z.array(z.string()), fitsInMemory: z.boolean() }).optional(),
   addresses: z.array(
     z.object({
@@ -115,9 +115,13 @@ export const hostFactsSchema = z.object({
   missingAccounts: z.array(z.string()).optional(),
   /** The values of the kernel parameters of the scope, by name. */
   kernelParameters: z.record(z.string(), z.string()).optional(),
+  /** The values that Muster's file in /etc/sysctl.d gives them at boot. */
+  bootParameters: z.record(z.string(), z.string()).optional(),
   readOnlyParameters: z.array(z.string()).optional(),
-  /** The packages of the scope that are not installed. Only apt can tell quickly that its repositories lack one. */
-  missingPackages: z.array(z.object({ name: z.string(), isUnavailable: z.boolean() })).optional(),
+  /** The packages of the scope that are not installed. Only apt is asked whether it can download them. */
+  missingPackages: z
+    .array(z.object({ name: z.string(), status: z.enum(['available', 'unavailable', 'unknown']) }))
+    .optional(),
   bootId: z.string(),
   uptimeSeconds: z.number(),
   /** The host's clock minus the laptop's, corrected by half the round-trip time. */

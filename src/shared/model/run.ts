@@ -162,8 +162,8 @@ export const hostBeforeSchema = z.object({
   prepared: z.boolean(),
   /** The entries in Muster's section of the hosts file. */
   names: z.array(z.object({ name: z.string(), address: z.string() })),
-  /** The packages to remove from a host that stays prepared. */
-  missingPackages: z.array(z.string()).default([]),
+  /** How many times earlier runs installed packages. Absent if this run installs none. */
+  packageInstalls: z.number().optional(),
 });
 
 /** Pending cleanup on a host that a run continued without. */

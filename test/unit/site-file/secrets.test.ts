@@ -48,6 +48,8 @@ describe('a secret in the file', () => {
       ),
     ],
     ['a proxy password', withSettings(`proxy: { url: "http://field:${secret}@proxy:3128" }`)],
+    ['a proxy password without a scheme', withSettings(`proxy: { url: "field:${secret}@proxy:3128" }`)],
+    ['a secret in place of the sources', withSettings(`secrets: ${secret}`)],
     ['a source that is the secret', withSettings(`secrets: { s3: ${secret} }`)],
     ['an S3 key', withSettings(`variables: { etcd-s3-secret-key: ${secret} }`)],
     ['a manifest with a Secret', withSettings(`files: { a.yaml: "{kind: Secret, data: {a: ${secret}}}" }`)],
@@ -101,6 +103,7 @@ describe('a reference to a secret', () => {
       `variables: { etcd-snapshot-dir: "${s3}" }`,
       /cannot refer to a secret/,
     ],
+    ['is misspelled', `variables: { a: "${s3.toUpperCase()}" }`, /misspelled reference/],
     ['is in a path on the laptop', `bundle: "${s3}"`, /cannot refer to a secret/],
     ['replaces the join token', `variables: { token: "${s3}" }`, /Muster sets it/],
   ])('is refused if it %s', (_why, line, message) => {

@@ -10,7 +10,7 @@ cluster_hosts: []
 node_config: {}
 node_files: []
 node_packages: []
-node_programs: {}
+node_optional_packages: []
 node_kernel_parameters: {}
 node_disable_swap: false
 bundle_dir: /var/lib/muster/bundle

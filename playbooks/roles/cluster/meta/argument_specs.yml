@@ -28,7 +28,7 @@ argument_specs:
           path: {type: path, required: true, description: Absolute path.}
           content: {type: str, description: Text that all users may read. Without it the text is taken from node_secret_files.}
       node_packages: {type: list, elements: str, description: Packages to install.}
-      node_programs: {type: dict, description: Programs to install if possible; see library/host_packages.py.}
+      node_optional_packages: {type: list, elements: list, description: Packages to install if possible; see library/host_packages.py.}
       node_kernel_parameters: {type: dict, description: Further kernel parameters.}
       node_disable_swap: {type: bool, description: Whether to disable swap.}
       bundle_dir: {type: path, description: Where the verified artifacts lie on the nodes.}

@@ -8,8 +8,8 @@
   host_packages:
     record: "{{ host_preparation_directory }}/packages.json"
     names: "{{ node_packages }}"
-    programs: "{{ node_programs }}"
-  when: node_packages | length > 0 or node_programs | length > 0
+    optional: "{{ node_optional_packages }}"
+  when: node_packages | length > 0 or node_optional_packages | length > 0
 
 - name: Disable swap
   swap_settings:

@@ -31,6 +31,7 @@
   host_packages:
     state: restored
     record: "{{ host_restoration_directory }}/packages.json"
+  when: not host_restoration_keeps_packages
 
 - name: Remove new directories that are empty
   missing_directories:

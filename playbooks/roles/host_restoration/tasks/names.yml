@@ -8,5 +8,5 @@
   host_packages:
     state: restored
     record: "{{ host_restoration_directory }}/packages.json"
-    names: "{{ host_restoration_packages }}"
-  when: host_restoration_packages | length > 0
+    keep: "{{ host_restoration_package_installs }}"
+  when: host_restoration_package_installs is defined

@@ -147,7 +147,7 @@ export interface PlaybookOptions {
   /** The address of the server to join through. */
   readonly joinAddress?: string;
   readonly names?: readonly HostsEntry[];
-  readonly packages?: readonly string[];
+  readonly packageInstalls?: number;
 }
 
 /** Each step gets the result of its own node. */
@@ -216,7 +216,7 @@ export async function playbookRequest(
     }),
     ...(options.agentToken !== undefined && { agentToken: options.agentToken }),
     ...(options.names !== undefined && { names: options.names }),
-    ...(options.packages !== undefined && { packages: options.packages }),
+    ...(options.packageInstalls !== undefined && { packageInstalls: options.packageInstalls }),
     ...(secrets !== undefined && { secrets, registryPasswords: registryPasswords(tools, secrets) }),
   };
 }
@@ -253,6 +253,7 @@ function logTask(ctx: CallContext, names: ReadonlyMap<string, string>, event: Ta
   if (event.outcome === 'started' || event.outcome === 'skipped') return;
   const node = names.get(event.nodeId);
   const { log } = node === undefined ? ctx : withFields(ctx, { node });
+  for (const warning of event.warnings ?? []) log.warn(warning);
   const details = [event.message, event.diff?.trimEnd()].filter((detail) => detail !== undefined);
   const text = [`${event.outcome}: ${event.task}`, ...details].join(': ');
   if (event.outcome === 'failed') log.error(text);

@@ -89,18 +89,25 @@ function parseScope(sections: Sections, paths: readonly string[]): Partial<HostF
     paths: parsePaths(sections, paths),
     missingAccounts: sections.lines('accounts'),
     kernelParameters: Object.fromEntries(parameters.map(([name, value = '']) => [name, value])),
+    bootParameters: Object.fromEntries(
+      sections
+        .lines('boot-parameters')
+        .map((line) => line.replace(/^-/, '').split(' = ', 2))
+        .map(([name, value = '']) => [name, value]),
+    ),
     readOnlyParameters: sections.lines('read-only').map((line) => line.replaceAll('/', '.')),
     missingPackages: sections.lines('packages').map((line) => {
       const [name = '', status] = line.split(' ');
-      return { name, isUnavailable: status === 'unavailable' };
+      return { name, status: status === 'available' || status === 'unavailable' ? status : 'unknown' };
     }),
   };
 }
 
 function parseSwap(sections: Sections): Pick<HostFacts, 'swap'> {
-  const paths = sections.lines('swap');
+  const active = sections.lines('swap');
+  const paths = active.length > 0 ? active : sections.lines('boot-swap');
   const usedBytes = parseMemory(sections, 'SwapTotal') - parseMemory(sections, 'SwapFree');
-  const fitsInMemory = usedBytes <= parseMemory(sections, 'MemAvailable');
+  const fitsInMemory = active.length === 0 || usedBytes <= parseMemory(sections, 'MemAvailable');
   return paths.length === 0 ? {} : { swap: { paths, fitsInMemory } };
 }
 

@@ -1,4 +1,4 @@
-import { pythonCandidates } from '../../../shared/rules/hosts/playbooks.ts';
+import { pythonCandidates, sysctlFile } from '../../../shared/rules/hosts/playbooks.ts';
 
 /**
  * The files and units that a distribution installs (RKE2 and K3s docs: installation, uninstall; kubeadm docs: implementation
@@ -114,6 +114,7 @@ const traceUnits = Object.values(traceOf)
  * Each section starts with the line `<marker> <name>`. The marker is random, so content cannot be mistaken for a section.
  * It prefers shell builtins, because starting programs is slow on small hosts. But dash's `read` gets only the first digit
  * of a kernel parameter. It prints once, because each write becomes an SSH packet.
+ * An air-gapped host often lists repositories that it cannot reach, so it downloads the first missing package as a test.
  * Arguments: the marker, and optionally a scope: the data directory, the accounts, kernel parameters and packages (each
  * separated by spaces), and the paths.
  */
@@ -148,13 +149,23 @@ s existing; [ -z "$real" ] || for x; do [ -e "$x" ] && echo "$x"; done
 s accounts; for x in $accounts; do id -u "$x" >/dev/null && getent group "$x" >/dev/null || echo "$x"; done
 s parameters; for x in $parameters; do v=$(cat "/proc/sys/$x") && echo "$x $v"; done
 s read-only; for x in $parameters; do [ -w "/proc/sys/$x" ] || echo "$x"; done
+s boot-parameters; [ -z "$parameters" ] || cat ${sysctlFile}
 s swap; while read -r x v; do [ "$x" != Filename ] && [ -e "$x" ] && echo "$x"; done </proc/swaps
+s boot-swap; while read -r x v t o v; do case $x,$o, in '#'* | *,noauto,*) ;; *) [ "$t" = swap ] && echo "$x" ;; esac; done </etc/fstab
 s packages
+v=
 for x in $packages; do
-  if command -v apt-get >/dev/null; then
-    dpkg-query --show --showformat '\${db:Status-Status}\\n' "$x" | grep -qx installed && continue
-    timeout 30 apt-get install --simulate --no-remove --no-install-recommends "$x" </dev/null | grep -qF "Inst $x " && echo "$x" || echo "$x unavailable"
-  else rpm --query --quiet "$x" || echo "$x"; fi
+  if [ ! -e /var/lib/dpkg/status ]; then rpm --query --quiet --whatprovides "$x" || echo "$x unknown"; continue; fi
+  dpkg-query --show --showformat '\${db:Status-Status}\\n' "$x" | grep -qx installed && continue
+  plan=$(timeout 20 apt-get install --simulate --no-remove --no-install-recommends "$x" </dev/null)
+  case $?$plan in 124*) echo "$x unknown"; continue ;; *"Conf $x "*) ;; *) echo "$x unavailable"; continue ;; esac
+  if [ -z "$v" ]; then
+    d=$(mktemp -d)
+    (cd "$d" && timeout 20 apt-get download -o Acquire::Retries=0 -o Acquire::http::Timeout=8 "$x") </dev/null >/dev/null
+    case $? in 0) v=available ;; 124) v=unknown ;; *) v=unavailable ;; esac
+    rm -rf "$d"
+  fi
+  echo "$x $v"
 done
 set --
 for d in ${mountCandidates}; do [ -d "$d" ] && set -- "$@" "$d"; done

@@ -82,14 +82,14 @@ function inlineSecret(path: Path, expected: string): SiteProblem {
   };
 }
 
-function isUrlWithAccount(value: unknown): boolean {
-  return typeof value === 'string' && /^\w+:\/\/\S*@/.test(value);
+function hasAccount(path: Path, value: unknown): boolean {
+  return typeof value === 'string' && (path[2] === 'proxy' || value.includes('://')) && value.includes('@');
 }
 
 function wrongValue(issue: Issue, path: Path, value: unknown): SiteProblem {
   const expected = issue.code === 'custom' ? String(issue.params?.expected ?? '') : issue.message;
   if (value === undefined) return missing(path, expected);
-  if (mayBeSecret(path) || isUrlWithAccount(value)) return inlineSecret(path, expected);
+  if (mayBeSecret(path) || hasAccount(path, value)) return inlineSecret(path, expected);
   const bare = namesWithoutColons(path, value);
   if (bare !== null) return bare;
   const why = issue.code === 'custom' ? `: ${issue.message}` : '';

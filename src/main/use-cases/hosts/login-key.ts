@@ -163,7 +163,11 @@ async function remove(
   const before = loginKeyStatus(deps, siteId);
   if (!before.hasKey) return before;
   await deps.vault.requireKey(ctx);
-  const targets = targetsOf(deps, siteId);
+  // A host without a saved account can have the key only if it was renamed.
+  const isRenamed = before.hosts.some(({ state }) => state === 'left');
+  const targets = targetsOf(deps, siteId).filter(
+    (target) => isRenamed || accountOf(deps, target) !== undefined,
+  );
   const outcomes = await onEachHost(ctx, deps, {
     targets,
     limitMs,

@@ -4,6 +4,7 @@ import { MusterError, toWireError } from '../../../shared/model/error.ts';
 import type { RunId } from '../../../shared/model/ids.ts';
 import type { Node } from '../../../shared/model/node.ts';
 import { traitsOf } from '../../../shared/rules/cluster/distributions.ts';
+import { maskLogLine } from '../../../shared/rules/text/mask-log.ts';
 import { maskSettings } from '../../../shared/rules/text/mask-settings.ts';
 import type { Desired } from '../../orchestrator/engine/phase.ts';
 import { type CallContext, withDeadline } from '../../platform/call-context.ts';
@@ -12,6 +13,7 @@ import { catCommand, journalCommand } from '../../ports/commands.ts';
 import type { ReadRunner } from '../../ports/hosts.ts';
 import type { AppDeps } from '../deps.ts';
 import { runDirectory } from '../run-files/run-directory.ts';
+import { protectClusterSecrets } from '../secrets/cluster-secrets.ts';
 
 /** Enough for a long failed start, and at most a few megabytes per host. */
 const JOURNAL_LINES = 5000;
@@ -20,7 +22,7 @@ const PARALLEL_HOSTS = 10;
 const HOST_DEADLINE_MS = 60_000;
 const EVENT_BATCH_SIZE = 1000;
 
-type EvidenceDeps = Pick<AppDeps, 'journal' | 'hosts' | 'vault' | 'runsDirectory'>;
+type EvidenceDeps = Pick<AppDeps, 'journal' | 'hosts' | 'stores' | 'vault' | 'runsDirectory'>;
 
 export interface EvidenceRequest {
   readonly runId: RunId;
@@ -46,6 +48,7 @@ export async function collectEvidence(
   request: EvidenceRequest,
 ): Promise<void> {
   const { directory, nodes } = request;
+  await protectClusterSecrets(ctx, deps, request.desired.cluster);
   await withWriteErrors(directory, async () => {
     await mkdir(directory, { recursive: true, mode: 0o700 });
     await write(deps, join(directory, 'events.jsonl'), eventsOf(deps, request.runId));
@@ -96,7 +99,7 @@ async function readInto(
   const { units, configFile, registriesFile } = traitsOf(desired.cluster.distribution);
   const unit = units[node.role ?? 'agent'];
   const journal = await runner.read(ctx, journalCommand({ unit, lines: JOURNAL_LINES, dated: true }));
-  files.set(`${unit}.journal.txt`, journal.stdout);
+  files.set(`${unit}.journal.txt`, journal.stdout.split('\n').map(maskLogLine).join('\n'));
   for (const path of [configFile, registriesFile]) {
     const { exitCode, stdout } = await runner.read(ctx, catCommand(path));
     const name = path.slice(path.lastIndexOf('/') + 1);

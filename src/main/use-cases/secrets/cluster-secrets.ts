@@ -38,3 +38,18 @@ export function createSecretsReader(
     return values;
   };
 }
+
+/** Makes the vault redact those secrets of a cluster that are available without a question. A log on a host can contain any of them. */
+export async function protectClusterSecrets(
+  ctx: CallContext,
+  deps: Pick<AppDeps, 'stores' | 'vault'>,
+  cluster: Cluster,
+): Promise<void> {
+  await Promise.allSettled(
+    clusterSecrets(cluster)
+      .filter(({ source }) => source.from !== 'ask')
+      .map(async ({ source, vaultName }) =>
+        deps.vault.resolve(ctx, withResolvedPath(source, pathsOfSite(deps, cluster.siteId)), vaultName),
+      ),
+  );
+}

@@ -8,8 +8,8 @@ import type { SecretName } from '../../ports/secrets.ts';
 import { addAuditEntry } from '../audit.ts';
 import type { AppDeps } from '../deps.ts';
 import { loginsWithKey } from '../hosts/login-key.ts';
-import { pathsOfSite, withResolvedPath, withResolvedPaths } from '../sites/site-paths.ts';
-import { clusterSecrets } from './cluster-secrets.ts';
+import { pathsOfSite, withResolvedPaths } from '../sites/site-paths.ts';
+import { clusterSecrets, protectClusterSecrets } from './cluster-secrets.ts';
 
 type SecretDeps = Pick<AppDeps, 'stores' | 'vault' | 'clock'>;
 
@@ -107,10 +107,7 @@ export async function protectSiteSecrets(
       // The agent token is derived from the server token's password, and is not stored.
       if (name.kind === 'cluster-token') vault.protect(agentTokenOf(value.replace(/^K10.*:/, '')));
     }),
-    ...clusters
-      .flatMap(clusterSecrets)
-      .filter(({ source }) => source.from !== 'ask')
-      .map(async ({ source, vaultName }) => vault.resolve(ctx, withResolvedPath(source, paths), vaultName)),
+    ...clusters.map((cluster) => protectClusterSecrets(ctx, { stores, vault }, cluster)),
     ...stores.credentials.ofSite(siteId).map(async (credential) =>
       Promise.allSettled(
         sourcesOf(withResolvedPaths(credential, paths))

@@ -245,6 +245,8 @@ const agentKeys: ReadonlySet<string> = new Set([
   'snapshotter',
   'v',
   'vmodule',
+  'vpn-auth',
+  'vpn-auth-file',
 ]);
 
 export function isAgentKey(key: string): boolean {

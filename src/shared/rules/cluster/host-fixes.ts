@@ -7,7 +7,7 @@ import { requiredKernelParameters } from './host-needs.ts';
 /** What "Prepare hosts" must change on one host, besides the settings that every node gets. */
 export interface HostFixes {
   readonly packages: readonly string[];
-  /** The required values of the kernel parameters that have another one. */
+  /** The required values of the kernel parameters that have another one, now or after a reboot. A running kubelet sets them itself. */
   readonly kernelParameters: Readonly<Record<string, string>>;
   /** Paths of the swap files and devices to disable. */
   readonly swap: readonly string[];
@@ -23,7 +23,10 @@ export function hostFixes(cluster: Cluster, node: Node, facts: HostFacts): HostF
       .map(({ name }) => name)
       .filter((name) => cluster.packages?.includes(name)),
     kernelParameters: Object.fromEntries(
-      parameters.filter(([name, value]) => actual !== undefined && actual[name] !== value),
+      parameters.filter(
+        ([name, value]) =>
+          actual !== undefined && (actual[name] !== value || facts.bootParameters?.[name] !== value),
+      ),
     ),
     swap: disablesSwap ? (facts.swap?.paths ?? []) : [],
   };
@@ -42,12 +45,22 @@ export function describeFixes({ packages, kernelParameters, swap }: HostFixes): 
  * The scripts of RKE2 and K3s use these programs, but a node runs without them. Each has the name of its Debian package, then that
  * of its RPM package.
  */
-export const programPackages: Readonly<Record<string, readonly [string, string]>> = {
+const programPackages: Readonly<Record<string, readonly [string, string]>> = {
   curl: ['curl', 'curl'],
   find: ['findutils', 'findutils'],
   ip: ['iproute2', 'iproute'],
   'iptables-save': ['iptables', 'iptables'],
   modprobe: ['kmod', 'kmod'],
-  ps: ['procps', 'procps-ng'],
+  ps: ['procps', 'procps'],
   ss: ['iproute2', 'iproute'],
 };
+
+/** The packages that Muster installs for these programs. K3s brings its own iptables, and would prefer the host's, which may be faulty. */
+export function packagesOfPrograms(
+  { distribution }: Cluster,
+  programs: readonly string[],
+): readonly (readonly [string, string])[] {
+  return Object.entries(programPackages).flatMap(([program, names]) =>
+    programs.includes(program) && !(distribution === 'k3s' && program === 'iptables-save') ? [names] : [],
+  );
+}

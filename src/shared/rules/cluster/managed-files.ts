@@ -1,3 +1,4 @@
+import { parse } from 'yaml';
 import type { Cluster, Distribution, ProxySettings } from '../../model/cluster.ts';
 import type { Node } from '../../model/node.ts';
 import { contains, parseAddress, parseNetwork } from '../hosts/addresses.ts';
@@ -52,14 +53,24 @@ export function fileNameProblem(name: string): string | null {
 
 /** Why a file cannot have this content (as a clause), or null. */
 export function fileContentProblem(content: string): string | null {
-  const needsReference = (document: string) =>
-    /client-key-data|\bEncryptionConfiguration\b/.test(document) ||
-    // A reference to a Secret has no data.
-    (/\bkind["']? ?: {0,9}["']?Secret\b/.test(document) && /\b(?:data|stringData)["']? ?:/.test(document));
-  const hasSecret = content
-    .split(/^---/m)
-    .some((document) => needsReference(document) && !hasReference(document));
-  return hasSecret || content.includes('PRIVATE KEY-----') ? 'it contains a private key or a Secret' : null;
+  const hasSecret = (document: string) => {
+    if (/\bkind["']? ?: {0,9}["']?Secret\b/.test(document)) return hasPlainData(document);
+    return /client-key-data|\bEncryptionConfiguration\b/.test(document) && !hasReference(document);
+  };
+  return content.includes('PRIVATE KEY-----') || content.split(/^---/m).some(hasSecret)
+    ? 'it contains a private key or a Secret'
+    : null;
+}
+
+/** Whether any value of a Secret is not a reference. A document that only names a Secret has no data. */
+function hasPlainData(document: string): boolean {
+  if (!/\b(?:data|stringData)["']? ?:/.test(document)) return false;
+  try {
+    const { data = {}, stringData = {} } = parse(document, { logLevel: 'error', uniqueKeys: false });
+    return !hasReference(document) || !Object.values({ ...data, ...stringData }).every(hasReference);
+  } catch {
+    return true;
+  }
 }
 
 /** Lists the files from `files` on a node, one path per line, so that one is deleted when the site file no longer has it. */
@@ -111,10 +122,14 @@ export function managedFiles(
 ): readonly ManagedFile[] {
   const { configDirectory } = traitsOf(cluster.distribution);
   const files = Object.entries(cluster.files ?? {}).flatMap(([name, content]): ManagedFile[] => {
-    const setting = `files.${name}`;
-    if (!name.startsWith(MANIFESTS)) return [{ path: `${configDirectory}/${name}`, content, setting }];
+    const file = {
+      content,
+      setting: `files.${name}`,
+      encoding: /\.(?:ya?ml|json)$/.test(name) ? 'yaml' : 'text',
+    } as const;
+    if (!name.startsWith(MANIFESTS)) return [{ path: `${configDirectory}/${name}`, ...file }];
     const path = `${manifestsDirectory(cluster)}${name.slice(MANIFESTS.length)}`;
-    return node.role === 'server' ? [{ path, content, setting }] : [];
+    return node.role === 'server' ? [{ path, ...file }] : [];
   });
   return [...files, ...secretsDropIn(cluster, node), ...proxyFiles(cluster, node, nodes)];
 }
@@ -141,7 +156,7 @@ function secretsDropIn(cluster: Cluster, node: Pick<Node, 'role' | 'variables'>)
       path: secretsPath(cluster),
       content: HEADER + lines.join(''),
       setting: SECRET_VARIABLES,
-      encoding: 'json',
+      encoding: 'yaml',
     },
   ];
 }

@@ -93,9 +93,11 @@ const kernelParameters = hostRule({
   title: 'Kernel parameters match the settings',
   why: 'With the CIS profile or protect-kernel-defaults, the node does not start unless they have these values.',
   checkHost: ({ node, facts }, { cluster }) => {
-    const wrong = Object.entries(hostFixes(cluster, node, facts).kernelParameters);
-    if (wrong.length === 0) return null;
     const actual = facts.kernelParameters ?? {};
+    const wrong = Object.entries(hostFixes(cluster, node, facts).kernelParameters).filter(
+      ([name, value]) => actual[name] !== value,
+    );
+    if (wrong.length === 0) return null;
     const fact = wrong
       .map(([name, value]) => `${name} is ${actual[name] ?? 'unknown'} (required: ${value})`)
       .join(', ');
@@ -117,7 +119,7 @@ const swap = hostRule({
     if (paths.length === 0) return null;
     const keep = 'To leave swap on, set "keepSwap: true" for the cluster.';
     return facts.swap?.fitsInMemory === true
-      ? warn(`swap is on: ${paths.join(', ')}`, fixedByPlan('disables it, also in /etc/fstab'), keep)
+      ? warn(`swap is enabled: ${paths.join(', ')}`, fixedByPlan('disables it, also in /etc/fstab'), keep)
       : block(
           'swap cannot be disabled, because its content does not fit in the free memory',
           'Stop the programs that use the memory, or reboot the host.',
@@ -132,19 +134,18 @@ const packages = hostRule({
   why: 'The site file lists them under "packages".',
   checkHost: ({ facts: { missingPackages = [] } }) => {
     const names = (list: typeof missingPackages) => list.map(({ name }) => name).join(', ');
-    const unavailable = missingPackages.filter(({ isUnavailable }) => isUnavailable);
+    const unavailable = missingPackages.filter(({ status }) => status === 'unavailable');
     if (unavailable.length > 0) {
       return block(
-        `apt cannot install ${names(unavailable)}`,
-        'Check the names under "packages". Then run `sudo apt-get update` on the host, or install the packages from files.',
+        `apt cannot find or download ${names(unavailable)}`,
+        'Check the names under "packages", and that `sudo apt-get update` works on the host. Or install the packages from files.',
       );
     }
-    return missingPackages.length === 0
-      ? null
-      : warn(
-          `packages are missing: ${names(missingPackages)}`,
-          fixedByPlan("installs them from the host's repositories"),
-        );
+    if (missingPackages.length === 0) return null;
+    const fix = missingPackages.every(({ status }) => status === 'available')
+      ? fixedByPlan("installs them from the host's repositories")
+      : 'Make sure that the host can reach its package repositories. Muster installs the packages, but could not check that.';
+    return warn(`packages are missing: ${names(missingPackages)}`, fix);
   },
 });
 

@@ -1,5 +1,5 @@
 import { traitsOf } from '../cluster/distributions.ts';
-import { programPackages } from '../cluster/host-fixes.ts';
+import { packagesOfPrograms } from '../cluster/host-fixes.ts';
 import { supportedPython } from '../hosts/playbooks.ts';
 import {
   block,
@@ -76,13 +76,13 @@ const commands = hostRule({
   number: 'F104',
   title: 'Required programs are installed',
   why: 'The install script and the host checks need these programs.',
-  checkHost: (host) => {
+  checkHost: (host, { cluster }) => {
     const missing = host.facts.missingCommands;
     if (missing.length === 0) return null;
     const fact = `required programs are missing: ${missing.join(', ')}`;
     const fix = `Install the packages that provide ${missing.join(', ')}.`;
     if (missing.some((name) => needed.includes(name))) return block(fact, fix);
-    const isFixable = isJoining(host) && missing.every((name) => Object.hasOwn(programPackages, name));
+    const isFixable = isJoining(host) && packagesOfPrograms(cluster, missing).length === missing.length;
     return isFixable
       ? warn(fact, fixedByPlan("installs them if the host's repositories have them"))
       : warn(fact, fix);

@@ -1,8 +1,10 @@
 import { expect, it } from 'vitest';
+import { parse } from 'yaml';
 import {
   fileContentProblem,
   fileNameProblem,
   managedFiles,
+  renderFile,
   secretVariables,
   settingOfPath,
 } from '../../../../src/shared/rules/cluster/managed-files.ts';
@@ -28,6 +30,7 @@ it.each([
   'kind: Secret\nstringData: {}',
   '{"kind":"Secret","data":{}}',
   'client-key-data: AA',
+  `kind: Secret\nstringData:\n  a: ${referenceTo('a')}\n  b: plain`,
 ])('refuses a file with the secret %j', (content) => expect(fileContentProblem(content)).not.toBeNull());
 
 it.each(['/etc/hosts', '/etc/rancher/rke2/config.yaml', '/etc/rancher/rke2/../../shadow', ''])(
@@ -78,4 +81,17 @@ it("keeps a node's additions to a list that has a secret, and drops a secret tha
       'kubelet-arg+': ['b'],
     },
   );
+});
+
+it.each([
+  ['a: @', `p #ss: "'`],
+  ['a: "@"', `p #ss: "'\n`],
+  ["a: '@' # comment", `p #ss: "'`],
+  ['a: |-\n  @', 'one\ntwo'],
+])('keeps a secret intact in the YAML %j', (template, secret) => {
+  const content = `kind: Secret\nstringData:\n${template.replace(/^/gm, '  ').replace('@', referenceTo('s'))}`;
+  expect(fileContentProblem(content)).toBeNull();
+  const files = managedFiles(clusterRow({ files: { 'a.yaml': content } }), { role: 'agent', variables: {} });
+  const rendered = files.map((file) => parse(renderFile(file, new Map([['s', secret]])).content));
+  expect(rendered).toEqual([{ kind: 'Secret', stringData: { a: secret } }]);
 });

@@ -62,12 +62,12 @@ describe('host rules', () => {
     ["the swap of a container's machine", { swapBytes: 4 * gib }, []],
     [
       'a missing package',
-      { missingPackages: [{ name: 'socat', isUnavailable: false }] },
+      { missingPackages: [{ name: 'socat', status: 'available' }] },
       ['F165 warn server-1'],
     ],
     [
       'a package that no repository has',
-      { missingPackages: [{ name: 'sokat', isUnavailable: true }] },
+      { missingPackages: [{ name: 'sokat', status: 'unavailable' }] },
       ['F165 block server-1'],
     ],
     [

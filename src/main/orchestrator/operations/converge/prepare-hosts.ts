@@ -29,7 +29,6 @@ import type {
 import { runPlaybook } from '../../phases/distribution-node.ts';
 import { previewPlaybook } from '../../phases/preview-playbook.ts';
 import { applyEach, changedNodes, currentNodes, inOneBatch, nodeOf, targetOf } from '../../phases/steps.ts';
-import { firstUnmet } from '../../waits/first-unmet.ts';
 import { playbookFinished } from '../../waits/playbook-finished.ts';
 
 const BRIDGE_FILTER = '/proc/sys/net/bridge/bridge-nf-call-iptables';
@@ -73,17 +72,22 @@ export const prepareHosts: ChangingPhase = {
     const written = await runner.read(ctx, presentCommand(WRITTEN_FILES));
     const hosts = await runner.read(ctx, catCommand('/etc/hosts'));
     const prepared = written.stdout.trim() !== '';
-    const missingPackages = prepared ? (await pendingFixes(ctx, step, tools)).packages : [];
-    return { prepared, names: namesIn(hosts.stdout), missingPackages: [...missingPackages] };
+    const { facts } = tools.nodeById(nodeOf(step).id);
+    const mayInstall = tools.desired.cluster.packages !== undefined || facts?.missingCommands.length !== 0;
+    return {
+      prepared,
+      names: namesIn(hosts.stdout),
+      ...(prepared && mayInstall && { packageInstalls: await countPackageInstalls(ctx, step, tools) }),
+    };
   },
   rollback: {
     planUndo: (before) => {
-      const { prepared, missingPackages } = hostBeforeSchema.parse(before);
+      const { prepared, packageInstalls } = hostBeforeSchema.parse(before);
       if (!prepared) return { action: 'restore' };
-      const removal = missingPackages.length === 0 ? '' : ` Removes ${missingPackages.join(', ')}.`;
+      const removal = packageInstalls === undefined ? '' : ', and removes the new packages';
       return {
         action: 'restore',
-        description: `Restores the node names in /etc/hosts.${removal} Kernel settings are kept.`,
+        description: `Restores the node names in /etc/hosts${removal}. Kernel settings are kept.`,
       };
     },
     isUndone: async (ctx, step, tools) => {
@@ -92,14 +96,12 @@ export const prepareHosts: ChangingPhase = {
         await tools.hosts.reader(ctx, targetOf(tools.desired, nodeOf(step))),
       );
       if (idle.state !== 'met') return idle;
-      const { prepared, names, missingPackages } = hostBeforeSchema.parse(step.before);
+      const { prepared, names, packageInstalls } = hostBeforeSchema.parse(step.before);
       if (!prepared) return hostIsRestored(ctx, step, tools);
-      return firstUnmet([
-        ...(missingPackages.length === 0
-          ? []
-          : [() => packagesAreRemoved(ctx, step, tools, missingPackages)]),
-        () => namesAreRestored(ctx, step, tools, names),
-      ]);
+      if (packageInstalls === undefined || (await countPackageInstalls(ctx, step, tools)) <= packageInstalls)
+        return namesAreRestored(ctx, step, tools, names);
+      const waitingFor = `the new packages on ${nodeOf(step).hostname} to be removed`;
+      return { state: 'pending', waitingFor, reason: 'they are installed' };
     },
     undo: restoreHosts,
   },
@@ -156,32 +158,24 @@ async function restoreHosts(
   const results = new Map<StepId, ApplyResult>();
   const groups = Map.groupBy(batch, ({ before }) => JSON.stringify(hostBeforeSchema.parse(before)));
   for (const [before, steps] of groups) {
-    const { prepared, names, missingPackages } = hostBeforeSchema.parse(JSON.parse(before));
+    const { prepared, names, packageInstalls } = hostBeforeSchema.parse(JSON.parse(before));
     const options = prepared
-      ? ({ playbook: 'restore_names', names, packages: missingPackages } as const)
+      ? ({
+          playbook: 'restore_names',
+          names,
+          ...(packageInstalls !== undefined && { packageInstalls }),
+        } as const)
       : ({ playbook: 'restore_hosts' } as const);
     for (const [id, result] of await runPlaybook(ctx, steps, tools, options)) results.set(id, result);
   }
   return results;
 }
 
-/** A package that another one needs by now stays installed, so the record on the host decides. */
-async function packagesAreRemoved(
-  ctx: CallContext,
-  step: Step,
-  tools: ReadTools,
-  packages: readonly string[],
-): Promise<CheckResult> {
-  const node = nodeOf(step);
-  const runner = await tools.hosts.reader(ctx, targetOf(tools.desired, node));
+/** The record is a JSON list with one list of packages per install. */
+async function countPackageInstalls(ctx: CallContext, step: Step, tools: ReadTools): Promise<number> {
+  const runner = await tools.hosts.reader(ctx, targetOf(tools.desired, nodeOf(step)));
   const { stdout } = await runner.read(ctx, catCommand(PACKAGES_RECORD));
-  const left = packages.find((name) => stdout.includes(JSON.stringify(name)));
-  if (left === undefined) return { state: 'met', evidence: 'the new packages are removed' };
-  return {
-    state: 'pending',
-    waitingFor: `the new packages on ${node.hostname} to be removed`,
-    reason: `${left} is installed`,
-  };
+  return Math.max(0, stdout.split('[').length - 2);
 }
 
 async function namesAreRestored(
@@ -238,7 +232,8 @@ async function hostIsPrepared(ctx: CallContext, step: Step, tools: ReadTools): P
   if (step.appliedAt === null)
     return { state: 'pending', waitingFor, reason: `still to do: ${fixes.join(', ')}` };
   const message = `These changes on ${node.hostname} did not take effect: ${fixes.join(', ')}.`;
-  const fix = 'Check whether a service on the host, such as tuned or Puppet, reverts them.';
+  const fix =
+    'Check the warnings in the log, and whether a service on the host, such as tuned or Puppet, reverts the changes.';
   return { state: 'failed', error: new MusterError('node-failed', message, { fix }) };
 }
 
