@@ -24,15 +24,15 @@ def _reasons(node, name, version, voter):
     return reasons
 
 
-def unready_nodes(kubectl, wanted, version):
+def unready_nodes(kubectl, desired, version):
     """Returns one message per problem, or an empty list if all nodes are ready.
 
-    kubectl: the registered result of the kubectl command; wanted: a list of {name, voter}; version: the desired kubelet version.
+    kubectl: the registered result of the kubectl command; desired: a list of {name, voter}; version: the desired kubelet version.
     """
     if kubectl.get('rc') != 0:
         return ['the Kubernetes API is not responding: %s' % (kubectl.get('stderr') or kubectl.get('msg') or 'no output').strip()]
     found = dict((item['metadata']['name'], item) for item in json.loads(kubectl['stdout'])['items'])
-    return [r for w in wanted for r in _reasons(found.get(w['name']), w['name'], version, w.get('voter', False))]
+    return [r for w in desired for r in _reasons(found.get(w['name']), w['name'], version, w.get('voter', False))]
 
 
 class FilterModule(object):

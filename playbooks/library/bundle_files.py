@@ -106,11 +106,11 @@ def main():
     missing = [n for n, _ in due if not os.path.isfile(os.path.join(source, n))]
     if missing and not module.check_mode:
         module.fail_json(msg='Bundle files are missing from %s: %s. Stage the bundle, then try again.' % (source, ', '.join(missing)))
-    wanted = set(t for _, t in pairs)
+    desired = set(t for _, t in pairs)
     present = os.listdir(destination) if os.path.isdir(destination) else []
     kept = [os.path.basename(path) for path in module.params['keep'] if os.path.dirname(path) == os.path.realpath(destination)]
-    wanted.update(kept)
-    stale = [n for n in sorted(present) if n not in wanted and any(fnmatch.fnmatch(n, p) for p in module.params['prune'])]
+    desired.update(kept)
+    stale = [n for n in sorted(present) if n not in desired and any(fnmatch.fnmatch(n, p) for p in module.params['prune'])]
     if not module.check_mode:
         if due and not os.path.isdir(destination):
             os.makedirs(destination, 0o755)

@@ -126,10 +126,10 @@ def check_data_directory(module, path):
 
 def check_cluster(module, record):
     """A copied site file may still have the addresses of the cluster that it was copied from."""
-    wanted, found = [(each.get('cluster', ''), each.get('distribution', '')) for each in (module.params, record)]
-    if any(one and other and one != other for one, other in zip(wanted, found)):
+    desired, found = [(each.get('cluster', ''), each.get('distribution', '')) for each in (module.params, record)]
+    if any(one and other and one != other for one, other in zip(desired, found)):
         message = 'This host belongs to cluster %s (%s), not to %s (%s). Nothing was changed. Check the address of the host in the site file.'
-        module.fail_json(msg=message % (found + wanted))
+        module.fail_json(msg=message % (found + desired))
     if module.params['site'] and record.get('site') not in (None, '', module.params['site']):
         message = 'This host belongs to site %s, not to %s. Nothing was changed. Check site.name and the address of the host in the site file.'
         module.fail_json(msg=message % (record['site'], module.params['site']))
@@ -210,10 +210,10 @@ def main():
         supports_check_mode=True,
     )
     path, paths, directory = module.params['record'], module.params['paths'], module.params['data_directory']
-    recorded = read_record(module, path)
-    record = recorded or earlier_install(module, module.params['distribution'], paths)
-    if recorded and is_stale(recorded, module.params['distribution']):
-        record = dict(NOTHING, made=recorded['made']) if module.params['state'] == 'read' else None
+    saved = read_record(module, path)
+    record = saved or earlier_install(module, module.params['distribution'], paths)
+    if saved and is_stale(saved, module.params['distribution']):
+        record = dict(NOTHING, made=saved['made']) if module.params['state'] == 'read' else None
     check_cluster(module, record or {})
     if module.params['state'] == 'read':
         module.exit_json(changed=False, **result_of(record))
@@ -223,7 +223,7 @@ def main():
     if os.path.realpath(directory) not in record['data']:
         check_data_directory(module, directory)
         record = with_places(record, [directory], True)
-    changed = record != recorded
+    changed = record != saved
     if changed and not module.check_mode:
         write_record(path, record)
     after = 'save the list of existing files to %s\n' % path if changed else ''

@@ -134,25 +134,25 @@ def state_before(module, missing):
 
 
 def set_present(module):
-    wanted = dict((k, str(v)) for k, v in module.params['parameters'].items())
-    before = dict((k, read_parameter(k)) for k in wanted)
+    desired = dict((k, str(v)) for k, v in module.params['parameters'].items())
+    before = dict((k, read_parameter(k)) for k in desired)
     missing = [name for name in module.params['modules'] if not is_loaded(name)]
     path = module.params['record']
-    unrecorded = read_record(module, path) is None
-    if unrecorded and not module.check_mode:
+    unsaved = read_record(module, path) is None
+    if unsaved and not module.check_mode:
         write_record(path, state_before(module, missing))
     loaded = load_modules(module, missing)
     # Read again, because a module adds its own parameters.
-    now = dict((k, read_parameter(k)) for k in wanted)
-    differing = [k for k in sorted(wanted) if now[k] is not None and now[k] != wanted[k] and is_writable(k)]
+    now = dict((k, read_parameter(k)) for k in desired)
+    differing = [k for k in sorted(desired) if now[k] is not None and now[k] != desired[k] and is_writable(k)]
     if not module.check_mode:
-        differing = [k for k in differing if write_parameter(module, k, wanted[k])]
-    record = ['save the kernel state to %s\n' % path] if unrecorded else []
+        differing = [k for k in differing if write_parameter(module, k, desired[k])]
+    record = ['save the kernel state to %s\n' % path] if unsaved else []
     diff = {
         'before': ''.join('%s = %s\n' % (k, now[k]) for k in differing),
-        'after': ''.join(record + ['%s = %s\n' % (k, wanted[k]) for k in differing] + ['load %s\n' % m for m in loaded]),
+        'after': ''.join(record + ['%s = %s\n' % (k, desired[k]) for k in differing] + ['load %s\n' % m for m in loaded]),
     }
-    module.exit_json(changed=bool(unrecorded or loaded or differing), parameters=before, diff=diff)
+    module.exit_json(changed=bool(unsaved or loaded or differing), parameters=before, diff=diff)
 
 
 def brought_along(module, name):

@@ -178,10 +178,10 @@ def main():
     present = read_present(path)
     if module.params['state'] == 'absent':
         set_absent(module, path, present)
-    wanted = render(module.params)
-    changed = present is None or present != {'text': wanted, 'mode': mode, 'owner': (0, 0)}
+    desired = render(module.params)
+    changed = present is None or present != {'text': desired, 'mode': mode, 'owner': (0, 0)}
     if changed and not module.check_mode:
-        write(module, path, wanted, mode)
+        write(module, path, desired, mode)
     before = '' if present is None else show_actual(present['text'], module.params)
     after = show_desired(module.params)
     if changed and before == after:

@@ -53,7 +53,7 @@ test.describe('verifying the keys of real hosts', () => {
       }, theme);
       await shot(`unknown-${theme}`);
     }
-    await expectAccessible(page, 'a key nobody has seen');
+    await expectAccessible(page, 'an unknown key');
     // 20 characters are enough for every key; the others are shown in the window.
     const readOf = (host: string) =>
       lab.sh(host, `ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub | cut -c12-31`);

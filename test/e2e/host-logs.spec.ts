@@ -29,6 +29,6 @@ test('follows, filters and stops the logs of a host', async ({ page, served }, i
 
   await page.getByRole('link', { name: 'Topology' }).click();
   await page.locator('[data-hostname="km7-a2"]').click();
-  await page.getByRole('button', { name: 'Logs…' }).click();
+  await page.getByRole('button', { name: 'Show logs…' }).click();
   await expect(log).toContainText('system: <b>line 1</b>');
 });

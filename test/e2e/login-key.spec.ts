@@ -23,7 +23,7 @@ test('installs the login key, explains a host that rejects it, and removes it', 
   await lab.sh('agent-1', 'chmod o+w /home/worded');
   await page.goto(fresh.url);
   await page.getByRole('button', { name: 'Enter secrets…' }).click();
-  await page.getByRole('button', { name: 'Login key…' }).click();
+  await page.getByRole('button', { name: 'Manage login key…' }).click();
   const dialog = page.getByRole('dialog', { name: /^Login key for/ });
   await dialog.getByLabel('Password for engineer').fill(lab.passwords.worded);
   await page.keyboard.press('Enter');

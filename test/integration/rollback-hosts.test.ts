@@ -61,7 +61,7 @@ describe.skipIf(!isRoot).each(shapes)(
     }
 
     const testJoining = servers > 1 ? test : () => undefined;
-    testJoining('takes a server out of etcd that is a member and never became a node', async () => {
+    testJoining('removes the etcd member of a server that never became a node', async () => {
       // The process dies before it changes the server. The member is added by hand, as an interrupted install would leave it.
       const options = {
         entry: crashingEntry,
@@ -76,7 +76,7 @@ describe.skipIf(!isRoot).each(shapes)(
       await expectBare('server-3');
     });
 
-    testJoining('takes back one server whose join broke off, and its member leaves etcd', async () => {
+    testJoining('rolls back a server whose join was interrupted, and removes its etcd member', async () => {
       const command = cli.start(['--json', 'resume', 'edge']);
       await command.event(isTaskIn('join-servers'));
       await expect
@@ -103,7 +103,7 @@ describe.skipIf(!isRoot).each(shapes)(
 
     // Once is enough, and K3s is the quicker one.
     const testOnce = distribution === 'k3s' ? test : () => undefined;
-    testOnce('goes back to a phase, and leaves alone what came before it', async () => {
+    testOnce('rolls back to a phase and keeps the earlier phases', async () => {
       await install();
       const before = await serviceHistory(lab, 'server-1', 'k3s');
       const undone = await rollback('stopped', '--to', 'install-initial-server');

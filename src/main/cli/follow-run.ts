@@ -6,11 +6,11 @@ import { mayDiffer } from '../../shared/rules/converge/check-changes.ts';
 import { NEW_CLUSTER_RULE } from '../../shared/rules/preflight/membership.ts';
 import { cleanupText } from '../../shared/rules/runs/cleanup.ts';
 import { changeText } from '../../shared/words/changes.ts';
-import { confirmText, runEndText } from '../../shared/words/cli.ts';
+import { confirmText, preflightText, runEndText } from '../../shared/words/cli.ts';
 import { AFTER_LIMIT, limitText, NO_CHANGES_IN_LIMIT } from '../../shared/words/limit.ts';
 import { cleanupsOfCluster } from '../use-cases/runs/cleanups.ts';
 import { reportPath } from '../use-cases/runs/reports.ts';
-import { isSettled, type ResumeOffer, readResume, resumeRun } from '../use-cases/runs/resume.ts';
+import { isComplete, type ResumeOffer, readResume, resumeRun } from '../use-cases/runs/resume.ts';
 import type { StartedRun } from '../use-cases/runs/runs.ts';
 import { skippedHostNames, unreachableHostNames } from '../use-cases/runs/skipped-hosts.ts';
 import { type CommandContext, reportError } from './command-context.ts';
@@ -63,7 +63,7 @@ function progressFor(
 ): RunProgress {
   return createRunProgress({
     plan,
-    isComplete: (stepId) => savedState !== undefined && isSettled(savedState, stepId),
+    isComplete: (stepId) => savedState !== undefined && isComplete(savedState, stepId),
     nodeName: (id: NodeId) => app.deps.stores.nodes.byId(id)?.hostname ?? id,
     write: (text) => !options.json && terminal.out(text),
     redraws: terminal.redraws,
@@ -119,7 +119,7 @@ export function printRunEnd(command: CommandContext, run: FollowedRun): ExitCode
   });
   const findings = app.deps.stores.findings.ofRun(runId);
   const problems = findings.filter(({ severity }) => severity !== 'ok');
-  if (problems.length > 0) command.print('', 'Findings:', ...findingLines(findings));
+  if (problems.length > 0) command.print('', preflightText.findings, ...findingLines(findings));
   command.print('', runEndText.report(`${reportPath(app.deps, runId)}.html`));
   if (run.status === 'paused') {
     command.print(runEndText.paused(run.pause ?? 'here'), runEndText.resume(resumeCommand));

@@ -36,27 +36,30 @@ export function clusterSection({ cluster, nodes, bundle }: ClusterDescription): 
   const { title, supervisorPort, apiPort } = traitsOf(cluster.distribution);
   const address = cluster.apiAddress ?? initial?.internalIp ?? 'not set';
   const rows: (readonly [string, Cell])[] = [
-    ['Distribution', title],
-    ['Version', { machine: cluster.version }],
-    ['Join and API address', `${address}, ports ${[...new Set([supervisorPort, apiPort])].join(' and ')}`],
-    ['Pod network', networks[cluster.cni]],
-    ['Pod CIDR', { machine: cluster.clusterCidr }],
-    ['Service CIDR', { machine: cluster.serviceCidr }],
-    ['Cluster DNS', `${cluster.clusterDns}, ${cluster.clusterDomain}`],
-    ['Data directory', { machine: cluster.dataDir }],
+    [reportText.cluster.distribution, title],
+    [reportText.cluster.version, { machine: cluster.version }],
+    [
+      reportText.cluster.address,
+      `${address}, ports ${[...new Set([supervisorPort, apiPort])].join(' and ')}`,
+    ],
+    [reportText.cluster.cni, networks[cluster.cni]],
+    [reportText.cluster.clusterCidr, { machine: cluster.clusterCidr }],
+    [reportText.cluster.serviceCidr, { machine: cluster.serviceCidr }],
+    [reportText.cluster.dns, `${cluster.clusterDns}, ${cluster.clusterDomain}`],
+    [reportText.cluster.dataDir, { machine: cluster.dataDir }],
   ];
-  if (cluster.tlsSans.length > 0) rows.push(['Additional TLS SANs', cluster.tlsSans.join(', ')]);
+  if (cluster.tlsSans.length > 0) rows.push([reportText.cluster.tlsSans, cluster.tlsSans.join(', ')]);
   const { systemDefault } = cluster.registry;
-  if (systemDefault !== null) rows.push(['Registry', { machine: systemDefault }]);
+  if (systemDefault !== null) rows.push([reportText.cluster.registry, { machine: systemDefault }]);
   if (bundle !== null) {
-    rows.push(['Bundle', { machine: bundle.path }]);
-    rows.push(['Bundle last verified', formatTime(bundle.verifiedAt)]);
+    rows.push([reportText.cluster.bundle, { machine: bundle.path }]);
+    rows.push([reportText.cluster.verified, formatTime(bundle.verifiedAt)]);
   }
   return [heading(reportText.headings.cluster), { kind: 'facts', rows }];
 }
 
 export function topologySection({ nodes }: Pick<ClusterDescription, 'nodes'>): readonly Block[] {
-  const columns = ['Host', 'Role', 'Address', 'OS', 'CPU', 'Memory', 'Status'];
+  const columns = reportText.columns.hosts;
   return [heading(reportText.headings.topology), { kind: 'table', columns, rows: nodes.map(topologyRow) }];
 }
 

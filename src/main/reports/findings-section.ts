@@ -26,7 +26,7 @@ export function findingsSection(findings: readonly Finding[]): readonly Block[] 
   return [
     ...blocks,
     heading(findingSummary(passed), 3),
-    { kind: 'table', columns: ['Rule', 'Subject', 'Result'], rows },
+    { kind: 'table', columns: reportText.columns.findings, rows },
   ];
 }
 

@@ -79,7 +79,7 @@ function outcomeNote({ run }: RunReportInput): Block {
   const tone = isPartial ? 'waits' : outcomeTones[run.status];
   const status = capitalize(describeRunStatus(run));
   const title = detail === null ? status : `${status}: ${detail}`;
-  const started = `Started ${formatTime(run.startedAt)}`;
+  const started = reportText.run.started(formatTime(run.startedAt));
   const ended =
     run.finishedAt === null
       ? ''
@@ -112,9 +112,9 @@ function errorSection({ run, steps, nodes }: RunReportInput): readonly Block[] {
 function errorBlocks(error: WireError, where: string | null): readonly Block[] {
   const title = `${where === null ? '' : `${where}: `}${sentence(error.message)}`;
   const steps = fixLines(error.fix, 'cli');
-  const note: Block = { kind: 'note', tone: 'bad', title, text: `Error code: ${error.code}.`, steps };
+  const note: Block = { kind: 'note', tone: 'bad', title, text: reportText.run.errorCode(error.code), steps };
   if (error.detail === undefined || error.detail.trim() === '') return [note];
-  return [note, { kind: 'evidence', title: 'Evidence', text: error.detail }];
+  return [note, { kind: 'evidence', title: reportText.run.evidence, text: error.detail }];
 }
 
 /** The changes as they were planned. Empty for an install, which has no cluster to compare with. */
@@ -126,7 +126,7 @@ function changesSection({ run }: RunReportInput): readonly Block[] {
     quorum ?? '',
   ]);
   if (rows.length === 0) return [];
-  const columns = ['Hosts', 'Planned change', 'Details', 'etcd afterwards'];
+  const columns = reportText.columns.changes;
   return [heading(changeText.title), { kind: 'table', columns, rows }];
 }
 
@@ -175,7 +175,7 @@ function rollbackSection({ steps, nodes, run }: RunReportInput): readonly Block[
   });
   return [
     heading(reportText.headings.rolledBack),
-    { kind: 'table', columns: ['Host', 'Phase', 'Result', 'Time', 'Duration', 'Evidence'], rows },
+    { kind: 'table', columns: reportText.columns.rolledBack, rows },
   ];
 }
 
@@ -210,7 +210,7 @@ function stepStatusCell(status: StepStatus): Cell {
 
 function phasesSection(journal: RunJournal): readonly Block[] {
   const rows = journal.planned.map((planned, index) => phaseRow(journal, planned, index));
-  const columns = ['', 'Phase', 'Result', 'Duration', 'Steps'];
+  const columns = reportText.columns.phases;
   return [
     heading(reportText.headings.phases),
     { kind: 'table', columns, rows },
@@ -263,10 +263,7 @@ function stepsOf(journal: RunJournal, planned: PlannedPhase): readonly Block[] {
     formatElapsed(step.startedAt, step.finishedAt),
     evidenceOf(step),
   ]);
-  return [
-    heading(planned.title, 3),
-    { kind: 'table', columns: ['Host', 'Result', 'Duration', 'Evidence'], rows },
-  ];
+  return [heading(planned.title, 3), { kind: 'table', columns: reportText.columns.steps, rows }];
 }
 
 function evidenceOf(step: RunStep): string {

@@ -6,7 +6,7 @@ import { text } from '../../shared/words/text.ts';
 export const markNames = [
   'pending',
   'queued',
-  'unseen',
+  'unchecked',
   'active',
   'done',
   'unchanged',
@@ -74,7 +74,7 @@ const drawings: Readonly<Record<MarkName, Drawing>> = {
   pending: { shape: circle, color: 'var(--ink3)', style: 'dashed', letter: 'P', at: [10, 14] },
   // The diamond for waiting, not yet filled.
   queued: { shape: diamond, color: 'var(--ink3)', style: 'dashed', letter: 'Q', at: [10, 13.5], size: 10 },
-  unseen: { shape: circle, color: 'var(--ink3)', style: 'dashed', letter: '?', at: [10, 14] },
+  unchecked: { shape: circle, color: 'var(--ink3)', style: 'dashed', letter: '?', at: [10, 14] },
   active: { shape: circle, color: 'var(--green)', style: 'filled', letter: 'A', at: [10, 14] },
   done: { shape: circle, color: 'var(--green)', style: 'filled', letter: '✓', at: [10, 14] },
   unchanged: { shape: circle, color: 'var(--green)', style: 'hollow', letter: '=', at: [10, 14] },

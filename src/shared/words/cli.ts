@@ -1,5 +1,6 @@
-import type { DryRunStatus, DryRunSummary } from '../model/dry-run.ts';
+import type { DryRunSummary } from '../model/dry-run.ts';
 import { count } from './grammar.ts';
+import { dryRunStatusText } from './status.ts';
 
 const TIME_FORMATS = '2026-12-24, 2026-12-24T18:30 (UTC), or an age such as 30m, 12h, 7d';
 const LIMIT = 'maximum number of rows';
@@ -24,7 +25,7 @@ For the options of a command, run \`muster COMMAND --help\`.`,
   options: {
     cluster: 'cluster to use, if the site file has more than one',
     accept:
-      'accept new or changed settings in the site file without a prompt (repeatable). <kind> is hosts, host-keys, logins or clusters. Without a terminal, the command fails and prints the exact options to add. To see them now, run `echo | muster check site.yaml`',
+      'accept new or changed settings in the site file without a prompt (repeatable); <kind> is hosts, host-keys, logins or clusters. To get the values, run a command without a terminal: `echo | muster check site.yaml`',
     pauseBefore: 'pause before this phase, such as preflight (repeatable); a wrong name lists all phases',
     pauseBetween: 'pause after each batch that changed hosts',
     skip: 'skip an optional phase; the reason is saved with the run (repeatable)',
@@ -186,6 +187,8 @@ export const confirmText = {
 
 /** `site` is the site file and its options, as they are typed. */
 export const preflightText = {
+  heading: (cluster: string, summary: string) => `Preflight for ${cluster}: ${summary}`,
+  findings: 'Findings:',
   blocked: (site: string) => `Fix the blockers above, then run \`muster check ${site}\`.`,
   passed: (site: string) => `To apply the site file, run \`muster up ${site}\`.`,
 } as const;
@@ -204,6 +207,7 @@ export const runEndText = {
 } as const;
 
 export const resumeText = {
+  accepted: (name: string, change: string) => `Accepted (${name}): ${change}`,
   status: (status: string, reason: string) => `Status: ${status}. ${reason}`,
   paused: 'The pause was requested.',
   interrupted: (pid: number, host: string) => `Process ${pid} on ${host} exited before the run finished.`,
@@ -218,6 +222,8 @@ export const resumeText = {
 } as const;
 
 export const rollbackText = {
+  heading: (runId: string, about: string, cluster: string) =>
+    `Rollback plan for run ${runId} (${about}) of cluster ${cluster}:`,
   unchanged: (runId: string) => `Nothing to roll back: run ${runId} changed nothing.`,
   nothingLeft: (runId: string) =>
     `Nothing to roll back: run ${runId} has no changes that can be rolled back.`,
@@ -234,26 +240,17 @@ export const rollbackText = {
     `Run ${runId} is partly rolled back. To apply its changes again, run \`muster resume ${cluster}\`. To roll back the rest, run \`muster rollback ${runId}\`.`,
 } as const;
 
-const dryRunStatus: Readonly<Record<DryRunStatus, string>> = {
-  passed: 'passed',
-  unchanged: 'no change',
-  'would-change': 'would change',
-  unknown: 'unknown',
-  skipped: 'skipped',
-  failed: 'failed',
-};
-
 export const dryRunText = {
-  status: dryRunStatus,
+  status: dryRunStatusText,
   heading: (operation: string, cluster: string) =>
     `Dry run: ${operation} ${cluster}. Nothing will be changed.`,
   sameDiff: (host: string) => `(same diff as on ${host})`,
   nothingToDo: (steps: number) => `Nothing to do: no change in ${count(steps, 'step', 'steps')}.`,
   summary: ({ wouldChange, unknown, unchanged }: DryRunSummary) => {
     const parts = [
-      wouldChange > 0 && `${wouldChange} ${dryRunStatus['would-change']}`,
-      unknown > 0 && `${unknown} ${dryRunStatus.unknown}`,
-      unchanged > 0 && `${unchanged} ${dryRunStatus.unchanged}`,
+      wouldChange > 0 && `${wouldChange} ${dryRunStatusText['would-change']}`,
+      unknown > 0 && `${unknown} ${dryRunStatusText.unknown}`,
+      unchanged > 0 && `${unchanged} ${dryRunStatusText.unchanged}`,
     ];
     return `${count(wouldChange + unknown + unchanged, 'step', 'steps')}: ${parts.filter(Boolean).join(', ')}.`;
   },

@@ -27,7 +27,7 @@ export const hostImportText = {
     `${where}: a host range is invalid or has more than ${limit} hosts.`,
   tooMany: (limit: number) => `Only the first ${limit} hosts were read.`,
   inactiveLease: (address: string) => `The lease of ${address} is not active, and was skipped.`,
-  aliases: (name: string) => `${name} has more names. Only the first was imported.`,
+  aliases: (name: string) => `${name} has aliases. Only its first name was imported.`,
   lookupOnly: (file: string) => `${file} was used only to look up addresses.`,
 
   skipped: (name: string, reason: string) => `${name} was skipped: ${reason}.`,

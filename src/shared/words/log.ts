@@ -71,7 +71,7 @@ export const logText = {
 } as const;
 
 export const hostLogText = {
-  open: 'Logs…',
+  open: 'Show logs…',
   action: 'show logs',
   title: (host: string) => `Logs of ${host}`,
   source: 'Log',

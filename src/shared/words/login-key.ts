@@ -5,7 +5,7 @@ const states: Readonly<Record<LoginKeyHost['state'], string>> = {
   installed: 'installed',
   absent: 'not installed',
   unknown: 'unknown',
-  left: 'no longer in the site: delete the line that ends with "muster" from its authorized_keys',
+  left: 'the host has left the site; to remove the key, delete the line that ends with "muster" from its authorized_keys',
 };
 
 /** Text about the SSH key that replaces the passwords of a site. */
@@ -18,7 +18,7 @@ export const loginKeyText = {
     site: 'site file, or name of a saved site',
     savedSite: 'name of a saved site',
   },
-  button: 'Login key…',
+  button: 'Manage login key…',
   open: (site: string) => `Manage the login key for ${site}…`,
   title: (site: string) => `Login key for ${site}`,
   intro:

@@ -1,4 +1,5 @@
 import { count } from './grammar.ts';
+import { dryRunStatusText } from './status.ts';
 
 export const planText = {
   title: 'Plan',
@@ -100,14 +101,7 @@ export const planText = {
     running: (duration: string) => `checking, ${duration}`,
     summary: (n: { unchanged: number; wouldChange: number; unknown: number }) =>
       `${n.wouldChange} would change · ${n.unchanged} no change · ${n.unknown} unknown`,
-    statuses: {
-      passed: 'passed',
-      unchanged: 'no change',
-      'would-change': 'would change',
-      unknown: 'unknown',
-      skipped: 'skipped',
-      failed: 'failed',
-    },
+    statuses: dryRunStatusText,
     cluster: 'cluster',
   },
 

@@ -111,12 +111,12 @@ export const shellText = {
   },
   statusBar: {
     title: 'Status bar',
-    seen: 'Hosts checked',
+    checked: 'Hosts checked',
     of: (n: number | string, all: number | string) => `${n} of ${all}`,
     voters: 'etcd',
     tolerance: (voters: number, failures: number) =>
       `${count(voters, 'voter', 'voters')}, tolerates ${count(failures, 'failure', 'failures')}`,
-    seenAt: (at: string) => `checked ${at}`,
+    checkedAt: (at: string) => `checked ${at}`,
     saved: 'last known',
     none: 'none',
     failed: 'Failed',

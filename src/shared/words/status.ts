@@ -1,4 +1,5 @@
 import type { InstallStage } from '../model/cluster.ts';
+import type { DryRunStatus } from '../model/dry-run.ts';
 import type { Node, NodeStatus, Reassignment } from '../model/node.ts';
 import {
   isPartlyRolledBack,
@@ -7,6 +8,15 @@ import {
   type RunStatus,
   type StepStatus,
 } from '../model/run.ts';
+
+export const dryRunStatusText: Readonly<Record<DryRunStatus, string>> = {
+  passed: 'passed',
+  unchanged: 'no change',
+  'would-change': 'would change',
+  unknown: 'unknown',
+  skipped: 'skipped',
+  failed: 'failed',
+};
 
 export const stepStatusText: Readonly<Record<StepStatus, string>> = {
   pending: 'pending',
@@ -89,7 +99,7 @@ export const markText = {
   ...nodeStatusText,
   ...stepStatusText,
   queued: 'queued',
-  unseen: 'not checked yet',
+  unchecked: 'not checked yet',
   warns: runStatusText['needs-attention'],
   blocks: 'blocker',
   changes: 'would change',

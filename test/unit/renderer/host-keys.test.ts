@@ -74,7 +74,7 @@ describe('host key verification', () => {
 
   it.each([
     ['being checked', host('a', null), 'queued'],
-    ['unknown', host('a', 'unknown'), 'unseen'],
+    ['unknown', host('a', 'unknown'), 'unchecked'],
     ['changed', host('a', 'changed'), 'blocks'],
     ['unreachable', host('a', 'unreachable'), 'failed'],
     ['pinned', host('a', 'changed', { pinned: 'SHA256:x' }), 'done'],

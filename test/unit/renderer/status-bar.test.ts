@@ -62,7 +62,7 @@ describe('the status bar', () => {
     const all = fleet.nodes.length;
     const seen = fleet.nodes.filter(({ facts }) => facts !== null).length;
     expect(seen).toBeLessThan(all);
-    expect(cells(fleet, { clusterId: null })['Hosts checked']).toEqual([`${seen} of ${all}`, 'unseen']);
+    expect(cells(fleet, { clusterId: null })['Hosts checked']).toEqual([`${seen} of ${all}`, 'unchecked']);
   });
 
   it.each([

@@ -70,7 +70,7 @@ describe('the canvas', () => {
       'joins 2nd',
     ]);
     expect(zones.agent.map(({ caption }) => caption).slice(0, 2)).toEqual(['canary', 'joins in a batch']);
-    expect(zones.unassigned.map(({ mark }) => mark)).toEqual(['pending', 'unseen']);
+    expect(zones.unassigned.map(({ mark }) => mark)).toEqual(['pending', 'unchecked']);
   });
 
   it('shows a moved host twice: as a draft in its new role, and as a ghost in its saved role', () => {
@@ -94,8 +94,8 @@ describe('the canvas', () => {
 
   it('can be filtered by one mark', () => {
     const { zones } = canvasOf(createTopologyStore(noStorage));
-    expect(zones.unassigned.filter((card) => matchesFilter(card, 'unseen'))).toHaveLength(1);
-    expect(zones.server.filter((card) => matchesFilter(card, 'unseen'))).toEqual([]);
+    expect(zones.unassigned.filter((card) => matchesFilter(card, 'unchecked'))).toHaveLength(1);
+    expect(zones.server.filter((card) => matchesFilter(card, 'unchecked'))).toEqual([]);
     expect(zones.server.filter((card) => matchesFilter(card, null))).toHaveLength(3);
   });
 

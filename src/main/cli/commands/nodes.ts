@@ -7,7 +7,7 @@ import { defaultOperation } from '../../../shared/operations/index.ts';
 import { isBootstrapped, isOccupied } from '../../../shared/rules/cluster/lifecycle.ts';
 import { isBlocked } from '../../../shared/rules/preflight/preflight.ts';
 import { changeText } from '../../../shared/words/changes.ts';
-import { help } from '../../../shared/words/cli.ts';
+import { help, preflightText } from '../../../shared/words/cli.ts';
 import { requireNamedRemovals, type StartRequest } from '../../use-cases/runs/runs.ts';
 import { type Revert, removeNodes, replaceNode } from '../../use-cases/sites/reassign-nodes.ts';
 import { siteFileName } from '../../use-cases/sites/site-file-state.ts';
@@ -116,7 +116,7 @@ async function planAndConfirm(
   const { changes, findings } = planned.plan;
   requireNamedRemovals(removedNames(changes), remove);
   if (!isBlocked(findings)) return (await confirmPlan(command, planned, flags)) ? planned : null;
-  command.print('Findings:', ...findingLines(findings), '');
+  command.print(preflightText.findings, ...findingLines(findings), '');
   for (const finding of findings) command.json({ type: 'finding', finding });
   throw new MusterError('preflight-blocked', 'The change is blocked. Nothing was changed.', {
     fix: 'Fix the blockers above, then run the command again.',

@@ -13,7 +13,7 @@ import { LAST_AGENT_RULE, QUORUM_RULE } from '../../../shared/rules/converge/che
 import { isBlocked } from '../../../shared/rules/preflight/preflight.ts';
 import { visible } from '../../../shared/rules/text/plain-text.ts';
 import { changeLines, changeText } from '../../../shared/words/changes.ts';
-import { confirmText, dryRunText, help } from '../../../shared/words/cli.ts';
+import { confirmText, dryRunText, help, preflightText } from '../../../shared/words/cli.ts';
 import { count, sentence } from '../../../shared/words/grammar.ts';
 import { limitText } from '../../../shared/words/limit.ts';
 import { abandonedHosts } from '../../use-cases/runs/cleanups.ts';
@@ -246,7 +246,7 @@ export async function showDryRun(
   for (const finding of findings) command.json({ type: 'finding', finding });
   command.json({ type: 'dry-run', summary });
   if (findings.some(({ severity }) => severity !== 'ok')) {
-    command.print('', 'Findings:', ...findingLines(findings));
+    command.print('', preflightText.findings, ...findingLines(findings));
   }
   command.print('');
   printChanges(command, result.plan);

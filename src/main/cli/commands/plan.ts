@@ -72,7 +72,7 @@ async function check(command: CommandContext, args: CheckArguments): Promise<Exi
   const path = resolve(args.report ?? `preflight-${cluster.name}`);
   await writeDocument(app.deps, path, preflightReport(app.deps, reading.desired, findings));
   command.print(
-    `Preflight for ${cluster.name}: ${findingCount(findings)}`,
+    preflightText.heading(cluster.name, findingCount(findings)),
     ...findingLines(findings),
     '',
     `Report: ${path}.html`,

@@ -78,7 +78,7 @@ function resumeLines({ run, point, changes, uninstalls }: ResumeOffer): string[]
     `Run ${run.id}: ${operationTitle(run.operation)} ${run.plan.clusterName}, started ${run.startedAt}.`,
     resumeText.status(describeRunStatus(run), stopReason(run)),
     ...pointLines(point, run.plan.phases.length),
-    ...changes.map((change) => `Accepted (${change.name}): ${oneLine(change.what)}`),
+    ...changes.map((change) => resumeText.accepted(change.name, oneLine(change.what))),
     ...changes.flatMap(({ details }) => details.map((detail) => `  ${oneLine(detail)}`)),
     ...(uninstalls === null ? [] : ['', ...uninstallLines(run.plan.clusterName, uninstalls)]),
   ];

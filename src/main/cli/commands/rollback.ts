@@ -69,7 +69,11 @@ async function rollback(command: CommandContext, args: RollbackArguments): Promi
   const offer = readRollback(command.app.deps, args);
   const { run, plan } = offer;
   command.print(
-    `Rollback plan for run ${run.id} (${operationTitle(run.operation)}, ${describeRunStatus(run)}) of cluster ${plan.clusterName}:`,
+    rollbackText.heading(
+      run.id,
+      `${operationTitle(run.operation)}, ${describeRunStatus(run)}`,
+      plan.clusterName,
+    ),
     '',
   );
   if (args.dryRun) return dryRun(command, offer);

@@ -44,7 +44,7 @@ import {
 } from './runs.ts';
 import { withoutHosts } from './skipped-hosts.ts';
 
-export { isComplete as isSettled } from '../../orchestrator/engine/run-state.ts';
+export { isComplete } from '../../orchestrator/engine/run-state.ts';
 
 export interface ResumeRequest {
   /** A run id or a cluster name; null for the only resumable run. */

@@ -160,7 +160,7 @@ function hostAction(node: FleetNode, { fleet, onHost }: ShellActionsRequest): Ac
     name: hostname,
     title: text.palette.showHost,
     detail: `${where} · ${internalIp}`,
-    mark: own === undefined && facts === null ? 'unseen' : status,
+    mark: own === undefined && facts === null ? 'unchecked' : status,
     run: () => onHost(target.id, id),
   };
 }

@@ -103,11 +103,11 @@ export function statusCells(request: StatusBarInput): readonly StatusCell[] {
 const labels = text.statusBar;
 
 function seenCell(nodes: readonly FleetNode[]): StatusCell {
-  const seen = nodes.filter(({ facts }) => facts !== null).length;
+  const checked = nodes.filter(({ facts }) => facts !== null).length;
   return {
-    name: labels.seen,
-    value: labels.of(seen, nodes.length),
-    mark: seen < nodes.length ? 'unseen' : null,
+    name: labels.checked,
+    value: labels.of(checked, nodes.length),
+    mark: checked < nodes.length ? 'unchecked' : null,
   };
 }
 
@@ -131,7 +131,7 @@ function votersCell({ fleet, clusterId, nowMs }: StatusBarInput, nodes: readonly
     (node) => desiredRoleOf(node) === 'server' && node.clusterId === clusterId,
   ).length;
   const mark = least.count === 0 ? 'blocks' : clusterId !== null && least.count < desired ? 'warns' : null;
-  const source = least.at === null ? labels.saved : labels.seenAt(formatTime(least.at, nowMs));
+  const source = least.at === null ? labels.saved : labels.checkedAt(formatTime(least.at, nowMs));
   return {
     name: labels.voters,
     value: `${labels.tolerance(least.count, toleranceOf(least.count))} (${source})`,
@@ -149,9 +149,9 @@ function votesOf(fleet: FleetSnapshot, nodes: readonly FleetNode[], clusterId: C
   const servers = nodes.filter(
     (node) => node.clusterId === clusterId && node.role === 'server' && node.status === 'active',
   );
-  const seen = fleet.runs.find(({ run }) => run.clusterId === clusterId)?.votes ?? null;
-  if (seen === null) return { count: servers.length, at: null };
-  return { count: servers.filter(({ id }) => seen.nodeIds.includes(id)).length, at: seen.at };
+  const checked = fleet.runs.find(({ run }) => run.clusterId === clusterId)?.votes ?? null;
+  if (checked === null) return { count: servers.length, at: null };
+  return { count: servers.filter(({ id }) => checked.nodeIds.includes(id)).length, at: checked.at };
 }
 
 function failedCell(failed: number): StatusCell {
@@ -185,15 +185,15 @@ function bundleCell({ fleet, clusterId }: StatusBarInput): StatusCell {
 
 /** Finds the clock furthest from its cluster's initial server, as preflight does. */
 function clocksCell(nodes: readonly FleetNode[]): StatusCell {
-  const seen = nodes.filter(({ facts, clusterId }) => facts !== null && clusterId !== null);
+  const checked = nodes.filter(({ facts, clusterId }) => facts !== null && clusterId !== null);
   const skewOf = ({ facts }: FleetNode) => facts?.clockSkewMs ?? 0;
   const references = new Map(
-    [...Map.groupBy(seen, ({ clusterId }) => clusterId)].map(([id, others]) => [
+    [...Map.groupBy(checked, ({ clusterId }) => clusterId)].map(([id, others]) => [
       id,
       others.find(({ isInitial }) => isInitial) ?? others[0],
     ]),
   );
-  const skews = seen.map((node) => ({
+  const skews = checked.map((node) => ({
     hostname: node.hostname,
     offMs: skewOf(node) - skewOf(references.get(node.clusterId) ?? node),
   }));

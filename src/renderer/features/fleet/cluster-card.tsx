@@ -132,12 +132,12 @@ function NodeCard({ node, onTerminal }: { node: FleetNode } & Pick<ClusterCardPr
 }
 
 function Details({ row, now }: { row: ClusterRow; now: number }) {
-  const { cluster, servers, seenAt } = row;
+  const { cluster, servers, checkedAt } = row;
   const initial = servers.find(({ isInitial }) => isInitial);
   const cells = [
     [text.fleet.joinAddress, cluster.apiAddress ?? initial?.internalIp ?? ''],
     [text.fleet.cni, cluster.cni],
-    [text.fleet.lastSeen, seenAt === null ? text.fleet.neverSeen : formatTime(seenAt, now)],
+    [text.fleet.lastChecked, checkedAt === null ? text.fleet.neverChecked : formatTime(checkedAt, now)],
   ] as const;
   return (
     <dl className="info-block">

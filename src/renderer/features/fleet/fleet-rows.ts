@@ -15,7 +15,7 @@ export interface ClusterRow {
   readonly mark: MarkName;
   readonly health: Health;
   /** When facts were last collected from any of its hosts. */
-  readonly seenAt: string | null;
+  readonly checkedAt: string | null;
   /** The hosts that match the filter. Null means all. */
   readonly shown: ReadonlySet<NodeId> | null;
 }
@@ -58,13 +58,13 @@ function clusterRow(cluster: FleetCluster, nodes: readonly FleetNode[], run: Fle
   const byName = (a: FleetNode, b: FleetNode) =>
     Number(b.isInitial) - Number(a.isInitial) ||
     a.hostname.localeCompare(b.hostname, 'en', { numeric: true });
-  const seen = nodes.flatMap(({ facts }) => (facts === null ? [] : [facts.observedAt])).toSorted();
+  const checked = nodes.flatMap(({ facts }) => (facts === null ? [] : [facts.observedAt])).toSorted();
   const row = {
     cluster,
     servers: nodes.filter(({ role }) => role === 'server').toSorted(byName),
     agents: nodes.filter(({ role }) => role === 'agent').toSorted(byName),
     run,
-    seenAt: seen.at(-1) ?? null,
+    checkedAt: checked.at(-1) ?? null,
     shown: null,
   };
   const health = healthOf(row);

@@ -72,7 +72,7 @@ export function FleetTable(props: FleetTableProps) {
             columns.agents,
             columns.tolerance,
             columns.run,
-            columns.seen,
+            columns.checked,
           ].map((title) => (
             <th scope="col" key={title}>
               {title}
@@ -187,7 +187,7 @@ function ClusterCells({
   view,
   now,
 }: FleetTableProps & { readonly row: ClusterRow; readonly selected: boolean }) {
-  const { cluster, servers, agents, mark, health, seenAt } = row;
+  const { cluster, servers, agents, mark, health, checkedAt } = row;
   return (
     <>
       <td>
@@ -214,7 +214,7 @@ function ClusterCells({
       </td>
       <td>{toleranceText(row)}</td>
       <td className="run-text">{runText(row, now)}</td>
-      <td className="muted">{seenAt === null ? text.fleet.neverSeen : seenText(seenAt, now)}</td>
+      <td className="muted">{checkedAt === null ? text.fleet.neverChecked : checkedText(checkedAt, now)}</td>
     </>
   );
 }
@@ -281,12 +281,12 @@ function runText({ run }: ClusterRow, now: number) {
   );
 }
 
-function seenText(seenAt: string, now: number): string {
-  const ms = now - Date.parse(seenAt);
+function checkedText(checkedAt: string, now: number): string {
+  const ms = now - Date.parse(checkedAt);
   if (ms < 60_000) return text.fleet.justNow;
   return ms < 3_600_000
     ? text.fleet.ago(formatDuration(Math.floor(ms / 60_000) * 60_000))
-    : formatTime(seenAt, now);
+    : formatTime(checkedAt, now);
 }
 
 /** A table row: a site heading, a cluster, or the expanded card of the cluster above. */

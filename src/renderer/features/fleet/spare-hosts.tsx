@@ -84,7 +84,7 @@ function statusOf({ connection, facts }: FleetNode): readonly [MarkName, string]
   if (connection === 'changed') return ['blocks', hint];
   if (connection === 'unreachable') return ['failed', hint];
   if (connection === 'refused') return ['warns', hint];
-  if (facts === null) return [connection === 'known' ? 'done' : 'unseen', hint];
+  if (facts === null) return [connection === 'known' ? 'done' : 'unchecked', hint];
   return ['pending', hostSize(facts)];
 }
 

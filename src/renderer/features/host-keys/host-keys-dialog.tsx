@@ -153,7 +153,7 @@ export function JumpRoute({ host }: { host: HostState }) {
       {host.jumpHosts.map((jump) => (
         <span className="row" key={jump}>
           <span className={reached ? 'jump-line' : 'jump-line open'} />
-          <Mark name={reached ? 'done' : 'unseen'} label="" />
+          <Mark name={reached ? 'done' : 'unchecked'} label="" />
           <span className="host">{visible(jump)}</span>
           <span className="small muted">{reached ? labels.jumpReached : labels.jumpNotReached}</span>
         </span>

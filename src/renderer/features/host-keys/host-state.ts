@@ -53,7 +53,7 @@ export function nextToVerify(hosts: readonly HostState[], after: NodeId | null):
   return next?.nodeId ?? null;
 }
 
-const marks = { known: 'done', unknown: 'unseen', changed: 'blocks', unreachable: 'failed' } as const;
+const marks = { known: 'done', unknown: 'unchecked', changed: 'blocks', unreachable: 'failed' } as const;
 
 /** The mark and label for a host's progress. */
 export function statusOf(host: HostState): readonly [MarkName, string] {

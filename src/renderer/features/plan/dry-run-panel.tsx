@@ -21,7 +21,7 @@ const marks: Readonly<Record<DryRunStatus, MarkName>> = {
   passed: 'done',
   unchanged: 'unchanged',
   'would-change': 'changes',
-  unknown: 'unseen',
+  unknown: 'unchecked',
   skipped: 'skipped',
   failed: 'blocks',
 };

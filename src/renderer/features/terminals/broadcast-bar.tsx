@@ -48,7 +48,7 @@ export function BroadcastBar(props: BroadcastBarProps) {
               aria-label={words.exclude(hostname)}
               onClick={() => exclude(layout, id, null)}
             >
-              <Mark name={props.nodeOf(nodeId)?.status ?? 'unseen'} size={16} label="" />
+              <Mark name={props.nodeOf(nodeId)?.status ?? 'unchecked'} size={16} label="" />
               {hostname} <span aria-hidden="true">✕</span>
             </button>
           ),

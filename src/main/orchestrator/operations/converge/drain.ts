@@ -135,8 +135,9 @@ async function evictPods(ctx: CallContext, api: ClusterApi, state: Drain): Promi
       fix: ['Add replicas to the workload, or relax the budget.', forceFix],
     };
   }
-  const held = left.find((pod) => !pod.isTerminating && !next.includes(pod));
-  if (held !== undefined) return { state: 'pending', waitingFor, ...noReplacement(workloadOf(held)) };
+  const unreplaced = left.find((pod) => !pod.isTerminating && !next.includes(pod));
+  if (unreplaced !== undefined)
+    return { state: 'pending', waitingFor, ...noReplacement(workloadOf(unreplaced)) };
   const fix = ['Find out why the pod does not stop, or allow the drain more time.', forceFix];
   return { state: 'pending', waitingFor, reason: `pod ${nameOf(first)} is stopping`, fix };
 }

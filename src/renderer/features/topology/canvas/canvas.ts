@@ -172,7 +172,7 @@ function unassignedCard(host: Host, jumps: ReadonlySet<NodeId | null>): Card {
   return {
     host,
     kind,
-    mark: moved ? 'leaves' : removed ? 'removed' : node.facts === null ? 'unseen' : 'pending',
+    mark: moved ? 'leaves' : removed ? 'removed' : node.facts === null ? 'unchecked' : 'pending',
     caption: moved ? text.topology.savedAs(roleText(host.saved)) : caption,
     statements: [],
   };
@@ -268,7 +268,7 @@ export function markCounts({ zones }: Canvas): ReadonlyMap<MarkName, number> {
     'adds',
     'leaves',
     'warns',
-    'unseen',
+    'unchecked',
     'installing',
   ];
   const counts = new Map<MarkName, number>(usual.map((mark) => [mark, 0]));

@@ -37,7 +37,7 @@ const worstFirst: readonly MarkName[] = [
   'installing',
   'running',
   'removed',
-  'unseen',
+  'unchecked',
   'adds',
 ];
 
