@@ -14,6 +14,11 @@ const MAX_JUMP_HOSTS = 8;
 /** Only what is needed here. `checkSite` validates the result, including every value that came from ssh. */
 const entries = z.record(z.string(), z.record(z.string(), z.unknown()));
 const siteSchema = z.looseObject({ hosts: entries, credentials: entries.default({}) });
+const clusterLoginSchema = z.object({
+  credential: z.string(),
+  servers: z.record(z.string(), z.unknown()).default({}),
+  agents: z.array(z.unknown()).default([]),
+});
 type Site = z.infer<typeof siteSchema>;
 type Host = Site['hosts'][string];
 
@@ -23,7 +28,8 @@ export type ExpandedSite =
 
 /**
  * Completes each host that has an `sshAlias` with the address, port, login and jump hosts from the laptop's SSH configuration.
- * Settings in the file win. The result is an ordinary site, so the user accepts the resolved values, never the alias.
+ * Settings in the file win, including the login of the host's cluster.
+ * The result is an ordinary site, so the user accepts the resolved values, never the alias.
  */
 export function expandSshAliases(data: unknown): ExpandedSite {
   const site = siteSchema.safeParse(data).data;
@@ -46,6 +52,12 @@ export function expandSshAliases(data: unknown): ExpandedSite {
     }
   }
   return problems.length === 0 ? { ok: true, site } : { ok: false, problems };
+}
+
+function hasClusterLogin(site: Site, host: string): boolean {
+  return Object.values(entries.safeParse(site.clusters).data ?? {})
+    .flatMap((cluster) => clusterLoginSchema.safeParse(cluster).data ?? [])
+    .some(({ servers, agents }) => Object.hasOwn(servers, host) || agents.includes(host));
 }
 
 function aliasError(why: string, fix: string): MusterError {
@@ -77,13 +89,18 @@ class Expansion {
         `Add "Host ${alias}" there, or use "address" instead of "sshAlias".`,
       );
     }
-    this.#site.hosts[name] = this.#complete(host, { alias, settings: this.#ssh.settingsOf(alias) }, route);
+    const source = {
+      alias,
+      settings: this.#ssh.settingsOf(alias),
+      hasLogin: hasClusterLogin(this.#site, name),
+    };
+    this.#site.hosts[name] = this.#complete(host, source, route);
     this.#expanded.add(name);
   }
 
   #complete(
     host: Host,
-    { alias, settings }: { alias: string; settings: SshSettings },
+    { alias, settings, hasLogin }: { alias: string; settings: SshSettings; hasLogin?: boolean },
     route: readonly string[],
   ): Host {
     requireNoLoop(route, alias);
@@ -105,7 +122,7 @@ class Expansion {
       port,
       ...(isExternal && { externalAddress: address, useExternalAddress: true }),
       ...(jump !== undefined && { jump }),
-      credential: host.credential ?? this.#addLogin(this.#ssh.loginOf(alias, settings)),
+      ...(!hasLogin && { credential: host.credential ?? this.#addLogin(this.#ssh.loginOf(alias, settings)) }),
       ...host,
     };
   }

@@ -71,6 +71,26 @@ describe('a host with an SSH alias', () => {
     expect(Object.keys(credentials)).toEqual(['own']);
   });
 
+  it('keeps the login that its cluster sets', () => {
+    const site = fileWith(
+      `${one};Host two;HostName 10.0.0.2`,
+      { ...s1, spare: { sshAlias: 'two' } },
+      { own: { user: 'ops', password: 'ask' } },
+    );
+    const edge = {
+      distribution: 'k3s',
+      version: 'v1.36.4+k3s1',
+      credential: 'own',
+      servers: { s1: { initial: true } },
+    };
+    const reading = siteFileCodec.parse({ ...site, text: site.text + stringify({ clusters: { edge } }) });
+    const { hosts } = reading.ok ? parse(siteFileCodec.render(reading.description)) : reading;
+    expect([hosts.s1.credential, hosts.spare.credential]).toEqual([
+      undefined,
+      expect.stringMatching(/^ssh-/),
+    ]);
+  });
+
   it('asks for the passphrase of an encrypted key, unless ssh-agent has that key', async () => {
     const login = () => Object.values(resolved(`${one};IdentityFile ~/.ssh/sealed`, s1).credentials);
     expect(login()).toEqual([{ user: 'field', key: { file: '~/.ssh/sealed' }, passphrase: 'ask' }]);
