@@ -45,6 +45,8 @@ export const hostImportText = {
   passwords: 'Passwords are not imported. Enter them again in Muster.',
   unusable: (names: string) =>
     `These settings were skipped or only partly imported, because they contain a Jinja template, a secret or an unsupported value: ${names}.`,
+  overridden: (keys: string) =>
+    `These settings have one value in the configuration and another in a flag. The flag wins and was imported: ${keys}.`,
   differs: (name: string) =>
     `${name} differs between the servers. The value of the first server was imported.`,
   unknownVariables: (names: string) => `These variables have no equivalent in Muster: ${names}.`,

@@ -56,10 +56,14 @@ export function readHosts(
 ): readonly ImportedHost[] {
   const { addNote } = surroundings;
   const rejected = new Set<string>();
+  const overridden = new Set<string>();
   const passwordSets = new Map<string, number>();
   const readers = sources.map((source) => ({
     source,
-    reader: variableReader(source, (name) => rejected.add(name)),
+    reader: variableReader(source, {
+      reject: (name) => rejected.add(name),
+      override: (key) => overridden.add(key),
+    }),
   }));
   const skip = ({ name }: SourceHost, reason: string) =>
     addNote(text.skipped(/^[\w.:-]{1,80}$/.test(name) ? name : text.unnamed, reason));
@@ -77,6 +81,7 @@ export function readHosts(
     for (const name of source.variables.keys()) if (!own.has(name)) unread.delete(name);
   }
   if (rejected.size > 0) addNote(text.unusable(nameList(rejected)));
+  if (overridden.size > 0) addNote(text.overridden(nameList(overridden)));
   if (unread.size > 0) addNote(text.unknownVariables(nameList(unread)));
   if (hosts.some(({ login }) => login.hasPassword || login.hasSudoPassword)) addNote(text.passwords);
   return hosts;

@@ -180,10 +180,19 @@ function readConfig(reader: VariableReader, role: NodeRole | null): Config {
   for (const name of configVariables[role]) {
     const value = reader.value(name);
     const entries = configEntries(name, value, () => reader.reject(name));
-    for (const [key, item] of entries)
-      config.set(key, key === 'write-kubeconfig-mode' ? modeText(item) : item);
+    for (const [key, item] of entries) {
+      const next = key === 'write-kubeconfig-mode' ? modeText(item) : item;
+      const differs = config.has(key) && flagText(config.get(key)) !== flagText(next);
+      if (name.endsWith('_args') && differs) reader.override(key);
+      config.set(key, next);
+    }
   }
   return config;
+}
+
+/** A flag has no types, so only its text can be compared. */
+function flagText(value: unknown): string {
+  return listOf(value).map(textOf).join();
 }
 
 /** YAML 1.1 reads `0644` as the number 420. Unlike 644 or 600, none of these numbers is a plausible mode when read as text. */

@@ -14,11 +14,16 @@ export interface VariableReader {
   text(names: readonly string[], isValid?: (text: string) => boolean): string | null;
   /** Reports a setting that cannot be used. */
   reject(name: string): void;
+  /** Reports a key of the configuration file that a flag replaces. */
+  override(key: string): void;
   unread(): readonly string[];
 }
 
 /** Resolves plain references such as `{{ flannel_iface }}`. Nothing else is evaluated. */
-export function variableReader(host: SourceHost, reject: (name: string) => void): VariableReader {
+export function variableReader(
+  host: SourceHost,
+  { reject, override }: Pick<VariableReader, 'reject' | 'override'>,
+): VariableReader {
   const read = new Set<string>();
   const isSet = (name: string) => (host.variables.get(name) ?? '') !== '';
   let lookups = 0;
@@ -51,6 +56,7 @@ export function variableReader(host: SourceHost, reject: (name: string) => void)
       return null;
     },
     reject,
+    override,
     unread: () => [...host.variables.keys()].filter((name) => !read.has(name) && isSet(name)),
   };
 }

@@ -21,6 +21,16 @@ function read(
 }
 
 describe('an Ansible inventory', () => {
+  it('names the keys that a flag overrides with another value', () => {
+    const { notes, hosts } = read(`server:
+  hosts:
+    10.0.0.1:
+      server_config_yaml: '{disable: [traefik], debug: true}'
+      extra_server_args: --disable servicelb --debug`);
+    expect(hosts[0]?.variables).toEqual({ disable: 'servicelb', debug: true });
+    expect(notes).toContain('The flag wins and was imported: disable.');
+  });
+
   it('of k3s-ansible is read with ranges and merge keys, and without its secrets', () => {
     const { rows, cluster, hosts, notes } = read(inventories.k3sAnsible);
     expect(rows.slice(2)).toEqual([
