@@ -49,8 +49,9 @@ export async function readBundle(ctx: CallContext, request: BundleRequest): Prom
   const intact = artifacts.filter((artifact) => isIntact(artifact, inventory));
   const script = await checkInstallScript(ctx, { directory, distribution, artifacts });
   const isUnchanged = hashed.allKnown && request.earlier?.files.length === artifacts.length;
+  const isAsStated = (request.stated.version ?? request.knownVersion) === request.knownVersion;
   const version =
-    isUnchanged && request.knownVersion !== null
+    isUnchanged && request.knownVersion !== null && isAsStated
       ? { version: request.knownVersion, findings: [] }
       : await detectVersion(ctx, {
           ...request.stated,

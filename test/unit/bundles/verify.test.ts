@@ -43,6 +43,14 @@ function without(files: Files, ...names: string[]): Files {
 }
 
 describe('a valid bundle', () => {
+  it('is compared with the stated version even if it was verified before', async () => {
+    const library = createBundleLibrary({ bundles: memoryBundles(), settings: memorySettings() });
+    const [ctx, directory] = [{ ...rootContext(), clock: later }, directoryWith(rke2Files())];
+    await library.verify(ctx, directory);
+    expect(facts(await library.verify(ctx, directory, { version: 'v1.30.1+rke2r1' }))).toContain('v1.30.1');
+    await expect(library.verify(ctx, directory, { version: 'latest' })).rejects.toThrow('Invalid version');
+  });
+
   it('gets its RKE2 version from the image list', async () => {
     const reading = await verify(rke2Files());
     expect(rules(reading)).toEqual(['F301 ok']);
