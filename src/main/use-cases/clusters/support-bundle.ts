@@ -28,7 +28,7 @@ import { readLog } from '../runs/read-log.ts';
 import { runReport } from '../runs/reports.ts';
 import { hostnameOf } from '../runs/run-history.ts';
 import { protectSiteSecrets } from '../secrets/required-secrets.ts';
-import { exportSite } from '../sites/sites.ts';
+import { exportCluster } from '../sites/sites.ts';
 
 const RUNS = 5;
 const JOURNAL_LINES = 3000;
@@ -129,7 +129,7 @@ function laptopItems(deps: AppDeps, cluster: Cluster, nodes: readonly Node[]): r
     {
       path: 'site.yaml',
       description: words.site,
-      read: () => maskSettings(exportSite(deps, cluster.siteId)),
+      read: () => maskSettings(exportCluster(deps, cluster)),
     },
     ...runs.slice(0, RUNS).flatMap(({ id }): Item[] => [
       { path: `runs/${fileName(id)}/log.txt`, description: words.runLog, read: () => masked(log(id)) },

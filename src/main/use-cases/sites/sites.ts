@@ -107,9 +107,30 @@ function rememberFile(
  * @throws MusterError `not-found`.
  */
 export function exportSite(deps: Pick<AppDeps, 'siteFile' | 'stores'>, siteId: SiteId): string {
-  const description = deps.stores.descriptions.load(siteId);
+  return deps.siteFile.render(loadDescription(deps, siteId));
+}
+
+/**
+ * Like {@link exportSite}, with only one cluster, its nodes, their jump hosts and their logins.
+ * @throws MusterError `not-found`.
+ */
+export function exportCluster(deps: Pick<AppDeps, 'siteFile' | 'stores'>, { id, siteId }: Cluster): string {
+  const description = loadDescription(deps, siteId);
+  const kept = new Set(description.nodes.filter(({ clusterId }) => clusterId === id));
+  // A set also visits the entries that are added meanwhile, which covers chains of jump hosts.
+  for (const { jumpHostId } of kept)
+    for (const jump of description.nodes.filter((node) => node.id === jumpHostId)) kept.add(jump);
+  const nodes = [...kept];
+  const clusters = description.clusters.filter((cluster) => cluster.id === id);
+  const logins = new Set([...clusters, ...nodes].map(({ credentialId }) => credentialId));
+  const credentials = description.credentials.filter((credential) => logins.has(credential.id));
+  return deps.siteFile.render({ ...description, clusters, nodes, credentials });
+}
+
+function loadDescription({ stores }: Pick<AppDeps, 'stores'>, siteId: SiteId) {
+  const description = stores.descriptions.load(siteId);
   if (description === null) throw new MusterError('not-found', `There is no site ${siteId} in the database.`);
-  return deps.siteFile.render(description);
+  return description;
 }
 
 /** Formats a problem as `file:line:column: message fix`. */
