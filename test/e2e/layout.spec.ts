@@ -112,6 +112,12 @@ function cutOff(page: import('@playwright/test').Page): Promise<string[]> {
       const cut = element.matches(whole) && element.scrollWidth > element.clientWidth + 1;
       return cut || left < -1 || right > innerWidth + 1;
     });
-    return [...wide, ...out.map((element) => element.textContent ?? '')];
+    // A fraction of a pixel is enough for an ellipsis, and scrollWidth is rounded.
+    const titles = [...document.querySelectorAll('.run-head h1')].filter((title) => {
+      const range = document.createRange();
+      range.selectNodeContents(title);
+      return range.getBoundingClientRect().width > title.getBoundingClientRect().width + 0.02;
+    });
+    return [...wide, ...[...out, ...titles].map((element) => element.textContent ?? '')];
   });
 }

@@ -84,7 +84,7 @@ test('a log is copied and saved with its filter applied', async ({ page, served,
     page.waitForEvent('download'),
     page.getByRole('button', { name: 'Save', exact: true }).click(),
   ]);
-  expect(download.suggestedFilename()).toMatch(/^km7-run-.*\.log$/);
+  expect(download.suggestedFilename()).toMatch(/^km7-install-\d{8}-\d{6}\.log$/);
   const saved = (await readFile(await download.path(), 'utf8')).split('\n');
   expect(saved.filter((line) => line.endsWith('of many'))).toHaveLength(LINES - 1);
   expect(saved.every((line) => line === '' || line.includes('km7-a1'))).toBe(true);

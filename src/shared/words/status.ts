@@ -78,7 +78,7 @@ export function describeNodeStatus(node: Pick<Node, 'role' | 'reassignment' | 's
 
 export const installStageText: Readonly<Record<InstallStage, string>> = {
   none: 'the cluster is not installed',
-  'initial-server': 'the cluster needs its initial server',
+  'initial-server': 'the initial server is being installed',
   'joining-servers': 'the initial server is installed',
   agents: 'the servers are installed',
   completed: 'the cluster is installed',

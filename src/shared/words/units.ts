@@ -33,3 +33,9 @@ export function formatDuration(ms: number): string {
 export function preciseDuration(ms: number): string {
   return ms < 9950 ? `${(Math.max(0, ms) / 1000).toFixed(1)} s` : formatDuration(ms);
 }
+
+/** A file name such as `edge-20261226-140209.log`, with the time in UTC. It is valid on every operating system. */
+export function stampedFileName(subject: string, iso: string, extension: string): string {
+  const time = iso.slice(0, 19).replace(/[-:]/g, '').replace('T', '-');
+  return `${subject.replace(/[^\w.-]+/g, '-')}-${time}.${extension}`;
+}

@@ -2,6 +2,7 @@ import { resolve } from 'node:path';
 import type { Command } from 'commander';
 import { help } from '../../../shared/words/cli.ts';
 import { supportBundleText as words } from '../../../shared/words/log.ts';
+import { stampedFileName } from '../../../shared/words/units.ts';
 import { isoNow } from '../../platform/clock.ts';
 import { createPrivateFile } from '../../platform/private-file.ts';
 import { collectSupportBundle, type SupportBundle } from '../../use-cases/clusters/support-bundle.ts';
@@ -34,8 +35,7 @@ async function saveSupportBundle(
 ): Promise<ExitCode> {
   const { deps } = command.app;
   const cluster = clusterNamed(deps, name);
-  const time = isoNow(deps.clock).slice(0, 19).replace(/[-:]/g, '').replace('T', '-');
-  const path = resolve(out ?? `muster-support-${cluster.name}-${time}.zip`);
+  const path = resolve(out ?? stampedFileName(`muster-support-${cluster.name}`, isoNow(deps.clock), 'zip'));
   let bundle: SupportBundle = { files: [], missing: [] };
   await createPrivateFile(path, 'the support bundle', async () => {
     bundle = await collectSupportBundle(command.ctx, deps, { cluster, offline });

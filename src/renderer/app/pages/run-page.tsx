@@ -6,6 +6,7 @@ import type { ClusterId, NodeId, RunId } from '../../../shared/model/ids.ts';
 import type { ReportFormat } from '../../../shared/model/report.ts';
 import { type CancelMode, isBusy } from '../../../shared/model/run.ts';
 import type { QuickFix } from '../../../shared/rules/runs/quick-fix.ts';
+import { stampedFileName } from '../../../shared/words/units.ts';
 import type { Client } from '../../api/client.ts';
 import type { Connection } from '../../api/connection.ts';
 import type { LogServices } from '../../features/run/log/log-services.ts';
@@ -199,7 +200,7 @@ export function useLogServices(
   snapshot: RunSnapshot | undefined,
 ): LogServices {
   const clusterName = snapshot?.clusterName ?? 'run';
-  const clusterId = snapshot?.run.clusterId;
+  const { clusterId, operation = 'run', startedAt } = snapshot?.run ?? {};
   return useMemo(
     () => ({
       openLog: (filter) => followLog(connection, { runId, filter }),
@@ -214,10 +215,10 @@ export function useLogServices(
       onSave: (pieces) =>
         saveBlob(
           new Blob([...pieces], { type: 'text/plain' }),
-          `${clusterName}-${runId}`.replace(/[^\w.-]+/g, '-').concat('.log'),
+          stampedFileName(`${clusterName}-${operation}`, startedAt ?? new Date().toISOString(), 'log'),
         ),
     }),
-    [connection, runId, clusterName, clusterId],
+    [connection, runId, clusterName, clusterId, operation, startedAt],
   );
 }
 

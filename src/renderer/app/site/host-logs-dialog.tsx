@@ -4,6 +4,7 @@ import { defaultLogLines, type HostLogSource, type HostLogSources } from '../../
 import { toWireError, type WireError } from '../../../shared/model/error.ts';
 import type { NodeId } from '../../../shared/model/ids.ts';
 import { text } from '../../../shared/words/text.ts';
+import { stampedFileName } from '../../../shared/words/units.ts';
 import type { Client } from '../../api/client.ts';
 import type { Connection } from '../../api/connection.ts';
 import { Dialog } from '../../ui/dialog.tsx';
@@ -38,7 +39,11 @@ export function HostLogsDialog({ connection, node, onClose }: HostLogsDialogProp
   const log = useHostLog(client, { nodeId: node.id, source, lines });
   const shown = log.lines.filter((line) => line.toLowerCase().includes(filter.toLowerCase())).join('\n');
   const title = words.title(node.hostname);
-  const save = () => saveText(`${shown}\n`, { fileName: `${node.hostname}.log`, type: 'text/plain' });
+  const save = () =>
+    saveText(`${shown}\n`, {
+      fileName: stampedFileName(node.hostname, new Date().toISOString(), 'log'),
+      type: 'text/plain',
+    });
   return (
     <Dialog
       label={title}
