@@ -65,7 +65,7 @@ describe('a node counts as Ready', () => {
     [
       'not while its network is missing',
       live({ conditions: [condition('Ready', 'False', 'KubeletNotReady', 'cni plugin not initialized')] }),
-      'Ready is False (KubeletNotReady: cni plugin not initialized)',
+      'the CNI canal has not started on it',
     ],
     ['not without conditions', live({ conditions: [] }), 'it has no Ready condition yet'],
     ['not when the cluster does not know it', live({ name: 'other' }), 'it has not registered yet'],
@@ -82,6 +82,16 @@ describe('a node counts as Ready', () => {
     expect(result.state).toBe(reason === null ? 'met' : 'pending');
     expect(result.state === 'pending' ? result.reason : null).toBe(reason);
   });
+});
+
+it.each([
+  ['rke2', 'calico', /muster logs s2 --list.*helm-install-rke2-calico/],
+  ['k3s', 'flannel', /muster logs s2 --unit k3s`/],
+  ['k3s', 'none', /Install your CNI/],
+] as const)('names the log to read when the CNI of %s with %s does not start', (distribution, cni, fix) => {
+  const message = 'container runtime network not ready: NetworkReady=false reason:NetworkPluginNotReady';
+  const state = live({ conditions: [condition('Ready', 'False', 'KubeletNotReady', message)] });
+  expect(JSON.stringify(nodeReady(state, server, { ...cluster, distribution, cni }))).toMatch(fix);
 });
 
 describe('a server is an etcd voter', () => {

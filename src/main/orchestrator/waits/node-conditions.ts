@@ -1,5 +1,7 @@
 import type { Cluster } from '../../../shared/model/cluster.ts';
+import { type Fix, withCliHint } from '../../../shared/model/fix.ts';
 import type { Node } from '../../../shared/model/node.ts';
+import { traitsOf } from '../../../shared/rules/cluster/distributions.ts';
 import type { ClusterNode, NodeCondition } from '../../ports/cluster-api.ts';
 import type { CheckResult, LiveCluster } from '../engine/phase.ts';
 
@@ -24,9 +26,15 @@ export function nodeReady(live: LiveCluster, node: Node, cluster: Cluster): Chec
   if (registered.state !== 'met' || found === undefined) return registered;
   const ready = conditionOf(found, 'Ready');
   if (ready?.status === 'True') return { state: 'met', evidence: `Ready, ${found.kubeletVersion}` };
+  const waitingFor = `node ${node.hostname} to be Ready`;
+  if (
+    ready?.status === 'False' &&
+    /NetworkPluginNotReady|cni (?:plugin not |config un)initialized/.test(ready.message)
+  )
+    return { state: 'pending', waitingFor, ...explainMissingCni(node, cluster) };
   return {
     state: 'pending',
-    waitingFor: `node ${node.hostname} to be Ready`,
+    waitingFor,
     reason: reasonOf(ready, 'Ready'),
     fix:
       ready?.status === 'Unknown'
@@ -39,7 +47,41 @@ export function nodeReady(live: LiveCluster, node: Node, cluster: Cluster): Chec
               purpose: 'To continue without it',
             },
           ]
-        : `Check the pod network and the kubelet's log on ${node.hostname}.`,
+        : `Check the kubelet's log on ${node.hostname}.`,
+  };
+}
+
+/** The flannel of K3s is part of the service. RKE2 installs its CNI with a Helm job, and runs it in pods. */
+function explainMissingCni(
+  { hostname, role }: Node,
+  { cni, distribution }: Cluster,
+): { reason: string; fix: Fix } {
+  if (cni === 'none')
+    return {
+      reason: 'no CNI is running on it (cni is "none")',
+      fix: [
+        'Install your CNI, for example with a manifest under "files". If it is installed, read the log of its pod.',
+      ],
+    };
+  const reason = `the CNI ${cni} has not started on it`;
+  const unit = traitsOf(distribution).units[role ?? 'agent'];
+  if (distribution === 'k3s')
+    return {
+      reason,
+      fix: [
+        withCliHint(
+          `Look for flannel in the log of ${unit} on ${hostname}`,
+          `\`muster logs ${hostname} --unit ${unit}\``,
+        ),
+        'Check flannel-iface and flannel-backend.',
+      ],
+    };
+  return {
+    reason,
+    fix: [
+      withCliHint(`Read the log of the ${cni} pod on ${hostname}`, `\`muster logs ${hostname} --list\``),
+      `If there is no such pod, read the log of the pod helm-install-rke2-${cni} on the servers, and check that the bundle has the ${cni} images.`,
+    ],
   };
 }
 
