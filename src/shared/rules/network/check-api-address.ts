@@ -41,63 +41,59 @@ function problemOf(
   { outcome, addresses }: NonNullable<HostResult['api']>,
   input: PreflightInput,
 ): Violation | null {
-  const { apiAddress } = input.cluster;
-  const owner = ownerOf(addresses, input);
-  if (owner?.node.role === 'server') {
-    // The test of the ports covers a server's own address, but not its other ones.
-    const isCovered = owner.node.hostname === apiAddress || addresses.includes(owner.node.internalIp);
-    if (isCovered || (outcome !== 'timeout' && outcome !== 'unreachable')) return null;
-    return block(
-      `it cannot reach apiAddress ${apiAddress}, which is on ${owner.node.hostname}`,
-      'Check the routes and firewalls between the hosts, or choose an address that all nodes reach.',
-    );
-  }
-  return checkOtherAddress({ outcome, addresses }, owner?.node.hostname, input);
-}
-
-/** @param agent the name of the agent that has the address, if any. */
-function checkOtherAddress(
-  { outcome, addresses }: NonNullable<HostResult['api']>,
-  agent: string | undefined,
-  input: PreflightInput,
-): Violation | null {
-  const { apiAddress } = input.cluster;
-  if (agent !== undefined && outcome !== 'open' && outcome !== 'in-use')
-    return block(
-      `apiAddress ${apiAddress} belongs to the agent ${agent}`,
-      'Set apiAddress to a server, a virtual IP or a load balancer.',
-    );
-  if (outcome === 'unresolved')
-    return block(
-      `it cannot resolve apiAddress ${apiAddress}`,
-      'Add the name to DNS or to /etc/hosts on the host, or set apiAddress to an IP address.',
-    );
-  return checkAnswer({ outcome, addresses }, input);
-}
-
-function checkAnswer(
-  { outcome, addresses }: NonNullable<HostResult['api']>,
-  input: PreflightInput,
-): Violation | null {
   const { apiAddress, distribution, name } = input.cluster;
-  const hosts = inspectedNodes(input);
   const endpoint = `apiAddress ${apiAddress}, port ${traitsOf(distribution).supervisorPort}`;
+  const owner = ownerOf(addresses, input)?.node;
+  const isSilent = outcome === 'timeout' || outcome === 'unreachable';
+  // The test of the ports covers a server's own address, but not its other ones.
+  const isCovered = owner?.hostname === apiAddress || addresses.includes(owner?.internalIp ?? '');
+  const hosts = inspectedNodes(input);
   // A host that could not be inspected may be running the cluster.
   const mayExist =
     hosts.length < input.nodes.length ||
     hosts.some(({ facts }) => clusterDataOf(distribution, facts) !== null);
-  if (outcome === 'in-use' && !mayExist)
-    return block(
-      `another cluster or service answers at ${endpoint}`,
-      `Choose an address that only ${name} uses, or point the load balancer to its servers.`,
-    );
-  if (outcome === 'in-use' || outcome === 'open') return null;
-  if (outcome === 'refused')
-    return warn(
-      `a machine has ${endpoint}, but rejects connections`,
-      'If it is a load balancer, make it forward this port to the servers. Otherwise, choose another address.',
-    );
-  return unclaimed(endpoint, addresses, input);
+  // The first row that applies wins.
+  const rows: readonly (readonly [applies: boolean, Violation | null])[] = [
+    [
+      owner?.role === 'server' && isSilent && !isCovered,
+      block(
+        `it cannot reach apiAddress ${apiAddress}, which is on ${owner?.hostname}`,
+        'Check the routes and firewalls between the hosts, or choose an address that all nodes reach.',
+      ),
+    ],
+    [owner?.role === 'server', null],
+    [
+      outcome === 'in-use' && !mayExist,
+      block(
+        `another cluster or service answers at ${endpoint}`,
+        `Choose an address that only ${name} uses, or point the load balancer to its servers.`,
+      ),
+    ],
+    [outcome === 'in-use' || outcome === 'open', null],
+    [
+      owner !== undefined,
+      block(
+        `apiAddress ${apiAddress} belongs to the agent ${owner?.hostname}`,
+        'Set apiAddress to a server, a virtual IP or a load balancer.',
+      ),
+    ],
+    [
+      outcome === 'unresolved',
+      block(
+        `it cannot resolve apiAddress ${apiAddress}`,
+        'Add the name to DNS or to /etc/hosts on the host, or set apiAddress to an IP address.',
+      ),
+    ],
+    [
+      outcome === 'refused',
+      warn(
+        `a machine has ${endpoint}, but rejects connections`,
+        'If it is a load balancer, make it forward this port to the servers. Otherwise, choose another address.',
+      ),
+    ],
+  ];
+  const row = rows.find(([applies]) => applies);
+  return row === undefined ? unclaimed(endpoint, addresses, input) : row[1];
 }
 
 /** Muster adds the names of all nodes to /etc/hosts, so they need not resolve yet. */
