@@ -61,10 +61,20 @@ def without_block(text):
     return ''.join(around_block(text) or (text,))
 
 
+def line_of(host, hosts):
+    """A name with dots also gets its short form, if no other host shares that. `namesOf` in hosts-file.ts has the same rule."""
+    name = host['name']
+    short = name.split('.')[0]
+    usable = short not in (name, 'localhost') and not short.isdigit()
+    if usable and not any(other['name'] != name and other['name'].split('.')[0] == short for other in hosts):
+        return '%s %s %s\n' % (host['address'], name, short)
+    return '%s %s\n' % (host['address'], name)
+
+
 def with_block(text, names):
     if not names:
         return without_block(text)
-    block = BEGIN + ''.join('%s %s\n' % (host['address'], host['name']) for host in names) + END
+    block = BEGIN + ''.join(line_of(host, names) for host in names) + END
     around = around_block(text)
     if around is not None:
         # Edited in place, so that a rollback restores the file byte for byte.

@@ -3,9 +3,9 @@ import { Document, isScalar, Scalar, visit } from 'yaml';
 import type { Cluster } from '../../shared/model/cluster.ts';
 import { MusterError } from '../../shared/model/error.ts';
 import { type Node, stayingNodes } from '../../shared/model/node.ts';
-import { managedFiles } from '../../shared/rules/cluster/managed-files.ts';
+import { type ManagedFile, managedFiles } from '../../shared/rules/cluster/managed-files.ts';
+import { flannelInterface, podNetworkManifest } from '../../shared/rules/cluster/pod-interface.ts';
 import { hostnameProblem, loginName } from '../../shared/rules/hosts/names.ts';
-import { flannelInterface } from '../../shared/rules/preflight/routing.ts';
 import type { HostTarget } from '../ports/host-target.ts';
 import type { PlaybookName, PlaybookRequest } from '../ports/playbook-runner.ts';
 import type { JsonValue, Settings } from './variables.ts';
@@ -26,6 +26,7 @@ export function renderJobInventory(request: PlaybookRequest, node: Node): string
   const { playbook, cluster, siteName, bundleDirectory, token, imageArchives = [], names = [] } = request;
   const isRollback = rollbacks.has(playbook);
   const flannel = flannelInterface(cluster, node);
+  const manifest = node.role === 'server' ? podNetworkManifest(cluster, request.allNodes) : null;
   return renderInventory({
     nodes: [node],
     joinsRunningCluster: playbook === 'install_joining_servers',
@@ -53,7 +54,11 @@ export function renderJobInventory(request: PlaybookRequest, node: Node): string
       ansible_connection: 'local',
       ansible_become: false,
       node_config: { ...buildNodeConfig(node), ...(flannel !== null && { 'flannel-iface': flannel }) },
-      ...(token !== undefined && filesOf(cluster, node, request.allNodes)),
+      ...(token !== undefined &&
+        filesOf([
+          ...managedFiles(cluster, node, request.allNodes),
+          ...(manifest === null ? [] : [manifest]),
+        ])),
     }),
   });
 }
@@ -79,14 +84,13 @@ export function exportInventory(request: ExportRequest): string {
     hostVariables: (node) => ({
       ...connectionVariables(targetOf(node)),
       node_config: { ...buildNodeConfig(node) },
-      ...filesOf(cluster, node, stayingNodes(nodes)),
+      ...filesOf(managedFiles(cluster, node, stayingNodes(nodes))),
     }),
   });
 }
 
-function filesOf(cluster: Cluster, node: Node, nodes: readonly Node[]): Settings {
-  const files = managedFiles(cluster, node, nodes).map(({ path, content }) => ({ path, content }));
-  return files.length === 0 ? {} : { node_files: files };
+function filesOf(files: readonly Pick<ManagedFile, 'path' | 'content'>[]): Settings {
+  return files.length === 0 ? {} : { node_files: files.map(({ path, content }) => ({ path, content })) };
 }
 
 function connectionVariables(target: HostTarget): Settings {

@@ -1,3 +1,4 @@
+import { HOSTS_BEGIN, HOSTS_END } from '../../shared/rules/hosts/hosts-file.ts';
 import { LISTENER_NAME } from '../../shared/rules/network/plan-probes.ts';
 
 /** Sent to a host before the test. */
@@ -16,6 +17,8 @@ export interface ProbeRequest {
     mtu: number,
   ])[];
   readonly names: readonly string[];
+  /** For reverse lookups. */
+  readonly addresses: readonly string[];
   /** None, or the API address. */
   readonly api: readonly (readonly [name: string, port: number])[];
 }
@@ -25,13 +28,14 @@ export interface ProbeRequest {
  * the others would triple its start time. The requests are JSON without `true`, `false` and `null`, which is also valid Python.
  *
  * It reads a {@link ListenRequest} and prints `ready PORT/PROTOCOL…`. It reads a {@link ProbeRequest} and prints `probe INDEX OUTCOME`,
- * `name INDEX ADDRESS…`, `api OUTCOME ADDRESS…` and `done`. It listens until its input ends, and never longer than a minute.
+ * `name INDEX ADDRESS…`, `reverse INDEX NAME…`, `no-hosts-file`, `api OUTCOME ADDRESS…` and `done`.
+ * It listens until its input ends, and never longer than a minute.
  */
 export const NETWORK_SCRIPT = `
 import _signal, _socket as net, _thread, errno, posix, select, time
 _signal.alarm(60)
 TIMEOUT, RESEND, LOOKUP = 5, 0.5, 1.5
-poll, handlers, pending, answers = select.poll(), {}, {}, []
+poll, handlers, pending, answers, results = select.poll(), {}, {}, [], {}
 with open('/proc/self/comm', 'w') as comm:
     comm.write('${LISTENER_NAME}')
 
@@ -111,8 +115,41 @@ def resolve(name):
     except OSError:
         return []
 
-def look_up(index, name):
-    answers.append(('name', index, *resolve(name)))
+def reverse(address):
+    try:
+        name, aliases, _ = net.gethostbyaddr(address.encode())
+        return [name] + aliases
+    except (OSError, UnicodeError):
+        return []
+
+def look_up(kind, find, index, word):
+    results[kind, index] = []
+    results[kind, index] = find(word)
+
+def read(path):
+    try:
+        with open(path, 'rb') as file:
+            return file.read().decode('utf-8', 'replace')
+    except OSError:
+        return ''
+
+def words_of(text):
+    return [line.partition('#')[0].lower().split() for line in text.splitlines()]
+
+def start_lookups(names, addresses):
+    lines = [words[1:] for words in words_of(read('/etc/nsswitch.conf').replace(':', ': ')) if words[:1] == ['hosts:']]
+    sources = [source for source in (lines or [['files']])[-1] if source not in ('myhostname', 'mymachines')]
+    if not {'files', 'resolve'} & set(sources):
+        answers.append(('no-hosts-file',))
+    is_first = sources[:1] in (['files'], ['resolve'])
+    before, _, rest = read('/etc/hosts').partition('${HOSTS_BEGIN}')
+    block, end, after = rest.partition('${HOSTS_END}')
+    managed, foreign = ({word for words in words_of(text) for word in words} for text in (block, before + '#' + (after if end else block)))
+    # The run rewrites Muster's lines, so an old address there does not count.
+    forward = lambda name: [address for address in resolve(name) if not is_first or address in foreign or address not in managed]
+    lookups = [('name', forward, index, name) for index, name in enumerate(names)]
+    lookups += [('reverse', reverse, index, address) for index, address in enumerate(addresses) if not is_first or address in foreign]
+    return [in_thread(look_up, *each) for each in lookups]
 
 def ask(address, port):
     sock = new_socket('tcp', address)
@@ -158,7 +195,7 @@ say('ready', *bound)
 request = eval(sys.stdin.readline() or 'sys.exit()')
 watch(sys.stdin, select.POLLIN, lambda _: posix._exit(0))
 started, sent, api = time.monotonic(), 0, ['unresolved']
-looking = [in_thread(look_up, *each) for each in enumerate(request['names'])]
+looking = start_lookups(request['names'], request['addresses'])
 asking = request['api'] and in_thread(check_api, *request['api'][0], api)
 for index, each in enumerate(request['probes']):
     probe(index, *each)
@@ -173,7 +210,7 @@ while True:
     if not (pending or any(looking) and elapsed < LOOKUP or asking and elapsed < 2 * TIMEOUT):
         break
     serve(20)
-lines = list(answers) + [('api', *api) for _ in request['api']] + [('done',)]
+lines = answers + [(*key, *found) for key, found in list(results.items())] + [('api', *api) for _ in request['api']] + [('done',)]
 say('\\n'.join(' '.join(map(str, line)) for line in lines))
 while True:
     serve(None)

@@ -1,5 +1,5 @@
 import { imageKey, replaceableImages, traitsOf } from '../../shared/rules/cluster/distributions.ts';
-import { fileNameProblem } from '../../shared/rules/cluster/managed-files.ts';
+import { fileNameCheck } from '../../shared/rules/cluster/managed-files.ts';
 import { findDuplicates } from '../../shared/rules/cluster/topology.ts';
 import { versionProblem } from '../../shared/rules/cluster/versions.ts';
 import { normalizeAddress } from '../../shared/rules/hosts/addresses.ts';
@@ -97,7 +97,7 @@ function registryNameProblem(name: string): string | null {
     : 'it is not a registry name such as registry.site:5000';
 }
 
-function checkClusterNames(name: string, cluster: FileCluster): readonly SiteProblem[] {
+function checkClusterNames(name: string, cluster: FileCluster, { hosts }: SiteFile): readonly SiteProblem[] {
   const path = ['clusters', name];
   const known = replaceableImages[cluster.distribution].join(', ');
   const isImage = (text: string) =>
@@ -106,7 +106,7 @@ function checkClusterNames(name: string, cluster: FileCluster): readonly SitePro
     ...checkVariables(cluster.variables, [...path, 'variables']),
     ...checkKeys(cluster.registry?.mirrors, [...path, 'registry', 'mirrors'], registryNameProblem),
     ...checkKeys(cluster.registry?.configs, [...path, 'registry', 'configs'], registryNameProblem),
-    ...checkKeys(cluster.files, [...path, 'files'], fileNameProblem),
+    ...checkKeys(cluster.files, [...path, 'files'], fileNameCheck(cluster, hosts)),
     ...checkKeys(cluster.imageOverrides, [...path, 'imageOverrides'], isImage),
   ];
 }
@@ -118,7 +118,7 @@ function checkNames(file: SiteFile): readonly SiteProblem[] {
     ...checkKeys(file.credentials, ['credentials'], plainNameProblem),
     ...checkKeys(file.clusters, ['clusters'], plainNameProblem),
     ...Object.entries(file.hosts).flatMap(([name, host]) => checkHostNames(name, host)),
-    ...Object.entries(file.clusters ?? {}).flatMap(([name, cluster]) => checkClusterNames(name, cluster)),
+    ...Object.entries(file.clusters ?? {}).flatMap((entry) => checkClusterNames(...entry, file)),
   ];
 }
 

@@ -105,7 +105,7 @@ export const hostFactsSchema = z.object({
   clusterData: z.array(clusterDataSchema).default([]),
   /** Absent if the host was inspected without a cluster. */
   dataDirectory: dataDirectorySchema.optional(),
-  /** `flannel-iface` in the configuration of K3s. */
+  /** `flannel-iface` in the configuration of K3s, or the interface in Muster's HelmChartConfig for RKE2. */
   flannelInterface: z.string().optional(),
   /** The paths of the {@link FactsScope}. `realPath` has symbolic links resolved. */
   paths: z.array(z.object({ path: z.string(), realPath: z.string(), exists: z.boolean() })).optional(),

@@ -198,12 +198,18 @@ export function playbookRequest(
 ): PlaybookRequest {
   const { desired } = tools;
   const nodes = batch.map((step) => tools.nodeById(nodeOf(step).id));
+  // Only servers get the manifest for the pod network, which depends on the facts of all nodes.
+  const hasServer = nodes.some(({ role }) => role === 'server');
+  const withCurrentFacts = (node: Node): Node => ({
+    ...node,
+    facts: isSkipped(desired, node.id) ? null : tools.nodeById(node.id).facts,
+  });
   return {
     playbook: options.playbook,
     cluster: desired.cluster,
     siteName: desired.site.name,
     hosts: nodes.map((node) => ({ node, target: targetOf(desired, node) })),
-    allNodes: stayingNodes(currentNodes(tools)),
+    allNodes: stayingNodes(currentNodes(tools)).map((node) => (hasServer ? withCurrentFacts(node) : node)),
     bundleDirectory: tools.bundles.stagingDirectory,
     ...(options.joinAddress !== undefined && { joinAddress: options.joinAddress }),
     ...(options.token !== undefined && {

@@ -1,6 +1,7 @@
 import { MusterError } from '../../../shared/model/error.ts';
 import { traitsOf } from '../../../shared/rules/cluster/distributions.ts';
 import { normalizeAddress } from '../../../shared/rules/hosts/addresses.ts';
+import { namesOf } from '../../../shared/rules/hosts/hosts-file.ts';
 import {
   apiOutcomes,
   type HostResult,
@@ -8,6 +9,7 @@ import {
   type NetworkResult,
   type Probe,
   peersOf,
+  portName,
   portsToListenOn,
   probeOutcomes,
   probesBetween,
@@ -39,6 +41,7 @@ export async function testNetwork(
   const { cluster } = input;
   const hosts = hostsToTest(input);
   if (hosts.length > 0) ctx.progress({ text: 'Testing the network between the hosts' });
+  const hostnames = input.nodes.map(({ node }) => node.hostname);
   const untested = new Map<InspectedNode, string>();
   const sessions = new Map(hosts.map((host) => [host, new Session(ctx, host, tools)]));
   const onEach = async <T>(work: (ctx: CallContext, session: Session, host: InspectedNode) => Promise<T>) => {
@@ -69,15 +72,18 @@ export async function testNetwork(
     const tested = await onEach(async (limited, session, host) => {
       const peers = peersOf(host, hosts);
       const probes = peers.flatMap((to) => probesBetween(host, to, bound.get(to) ?? new Set(), cluster));
+      const named = [host, ...peers].map(({ node }) => node);
       const request: ProbeRequest = {
         probes: probes.map(({ to, port, mtu }) => [port.protocol, to.node.internalIp, port.first, mtu ?? 0]),
-        names: peers.map(({ node }) => node.hostname),
+        names: named.flatMap(({ hostname }) => namesOf(hostname, hostnames)),
+        addresses: named.map(({ internalIp }) => internalIp),
         api:
           cluster.apiAddress !== null && isJoining(host)
             ? [[cluster.apiAddress, traitsOf(cluster.distribution).supervisorPort]]
             : [],
       };
-      return { host, ...parseResults(await session.ask(limited, request, 'done'), request, probes) };
+      const unbound = portsToListenOn(host, cluster).filter((port) => !bound.get(host)?.has(portName(port)));
+      return { host, unbound, ...parseResults(await session.ask(limited, request, 'done'), request, probes) };
     });
     return {
       tested: [...tested.values()],
@@ -97,7 +103,7 @@ function parseResults(
   lines: Lines,
   request: ProbeRequest,
   probes: readonly Probe[],
-): Omit<HostResult, 'host'> {
+): Omit<HostResult, 'host' | 'unbound'> {
   const linesOf = (kind: string) => lines.filter(([first]) => first === kind);
   const outcomes = new Map(linesOf('probe').map(([, index, outcome]) => [Number(index), outcome]));
   const addressesOf = (words: readonly string[]) => words.flatMap((word) => normalizeAddress(word) ?? []);
@@ -106,7 +112,7 @@ function parseResults(
     if (found === undefined) throw unexpectedOutput();
     return found;
   };
-  for (const [kind] of lines) oneOf(['probe', 'name', 'api', 'done'], kind);
+  for (const [kind] of lines) oneOf(['probe', 'name', 'reverse', 'no-hosts-file', 'api', 'done'], kind);
   if (linesOf('probe').length !== probes.length) throw unexpectedOutput();
   const [[, apiOutcome, ...apiAddresses] = []] = linesOf('api');
   return {
@@ -114,6 +120,13 @@ function parseResults(
     names: new Map(
       linesOf('name').map(([, index, ...found]) => [request.names[Number(index)] ?? '', addressesOf(found)]),
     ),
+    reverseNames: new Map(
+      linesOf('reverse').map(([, index, ...found]) => [
+        request.addresses[Number(index)] ?? '',
+        found.map((name) => name.toLowerCase()).filter((name) => /^[\w.-]{1,253}$/.test(name)),
+      ]),
+    ),
+    readsHostsFile: linesOf('no-hosts-file').length === 0,
     api:
       request.api.length === 0
         ? null

@@ -1,3 +1,4 @@
+import { POD_NETWORK_MANIFEST } from '../../../shared/rules/cluster/managed-files.ts';
 import { pythonCandidates } from '../../../shared/rules/hosts/playbooks.ts';
 
 /**
@@ -200,6 +201,7 @@ for x in rke2 k3s; do
   [ -n "$c$b" ] && printf '%s\\t%s\\t%s\\t%s\\n' "$x" "\${c%% *}" "$b" "$d"
 done
 s flannel; [ -e /etc/rancher/k3s/config.yaml ] && sed -n 's/^flannel-iface: *"\\(.*\\)"$/\\1/p' /etc/rancher/k3s/config.yaml
+f=$data/server/${POD_NETWORK_MANIFEST}; [ -e "$f" ] && sed -n 's/^# interface: //p' "$f"
 s data-directory
 if [ -n "$data" ]; then
   echo "$data"

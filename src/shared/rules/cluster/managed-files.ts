@@ -1,7 +1,8 @@
 import type { Cluster, Distribution, ProxySettings } from '../../model/cluster.ts';
-import type { Node } from '../../model/node.ts';
+import type { Node, Variables } from '../../model/node.ts';
 import { contains, parseAddress, parseNetwork } from '../hosts/addresses.ts';
 import { traitsOf } from './distributions.ts';
+import { listedIn } from './ports.ts';
 
 /** A file that Muster writes to a node besides `config.yaml` and `registries.yaml`. It never contains a secret. */
 export interface ManagedFile {
@@ -15,6 +16,8 @@ export interface ManagedFile {
 export const MANAGED_FILE_MODE = 0o644;
 
 const MANIFESTS = 'manifests/';
+/** See `pod-interface.ts`. */
+export const POD_NETWORK_MANIFEST = `${MANIFESTS}muster-pod-network.yaml`;
 const LIST = 'muster-files';
 const PROXY_DROP_IN = '90-muster-proxy.conf';
 
@@ -28,9 +31,40 @@ export function fileNameProblem(name: string): string | null {
     return 'it must be a relative path of letters, digits, ".", "_" and "-", such as audit-policy.yaml';
   if (packagedManifest.test(name))
     return 'the distribution rewrites that manifest at each start; use a HelmChartConfig in a file with another name';
-  return /^(?:(?:config|registries|rke2|k3s)\.yaml|muster-|manifests$)/.test(name)
+  return /^(?:(?:config|registries|rke2|k3s)\.yaml|muster-|manifests$)/.test(name) ||
+    name === POD_NETWORK_MANIFEST
     ? 'Muster or the distribution writes that file'
     : null;
+}
+
+interface WithVariables {
+  readonly variables?: Variables | undefined;
+}
+
+/** {@link fileNameProblem}, and whether the cluster or one of its servers disables the manifest. */
+export function fileNameCheck(
+  cluster: WithVariables & { readonly servers: object },
+  hosts: Readonly<Record<string, WithVariables>>,
+): (name: string) => string | null {
+  const servers = Object.keys(cluster.servers).map((name) => hosts[name]);
+  const variables = [cluster, ...servers].map((each) => each?.variables ?? {});
+  return (name) => fileNameProblem(name) ?? disabledProblem(name, variables);
+}
+
+/** `disable` matches the name of a manifest and its directories (K3s docs: managing packaged components). */
+function disabledProblem(name: string, variables: readonly Variables[]): string | null {
+  if (!name.startsWith(MANIFESTS)) return null;
+  const parts = name
+    .slice(MANIFESTS.length)
+    .replace(/\.(?:ya?ml|json)$/, '')
+    .split('/');
+  const names = [parts.at(-1), ...parts.map((_, index) => parts.slice(0, index + 1).join('/'))];
+  const disabled = variables
+    .flatMap((each) => listedIn(each, 'disable'))
+    .find((each) => names.includes(each));
+  return disabled === undefined
+    ? null
+    : `"disable" lists ${disabled}, so the distribution would delete that manifest at each start`;
 }
 
 /** Why a file cannot have this content (as a clause), or null. */

@@ -1,5 +1,5 @@
 import type { Cni, Distribution } from '../../model/cluster.ts';
-import type { NodeRole } from '../../model/node.ts';
+import type { NodeRole, Variables } from '../../model/node.ts';
 import { traitsOf } from './distributions.ts';
 
 export interface PortNeed {
@@ -26,7 +26,6 @@ const everyNode: readonly Row[] = [
   ['tcp', 10256, 10256, 'loopback', 'kube-proxy health', true],
   ['tcp', 10010, 10010, 'loopback', 'container streams', true],
   ['tcp', 6444, 6444, 'loopback', 'local load balancer', true],
-  ['tcp', 30000, 32767, 'clients', 'NodePort services', false],
 ];
 
 const everyServer: readonly Row[] = [
@@ -67,11 +66,41 @@ export function portsOf(node: {
   readonly distribution: Distribution;
   readonly role: NodeRole;
   readonly cni: Cni;
+  readonly variables?: Variables;
 }): readonly PortNeed[] {
-  const { distribution, role, cni } = node;
+  const { distribution, role, cni, variables = {} } = node;
   const network = distribution === 'rke2' && cni === 'flannel' ? rke2Flannel : perCni[cni];
   const server = role === 'server' ? [...supervisor[distribution], ...everyServer] : agentOnly(distribution);
-  return [...server, ...everyNode, ...network].map(portNeed);
+  return [...server, ...everyNode, ...network, ...ingress(variables), nodePorts(variables)].map(portNeed);
+}
+
+/** The items of a setting that takes a list, which may also be written with commas or as `key+`. */
+export function listedIn(variables: Variables, key: string): readonly string[] {
+  return [variables[key], variables[`${key}+`]]
+    .flat()
+    .flatMap((item) => (typeof item === 'string' ? item.split(',').map((text) => text.trim()) : []));
+}
+
+/** RKE2 publishes its ingress as host ports, and K3s through servicelb. */
+function ingress(variables: Variables): readonly Row[] {
+  const isDisabled =
+    listedIn(variables, 'ingress-controller').includes('none') ||
+    listedIn(variables, 'disable').some((name) =>
+      /^(?:servicelb|(?:rke2-)?traefik|rke2-ingress-nginx)$/.test(name),
+    );
+  return isDisabled ? [] : [80, 443].map((port) => ['tcp', port, port, 'clients', 'the ingress', false]);
+}
+
+function nodePorts(variables: Variables): Row {
+  const settings = [
+    ...listedIn(variables, 'service-node-port-range').map((range) => `service-node-port-range=${range}`),
+    ...listedIn(variables, 'kube-apiserver-arg'),
+  ];
+  const [first = 30000, last = 32767] =
+    settings
+      .map((text) => /^-*service-node-port-range=(\d+)-(\d+)$/.exec(text)?.slice(1).map(Number) ?? [])
+      .findLast(([from = 0, to = 0]) => from >= 1 && from <= to && to <= 65535) ?? [];
+  return ['tcp', first, last, 'clients', 'NodePort services', false];
 }
 
 /** An RKE2 agent runs a load balancer for the API on loopback port 6443. */

@@ -127,3 +127,7 @@ export function isUnroutable(address: Address): boolean {
 export function isPodInterface(name: string): boolean {
   return /^(?:cali|cilium|lxc|flannel|cni|kube-|tunl|vxlan|nodelocaldns)/.test(name);
 }
+
+export function isLoopback(address: string): boolean {
+  return /^(?:::ffff:)?127\.|^::1$/.test(address);
+}

@@ -5,6 +5,17 @@ export type HostsEntry = { readonly name: string; readonly address: string };
 export const HOSTS_BEGIN = '# BEGIN Muster:';
 export const HOSTS_END = '# END Muster:';
 
+/**
+ * The names on a node's line in Muster's section: its own, and the part before the first dot if no other node shares that.
+ * @param all the names of all nodes.
+ */
+export function namesOf(name: string, all: readonly string[]): readonly string[] {
+  const [short = name] = name.split('.');
+  const isUsable = short !== name && !/^(?:\d+|localhost)$/.test(short);
+  const isShared = (other: string) => other !== name && other.split('.')[0] === short;
+  return isUsable && !all.some(isShared) ? [name, short] : [name];
+}
+
 /** The entries in Muster's section. */
 export function namesIn(hostsFile: string): HostsEntry[] {
   const lines = hostsFile.split('\n');

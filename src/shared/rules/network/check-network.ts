@@ -1,6 +1,6 @@
 import type { Finding, NetworkMatrix } from '../../model/finding.ts';
 import { count } from '../../words/grammar.ts';
-import { normalizeAddress } from '../hosts/addresses.ts';
+import type { PortNeed } from '../cluster/ports.ts';
 import {
   block,
   clusterSubject,
@@ -14,6 +14,7 @@ import {
 } from '../preflight/rule.ts';
 import { serviceName } from '../preflight/system.ts';
 import { checkApiAddress } from './check-api-address.ts';
+import { checkNames } from './check-names.ts';
 import {
   FULL_MATRIX_HOSTS,
   type HostResult,
@@ -31,7 +32,10 @@ const rules = {
     number: 'F151',
     why: 'The pod network uses the full MTU. Small requests would work, and large ones would hang.',
   },
-  names: { number: 'F152', why: 'Programs that contact a node by name would reach another machine.' },
+  clientPorts: {
+    number: 'F158',
+    why: 'The install does not need these ports, but clients of the ingress and of NodePort services do.',
+  },
   untested: { number: 'F154', why: 'A firewall on this host would be noticed only during the install.' },
 } as const;
 
@@ -46,11 +50,10 @@ export function checkNetwork(input: PreflightInput, { tested, untested }: Networ
     .filter((result) => !mayHaveRestarted(result));
   const byTarget = [...Map.groupBy(results, ({ to }) => to)];
   const closed = byTarget.flatMap(([host, probes]) => checkPorts(host, probes));
-  const silent = tested.flatMap(({ host }) =>
-    isJoining(host) && tested.length > 1 && !results.some(({ to }) => to === host)
-      ? [{ host, reason: 'its ports are reserved for the installed service, which is not listening' }]
-      : [],
-  );
+  const silent = tested.flatMap((result) => {
+    const reason = tested.length > 1 ? whyUnchecked(result, results) : null;
+    return reason === null ? [] : [{ host: result.host, reason }];
+  });
   const notChecked = [...untested, ...silent].map(({ host, reason }) =>
     findingOf(rules.untested, {
       ...warn(`its network was not checked, because ${reason}`, 'Check the host, then run the check again.'),
@@ -70,6 +73,19 @@ export function checkNetwork(input: PreflightInput, { tested, untested }: Networ
   if (first === undefined) return [];
   const isDrawn = results.length > 0 && hosts.length <= FULL_MATRIX_HOSTS;
   return [isDrawn ? { ...first, matrix: matrixOf(hosts, results) } : first, ...others];
+}
+
+/** Why ports of a host were not probed, or null. */
+function whyUnchecked({ host, unbound }: HostResult, results: readonly Result[]): string | null {
+  // F130 and F157 name the program that listens on a TCP port.
+  const isReported = ({ protocol, first }: PortNeed) =>
+    protocol === 'tcp' && host.facts.listeners.some((each) => each.protocol === 'tcp' && each.port === first);
+  const ports = unbound.filter((port) => !isReported(port));
+  if (ports.length > 0) return `the test cannot listen on ${ports.map(portName).join(', ')}`;
+  const isSilent = !results.some(({ to, port }) => to === host && port.from !== 'clients');
+  return isJoining(host) && isSilent && !host.facts.installed.every(isResidue)
+    ? 'its ports are reserved for the installed service, which is not listening'
+    : null;
 }
 
 /** A service in a crash loop closes its ports between the facts and the test. That must not block the run that repairs it. */
@@ -95,9 +111,12 @@ const reasons: Readonly<Partial<Record<ProbeOutcome, string>>> = {
   unreachable: 'rejected, or no route',
 };
 
-/** Without these, nodes do not join or pods do not communicate. The others serve metrics and health checks. */
+/** Without these, nodes do not join or pods do not communicate. The others serve clients, metrics and health checks. */
 function isEssential({ port }: Result): boolean {
-  return port.protocol === 'udp' || [2379, 2380, 5473, 6443, 9345].includes(port.first);
+  return (
+    port.from !== 'clients' &&
+    (port.protocol === 'udp' || [2379, 2380, 5473, 6443, 9345].includes(port.first))
+  );
 }
 
 function checkPorts(host: InspectedNode, results: readonly Result[]): readonly Finding[] {
@@ -119,7 +138,8 @@ function checkPorts(host: InspectedNode, results: readonly Result[]): readonly F
     `Open these ports in the firewall of ${hostname} (${firewalls.join(', ') || 'see `iptables -S` and `nft list ruleset`'}).`,
     'If they are open there, check the firewalls of the other hosts and the network between them.',
   );
-  return [findingOf(rules.ports, { ...violation, subject: nodeSubject(host.node) })];
+  const rule = failed.every(({ port }) => port.from === 'clients') ? rules.clientPorts : rules.ports;
+  return [findingOf(rule, { ...violation, subject: nodeSubject(host.node) })];
 }
 
 const NAMED_SOURCES = 5;
@@ -138,26 +158,6 @@ function checkMtu({ node }: InspectedNode, results: readonly Result[]): readonly
     'Lower the MTU of the interfaces to what the network between the hosts can carry, or raise it on the switches.',
   );
   return [findingOf(rules.mtu, { ...violation, subject: nodeSubject(node) })];
-}
-
-/** A name that does not resolve is no problem, because Muster adds it to /etc/hosts. An earlier line there would win over Muster's. */
-function checkNames({ host, names }: HostResult, { nodes }: PreflightInput): readonly Finding[] {
-  const wrong = nodes.flatMap(({ node, facts }) => {
-    const found = names.get(node.hostname) ?? [];
-    const own = [
-      node.internalIp,
-      node.externalIp ?? '',
-      ...(facts?.addresses ?? []).map(({ address }) => address),
-    ];
-    const other = found.find((address) => !own.some((each) => normalizeAddress(each) === address));
-    return other === undefined ? [] : [`${node.hostname} to ${other} instead of ${node.internalIp}`];
-  });
-  if (wrong.length === 0) return [];
-  const violation = warn(
-    `it resolves ${wrong.join(', and ')}`,
-    'Correct or delete the entry in /etc/hosts on the host, or in DNS.',
-  );
-  return [findingOf(rules.names, { ...violation, subject: nodeSubject(host.node) })];
 }
 
 function matrixOf(hosts: readonly string[], results: readonly Result[]): NetworkMatrix {

@@ -1,7 +1,7 @@
 import type { Cluster } from '../../model/cluster.ts';
 import { desiredRoleOf } from '../../model/node.ts';
 import { type PortNeed, portsOf } from '../cluster/ports.ts';
-import { normalizeAddress } from '../hosts/addresses.ts';
+import { isLoopback, normalizeAddress } from '../hosts/addresses.ts';
 import {
   type InspectedNode,
   inspectedNodes,
@@ -38,8 +38,14 @@ export type ApiOutcome = (typeof apiOutcomes)[number];
 export interface HostResult {
   readonly host: InspectedNode;
   readonly probes: readonly (Probe & { readonly outcome: ProbeOutcome })[];
-  /** The addresses of each node name that the host could resolve. */
+  /** The addresses of each node name that was looked up. Empty if the name did not resolve. */
   readonly names: ReadonlyMap<string, readonly string[]>;
+  /** The same for the names of each node address. The host skips addresses for which Muster's lines in /etc/hosts will answer. */
+  readonly reverseNames: ReadonlyMap<string, readonly string[]>;
+  /** False if nsswitch.conf makes the resolver skip /etc/hosts. */
+  readonly readsHostsFile: boolean;
+  /** The ports that the test could not listen on. */
+  readonly unbound: readonly PortNeed[];
   /** Null if the cluster has no API address, or the host has joined. */
   readonly api: { readonly outcome: ApiOutcome; readonly addresses: readonly string[] } | null;
 }
@@ -77,18 +83,20 @@ export function interfaceOf({ node, facts }: InspectedNode) {
 function inboundPorts({ node }: InspectedNode, cluster: Cluster): readonly PortNeed[] {
   const backend = cluster.variables['flannel-backend'];
   return portsOf({ ...cluster, role: node.role ?? 'agent' })
-    .filter(({ from }) => from === 'all-nodes' || from === 'servers')
+    .filter(({ from }) => from !== 'loopback')
     .flatMap((need) => {
       if (need.protocol === 'tcp' || backend === undefined || backend === 'vxlan') return [need];
       const wireguard = { ...need, first: 51820, last: 51820, use: 'pod network (WireGuard)' };
       return backend === 'wireguard-native' ? [wireguard] : [];
     })
-    .flatMap((need) =>
-      Array.from({ length: need.last - need.first + 1 }, (_, index) => {
-        const port = need.first + index;
-        return { ...need, first: port, last: port };
-      }),
-    );
+    .flatMap((need) => samplesOf(need).map((port) => ({ ...need, first: port, last: port })))
+    .filter((need, index, all) => all.findIndex((each) => portName(each) === portName(need)) === index);
+}
+
+/** Two ports stand for the NodePort range: the customary ones if it has them, or else its ends. */
+function samplesOf({ first, last, from }: PortNeed): readonly number[] {
+  if (from !== 'clients') return Array.from({ length: last - first + 1 }, (_, index) => first + index);
+  return first <= 30080 && last >= 30443 ? [30080, 30443] : [first, last];
 }
 
 /** Never a port of an installed service: it may start at any moment, and must find its ports free. */
@@ -127,11 +135,11 @@ export function probesBetween(
   const isServed = ({ protocol, first }: PortNeed) =>
     protocol === 'tcp' &&
     to.facts.listeners.some(
-      (each) => each.protocol === 'tcp' && each.port === first && !/^127\.|^::1$/.test(each.address),
+      (each) => each.protocol === 'tcp' && each.port === first && !isLoopback(each.address),
     );
   const mtus = [from, to].map((host) => interfaceOf(host)?.mtu ?? 0);
   return inboundPorts(to, cluster)
-    .filter((port) => port.from === 'all-nodes' || from.node.role === 'server')
+    .filter((port) => port.from !== 'servers' || from.node.role === 'server')
     .filter((port) => bound.has(portName(port)) || isServed(port))
     .map((port) => ({ from, to, port, mtu: Math.min(...mtus) || null }));
 }

@@ -1,5 +1,5 @@
 import { type PortNeed, portsOf } from '../cluster/ports.ts';
-import { normalizeAddress } from '../hosts/addresses.ts';
+import { isLoopback, normalizeAddress } from '../hosts/addresses.ts';
 import { LISTENER_NAME } from '../network/plan-probes.ts';
 import { block, hostRule, type InspectedNode, isOwnInstall, type Rule, warn } from './rule.ts';
 import { serviceName } from './system.ts';
@@ -35,6 +35,30 @@ const freePorts = hostRule({
           `required ports are in use: ${listed.join(', ')}`,
           'Stop and disable the program that uses the port. If it belongs to an earlier cluster, uninstall that cluster.',
         );
+  },
+});
+
+const freeClientPorts = hostRule({
+  number: 'F157',
+  title: 'The ports of the ingress and of NodePort services are free',
+  why: 'Kubernetes redirects these ports to pods, so clients may no longer reach the program on the host.',
+  checkHost: (host, input) => {
+    const { node, facts } = host;
+    if (node.role === null || isOwnInstall(host, input)) return null;
+    const needs = portsOf({ ...input.cluster, role: node.role });
+    // F130 reports the other ports, which a wide NodePort range may include.
+    const taken = facts.listeners.flatMap((listener) => {
+      const need = needs.find((each) => usesPort(listener, each));
+      const isPublic = listener.process !== LISTENER_NAME && !isLoopback(listener.address);
+      return need?.from === 'clients' && isPublic
+        ? [`${describe(listener)} is also used by ${need.use}`]
+        : [];
+    });
+    if (taken.length === 0) return null;
+    return warn(
+      [...new Set(taken)].slice(0, 5).join('; '),
+      'Stop the program, or move it to another port. Or disable the ingress, or set service-node-port-range, in the variables.',
+    );
   },
 });
 
@@ -113,6 +137,7 @@ const nameservers = hostRule({
 
 export const networkRules: readonly Rule[] = [
   freePorts,
+  freeClientPorts,
   defaultRoute,
   ownAddress,
   firewall,

@@ -1,6 +1,11 @@
 import type { Cluster } from '../../model/cluster.ts';
 import type { HostFacts } from '../../model/facts.ts';
-import type { Node } from '../../model/node.ts';
+import {
+  chartInterface,
+  interfaceOffDefaultRoute,
+  ownChartConfig,
+  ownInterface,
+} from '../cluster/pod-interface.ts';
 import {
   contains,
   isPodInterface,
@@ -52,16 +57,18 @@ const separateNetworks = hostRule({
   title: 'Host networks do not overlap with cluster networks',
   why: 'Traffic to an address in both goes to the wrong one. The cluster networks cannot be changed later.',
   checkHost: (host, input) => {
-    // The routes of an installed node include those of its pod network.
-    if (isOwnInstall(host, input)) return null;
+    if (!isJoining(host)) return null;
+    // Once the service has run, routes and interfaces may be those of its pod network, and must not block a repair.
+    const hasRun = isOwnInstall(host, input) && host.facts.clusterData.length > 0;
+    const facts = hasRun ? { ...host.facts, routes: [] } : host.facts;
     const overlaps = clusterNetworks(input.cluster).flatMap(({ name, network }) =>
-      hostNetworks(host.facts, network)
+      hostNetworks(facts, network)
         // F206 reports the node's own address.
         .filter(({ address, isFirm }) => !(isFirm && address === host.node.internalIp))
         .map(({ description, isFirm }) => ({ fact: `${description} overlaps with ${name}`, isFirm })),
     );
     if (overlaps.length === 0) return null;
-    return (overlaps.some(({ isFirm }) => isFirm) ? block : warn)(
+    return (!hasRun && overlaps.some(({ isFirm }) => isFirm) ? block : warn)(
       overlaps
         .map(({ fact }) => fact)
         .slice(0, 3)
@@ -96,38 +103,28 @@ const addressFamilies = hostRule({
   },
 });
 
-/** The interface with the node's address, if flannel would choose another: it takes that of the default route (K3s docs: flannel-iface). */
-function interfaceOffDefaultRoute({ facts, ...node }: Node): string | null {
-  const own = facts === null ? undefined : interfaceOf({ node: { ...node, facts }, facts })?.interface;
-  const routed = / dev (\S+)/.exec(facts?.defaultRoute ?? '')?.[1];
-  return own === undefined || routed === undefined || own === routed ? null : own;
-}
-
-/**
- * The value of `flannel-iface` that Muster writes for a K3s node. Null if none is needed, or the site file sets one. A node that has
- * joined without it never gets it, because that would move a working pod network.
- */
-export function flannelInterface(cluster: Cluster, node: Node): string | null {
-  const isSet = 'flannel-iface' in { ...cluster.variables, ...node.variables };
-  if (cluster.distribution !== 'k3s' || cluster.cni !== 'flannel' || isSet) return null;
-  const chosen = interfaceOffDefaultRoute(node);
-  return node.facts?.clusterData.length === 0 || node.facts?.flannelInterface === chosen ? chosen : null;
-}
-
 const podInterface = hostRule({
   number: 'F155',
   title: "The pod network uses the interface with the node's address",
-  why: 'Canal and flannel use the interface of the default route, which may not reach the other nodes.',
-  checkHost: (host, { cluster }) => {
-    const usesFlannel =
-      cluster.distribution === 'rke2' && (cluster.cni === 'canal' || cluster.cni === 'flannel');
-    const own =
-      usesFlannel && isJoining(host) ? interfaceOffDefaultRoute({ ...host.node, facts: host.facts }) : null;
-    if (own === null) return null;
-    return warn(
-      `its address is on ${own}, but its default route uses another interface`,
-      `After the install, set flannel.iface to ${own} in a HelmChartConfig for rke2-${cluster.cni}.`,
+  why: 'Canal and flannel use the interface of the default route, or one name for all nodes. That interface may not reach the other nodes.',
+  checkHost: (host, { cluster, nodes }) => {
+    const { distribution, cni } = cluster;
+    if (distribution !== 'rke2' || (cni !== 'canal' && cni !== 'flannel') || !isJoining(host)) return null;
+    if (/iface/i.test(ownChartConfig(cluster) ?? '')) return null;
+    const node = { ...host.node, facts: host.facts };
+    const own = ownInterface(node);
+    const chosen = chartInterface(
+      cluster,
+      nodes.map((each) => ({ ...each.node, facts: each.facts })),
     );
+    const setting = cni === 'canal' ? 'flannel.regexIface' : '--iface-regex in flannel.args';
+    const fix = `Add a HelmChartConfig for rke2-${cni} to "files" in the site file, with ${setting} set to match the interface of every node.`;
+    if (own === undefined || own === chosen) return null;
+    if (chosen !== null)
+      return block(`its address is on ${own}, but the pod network uses ${chosen} on all nodes`, fix);
+    return interfaceOffDefaultRoute(node) === null
+      ? null
+      : warn(`its address is on ${own}, but its default route uses another interface`, fix);
   },
 });
 

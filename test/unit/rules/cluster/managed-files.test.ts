@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import {
   fileContentProblem,
+  fileNameCheck,
   fileNameProblem,
   managedFiles,
   settingOfPath,
@@ -58,4 +59,18 @@ it('exempts public node addresses from the proxy, and does not change when a pri
 it('accepts a HelmChartConfig, and a reference to a Secret', () => {
   expect(fileNameProblem('manifests/rke2-canal-config.yaml')).toBeNull();
   expect(fileContentProblem('certificateRefs:\n  - kind: Secret\n---\nkind: ConfigMap\ndata: {}')).toBeNull();
+});
+
+it.each([
+  ['manifests/vip.yaml', { disable: ['traefik', 'vip'] }, true],
+  ['manifests/addons/vip.yml', { disable: 'traefik,addons' }, true],
+  ['manifests/vip.json', { 'disable+': 'vip' }, true],
+  ['manifests/traefik-config.yaml', { disable: 'traefik' }, false],
+  ['vip.yaml', { disable: 'vip' }, false],
+])('decides whether to refuse %s with the variables %j', (name, variables, isRefused) => {
+  const checks = [
+    fileNameCheck({ variables, servers: {} }, {}),
+    fileNameCheck({ servers: { s1: {} } }, { s1: { variables } }),
+  ];
+  expect(checks.map((check) => check(name) !== null)).toEqual([isRefused, isRefused]);
 });

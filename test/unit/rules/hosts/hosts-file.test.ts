@@ -5,6 +5,7 @@ import {
   HOSTS_END,
   hostsFileProblem,
   namesIn,
+  namesOf,
 } from '../../../../src/shared/rules/hosts/hosts-file.ts';
 
 const section = (lines: string) => `${HOSTS_BEGIN} edge\n${lines}\n${HOSTS_END} edge\n`;
@@ -41,4 +42,9 @@ it('uses the same markers as the playbook', () => {
   );
   expect(module).toContain(HOSTS_BEGIN);
   expect(module).toContain(HOSTS_END);
+});
+
+it('adds the short form of a name with dots, unless it is ambiguous', () => {
+  const all = ['s1.site', 'a.east', 'a.west', 'b', 'b.site', '10.site', 'localhost.site'];
+  expect(all.flatMap((name) => namesOf(name, all))).toEqual(all.toSpliced(1, 0, 's1'));
 });

@@ -197,7 +197,7 @@ describe('ports', () => {
     [[listener(6443, 'haproxy')], ['F130 block server-1']],
     [[listener(9345, null)], ['F130 block server-1']],
     [[listener(10250, 'kubelet'), listener(2379, 'etcd')], ['F130 block server-1']],
-    [[listener(22, 'sshd'), listener(80, 'nginx'), listener(30080, 'x')], []],
+    [[listener(22, 'sshd'), listener(80, 'nginx'), listener(30080, 'x')], ['F157 warn server-1']],
     [[listener(6443, 'x', 'udp')], []],
     [[listener(8472, null, 'udp')], []],
   ])('%j', (listeners, expected) => {

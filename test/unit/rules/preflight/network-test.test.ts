@@ -10,8 +10,9 @@ import {
   probesBetween,
 } from '../../../../src/shared/rules/network/plan-probes.ts';
 import type { InspectedNode, PreflightInput } from '../../../../src/shared/rules/preflight/rule.ts';
-import { goodCluster, goodHost, goodInput } from './samples.ts';
+import { goodCluster, goodHost, goodInput, problems, withFirst } from './samples.ts';
 
+const noLookups = { names: new Map(), reverseNames: new Map(), readsHostsFile: true, unbound: [] };
 const k3s = { distribution: 'k3s', cni: 'flannel' } as const;
 const running = (position: number) =>
   goodHost(position, {
@@ -71,7 +72,7 @@ describe('the findings of the network test', () => {
       ...probe,
       outcome: 'timeout' as const,
     })),
-    names: new Map(),
+    ...noLookups,
     api: null,
   });
 
@@ -122,7 +123,7 @@ describe('the API address', () => {
     const input = goodInput({ nodes: [goodHost(1, { facts: { activeServices } }), goodHost(4)] });
     const [, host] = pair(input);
     const findings = checkApiAddress(input, [
-      { host, probes: [], names: new Map(), api: { outcome, addresses: [address] } },
+      { host, probes: [], ...noLookups, api: { outcome, addresses: [address] } },
     ]);
     expect(findings.map(({ severity }) => severity)).toEqual(expected);
   });
@@ -132,9 +133,9 @@ it('only warns about a free API address that a manifest in the site file names',
   const cluster = goodCluster({ files: { 'manifests/kube-vip.yaml': 'value: 192.168.7.100' } });
   const input = goodInput({ cluster, nodes: [goodHost(1), goodHost(4)] });
   const api = { outcome: 'unreachable', addresses: ['192.168.7.100'] } as const;
-  expect(checkApiAddress(input, [{ host: pair(input)[1], probes: [], names: new Map(), api }])).toMatchObject(
-    [{ severity: 'warn' }],
-  );
+  expect(checkApiAddress(input, [{ host: pair(input)[1], probes: [], ...noLookups, api }])).toMatchObject([
+    { severity: 'warn' },
+  ]);
 });
 
 it('does not blame a firewall when the service of a failed node has just closed its port', () => {
@@ -148,9 +149,50 @@ it('does not blame a firewall when the service of a failed node has just closed 
   const tested = [one, other].map((host) => ({
     host,
     probes: host === one ? probes : [],
-    names: new Map(),
+    ...noLookups,
     api: null,
   }));
   expect(probes).toHaveLength(1);
   expect(checkNetwork(input, { tested, untested: [] })).toMatchObject([{ rule: 'F154', severity: 'warn' }]);
+});
+
+describe('the ports of clients', () => {
+  it.each([
+    [{}, [80, 443, 30080, 30443]],
+    [{ disable: 'metrics-server,traefik' }, [30080, 30443]],
+    [{ 'ingress-controller': 'none', 'service-node-port-range': '20000-22767' }, [20000, 22767]],
+    [{ 'kube-apiserver-arg': ['service-node-port-range=80-9000'] }, [80, 443, 9000]],
+    [{ 'service-node-port-range': '9-99999' }, [80, 443, 30080, 30443]],
+  ])('are sampled for %j', (variables, expected) => {
+    const ports = portsToListenOn(pair(goodInput())[0], goodCluster({ variables }));
+    expect(ports.filter(({ from }) => from === 'clients').map(({ first }) => first)).toEqual(expected);
+  });
+
+  it.each([
+    ['0.0.0.0', 443, ['F157 warn server-1']],
+    ['*', 31000, ['F157 warn server-1']],
+    ['127.0.0.1', 31000, []],
+  ])('are rated when a program listens on %s:%d', (address, port, expected) => {
+    const listeners = [{ protocol: 'tcp', address, port, process: 'nginx' } as const];
+    expect(problems(withFirst({ facts: { listeners } }))).toEqual(expected);
+  });
+});
+
+describe('a host network inside the pod network', () => {
+  const routes = [{ network: '10.42.1.0/24', interface: 'eth0' }];
+  const clusterData = [
+    { distribution: 'rke2', directory: '/d', clusterId: 'a', hasDatastore: false } as const,
+  ];
+  const overlaps = (facts: object) =>
+    problems(withFirst({ node: { status: 'failed' }, facts })).filter((each) => each.startsWith('F138'));
+
+  it('is reported after a failed install', () => {
+    expect(overlaps({ routes })).toEqual(['F138 block server-1']);
+  });
+
+  it('never blocks a node whose service has run, because it may belong to the pod network', () => {
+    expect(overlaps({ routes, clusterData })).toEqual([]);
+    const addresses = [{ interface: 'weave', address: '10.42.0.1', prefix: 24 }];
+    expect(overlaps({ addresses, clusterData })).toEqual(['F138 warn server-1']);
+  });
 });

@@ -9,6 +9,7 @@ import {
   proxyPath,
   settingOfPath,
 } from '../../../../shared/rules/cluster/managed-files.ts';
+import { ownChartConfig, podNetworkPath } from '../../../../shared/rules/cluster/pod-interface.ts';
 import { isApplicable } from '../../../../shared/rules/preflight/installed.ts';
 import type { CallContext } from '../../../platform/call-context.ts';
 import { type Command, catCommand, catEachCommand, existsCommand } from '../../../ports/commands.ts';
@@ -92,8 +93,15 @@ async function managedPaths(
 ): Promise<readonly string[]> {
   const { stdout } = await runner.read(ctx, catCommand(fileListPath(cluster.distribution)));
   const listed = stdout.split('\n').filter((path) => settingOfPath(path, cluster, node) !== null);
+  // Two manifests for one HelmChartConfig would overwrite each other.
+  const replaced = ownChartConfig(cluster) === undefined ? [] : [podNetworkPath(cluster)];
   return [
-    ...new Set([...listed, proxyPath(cluster, node), ...managedFiles(cluster, node).map(({ path }) => path)]),
+    ...new Set([
+      ...listed,
+      ...replaced,
+      proxyPath(cluster, node),
+      ...managedFiles(cluster, node).map(({ path }) => path),
+    ]),
   ];
 }
 

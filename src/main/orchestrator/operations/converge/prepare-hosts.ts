@@ -9,6 +9,7 @@ import {
   type HostsEntry,
   hostsFileProblem,
   namesIn,
+  namesOf,
 } from '../../../../shared/rules/hosts/hosts-file.ts';
 import { sysctlFile } from '../../../../shared/rules/hosts/playbooks.ts';
 import { phaseText } from '../../../../shared/words/phases.ts';
@@ -116,8 +117,10 @@ async function prepare(
 async function replaceNames(ctx: CallContext, step: Step, tools: WriteTools): Promise<void> {
   const writer = await tools.hosts.writer(ctx, targetOf(tools.desired, nodeOf(step)));
   if (namesIn((await writer.read(ctx, catCommand('/etc/hosts'))).stdout).length === 0) return;
-  const entries = stayingNodes(currentNodes(tools)).map(
-    ({ internalIp, hostname }) => `${internalIp} ${hostname}`,
+  const nodes = stayingNodes(currentNodes(tools));
+  const names = nodes.map(({ hostname }) => hostname);
+  const entries = nodes.map(({ internalIp, hostname }) =>
+    [internalIp, ...namesOf(hostname, names)].join(' '),
   );
   const script = [
     `/^${HOSTS_BEGIN}/,/^${HOSTS_END}/{`,
