@@ -22,6 +22,13 @@ const clusterLoginSchema = z.object({
 type Site = z.infer<typeof siteSchema>;
 type Host = Site['hosts'][string];
 
+interface Source {
+  readonly alias: string;
+  readonly settings: SshSettings;
+  /** Whether the host's cluster sets a login. */
+  readonly hasLogin?: boolean;
+}
+
 export type ExpandedSite =
   | { readonly ok: true; readonly site: unknown }
   | { readonly ok: false; readonly problems: readonly SiteProblem[] };
@@ -98,11 +105,8 @@ class Expansion {
     this.#expanded.add(name);
   }
 
-  #complete(
-    host: Host,
-    { alias, settings, hasLogin }: { alias: string; settings: SshSettings; hasLogin?: boolean },
-    route: readonly string[],
-  ): Host {
+  #complete(host: Host, source: Source, route: readonly string[]): Host {
+    const { alias, settings } = source;
     requireNoLoop(route, alias);
     const jump = host.jump ?? this.#jumpHost(hopsOf(settings), [...route, alias]);
     const { hostname, port } = settings;
@@ -122,9 +126,13 @@ class Expansion {
       port,
       ...(isExternal && { externalAddress: address, useExternalAddress: true }),
       ...(jump !== undefined && { jump }),
-      ...(!hasLogin && { credential: host.credential ?? this.#addLogin(this.#ssh.loginOf(alias, settings)) }),
+      ...this.#loginOf(host, source),
       ...host,
     };
+  }
+
+  #loginOf({ credential }: Host, { alias, settings, hasLogin }: Source): Host {
+    return hasLogin ? {} : { credential: credential ?? this.#addLogin(this.#ssh.loginOf(alias, settings)) };
   }
 
   /** Adds the jump hosts that the site does not have yet. @returns the name of the last. */

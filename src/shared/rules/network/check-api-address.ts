@@ -44,24 +44,23 @@ function problemOf(
   const { apiAddress, distribution, name } = input.cluster;
   const endpoint = `apiAddress ${apiAddress}, port ${traitsOf(distribution).supervisorPort}`;
   const owner = ownerOf(addresses, input)?.node;
-  const isSilent = outcome === 'timeout' || outcome === 'unreachable';
+  const { role, hostname, internalIp } = owner ?? {};
   // The test of the ports covers a server's own address, but not its other ones.
-  const isCovered = owner?.hostname === apiAddress || addresses.includes(owner?.internalIp ?? '');
-  const hosts = inspectedNodes(input);
+  const isCovered = hostname === apiAddress || addresses.some((address) => address === internalIp);
   // A host that could not be inspected may be running the cluster.
-  const mayExist =
-    hosts.length < input.nodes.length ||
-    hosts.some(({ facts }) => clusterDataOf(distribution, facts) !== null);
+  const mayExist = input.nodes.some(
+    ({ facts }) => facts === null || clusterDataOf(distribution, facts) !== null,
+  );
   // The first row that applies wins.
   const rows: readonly (readonly [applies: boolean, Violation | null])[] = [
     [
-      owner?.role === 'server' && isSilent && !isCovered,
+      role === 'server' && ['timeout', 'unreachable'].includes(outcome) && !isCovered,
       block(
-        `it cannot reach apiAddress ${apiAddress}, which is on ${owner?.hostname}`,
+        `it cannot reach apiAddress ${apiAddress}, which is on ${hostname}`,
         'Check the routes and firewalls between the hosts, or choose an address that all nodes reach.',
       ),
     ],
-    [owner?.role === 'server', null],
+    [role === 'server', null],
     [
       outcome === 'in-use' && !mayExist,
       block(
@@ -69,11 +68,11 @@ function problemOf(
         `Choose an address that only ${name} uses, or point the load balancer to its servers.`,
       ),
     ],
-    [outcome === 'in-use' || outcome === 'open', null],
+    [['in-use', 'open'].includes(outcome), null],
     [
       owner !== undefined,
       block(
-        `apiAddress ${apiAddress} belongs to the agent ${owner?.hostname}`,
+        `apiAddress ${apiAddress} belongs to the agent ${hostname}`,
         'Set apiAddress to a server, a virtual IP or a load balancer.',
       ),
     ],
