@@ -1,7 +1,8 @@
-import { request as httpRequest, type IncomingMessage } from 'node:http';
+import type { IncomingMessage } from 'node:http';
 import { z } from 'zod';
 import { MusterError } from '../../shared/model/error.ts';
 import type { CallContext } from '../platform/call-context.ts';
+import { http } from '../platform/node-http.ts';
 import type { TunnelAgent, TunnelRequest } from './tunnel-agent.ts';
 
 /** Larger than any response that Muster requests. */
@@ -97,7 +98,7 @@ function sendOnce(
   return new Promise((resolve, reject) => {
     const { signal } = ctx;
     const requestOptions: TunnelRequest = { ...what, agent, headers, signal, tunnelSignal: signal };
-    const request = httpRequest(requestOptions);
+    const request = http.request(requestOptions);
     let hasResponse = false;
     request.once('response', (response) => {
       hasResponse = true;

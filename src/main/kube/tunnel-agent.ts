@@ -1,7 +1,7 @@
 import type { ClientRequestArgs } from 'node:http';
-import { Agent } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { connect, type TLSSocket } from 'node:tls';
+import { http } from '../platform/node-http.ts';
 import type { ApiCredentials } from './kubeconfig.ts';
 
 export type OpenTunnel = (signal: AbortSignal) => Promise<Duplex>;
@@ -22,7 +22,7 @@ const IDLE_MS = 20_000;
  * Keeps TLS connections alive inside SSH tunnels. It extends the plain HTTP `Agent`, because the stream it returns is already
  * encrypted.
  */
-export class TunnelAgent extends Agent {
+export class TunnelAgent extends http.Agent {
   readonly #open: OpenTunnel;
   readonly #credentials: TlsCredentials;
 

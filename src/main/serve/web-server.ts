@@ -1,4 +1,4 @@
-import { createServer, type IncomingMessage, type Server } from 'node:http';
+import type { IncomingMessage, Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { WebSocketServer } from 'ws';
@@ -6,6 +6,7 @@ import { REFUSED_CODE } from '../../shared/contract/handshake.ts';
 import { MusterError } from '../../shared/model/error.ts';
 import { type Handlers, serveWire } from '../api/router.ts';
 import { type Logger, silentLogger } from '../platform/log.ts';
+import { http } from '../platform/node-http.ts';
 import { handleRequest, isOurHost, isOurOrigin, loadStaticFiles, loopbackAddress } from './http.ts';
 import { isOwnUser, otherUserOf } from './peer-user.ts';
 import { createSession } from './session.ts';
@@ -47,7 +48,7 @@ export interface WebServer {
 export async function createWebServer(options: ServeOptions): Promise<WebServer> {
   const { handlers, log = silentLogger } = options;
   const files = await loadStaticFiles(options.rendererDirectory);
-  const server = createServer();
+  const server = http.createServer();
   const ownHost = await listen(server, options.port);
   const session = createSession(() => Date.now());
   const users = new WeakMap<Duplex, number | null>();

@@ -57,6 +57,11 @@ describe('facts of a bare Debian host', () => {
     });
   });
 
+  it('reads files from the output of one grep, and prefers /etc/os-release', () => {
+    const files = '/proc/sys/kernel/hostname:a:b\n/etc/os-release:ID=rocky\n/usr/lib/os-release:ID=other';
+    expect(facts(probe({ files }))).toMatchObject({ hostname: 'a:b', os: { id: 'rocky' }, machineId: '' });
+  });
+
   it('reads cgroup v1 controllers if there is no v2', () => {
     expect(actual.cgroupControllers).toContain('memory');
   });

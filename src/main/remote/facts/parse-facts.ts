@@ -69,7 +69,7 @@ export function parseFacts(stdout: string, info: ProbeInfo): HostFacts {
     cgroupControllers: parseControllers(sections),
     kernelModules: { overlay: modules.includes('overlay'), brNetfilter: modules.includes('br_netfilter') },
     selinux: parseSelinux(sections),
-    activeServices: parseServices(sections, watchedUnits),
+    activeServices: parseServices(sections),
     missingCommands: sections.lines('missing'),
     installed: parseInstalled(sections),
     clusterData: parseClusterData(sections),
@@ -181,9 +181,10 @@ function parseSelinux(sections: Sections): string | null {
 }
 
 /** Returns the active units. systemctl prints one line per unit, in the order of its arguments. */
-function parseServices(sections: Sections, units: readonly string[]): string[] {
+function parseServices(sections: Sections): string[] {
   const states = sections.text('services').split('\n');
-  return units.filter((_, index) => states[index]?.trim() === 'active');
+  const units = sections.lines('watched');
+  return watchedUnits.filter((unit) => states[units.indexOf(unit)]?.trim() === 'active');
 }
 
 /** Converts the output of `date +%s%N` to milliseconds. Without support for %N, it returns the middle of the second. */

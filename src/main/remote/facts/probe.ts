@@ -104,6 +104,29 @@ const mountCandidates =
   '/ /boot /etc /home /opt /run /tmp /usr/local /var /var/lib /var/lib/kubelet /var/lib/muster /var/lib/rancher ' +
   '/var/lib/rancher/k3s /var/lib/rancher/rke2 /var/log';
 
+/** Sections that are the content of a file. One grep prints them all, as `PATH:LINE`. Of two files, the first that exists counts. */
+const sectionFiles = {
+  hostname: ['/proc/sys/kernel/hostname'],
+  'machine-id': ['/etc/machine-id'],
+  os: ['/etc/os-release', '/usr/lib/os-release'],
+  kernel: ['/proc/sys/kernel/osrelease'],
+  memory: ['/proc/meminfo'],
+  resolv: ['/etc/resolv.conf'],
+  upstream: ['/run/systemd/resolve/resolv.conf'],
+  mounts: ['/proc/self/mounts'],
+  controllers: ['/sys/fs/cgroup/cgroup.controllers'],
+  cgroups: ['/proc/cgroups'],
+  'boot-id': ['/proc/sys/kernel/random/boot_id'],
+  uptime: ['/proc/uptime'],
+} as const;
+
+/** systemd loads each unit that it is asked about, so the probe asks only about those that have a file here or are running. */
+const unitDirectories = [
+  ...['/etc', '/run', '/usr/local/lib', '/usr/lib', '/lib'].map((root) => `${root}/systemd/system`),
+  '/run/systemd/transient',
+  '/run/systemd/generator.late',
+];
+
 const tracePaths = [...Object.values(traceOf).flatMap(({ paths }) => paths), ...sharedPaths].join(' ');
 const traceUnits = Object.values(traceOf)
   .flatMap(({ units }) => units)
@@ -129,19 +152,12 @@ nl='
 s() { printf '\\n%s %s\\n' "$m" "$1"; }
 probe() {
 s begin; date +%s%N
-s hostname; uname -n
-s machine-id; cat /etc/machine-id
-s os; cat /etc/os-release || cat /usr/lib/os-release
-s kernel; uname -r
+s files; grep -Hsa '' ${Object.values(sectionFiles).flat().join(' ')}
 s machine; uname -m
 s cpus; nproc || grep -c '^processor' /proc/cpuinfo
-s memory; cat /proc/meminfo
 s addresses; ip -o addr show
 s links; ip -o link show
 s routes; ip -4 route show; ip -6 route show
-s resolv; cat /etc/resolv.conf
-s upstream; cat /run/systemd/resolve/resolv.conf
-s mounts; cat /proc/self/mounts
 s real-paths; real=; [ $# = 0 ] || real=$(timeout 10 realpath -m -- "$@"); echo "$real"
 s existing; [ -z "$real" ] || for x; do [ -e "$x" ] && echo "$x"; done
 s accounts; for x in $accounts; do id -u "$x" >/dev/null && getent group "$x" >/dev/null || echo "$x"; done
@@ -162,17 +178,22 @@ for p in ${pythonCandidates.join(' ')}; do
   p=$(command -v "$p") && echo "$p $("$p" --version 2>&1)" && break
 done
 s systemd; [ -d /run/systemd/system ] && echo yes
-s controllers; cat /sys/fs/cgroup/cgroup.controllers
-s cgroups; cat /proc/cgroups
 s modules
-k=/lib/modules/$(uname -r)
+read -r k </proc/sys/kernel/osrelease; k=/lib/modules/$k
 for x in overlay br_netfilter; do
   if [ -d "/sys/module/$x" ] || grep -qs "/$x[.]ko" "$k/modules.dep" "$k/modules.builtin"; then echo "$x"; fi
 done
-grep -qw overlay /proc/filesystems && echo overlay
+[ ! -d /sys/module/overlay ] && grep -qw overlay /proc/filesystems && echo overlay
 [ -d /proc/sys/net/bridge ] && echo br_netfilter
-s selinux; getenforce || cat /sys/fs/selinux/enforce
-s services; systemctl is-active ${watchedUnits.join(' ')}
+s selinux; getenforce || { [ -e /sys/fs/selinux/enforce ] && cat /sys/fs/selinux/enforce; }
+s watched; set --
+for x in ${watchedUnits.join(' ')}; do
+  case $x in *.*) u=$x ;; *) u=$x.service ;; esac
+  for f in "/run/systemd/units/invocation:$u" ${unitDirectories.map((directory) => `"${directory}/$u"`).join(' ')}; do
+    [ -e "$f" -o -L "$f" ] && set -- "$@" "$x" && echo "$x" && break
+  done
+done
+s services; [ $# = 0 ] || systemctl is-active "$@"
 s missing; for x in ${requiredCommands}; do command -v "$x" >/dev/null || echo "$x"; done
 s units
 set --
@@ -189,7 +210,8 @@ for x in ${programPaths.join(' ')}; do
 done
 s cluster-data
 for x in rke2 k3s; do
-  d=$(cat "/etc/rancher/$x/config.yaml" "/etc/rancher/$x/config.yaml.d/"*.yaml | tr -d "\\"'" | sed -n 's/ #.*//; s/^data-dir *: *//p' | tail -n 1)
+  d=
+  [ -d "/etc/rancher/$x" ] && d=$(cat "/etc/rancher/$x/config.yaml" "/etc/rancher/$x/config.yaml.d/"*.yaml | tr -d "\\"'" | sed -n 's/ #.*//; s/^data-dir *: *//p' | tail -n 1)
   d=\${d:-/var/lib/rancher/$x}
   [ -d "$d" ] || continue
   c=
@@ -205,7 +227,7 @@ f=$data/server/${POD_NETWORK_MANIFEST}; [ -e "$f" ] && sed -n 's/^# interface: /
 s data-directory
 if [ -n "$data" ]; then
   echo "$data"
-  grep -qsF "\\"$data\\"" /var/lib/muster/install.json && [ -e "$data/agent" -o -e "$data/server/tls" ] && echo yes || echo no
+  [ -e "$data" ] && grep -qsF "\\"$data\\"" /var/lib/muster/install.json && [ -e "$data/agent" -o -e "$data/server/tls" ] && echo yes || echo no
   [ -e "$data" ] && timeout 10 find "$data" '(' -name lost+found -o -path "$data/agent/images" ')' -prune -o ! -type d -print -quit
 fi
 s data-writable
@@ -218,8 +240,6 @@ if [ -n "$data" ]; then
   [ $# = 0 ] || writable "$@" -maxdepth 0
   [ -e "$data" ] && writable "$data" -maxdepth 3
 fi
-s boot-id; cat /proc/sys/kernel/random/boot_id
-s uptime; cat /proc/uptime
 s end; date +%s%N
 s done
 }
@@ -237,6 +257,13 @@ export class Sections {
       const end = part.indexOf('\n');
       const name = end < 0 ? part : part.slice(0, end);
       texts.set(name.trim(), end < 0 ? '' : part.slice(end + 1));
+    }
+    const lines = (texts.get('files') ?? '').split('\n');
+    const contentOf = (path: string) =>
+      lines.flatMap((line) => (line.startsWith(`${path}:`) ? [line.slice(path.length + 1)] : [])).join('\n');
+    for (const [name, paths] of Object.entries(sectionFiles)) {
+      const content = paths.map(contentOf).find((text) => text !== '');
+      if (content !== undefined) texts.set(name, content);
     }
     this.#texts = texts;
   }
