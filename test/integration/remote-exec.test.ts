@@ -1,7 +1,8 @@
-import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { withDeadline } from '../../src/main/platform/call-context.ts';
 import { existsCommand, versionCommand } from '../../src/main/ports/commands.ts';
 import { toWireError } from '../../src/shared/model/error.ts';
+import { faults } from '../lab/faults.ts';
 import { errorOf } from '../support/remote-harness.ts';
 import { logins, openRemoteLab, openSockets, type RemoteLab, until } from './remote-lab.ts';
 
@@ -49,6 +50,19 @@ describe('commands', () => {
     expect(result.stdout.trim()).toBe(String(stdin.length));
     expect((await writer.exec(ctx, { argv: ['cat'], sudo: true })).stdout).toBe('');
   });
+
+  it.each(['strict-umask', 'short-path', 'small-file-limit', 'strict-environment'] as const)(
+    'give the same result with the fault %s',
+    async (fault) => {
+      const { writer, ctx } = await open();
+      const script =
+        'd=$(mktemp -d); head -c 9000 /dev/zero >$d/f; tar -cf $d/t -C $d f; stat -c "%a %s" $d/f; rm -r $d; command -v sysctl';
+      await at.lab.sh('jump', faults[fault].apply);
+      onTestFinished(async () => void (await at.lab.sh('jump', faults[fault].repair)));
+      const { stdout } = await writer.exec(ctx, { argv: ['sh', '-ec', script], sudo: true });
+      expect(stdout).toBe('644 9000\n/usr/sbin/sysctl\n');
+    },
+  );
 
   it('omit the output of the login profile and sudo', async () => {
     await at.lab.sh('jump', 'echo "echo noise; echo more noise >&2" >/home/asking/.bashrc');

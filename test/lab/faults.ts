@@ -31,6 +31,11 @@ function secondInterface(address: string, description: string, more = ''): Fault
   return { description, apply, repair: 'ip link del eth9' };
 }
 
+function listener(options: string, description: string): Fault {
+  const apply = `systemd-run --quiet --collect --unit fault nc ${options}; until ss -Hlntup | grep -q '"nc"'; do sleep 0.05; done`;
+  return { description, apply, repair: 'systemctl stop fault' };
+}
+
 /** A python3 that only pretends to be one. */
 function fakePython(body: string, description: string): Fault {
   const script = `#!/bin/sh\n[ "$1" = --version ] && exec echo Python 3.11.2\n${body}`;
@@ -73,6 +78,19 @@ export const faults = {
     'UDP packets above 1400 bytes are lost',
     '-A INPUT -p udp -m length --length 1401:65535 -j DROP',
   ),
+  'no-ingress': firewall('the firewall rejects HTTPS', '-A INPUT -p tcp --dport 443 -j REJECT'),
+  'no-node-ports': firewall(
+    'the firewall rejects NodePorts',
+    '-A INPUT -p tcp --dport 30000:32767 -j REJECT',
+  ),
+  'no-ipv6-kubelet': {
+    description: 'the IPv6 firewall rejects the kubelet port',
+    apply: 'ip6tables -A INPUT -p tcp --dport 10250 -j REJECT --reject-with tcp-reset',
+    repair: 'ip6tables -F',
+  },
+  'web-server': listener('-lk 80', 'a program listens on port 80'),
+  'program-on-node-port': listener('-lk 30443', 'a program listens in the NodePort range'),
+  'program-on-vxlan': listener('-lku 8472', 'a program listens on the VXLAN port'),
   'nic-in-pod-network': secondInterface('10.42.7.5/24', 'a second interface is inside the pod network'),
   'route-to-services': {
     description: 'a route leads into the service network',
@@ -90,6 +108,17 @@ export const faults = {
     repair: 'sed -i /192.0.2.9/d /etc/hosts',
   },
 
+  'stale-address': {
+    description: "/etc/hosts has an old name for the host's own address",
+    apply: `sed -i "1i $(hostname -I | cut -d' ' -f1) retired" /etc/hosts`,
+    repair: 'sed -i /retired/d /etc/hosts',
+  },
+  'dns-only': {
+    description: 'the resolver does not read /etc/hosts',
+    apply: `sed -i.good 's/^hosts:.*/hosts: dns/' /etc/nsswitch.conf`,
+    repair: 'mv /etc/nsswitch.conf.good /etc/nsswitch.conf',
+  },
+
   'expired-password': {
     description: 'the password must be changed',
     apply: 'chage -d 0 keyed',
@@ -100,6 +129,11 @@ export const faults = {
     apply: `sed -i 's/^/command="echo Backups only." /' ~keyed/.ssh/authorized_keys`,
     repair: `sed -i 's/^command="[^"]*" //' ~keyed/.ssh/authorized_keys`,
   },
+  tcsh: {
+    description: 'the login shell answers as tcsh 6.24 does (hosts do not have the real one)',
+    apply: `printf '#!/bin/sh\\necho "0: Event not found." >&2; exit 1\\n' > /bin/tcsh; chmod 755 /bin/tcsh; usermod -s /bin/tcsh keyed`,
+    repair: 'usermod -s /bin/bash keyed; rm /bin/tcsh',
+  },
   nologin: file('/run/nologin', 'System is going down for maintenance.', 'logins are disabled'),
   'root-password': file('/etc/sudoers.d/zz-fault', 'Defaults:asking rootpw', "sudo asks for root's password"),
 
@@ -107,6 +141,42 @@ export const faults = {
     '/etc/rancher/rke2/audit.yaml',
     'kind: Policy',
     'an audit policy is in place, which is no fault',
+  ),
+  'no-audit-policy': {
+    description: 'the file /etc/audit.yaml is missing, which matters if audit-policy-file names it',
+    apply: 'rm -f /etc/audit.yaml',
+    repair: 'echo "kind: Policy" > /etc/audit.yaml',
+  },
+  'no-etcd-user': {
+    description: 'the user etcd is missing, which matters with profile: cis',
+    apply: '! id etcd || userdel etcd',
+    repair: 'id etcd || useradd --system --user-group etcd',
+  },
+  'no-overcommit': {
+    description: 'vm.overcommit_memory is 0, which matters with profile: cis',
+    apply: 'sysctl -q vm.overcommit_memory=0',
+    repair: 'sysctl -q vm.overcommit_memory=1 vm.panic_on_oom=0 kernel.panic=10 kernel.panic_on_oops=1',
+  },
+  fapolicyd: {
+    description: 'a unit named fapolicyd is active',
+    apply: 'systemd-run --quiet --collect --unit fapolicyd sleep infinity',
+    repair: 'systemctl stop fapolicyd',
+  },
+
+  'strict-umask': file(
+    '/etc/sudoers.d/zz-fault',
+    'Defaults umask=0077, umask_override',
+    'sudo sets umask 077',
+  ),
+  'short-path': file(
+    '/etc/sudoers.d/zz-fault',
+    'Defaults secure_path=/usr/bin',
+    "sudo's PATH has only /usr/bin",
+  ),
+  'small-file-limit': file(
+    '/etc/sudoers.d/zz-fault',
+    'Defaults rlimit_fsize="512,infinity"',
+    'sudo limits files to 512 bytes',
   ),
   'strict-environment': {
     description: 'sudo sets umask 077 and variables that break tar and the install scripts',
