@@ -149,7 +149,9 @@ def start_lookups(names, addresses):
     forward = lambda name: [address for address in resolve(name) if not is_first or address in foreign or address not in managed]
     lookups = [('name', forward, index, name) for index, name in enumerate(names)]
     lookups += [('reverse', reverse, index, address) for index, address in enumerate(addresses) if not is_first or address in foreign]
-    return [in_thread(look_up, *each) for each in lookups]
+    # Only a lookup that may wait for DNS needs a thread.
+    local = {each for each in lookups if is_first and (each[3] in foreign or each[3] in managed)}
+    return [in_thread(look_up, *each) for each in lookups if each not in local] + [in_thread(lambda: [look_up(*each) for each in local])]
 
 def ask(address, port):
     sock = new_socket('tcp', address)

@@ -138,7 +138,10 @@ export function probesBetween(
       (each) => each.protocol === 'tcp' && each.port === first && !isLoopback(each.address),
     );
   const mtus = [from, to].map((host) => interfaceOf(host)?.mtu ?? 0);
+  // The ports of clients are only a sample, and pairs of agents would be most of the work.
+  const hasServer = [from, to].some(({ node }) => node.role === 'server');
   return inboundPorts(to, cluster)
+    .filter((port) => port.from !== 'clients' || hasServer)
     .filter((port) => port.from !== 'servers' || from.node.role === 'server')
     .filter((port) => bound.has(portName(port)) || isServed(port))
     .map((port) => ({ from, to, port, mtu: Math.min(...mtus) || null }));

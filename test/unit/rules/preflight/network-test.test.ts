@@ -157,6 +157,11 @@ it('does not blame a firewall when the service of a failed node has just closed 
 });
 
 describe('the ports of clients', () => {
+  it('are not probed between two agents', () => {
+    const input = goodInput({ nodes: [goodHost(4), goodHost(5)] });
+    expect(probesBetween(...pair(input), new Set(['80/tcp']), input.cluster)).toEqual([]);
+  });
+
   it.each([
     [{}, [80, 443, 30080, 30443]],
     [{ disable: 'metrics-server,traefik' }, [30080, 30443]],
