@@ -61,10 +61,20 @@ def without_block(text):
     return ''.join(around_block(text) or (text,))
 
 
+def line_of(host, hosts):
+    """A name with dots also gets its short form, if no other host shares that. `namesOf` in hosts-file.ts has the same rule."""
+    name = host['name']
+    short = name.split('.')[0]
+    usable = short not in (name, 'localhost') and not short.isdigit()
+    if usable and not any(other['name'] != name and other['name'].split('.')[0] == short for other in hosts):
+        return '%s %s %s\n' % (host['address'], name, short)
+    return '%s %s\n' % (host['address'], name)
+
+
 def with_block(text, names):
     if not names:
         return without_block(text)
-    block = BEGIN + ''.join('%s %s\n' % (host['address'], host['name']) for host in names) + END
+    block = BEGIN + ''.join(line_of(host, names) for host in names) + END
     around = around_block(text)
     if around is not None:
         # Edited in place, so that a rollback restores the file byte for byte.
@@ -87,7 +97,7 @@ def write(module, path, text):
     module.atomic_move(temporary, path, unsafe_writes=True)
 
 
-def wanted_text(params, present, kept):
+def desired_text(params, present, kept):
     if params['state'] == 'present':
         return with_block(present, params['names'])
     bare = without_block(present)
@@ -107,19 +117,19 @@ def main():
     )
     path, kept_path = module.params['path'], module.params['kept']
     present, kept = read(path) or '', read(kept_path)
-    wanted = wanted_text(module.params, present, kept)
+    desired = desired_text(module.params, present, kept)
     restores = module.params['state'] == 'restored'
     if not module.check_mode:
         if not restores and kept is None:
             write_whole(kept_path, without_block(present).encode('latin-1'))
-        if wanted != present:
-            write(module, path, wanted)
+        if desired != present:
+            write(module, path, desired)
         if restores and kept is not None:
             os.unlink(kept_path)
     # Creating or removing the backup also counts as a change.
-    changed = wanted != present or (kept is None) != restores
-    diff = {'before_header': path, 'after_header': path, 'before': present, 'after': wanted}
-    module.exit_json(changed=changed, diff=diff if wanted != present else {'before': '', 'after': ''})
+    changed = desired != present or (kept is None) != restores
+    diff = {'before_header': path, 'after_header': path, 'before': present, 'after': desired}
+    module.exit_json(changed=changed, diff=diff if desired != present else {'before': '', 'after': ''})
 
 
 if __name__ == '__main__':

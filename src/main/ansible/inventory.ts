@@ -6,8 +6,8 @@ import { type Node, stayingNodes } from '../../shared/model/node.ts';
 import { hostFixes, packagesOfPrograms } from '../../shared/rules/cluster/host-fixes.ts';
 import { requiredKernelParameters } from '../../shared/rules/cluster/host-needs.ts';
 import { type ManagedFile, managedFiles, renderFile } from '../../shared/rules/cluster/managed-files.ts';
+import { flannelInterface, podNetworkManifest } from '../../shared/rules/cluster/pod-interface.ts';
 import { hostnameProblem, loginName } from '../../shared/rules/hosts/names.ts';
-import { flannelInterface } from '../../shared/rules/preflight/routing.ts';
 import { isJoining } from '../../shared/rules/preflight/rule.ts';
 import { hasReference, type SecretValues } from '../../shared/rules/site/secret-references.ts';
 import type { HostTarget } from '../ports/host-target.ts';
@@ -30,6 +30,7 @@ export function renderJobInventory(request: PlaybookRequest, node: Node): string
   const { playbook, cluster, siteName, bundleDirectory, token, imageArchives = [], names = [] } = request;
   const isRollback = rollbacks.has(playbook);
   const flannel = flannelInterface(cluster, node);
+  const manifest = node.role === 'server' ? podNetworkManifest(cluster, request.allNodes) : null;
   return renderInventory({
     nodes: [node],
     joinsRunningCluster: playbook === 'install_joining_servers',
@@ -64,7 +65,11 @@ export function renderJobInventory(request: PlaybookRequest, node: Node): string
       ansible_become: false,
       node_config: { ...buildNodeConfig(node), ...(flannel !== null && { 'flannel-iface': flannel }) },
       ...(playbook === 'prepare_hosts' && preparationOf(cluster, node)),
-      ...(token !== undefined && filesOf(managedFiles(cluster, node, request.allNodes), request.secrets)),
+      ...(token !== undefined &&
+        filesOf(
+          [...managedFiles(cluster, node, request.allNodes), ...(manifest === null ? [] : [manifest])],
+          request.secrets,
+        )),
     }),
   });
 }
@@ -112,7 +117,7 @@ function preparationOf(cluster: Cluster, node: Node): Settings {
 }
 
 /** Without `secrets`, a file that contains one is listed without its content. */
-function filesOf(files: readonly ManagedFile[], secrets?: SecretValues): Settings {
+function filesOf(files: readonly Omit<ManagedFile, 'setting'>[], secrets?: SecretValues): Settings {
   if (files.length === 0) return {};
   const secretFiles = files.filter(({ content }) => hasReference(content));
   return {

@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import { parse } from 'yaml';
 import {
   fileContentProblem,
+  fileNameCheck,
   fileNameProblem,
   managedFiles,
   renderFile,
@@ -94,4 +95,18 @@ it.each([
   const files = managedFiles(clusterRow({ files: { 'a.yaml': content } }), { role: 'agent', variables: {} });
   const rendered = files.map((file) => parse(renderFile(file, new Map([['s', secret]])).content));
   expect(rendered).toEqual([{ kind: 'Secret', stringData: { a: secret } }]);
+});
+
+it.each([
+  ['manifests/vip.yaml', { disable: ['traefik', 'vip'] }, true],
+  ['manifests/addons/vip.yml', { disable: 'traefik,addons' }, true],
+  ['manifests/vip.json', { 'disable+': 'vip' }, true],
+  ['manifests/traefik-config.yaml', { disable: 'traefik' }, false],
+  ['vip.yaml', { disable: 'vip' }, false],
+])('decides whether to refuse %s with the variables %j', (name, variables, isRefused) => {
+  const checks = [
+    fileNameCheck({ variables, servers: {} }, {}),
+    fileNameCheck({ servers: { s1: {} } }, { s1: { variables } }),
+  ];
+  expect(checks.map((check) => check(name) !== null)).toEqual([isRefused, isRefused]);
 });
