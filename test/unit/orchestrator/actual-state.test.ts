@@ -110,7 +110,7 @@ describe('comparing installed nodes', () => {
     ['never installed', {}, 'pending', false],
     ['taken out', {}, 'removed', false],
     ['half installed', { ready: false, installStage: 'none' }, 'failed', false],
-    ['half installed, as far as anybody knows', { running: null, installStage: 'none' }, 'installing', false],
+    ['half installed, with an unknown version', { running: null, installStage: 'none' }, 'installing', false],
     ['Ready, though its run was stopped', { installStage: 'none' }, 'failed', true],
     ['the initial server of a finished cluster, found down by a later run', { ready: false }, 'failed', true],
   ])('checks a node that is %s: %s', async (_what, clusterState, status, compared) => {

@@ -1,7 +1,7 @@
 import type { Cluster } from '../../model/cluster.ts';
 import { desiredRoleOf } from '../../model/node.ts';
 import { type PortNeed, portsOf } from '../cluster/ports.ts';
-import { isLoopback, normalizeAddress } from '../hosts/addresses.ts';
+import { normalizeAddress } from '../hosts/addresses.ts';
 import {
   type InspectedNode,
   inspectedNodes,
@@ -132,10 +132,14 @@ export function probesBetween(
   bound: ReadonlySet<string>,
   cluster: Cluster,
 ): readonly Probe[] {
+  // A service may listen on another address of the host, or on the one that the host had when it started.
+  const isReachable = (address: string) =>
+    ['*', '0.0.0.0', '::'].includes(address) ||
+    normalizeAddress(address) === normalizeAddress(to.node.internalIp);
   const isServed = ({ protocol, first }: PortNeed) =>
     protocol === 'tcp' &&
     to.facts.listeners.some(
-      (each) => each.protocol === 'tcp' && each.port === first && !isLoopback(each.address),
+      (each) => each.protocol === 'tcp' && each.port === first && isReachable(each.address),
     );
   const mtus = [from, to].map((host) => interfaceOf(host)?.mtu ?? 0);
   // The ports of clients are only a sample, and pairs of agents would be most of the work.

@@ -22,6 +22,7 @@ const running = (position: number) =>
       listeners: [
         { protocol: 'tcp', address: '*', port: 6443, process: 'api' },
         { protocol: 'tcp', address: '127.0.0.1', port: 2379, process: 'etcd' },
+        { protocol: 'tcp', address: '192.0.2.1', port: 2380, process: 'etcd' },
       ],
     },
   });
@@ -37,7 +38,7 @@ describe('the plan of the network test', () => {
     expect(hostsToTest(goodInput({ nodes: [running(1), running(2)] }))).toEqual([]);
   });
 
-  it('never listens on a host with a distribution, and probes only the ports that its service has open', () => {
+  it('never listens on a host with a distribution, and probes only the ports that its service has open at its address', () => {
     const input = goodInput({ nodes: [running(1), goodHost(2)] });
     const [installed, joining] = pair(input);
     expect(portsToListenOn(installed, input.cluster)).toEqual([]);
