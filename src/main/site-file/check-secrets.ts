@@ -13,6 +13,9 @@ const plannedVariable =
 const clusterSettings = /^(?:variables\n|files\n|proxy\nurl$|registry\nconfigs\n[^\n]+\npassword$)/;
 const hostSettings = /^variables\n/;
 
+/** Another case, a plural or a space. A colon that is followed by an operator is a shell expansion. */
+const misspelled = /\$\{ *secrets? *:(?![-=?+])/i;
+
 interface Leaf {
   readonly path: Path;
   readonly value: unknown;
@@ -66,7 +69,7 @@ function checkReference(
   cluster: string | undefined,
   secrets: FileCluster['secrets'] = {},
 ): readonly SiteProblem[] {
-  if (typeof value === 'string' && /\$\{(?!secret:)\s*secrets?\s*[:.](?![-=?+])/i.test(value))
+  if (typeof value === 'string' && misspelled.test(value.replaceAll('{secret:', '')))
     return [
       {
         path,
