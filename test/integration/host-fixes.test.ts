@@ -90,6 +90,24 @@ describe.skipIf(process.getuid?.() !== 0)(
       expect([await hostState(), await leftoversOn(lab, 'server-1')]).toEqual([original, '']);
     });
 
+    test('names the command that stores a secret, and refuses a timeout of an unknown phase', async () => {
+      const stored = await site({
+        secrets: { s3: 'stored', proxy: { env: 'PROXY' }, client: { env: 'CLIENT_KEY' } },
+      });
+      expect(await muster(2, ['check', stored])).toContain('run `muster secret set setting s3`');
+      expect(
+        (
+          await cli.run(['secret', 'set', 'setting', 's3'], {
+            through: ['sh', '-c', 'echo stored-s3-key | "$@"', 'sh'],
+          })
+        ).code,
+      ).toBe(0);
+      await muster(0, ['check', stored]);
+      expect(await muster(2, ['check', await site({ timeouts: { join: 5 } })])).toContain(
+        'which is not a phase',
+      );
+    });
+
     test('shows the fixes first', async () => {
       const output = await muster(0, ['up', await site(), '--dry-run']);
       for (const line of ['install tool', 'swapoff /dev/loop', 'kernel.panic = 10'])

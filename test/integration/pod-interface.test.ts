@@ -19,7 +19,7 @@ describe.skipIf(process.getuid?.() !== 0)(
     let cli: MusterCli;
 
     /** The node's name has dots, so that the same install also shows its line in /etc/hosts. */
-    async function up(files?: object): Promise<string> {
+    async function up(files?: object, exitCode = 0): Promise<string> {
       const edit = (file: Document) => {
         file.setIn(['hosts', 's1.site'], file.getIn(['hosts', 'server-1']));
         file.deleteIn(['hosts', 'server-1']);
@@ -30,7 +30,7 @@ describe.skipIf(process.getuid?.() !== 0)(
         'up',
         await siteFor(lab, cli, { distribution: 'rke2', edit }),
       ]);
-      expect(code, stdout + stderr).toBe(0);
+      expect(code, stdout + stderr).toBe(exitCode);
       return stdout;
     }
 
@@ -54,8 +54,10 @@ describe.skipIf(process.getuid?.() !== 0)(
       expect(await lab.sh('server-1', 'getent hosts s1')).toMatch(/ s1\.site s1$/m);
     });
 
-    test("loses Muster's manifest when the site file gets its own", async () => {
-      await up({ 'manifests/canal.yaml': 'kind: HelmChartConfig\nmetadata: {name: rke2-canal}\n' });
+    test("loses Muster's manifest only when the site file gets its own with an interface", async () => {
+      const own = 'kind: HelmChartConfig\nmetadata: {name: rke2-canal}\n';
+      expect(await up({ 'manifests/canal.yaml': own }, 3)).toContain('the pod network uses eth0');
+      await up({ 'manifests/canal.yaml': `${own}spec: {valuesContent: 'flannel: {iface: eth0}'}\n` });
       expect(await lab.sh('server-1', `ls ${manifests}`)).toBe('canal.yaml\n');
     });
   },

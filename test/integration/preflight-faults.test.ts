@@ -160,6 +160,14 @@ describe.skipIf(process.getuid?.() !== 0)(
       expect(await problems()).toEqual([]);
     });
 
+    test('does not report free ports if ss fails', async () => {
+      expect(await problemsWith('agent-1', 'broken-ss')).toEqual(
+        ['F130', 'F157'].map((rule) =>
+          expect.stringMatching(`^${rule} warn agent-1: .* was not checked, because ss failed`),
+        ),
+      );
+    });
+
     test('tells the user of tcsh to change the shell', async () => {
       await lab.sh('server-2', faults.tcsh.apply);
       onTestFinished(async () => void (await lab.sh('server-2', faults.tcsh.repair)));

@@ -193,6 +193,11 @@ export const faults = {
     repair: 'rm /etc/sudoers.d/zz-fault /etc/fault',
   },
 
+  'broken-ss': {
+    description: 'ss fails',
+    apply: 'ln -s /bin/false /usr/local/bin/ss',
+    repair: 'rm /usr/local/bin/ss',
+  },
   'garbled-python': fakePython(
     `printf '\\033[2Jready 6443/tcp\\nready\\nprobe 0 fine\\ndone\\n'`,
     'python3 prints garbage',

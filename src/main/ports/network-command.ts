@@ -139,7 +139,9 @@ def words_of(text):
 def start_lookups(names, addresses):
     lines = [words[1:] for words in words_of(read('/etc/nsswitch.conf').replace(':', ': ')) if words[:1] == ['hosts:']]
     sources = [source for source in (lines or [['files']])[-1] if source not in ('myhostname', 'mymachines')]
-    if not {'files', 'resolve'} & set(sources):
+    # Sources after such an action are never asked about a name that DNS does not have.
+    ends = [at for at, word in enumerate(sources) if at and sources[at - 1] == 'dns' and word in ('[notfound=return]', '[!unavail=return]')]
+    if not {'files', 'resolve'} & set(sources[:ends[0]] if ends else sources):
         answers.append(('no-hosts-file',))
     is_first = sources[:1] in (['files'], ['resolve'])
     before, _, rest = read('/etc/hosts').partition('${HOSTS_BEGIN}')

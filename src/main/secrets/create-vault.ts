@@ -56,7 +56,7 @@ export function createVault(options: VaultOptions): SecretVault {
       case 'stored': {
         await requireKey(ctx);
         const value = open(name);
-        if (value === null) throw notStored(describe(name));
+        if (value === null) throw notStored(name, store.ownerName(name));
         return value;
       }
       case 'env':
@@ -233,9 +233,11 @@ function emptyAnswer(what: string): MusterError {
   );
 }
 
-function notStored(what: string): MusterError {
-  return missingSecret(what, 'it is not stored in the database.', [
-    commandStep('To enter it', 'secret set', 'KIND', 'NAME'),
+function notStored(name: SecretName, ownerName: string | null): MusterError {
+  // `muster secret set` takes the distinguishing word of the kind.
+  const kind = name.kind.replace(/^credential-|-secret$/, '');
+  return missingSecret(describeSecret(name, ownerName), 'it is not stored in the database.', [
+    commandStep('To enter it', 'secret set', kind, ownerName ?? 'NAME'),
     'Or set another source in the site file.',
   ]);
 }

@@ -101,6 +101,8 @@ export const hostFactsSchema = z.object({
   selinux: z.string().nullable(),
   /** The active units among firewalld, ufw, nftables, fapolicyd, NetworkManager, nm-cloud-setup, chrony and similar. */
   activeServices: z.array(z.string()),
+  /** The programs that failed, or whose output could not be parsed. Their facts are incomplete. */
+  unreadable: z.array(z.enum(['ss', 'systemctl'])).optional(),
   missingCommands: z.array(z.string()),
   installed: z.array(installedDistributionSchema),
   /** Absent in facts saved by earlier versions. */

@@ -271,9 +271,9 @@ export const vaultText = {
   oldKeyFile: (path: string) =>
     `The old key file ${path} could not be deleted. Delete it yourself: it can decrypt older copies of the database.`,
   setPassphrase: 'To set a passphrase, run `muster vault passphrase set`.',
-  enterSecret: (kind: string, name: string) => `Enter the ${kind} secret for ${name}: `,
-  saved: (kind: string, name: string) => `Encrypted and saved the ${kind} secret for ${name}.`,
-  deleted: (kind: string, name: string) => `Deleted the ${kind} secret for ${name}.`,
+  enterSecret: (kind: string, name: string) => `Enter the secret for ${name} (${kind}): `,
+  saved: (kind: string, name: string) => `Encrypted and saved the secret for ${name} (${kind}).`,
+  deleted: (kind: string, name: string) => `Deleted the secret for ${name} (${kind}).`,
   keyFileWarning: (path: string) =>
     `The stored secrets are encrypted with the key file ${path}. Anyone who can read this file can read the secrets.\n`,
   protect: 'To protect them with a passphrase, run `muster vault passphrase set`.\n',

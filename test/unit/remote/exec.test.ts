@@ -175,6 +175,14 @@ describe('sudo errors', () => {
     });
   });
 
+  it("do not repeat Muster's script", () => {
+    const refusal =
+      "Sorry, user eng is not allowed to execute '/bin/sh -c umask 022;\necho 'x'' as root on s1.";
+    const { message, detail } = sudoError(target, refusal, false);
+    expect(message).toContain('"Sorry, user eng is not allowed to execute this command as root on s1."');
+    expect(detail).not.toContain('umask');
+  });
+
   it('recognizes a wrong password', () => {
     expect(sudoError(target, '', true)).toMatchObject({ refusal: 'wrong-password' });
     expect(sudoError(target, 'sudo: 1 incorrect password attempt', false)).toMatchObject({

@@ -43,8 +43,9 @@ function printStatus(command: CommandContext, site: Site, status: LoginKeyStatus
   const headers = words.columns.map((column) => column.toUpperCase());
   command.json({ type: 'login-key', site: site.name, ...status });
   command.print(...table(headers, rows));
-  if (!command.options.json)
-    for (const error of errors) command.terminal.err(`${errorLines(fromWireError(error)).join('\n')}\n`);
+  // A missing password is the same error for every host.
+  const messages = new Set(errors.map((error) => errorLines(fromWireError(error)).join('\n')));
+  if (!command.options.json) for (const message of messages) command.terminal.err(`${message}\n`);
   command.print(
     words.summary(status),
     ...(status.isAllowed ? [] : [words.turnedOff]),

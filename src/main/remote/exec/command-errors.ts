@@ -59,8 +59,10 @@ export class SudoError extends MusterError {
   }
 }
 
-/** @param output what sudo printed instead of starting the command. */
-export function sudoError(target: HostTarget, output: string, wrongPassword: boolean): SudoError {
+/** @param printed what sudo printed instead of starting the command. */
+export function sudoError(target: HostTarget, printed: string, wrongPassword: boolean): SudoError {
+  // sudo repeats the command that it refuses, which is Muster's wrapper script.
+  const output = printed.replace(/to execute '.*' as /s, 'to execute this command as ');
   const { user, name } = target.credential;
   const at = describeTarget(target);
   const [, owner = user] = /\[sudo\] password for ([\w.@-]{1,64}):/.exec(output) ?? [];

@@ -46,7 +46,7 @@ export function quoteLine(argv: readonly string[]): string {
 
 /** A command as messages name it: shortened and in backticks. The text of a script means nothing to the user. */
 export function commandName(argv: readonly string[]): string {
-  if (/^sh$|\/python[\d.]*$/.test(argv[0] ?? '')) return 'a script';
+  if (/^sh$|python[\d.]*$/.test(argv[0] ?? '')) return 'a script';
   const text = argv.join(' ').replace(/\s+/g, ' ');
   return `\`${text.length > 100 ? `${text.slice(0, 97)}…` : text}\``;
 }

@@ -71,6 +71,7 @@ export function parseFacts(stdout: string, info: ProbeInfo): HostFacts {
     kernelModules: { overlay: modules.includes('overlay'), brNetfilter: modules.includes('br_netfilter') },
     selinux: parseSelinux(sections),
     activeServices: parseServices(sections),
+    ...findUnreadable(sections),
     missingCommands: sections.lines('missing'),
     installed: parseInstalled(sections),
     clusterData: parseClusterData(sections),
@@ -204,6 +205,15 @@ function parseSelinux(sections: Sections): string | null {
 }
 
 /** Returns the active units. systemctl prints one line per unit, in the order of its arguments. */
+function findUnreadable(sections: Sections): Pick<HostFacts, 'unreadable'> {
+  const states = sections.lines('services').filter((line) => /^[a-z-]+$/.test(line));
+  const unreadable = [
+    ...(sections.lines('listeners').every((line) => /^[a-z?]+ .*:\d+\s/.test(line)) ? [] : ['ss' as const]),
+    ...(states.length === sections.lines('watched').length ? [] : ['systemctl' as const]),
+  ];
+  return unreadable.length === 0 ? {} : { unreadable };
+}
+
 function parseServices(sections: Sections): string[] {
   const states = sections.text('services').split('\n');
   const units = sections.lines('watched');

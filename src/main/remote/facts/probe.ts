@@ -194,7 +194,7 @@ done
 set +f; unset IFS
 s space; df -Pk "$@"
 s inodes; df -Pi "$@"
-s listeners; ss -H -lntup
+s listeners; ss -H -lntup || echo failed
 s python
 for p in ${pythonCandidates.join(' ')}; do
   p=$(command -v "$p") && echo "$p $("$p" --version 2>&1)" && break

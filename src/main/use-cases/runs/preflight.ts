@@ -12,6 +12,7 @@ import type { Document } from '../../ports/reports.ts';
 import type { DesiredReading } from '../clusters/desired.ts';
 import type { AppDeps } from '../deps.ts';
 import { previewTools } from './run-tools.ts';
+import { checkTimeouts } from './runs.ts';
 
 const PARALLEL_HOSTS = 20;
 
@@ -26,6 +27,7 @@ export async function runPreflight(
   reading: DesiredReading,
 ): Promise<readonly Finding[]> {
   const { desired } = reading;
+  checkTimeouts(desired);
   const nodes = await mapLimited(desired.nodes, PARALLEL_HOSTS, (node) =>
     collectFacts(ctx, deps, desired, node),
   );

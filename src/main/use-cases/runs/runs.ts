@@ -182,7 +182,7 @@ export async function planRun(
 }
 
 /** @throws MusterError `bad-input` for a timeout of a phase that no operation has. */
-function checkTimeouts({ cluster }: Desired): void {
+export function checkTimeouts({ cluster }: Desired): void {
   const ids = new Set(Object.values(operations).flatMap(({ phases }) => phases.map(({ id }) => id)));
   const unknown = Object.keys(cluster.timeouts ?? {}).find((id) => !ids.has(id));
   if (unknown === undefined) return;

@@ -42,7 +42,32 @@ function isNew(nodes: readonly Node[]): boolean {
   );
 }
 
-/** The interface that Muster sets for RKE2's canal or flannel, or null. The chart takes one name for all nodes. */
+/** The marker of Muster's manifest for calico, which is the value that it sets. */
+const CALICO_CHOICE = 'NodeInternalIP';
+
+/** Flannel also matches a regular expression against addresses. Null unless the nodes share a /24 that no other interface is in. */
+function addressPattern(nodes: readonly Node[]): string | null {
+  const prefix = /^(?:\d+\.){3}/.exec(nodes[0]?.internalIp ?? '')?.[0];
+  if (prefix === undefined) return null;
+  const isUnambiguous = (node: Node) =>
+    node.internalIp.startsWith(prefix) &&
+    node.facts?.addresses.every(
+      (each) => each.address === node.internalIp || !each.address.startsWith(prefix),
+    );
+  return nodes.every(isUnambiguous) ? `^${prefix.replaceAll('.', '[.]')}` : null;
+}
+
+/** Whether a result of {@link chartInterface} selects the interface with the node's address. */
+export function selectsOwnInterface(choice: string, node: Node): boolean {
+  return choice.startsWith('^')
+    ? node.internalIp.startsWith(choice.slice(1).replaceAll('[.]', '.'))
+    : ownInterface(node) === choice;
+}
+
+/**
+ * The interface that Muster sets for RKE2's canal or flannel, or null. The chart takes one value for all nodes: a name, or a pattern
+ * for their addresses, which starts with "^".
+ */
 export function chartInterface(cluster: Cluster, nodes: readonly Node[]): string | null {
   const usesFlannel = cluster.distribution === 'rke2' && ['canal', 'flannel'].includes(cluster.cni);
   if (!usesFlannel || ownChartConfig(cluster) !== undefined) return null;
@@ -50,8 +75,23 @@ export function chartInterface(cluster: Cluster, nodes: readonly Node[]): string
   const written = nodes.flatMap(({ facts }) => facts?.flannelInterface ?? []);
   const needed = isNew(nodes) ? staying.flatMap((node) => interfaceOffDefaultRoute(node) ?? []) : [];
   const common = needed.find((name) => staying.every((node) => ownInterface(node) === name));
+  const pattern = needed.length > 0 ? addressPattern(staying) : null;
   // The name comes from a host, and goes into YAML.
-  return [...written, common ?? ''].find((name) => /^\w[\w.-]{0,14}$/.test(name)) ?? null;
+  return (
+    [...written, common ?? pattern ?? ''].find((name) =>
+      /^(?:\w[\w.-]{0,14}|\^(?:\d{1,3}\[\.\]){3})$/.test(name),
+    ) ?? null
+  );
+}
+
+function flannelValues({ cni }: Cluster, choice: string): object {
+  const [key, flag] = choice.startsWith('^') ? ['regexIface', 'iface-regex'] : ['iface', 'iface'];
+  return {
+    flannel:
+      cni === 'canal'
+        ? { [key]: choice }
+        : { args: ['--ip-masq', '--kube-subnet-mgr', `--${flag}=${choice}`] },
+  };
 }
 
 /** Calico takes the first interface that it finds, but can be told to use each node's address instead. */
@@ -65,7 +105,7 @@ function calicoValues(cluster: Cluster, nodes: readonly Node[]): object | null {
   if (cluster.cni !== 'calico' || ownChartConfig(cluster) !== undefined) return null;
   if (!isNew(nodes) || !isIpv4 || !nodes.some(hasSecondInterface)) return null;
   return {
-    installation: { calicoNetwork: { nodeAddressAutodetectionV4: { kubernetes: 'NodeInternalIP' } } },
+    installation: { calicoNetwork: { nodeAddressAutodetectionV4: { kubernetes: CALICO_CHOICE } } },
   };
 }
 
@@ -78,13 +118,11 @@ export function podNetworkManifest(
   nodes: readonly Node[],
 ): { readonly path: string; readonly content: string } | null {
   const iface = chartInterface(cluster, nodes);
-  const flannel =
-    cluster.cni === 'canal' ? { iface } : { args: ['--ip-masq', '--kube-subnet-mgr', `--iface=${iface}`] };
-  const values = iface === null ? calicoValues(cluster, nodes) : { flannel };
+  const values = iface === null ? calicoValues(cluster, nodes) : flannelValues(cluster, iface);
   if (values === null) return null;
   const lines = [
     '# Written by Muster. To replace it, add your own HelmChartConfig to "files" in the site file.',
-    ...(iface === null ? [] : [`# interface: ${iface}`]),
+    `# interface: ${iface ?? CALICO_CHOICE}`,
     'apiVersion: helm.cattle.io/v1',
     'kind: HelmChartConfig',
     `metadata: {name: rke2-${cluster.cni}, namespace: kube-system}`,

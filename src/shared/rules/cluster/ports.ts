@@ -83,11 +83,12 @@ export function listedIn(variables: Variables, key: string): readonly string[] {
 
 /** RKE2 publishes its ingress as host ports, and K3s through servicelb. */
 function ingress(variables: Variables): readonly Row[] {
-  const isDisabled =
-    listedIn(variables, 'ingress-controller').includes('none') ||
-    listedIn(variables, 'disable').some((name) =>
-      /^(?:servicelb|(?:rke2-)?traefik|rke2-ingress-nginx)$/.test(name),
-    );
+  const chosen = listedIn(variables, 'ingress-controller');
+  const isUsed = (name: string) =>
+    chosen.length === 0
+      ? /^(?:servicelb|(?:rke2-)?traefik|rke2-ingress-nginx)$/.test(name)
+      : chosen.includes(name.replace(/^rke2-/, ''));
+  const isDisabled = chosen.includes('none') || listedIn(variables, 'disable').some(isUsed);
   return isDisabled ? [] : [80, 443].map((port) => ['tcp', port, port, 'clients', 'the ingress', false]);
 }
 

@@ -2,12 +2,14 @@ import type { Finding } from '../../model/finding.ts';
 import { traitsOf } from '../cluster/distributions.ts';
 import { clusterDataOf } from '../cluster/existing-cluster.ts';
 import { contains, normalizeAddress, parseAddress, parseNetwork } from '../hosts/addresses.ts';
+import { namesOf } from '../hosts/hosts-file.ts';
 import {
   block,
   findingOf,
   inspectedNodes,
   nodeSubject,
   type PreflightInput,
+  type PreflightNode,
   type Violation,
   warn,
 } from '../preflight/rule.ts';
@@ -23,8 +25,9 @@ const claimingServices = ['keepalived', 'pacemaker'];
 
 /** Checks what each joining node finds at the cluster's API address. Pure. */
 export function checkApiAddress(input: PreflightInput, tested: readonly HostResult[]): readonly Finding[] {
-  return tested.flatMap(({ host, api }) => {
-    const violation = api === null ? null : problemOf(api, input);
+  return tested.flatMap((result) => {
+    const { host, api } = result;
+    const violation = api === null ? null : (misdirected(result, input) ?? problemOf(api, input));
     if (violation === null) return [];
     // The initial server does not need the address, and a cluster of one node never does.
     const isHarmless = host.node.isInitial && api?.outcome !== 'in-use';
@@ -37,6 +40,35 @@ export function checkApiAddress(input: PreflightInput, tested: readonly HostResu
   });
 }
 
+function nodeNamed({ cluster, nodes }: PreflightInput) {
+  const hostnames = nodes.map(({ node }) => node.hostname);
+  return nodes.find(({ node }) =>
+    namesOf(node.hostname, hostnames).some((name) => name === cluster.apiAddress),
+  );
+}
+
+/** `apiAddress` is the name of a node, but the host finds another machine under it. */
+function misdirected({ host, names }: HostResult, input: PreflightInput): Violation | null {
+  const { apiAddress } = input.cluster;
+  const named = nodeNamed(input);
+  if (named === undefined || named.node.id === host.node.id) return null;
+  const other = names.get(apiAddress ?? '')?.find((address) => !hasAddress(named, address));
+  if (other === undefined) return null;
+  return block(
+    `it resolves apiAddress ${apiAddress} to ${other} instead of ${named.node.internalIp}`,
+    'Correct or delete the entry in /etc/hosts on the host, or in DNS.',
+  );
+}
+
+function hasAddress({ node, facts }: PreflightNode, address: string): boolean {
+  const own = [
+    node.internalIp,
+    node.externalIp ?? '',
+    ...(facts?.addresses ?? []).map((each) => each.address),
+  ];
+  return own.some((each) => normalizeAddress(each) === address);
+}
+
 function problemOf(
   { outcome, addresses }: NonNullable<HostResult['api']>,
   input: PreflightInput,
@@ -46,7 +78,7 @@ function problemOf(
   const owner = ownerOf(addresses, input)?.node;
   const { role, hostname, internalIp } = owner ?? {};
   // The test of the ports covers a server's own address, but not its other ones.
-  const isCovered = hostname === apiAddress || addresses.some((address) => address === internalIp);
+  const isCovered = nodeNamed(input) !== undefined || addresses.some((address) => address === internalIp);
   // A host that could not be inspected may be running the cluster.
   const mayExist = input.nodes.some(
     ({ facts }) => facts === null || clusterDataOf(distribution, facts) !== null,
@@ -86,7 +118,7 @@ function problemOf(
     [
       outcome === 'refused',
       warn(
-        `a machine has ${endpoint}, but rejects connections`,
+        `connections to ${endpoint} are rejected`,
         'If it is a load balancer, make it forward this port to the servers. Otherwise, choose another address.',
       ),
     ],
@@ -97,12 +129,8 @@ function problemOf(
 
 /** Muster adds the names of all nodes to /etc/hosts, so they need not resolve yet. */
 function ownerOf(addresses: readonly string[], input: PreflightInput) {
-  return input.nodes.find(
-    ({ node, facts }) =>
-      node.hostname === input.cluster.apiAddress ||
-      [node.internalIp, ...(facts?.addresses ?? []).map(({ address }) => address)].some((address) =>
-        addresses.includes(normalizeAddress(address) ?? ''),
-      ),
+  return (
+    nodeNamed(input) ?? input.nodes.find((each) => addresses.some((address) => hasAddress(each, address)))
   );
 }
 

@@ -1,14 +1,8 @@
 import type { Finding } from '../../model/finding.ts';
+import { registryHosts } from '../cluster/registry-hosts.ts';
 import { isLoopback, normalizeAddress } from '../hosts/addresses.ts';
 import { namesOf } from '../hosts/hosts-file.ts';
-import {
-  findingOf,
-  nodeSubject,
-  type PreflightInput,
-  type PreflightNode,
-  type Violation,
-  warn,
-} from '../preflight/rule.ts';
+import { findingOf, nodeSubject, type PreflightInput, type Violation, warn } from '../preflight/rule.ts';
 import type { HostResult } from './plan-probes.ts';
 
 const rule = {
@@ -19,8 +13,8 @@ const rule = {
 const MAX_EXAMPLES = 5;
 
 /** Checks what one host's resolver says about the nodes. A missing answer is no problem if the resolver will find Muster's lines in /etc/hosts. */
-export function checkNames(result: HostResult, { nodes }: PreflightInput): readonly Finding[] {
-  const violations = [wrongAnswers(result, nodes), missingAnswers(result)];
+export function checkNames(result: HostResult, input: PreflightInput): readonly Finding[] {
+  const violations = [wrongAnswers(result, input), missingAnswers(result)];
   return violations
     .filter((violation) => violation !== null)
     .map((violation) => findingOf(rule, { ...violation, subject: nodeSubject(result.host.node) }));
@@ -29,8 +23,14 @@ export function checkNames(result: HostResult, { nodes }: PreflightInput): reado
 /** An earlier line in /etc/hosts wins over Muster's. */
 function wrongAnswers(
   { host, names, reverseNames }: HostResult,
-  nodes: readonly PreflightNode[],
+  { cluster, nodes }: PreflightInput,
 ): Violation | null {
+  // A node may also serve under these names.
+  const services = [
+    cluster.apiAddress ?? [],
+    cluster.tlsSans,
+    registryHosts(cluster.registry).map((host) => host.replace(/:\d+$/, '')),
+  ].flat();
   const hostnames = nodes.map(({ node }) => node.hostname);
   const wrong = nodes.flatMap(({ node, facts }) => {
     const { hostname, internalIp, externalIp } = node;
@@ -44,7 +44,7 @@ function wrongAnswers(
       return other === undefined ? [] : [`${name} to ${other} instead of ${internalIp}`];
     });
     const found = reverseNames.get(internalIp) ?? [];
-    const known = [hostname, facts?.hostname ?? hostname].map(firstLabel);
+    const known = [hostname, facts?.hostname ?? hostname, ...services].map(firstLabel);
     const isWrong = found.length > 0 && !found.some((name) => known.includes(firstLabel(name)));
     return [...forward, ...(isWrong ? [`${internalIp} to ${found[0]} instead of ${hostname}`] : [])];
   });

@@ -1,6 +1,7 @@
 import type { Finding, NetworkMatrix } from '../../model/finding.ts';
 import { count } from '../../words/grammar.ts';
 import type { PortNeed } from '../cluster/ports.ts';
+import { isLoopback } from '../hosts/addresses.ts';
 import {
   block,
   clusterSubject,
@@ -78,8 +79,12 @@ export function checkNetwork(input: PreflightInput, { tested, untested }: Networ
 /** Why ports of a host were not probed, or null. */
 function whyUnchecked({ host, unbound }: HostResult, results: readonly Result[]): string | null {
   // F130 and F157 name the program that listens on a TCP port.
-  const isReported = ({ protocol, first }: PortNeed) =>
-    protocol === 'tcp' && host.facts.listeners.some((each) => each.protocol === 'tcp' && each.port === first);
+  const isReported = ({ protocol, first, from }: PortNeed) =>
+    protocol === 'tcp' &&
+    host.facts.listeners.some(
+      (each) =>
+        each.protocol === 'tcp' && each.port === first && !(from === 'clients' && isLoopback(each.address)),
+    );
   const ports = unbound.filter((port) => !isReported(port));
   if (ports.length > 0) return `the test cannot listen on ${ports.map(portName).join(', ')}`;
   const isSilent = !results.some(({ to, port }) => to === host && port.from !== 'clients');

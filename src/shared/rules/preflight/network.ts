@@ -18,6 +18,7 @@ function describe({ port, protocol, process }: Listener): string {
 
 const freePorts = hostRule({
   number: 'F130',
+  source: 'ss',
   title: 'Required ports are free',
   why: 'RKE2 and K3s do not start if another program listens on one of their ports.',
   checkHost: (host, input) => {
@@ -40,6 +41,7 @@ const freePorts = hostRule({
 
 const freeClientPorts = hostRule({
   number: 'F157',
+  source: 'ss',
   title: 'The ports of the ingress and of NodePort services are free',
   why: 'Kubernetes redirects these ports to pods, so clients may no longer reach the program on the host.',
   checkHost: (host, input) => {
@@ -93,6 +95,7 @@ const ownAddress = hostRule({
 
 const firewall = hostRule({
   number: 'F133',
+  source: 'systemctl',
   title: 'No firewall is active',
   why: 'Firewall rules and CNI rules overwrite each other, which makes joins and pod traffic hang.',
   checkHost: ({ facts }) => {
@@ -108,6 +111,7 @@ const firewall = hostRule({
 
 const cloudSetup = hostRule({
   number: 'F134',
+  source: 'systemctl',
   title: 'nm-cloud-setup is not active',
   why: 'Its routing rules break pod traffic.',
   checkHost: ({ facts }) =>

@@ -5,6 +5,8 @@ import {
   interfaceOffDefaultRoute,
   ownChartConfig,
   ownInterface,
+  podNetworkPath,
+  selectsOwnInterface,
 } from '../cluster/pod-interface.ts';
 import {
   contains,
@@ -16,7 +18,17 @@ import {
   parseNetworks,
 } from '../hosts/addresses.ts';
 import { interfaceOf } from '../network/plan-probes.ts';
-import { block, hostRule, inspectedNodes, isJoining, isOwnInstall, type Rule, warn } from './rule.ts';
+import {
+  block,
+  hostRule,
+  type InspectedNode,
+  inspectedNodes,
+  isJoining,
+  isOwnInstall,
+  type Rule,
+  type Violation,
+  warn,
+} from './rule.ts';
 
 function clusterNetworks({ clusterCidr, serviceCidr }: Cluster) {
   return Object.entries({ clusterCidr, serviceCidr }).flatMap(([setting, text]) =>
@@ -103,6 +115,31 @@ const addressFamilies = hostRule({
   },
 });
 
+/** The site may have chosen another interface than that of the node's address on purpose, but the host must have it. */
+function checkNamedInterface(config: string, { facts }: InspectedNode): Violation | null {
+  const names = [...config.matchAll(/\biface["']?[:=] *["']?(\w[\w.-]*)/g)].map(([, name]) => name);
+  if (names.length === 0 || facts.addresses.some((each) => names.includes(each.interface))) return null;
+  return block(
+    `the HelmChartConfig in "files" uses the interface ${names.join(' or ')}, which has no address on this host`,
+    'Correct the name in the site file, or set up that interface on the host.',
+  );
+}
+
+const keptInterface = hostRule({
+  number: 'F159',
+  title: "The site's HelmChartConfig keeps the interface of the pod network",
+  why: 'It replaces the one that Muster wrote. Without that setting, the running pod network would move to another interface.',
+  checkHost: ({ facts: { flannelInterface: chosen } }, { cluster }) => {
+    const config = cluster.distribution === 'rke2' ? ownChartConfig(cluster) : undefined;
+    if (chosen === undefined || config === undefined || /iface|nodeAddressAutodetection/i.test(config))
+      return null;
+    return block(
+      `the HelmChartConfig in "files" sets no interface, but the pod network uses ${chosen}`,
+      `Copy valuesContent from ${podNetworkPath(cluster)} on the host into your HelmChartConfig.`,
+    );
+  },
+});
+
 const podInterface = hostRule({
   number: 'F155',
   title: "The pod network uses the interface with the node's address",
@@ -110,16 +147,17 @@ const podInterface = hostRule({
   checkHost: (host, { cluster, nodes }) => {
     const { distribution, cni } = cluster;
     if (distribution !== 'rke2' || (cni !== 'canal' && cni !== 'flannel') || !isJoining(host)) return null;
-    if (/iface/i.test(ownChartConfig(cluster) ?? '')) return null;
     const node = { ...host.node, facts: host.facts };
     const own = ownInterface(node);
+    const config = ownChartConfig(cluster) ?? '';
+    if (/iface/i.test(config)) return checkNamedInterface(config, host);
     const chosen = chartInterface(
       cluster,
       nodes.map((each) => ({ ...each.node, facts: each.facts })),
     );
     const setting = cni === 'canal' ? 'flannel.regexIface' : '--iface-regex in flannel.args';
     const fix = `Add a HelmChartConfig for rke2-${cni} to "files" in the site file, with ${setting} set to match the interface of every node.`;
-    if (own === undefined || own === chosen) return null;
+    if (own === undefined || selectsOwnInterface(chosen ?? '', node)) return null;
     if (chosen !== null)
       return block(`its address is on ${own}, but the pod network uses ${chosen} on all nodes`, fix);
     return interfaceOffDefaultRoute(node) === null
@@ -143,4 +181,10 @@ const sameMtu = hostRule({
   },
 });
 
-export const routingRules: readonly Rule[] = [separateNetworks, addressFamilies, podInterface, sameMtu];
+export const routingRules: readonly Rule[] = [
+  separateNetworks,
+  addressFamilies,
+  podInterface,
+  keptInterface,
+  sameMtu,
+];

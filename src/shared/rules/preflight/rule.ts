@@ -54,6 +54,8 @@ export interface HostRule {
   readonly number: Rule['number'];
   readonly title: string;
   readonly why: string;
+  /** The program whose output the rule depends on. */
+  readonly source?: NonNullable<HostFacts['unreadable']>[number];
   checkHost(host: InspectedNode, input: PreflightInput): Violation | null;
 }
 
@@ -66,10 +68,18 @@ export function hostRule(rule: HostRule): Rule {
     needs: 'facts',
     check: (input) =>
       inspectedNodes(input).flatMap((host) => {
-        const violation = rule.checkHost(host, input);
+        const violation = rule.checkHost(host, input) ?? notChecked(rule, host);
         return violation === null ? [] : [{ ...violation, subject: nodeSubject(host.node) }];
       }),
   };
+}
+
+function notChecked({ title, source }: HostRule, { facts }: InspectedNode): Violation | null {
+  if (source === undefined || facts.unreadable?.includes(source) !== true) return null;
+  return warn(
+    `"${title}" was not checked, because ${source} failed or printed unexpected output`,
+    `Check that \`sudo ${source}\` works on the host.`,
+  );
 }
 
 export function inspectedNodes(input: PreflightInput): readonly InspectedNode[] {

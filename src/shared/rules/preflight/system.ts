@@ -176,6 +176,7 @@ const modules = hostRule({
 
 const fapolicyd = hostRule({
   number: 'F115',
+  source: 'systemctl',
   title: 'fapolicyd is not active',
   why: 'fapolicyd blocks unknown programs, including those that RKE2 and K3s install.',
   checkHost: ({ facts }) =>

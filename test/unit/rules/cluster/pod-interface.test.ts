@@ -67,16 +67,25 @@ it("leaves the site's own HelmChartConfig alone, and warns only if it names no i
   expect(valuesOf(both, own(''))).toBeNull();
   expect(findings(both, goodCluster(own('')))).toHaveLength(2);
   expect(findings(both, goodCluster(own('regexIface: eth1')))).toEqual([]);
+  expect(findings(both, goodCluster(own('iface: eth7')))).toEqual([
+    'F155 block server-1',
+    'F155 block agent-4',
+  ]);
 });
 
-it('only warns if the interfaces have different names, or a name that is unsafe in YAML', () => {
-  for (const hosts of [
-    [on('eth1', 1), on('ens4', 2)],
-    [on('a"b', 1), on('a"b', 2)],
-  ]) {
-    expect(valuesOf(hosts)).toBeNull();
-    expect(findings(hosts)).toEqual(['F155 warn server-1', 'F155 warn server-2']);
-  }
+it('matches the addresses if the interfaces have different names, and never writes a name that is unsafe in YAML', () => {
+  const regexIface = '^192[.]168[.]7[.]';
+  const different = [on('eth1', 1), on('ens4', 2)];
+  expect([valuesOf(different), findings(different)]).toEqual([{ flannel: { regexIface } }, []]);
+  expect(valuesOf([on('a"b', 1), on('a"b', 2)])).toBeNull();
+  expect(findings([on('eth1', 1, { clusterData, flannelInterface: regexIface }), on('ens4', 4)])).toEqual([]);
+});
+
+it('only warns if another interface is in the same network', () => {
+  const second = on('ens4', 2);
+  second.facts?.addresses.push({ interface: 'ens5', address: '192.168.7.99', prefix: 24 });
+  expect(valuesOf([on('eth1', 1), second])).toBeNull();
+  expect(findings([on('eth1', 1), second])).toEqual(['F155 warn server-1', 'F155 warn server-2']);
 });
 
 it('keeps the choice for later servers, and blocks a node that lacks that interface', () => {

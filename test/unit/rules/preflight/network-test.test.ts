@@ -1,8 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { checkApiAddress } from '../../../../src/shared/rules/network/check-api-address.ts';
+import { checkNames } from '../../../../src/shared/rules/network/check-names.ts';
 import { checkNetwork } from '../../../../src/shared/rules/network/check-network.ts';
 import {
   type ApiOutcome,
+  type HostResult,
   hostsToTest,
   peersOf,
   portName,
@@ -166,6 +168,7 @@ describe('the ports of clients', () => {
   it.each([
     [{}, [80, 443, 30080, 30443]],
     [{ disable: 'metrics-server,traefik' }, [30080, 30443]],
+    [{ 'ingress-controller': 'traefik', disable: 'rke2-ingress-nginx' }, [80, 443, 30080, 30443]],
     [{ 'ingress-controller': 'none', 'service-node-port-range': '20000-22767' }, [20000, 22767]],
     [{ 'kube-apiserver-arg': ['service-node-port-range=80-9000'] }, [80, 443, 9000]],
     [{ 'service-node-port-range': '9-99999' }, [80, 443, 30080, 30443]],
@@ -200,5 +203,35 @@ describe('a host network inside the pod network', () => {
     expect(overlaps({ routes, clusterData })).toEqual([]);
     const addresses = [{ interface: 'weave', address: '10.42.0.1', prefix: 24 }];
     expect(overlaps({ addresses, clusterData })).toEqual(['F138 warn server-1']);
+  });
+});
+
+describe('an API address that is a name', () => {
+  const server = goodHost(1, { node: { hostname: 's1.site' } });
+  const check = (apiAddress: string, found: Partial<HostResult>) => {
+    const input = goodInput({ cluster: goodCluster({ apiAddress }), nodes: [server, goodHost(4)] });
+    const result = { host: pair(input)[1], probes: [], ...noLookups, api: null, ...found };
+    return [...checkApiAddress(input, [result]), ...checkNames(result, input)].map(
+      ({ rule, severity }) => `${rule} ${severity}`,
+    );
+  };
+
+  it('of a server blocks if the host finds another machine under it', () => {
+    const addresses = ['192.0.2.9'];
+    const found = {
+      api: { outcome: 'timeout', addresses },
+      names: new Map([['s1.site', addresses]]),
+    } as const;
+    expect(check('s1.site', found)).toEqual(['F153 block', 'F152 warn']);
+  });
+
+  it('of a server need not resolve yet, also in its short form', () => {
+    expect(check('s1', { api: { outcome: 'unresolved', addresses: [] } })).toEqual([]);
+  });
+
+  it("may be the answer to a reverse lookup of a server's address", () => {
+    expect(check('api.site', { reverseNames: new Map([[server.node.internalIp, ['api.site']]]) })).toEqual(
+      [],
+    );
   });
 });

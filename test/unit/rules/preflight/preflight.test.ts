@@ -72,6 +72,7 @@ describe('preflightRules', () => {
         "F155": "The pod network uses the interface with the node's address",
         "F156": "All hosts have the same MTU",
         "F157": "The ports of the ingress and of NodePort services are free",
+        "F159": "The site's HelmChartConfig keeps the interface of the pod network",
         "F160": "The files that the settings name exist",
         "F161": "The users that the settings need exist",
         "F162": "Kernel parameters match the settings",
