@@ -1,7 +1,12 @@
-import { type CrashHook, crashPoints } from '../../src/main/orchestrator/engine/crash-points.ts';
+import {
+  type CrashHook,
+  type CrashPoint,
+  crashPoints,
+  stepCrashPoints,
+} from '../../src/main/orchestrator/engine/crash-points.ts';
 
 /** Where a command is killed, such as `step-applied` or `step-applied@join-first-agent/agent-1`. */
-export type CrashLocation = `${(typeof crashPoints)[number]}${'' | `@${string}`}`;
+export type CrashLocation = `${CrashPoint}${'' | `@${string}`}`;
 
 /** Returns whether the process is killed at a crash point. */
 export type CrashTrigger = (...passed: Parameters<CrashHook>) => boolean;
@@ -13,7 +18,7 @@ export type CrashTrigger = (...passed: Parameters<CrashHook>) => boolean;
 export function crashTrigger(text: string): CrashTrigger {
   const { point, place, count } =
     /^(?<point>[\w-]+)(?:@(?<place>[^#]+))?(?:#(?<count>\d+))?$/.exec(text)?.groups ?? {};
-  const known = crashPoints.find((each) => each === point);
+  const known = [...crashPoints, ...stepCrashPoints].find((each) => each === point);
   if (known === undefined) throw new Error(`"${text}" is no place to crash at`);
   let left = Number(count ?? 1);
   return (passed, { phaseId, stepId }) => {

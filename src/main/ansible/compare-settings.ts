@@ -68,8 +68,7 @@ export function compareSettings(configuration: string, desired: DesiredSettings)
     ...compareConfig(files, desired),
     ...findOverriddenSecrets(files, desired),
     ...compareTlsNames(files, desired),
-    ...compareApiAddress(files, desired),
-    ...compareJoinAddress(files, desired),
+    ...compareAddresses(files, desired),
     ...compareRegistries(files, desired),
     ...compareFiles(configuration, desired),
   ];
@@ -202,6 +201,7 @@ function compareTlsNames(files: Files, desired: DesiredSettings): readonly Setti
   if (desired.node.role !== 'server') return [];
   const expected = desired.cluster.tlsSans;
   const present = tlsNames(files);
+  if (files.dropIns.some((dropIn) => 'tls-san' in dropIn)) return compareOverriddenNames(present, desired);
   const extra = listOf(files.main['tls-san']).filter((name) => isLeftOver(name, files, desired));
   const known = extra.length === 0 ? new Set() : automaticNames(desired);
   const removed = extra.filter((name) => !known.has(name) || wasInTlsSans(name, desired));
@@ -210,6 +210,29 @@ function compareTlsNames(files: Files, desired: DesiredSettings): readonly Setti
   return [
     { setting: 'tlsSans', actual: formatValues(actual), desired: formatValues(expected), kind: 'file' },
   ];
+}
+
+/** A drop-in file with `tls-san` replaces Muster's names, so rewriting `config.yaml` would not help. */
+function compareOverriddenNames(
+  present: ReadonlySet<string>,
+  desired: DesiredSettings,
+): readonly SettingDifference[] {
+  const expected = [desired.cluster.apiAddress ?? [], desired.cluster.tlsSans].flat();
+  const isRemoved = (name: string) => !expected.includes(name) && wasInTlsSans(name, desired);
+  if (expected.every((name) => present.has(name)) && ![...present].some(isRemoved)) return [];
+  return [differenceOf('tls-san', { actual: [...present], desired: expected, kind: 'overridden' })];
+}
+
+/** Compares the join address that the service uses, which may be from a drop-in file. */
+function compareAddresses(files: Files, desired: DesiredSettings): readonly SettingDifference[] {
+  const override = files.dropIns.findLast((dropIn) => 'server' in dropIn);
+  const main = override === undefined ? files.main : { ...files.main, server: override.server ?? null };
+  const effective = { ...files, main };
+  return [...compareApiAddress(effective, desired), ...compareJoinAddress(effective, desired)].map((each) =>
+    override !== undefined && each.actual === formatValues(listOf(joinAddress(main)))
+      ? { ...each, setting: 'server', kind: 'overridden' }
+      : each,
+  );
 }
 
 function wasInTlsSans(name: string, { earlier }: DesiredSettings): boolean {
@@ -242,7 +265,7 @@ function addressOnServer(files: Files, desired: DesiredSettings): string | null 
   const former = desired
     .earlier()
     .flatMap((settings) => settings['cluster.apiAddress'] ?? [])
-    .find((name) => isLeftOver(name, files, desired));
+    .find((name) => listOf(files.main['tls-san']).includes(name) && isLeftOver(name, files, desired));
   const { apiAddress } = desired.cluster;
   return former ?? (apiAddress !== null && tlsNames(files).has(apiAddress) ? apiAddress : null);
 }
@@ -275,8 +298,9 @@ export function joinAddress(main: Settings): string | null {
   return /^https:\/\/\[?(.+?)\]?:\d+$/.exec(listOf(main.server).join())?.[1] ?? null;
 }
 
+/** `tls-san` replaces the names of earlier files, and `tls-san+` adds to them. */
 function tlsNames({ main, dropIns }: Files): ReadonlySet<string> {
-  const settings = [main, ...dropIns];
+  const settings = [main, ...dropIns].slice(dropIns.findLastIndex((dropIn) => 'tls-san' in dropIn) + 1);
   return new Set(settings.flatMap((each) => [...listOf(each['tls-san']), ...listOf(each['tls-san+'])]));
 }
 

@@ -182,6 +182,11 @@ function createClusterApi(client: ApiClient): ClusterApi {
       const { endpoints } = await client.get(ctx, path, endpointSliceSchema);
       return endpoints?.flatMap(({ addresses }) => addresses) ?? [];
     },
+    leaseRenewals: async (ctx) => {
+      const path = '/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases';
+      const leases = await listAll(ctx, client, { path, item: leaseSchema });
+      return new Map(leases.map(({ metadata, spec }) => [metadata.name, spec.renewTime]));
+    },
     deleteSecret: (ctx, secret) => remove(ctx, secretPath(secret)),
     hasSecret: async (ctx, secret) => {
       const response = await client.send(ctx, 'GET', secretPath(secret));
@@ -195,6 +200,11 @@ function createClusterApi(client: ApiClient): ClusterApi {
 function failedChecks(body: string): readonly string[] {
   return [...body.matchAll(/^\[-\](\S+)/gm)].map(([, check = '']) => check);
 }
+
+const leaseSchema = z.object({
+  metadata: z.object({ name: z.string() }),
+  spec: z.object({ renewTime: z.string().default('') }),
+});
 
 const conditionSchema = z.object({
   type: z.string(),

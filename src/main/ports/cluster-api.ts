@@ -77,6 +77,8 @@ export interface ClusterApi extends WorkloadApi {
   patchNode(ctx: CallContext, name: string, patch: NodePatch): Promise<void>;
   /** The addresses behind the `kubernetes` Service. */
   apiServerAddresses(ctx: CallContext): Promise<readonly string[]>;
+  /** When each kubelet last renewed its Lease, by node name. The time is from the node's own clock. */
+  leaseRenewals(ctx: CallContext): Promise<ReadonlyMap<string, string>>;
   /** Succeeds if the secret does not exist. */
   deleteSecret(
     ctx: CallContext,

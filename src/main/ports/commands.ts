@@ -293,3 +293,8 @@ export function clusterSummaryCommand(kubectl: string, kubeconfig: string): Read
     sudo: true,
   });
 }
+
+/** The addresses of a name as the host resolves it, each at the start of a line. Exit code 2 means that it does not resolve. */
+export function resolveCommand(name: string): ReadCommand {
+  return markReadOnly({ argv: ['timeout', '10', 'getent', 'ahosts', name], allowExit: [2, 124, 127] });
+}

@@ -97,6 +97,8 @@ export const rollbackPreviewSchema = z.object({
   plan: rollbackPlanSchema,
   /** Whether the rollback changes hosts. If so, the user must type the cluster name. */
   touchesHosts: z.boolean(),
+  /** Whether it may drain nodes that joined a running cluster. */
+  drains: z.boolean().optional(),
   /** Whether there is anything to do: steps to roll back, or a result that was not saved. */
   isOpen: z.boolean(),
 });
@@ -112,6 +114,8 @@ export const runOptionsInputSchema = z.object({
   /** Restart the nodes although no setting requires it. */
   restart: z.boolean().optional(),
   drain: drainOptionsSchema.optional(),
+  /** The reason for restarting servers although etcd loses quorum meanwhile. */
+  quorumOverride: z.string().trim().min(1).max(500).optional(),
   skip: z
     .array(z.object({ phaseId: z.string(), reason: z.string().max(500) }))
     .max(100)
@@ -257,6 +261,8 @@ export const runsEntries = {
       limit: limitSchema,
       steps: z.array(stepIdSchema),
       without: withoutSchema,
+      /** Whether drains may delete data. */
+      force: z.boolean().default(false),
       typedName: typedNameSchema,
     }),
     z.object({ runId: runIdSchema }),

@@ -10,6 +10,7 @@ import { nodeRoleSchema } from './node.ts';
  * - `restart`: write the configuration and restart the service.
  * - `remove`: drain the node, remove it from the cluster and uninstall it.
  * - `remove-dead`: remove the node without touching its host.
+ * - `remove-member`: remove an etcd member that has no node. Its `nodeId` is that of no saved node.
  */
 export const changeActionSchema = z.enum([
   'join',
@@ -19,6 +20,7 @@ export const changeActionSchema = z.enum([
   'restart',
   'remove',
   'remove-dead',
+  'remove-member',
 ]);
 export type ChangeAction = z.infer<typeof changeActionSchema>;
 
@@ -60,6 +62,11 @@ export function isRemoval({ action }: Pick<NodeChange, 'action'>): boolean {
 /** Names of the nodes that a plan removes. The user must confirm each. */
 export function removedNames(changes: readonly NodeChange[] = []): readonly string[] {
   return changes.filter(isRemoval).map(({ hostname }) => hostname);
+}
+
+/** Names of the etcd members without a node that a plan removes. */
+export function removedMembers(changes: readonly NodeChange[] = []): readonly string[] {
+  return changes.filter(({ action }) => action === 'remove-member').map(({ hostname }) => hostname);
 }
 
 /** Whether a plan installs on any host, and so needs the bundle. Without changes there was no cluster, and every node is installed. */

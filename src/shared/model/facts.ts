@@ -107,6 +107,8 @@ export const hostFactsSchema = z.object({
   installed: z.array(installedDistributionSchema),
   /** Absent in facts saved by earlier versions. */
   clusterData: z.array(clusterDataSchema).default([]),
+  /** The content of /var/lib/calico/nodename. */
+  calicoNodeName: z.string().optional(),
   /** Absent if the host was inspected without a cluster. */
   dataDirectory: dataDirectorySchema.optional(),
   /** `flannel-iface` in the configuration of K3s, or the interface in Muster's HelmChartConfig for RKE2. */

@@ -9,6 +9,7 @@ const actions: Readonly<Record<ChangeAction, (change: NodeChange) => string>> = 
   restart: () => 'restart',
   remove: ({ role }) => `drain and remove ${role}`,
   'remove-dead': ({ role }) => `remove dead ${role}`,
+  'remove-member': () => 'remove etcd member',
 };
 
 const marks: Readonly<Record<ChangeAction, string>> = {
@@ -19,6 +20,7 @@ const marks: Readonly<Record<ChangeAction, string>> = {
   restart: '~',
   remove: '-',
   'remove-dead': '-',
+  'remove-member': '-',
 };
 
 /** One or more nodes with the same change. */

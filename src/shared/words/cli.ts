@@ -41,6 +41,7 @@ For the options of a command, run \`muster COMMAND --help\`.`,
     force:
       'when draining, delete local data, and delete pods that have no controller; after the drain timeout, ignore PodDisruptionBudgets',
     drainTimeout: 'time limit for draining one node (default: 600)',
+    etcdMember: 'the names are etcd members that have no node and are not in the site file',
     overrideQuorum: 'restart servers even if etcd would lose quorum; your reason is saved in the report',
     savedCluster: 'cluster to use, if there is more than one',
   },
@@ -70,6 +71,8 @@ For the options of a command, run \`muster COMMAND --help\`.`,
     command: 'roll back the changes of a run; lists them and asks for confirmation',
     onlyFailed: 'roll back only the hosts that failed',
     to: 'roll back only the phases after this one, such as join-servers',
+    force:
+      'remove joined nodes even if that deletes their local volumes, emptyDir data or pods without a controller',
     dryRun: 'check the hosts and show what would be rolled back; changes nothing',
   },
 
@@ -224,6 +227,7 @@ export const resumeText = {
 export const rollbackText = {
   heading: (runId: string, about: string, cluster: string) =>
     `Rollback plan for run ${runId} (${about}) of cluster ${cluster}:`,
+  forced: 'The drain is forced: local volumes and other data on the nodes that leave are deleted.',
   unchanged: (runId: string) => `Nothing to roll back: run ${runId} changed nothing.`,
   nothingLeft: (runId: string) =>
     `Nothing to roll back: run ${runId} has no changes that can be rolled back.`,
@@ -245,6 +249,8 @@ export const dryRunText = {
   heading: (operation: string, cluster: string) =>
     `Dry run: ${operation} ${cluster}. Nothing will be changed.`,
   sameDiff: (host: string) => `(same diff as on ${host})`,
+  mayDiffer:
+    'Nothing to apply. The findings above list differences that Muster cannot fix or could not check.',
   nothingToDo: (steps: number) => `Nothing to do: no change in ${count(steps, 'step', 'steps')}.`,
   summary: ({ wouldChange, unknown, unchanged }: DryRunSummary) => {
     const parts = [

@@ -43,6 +43,11 @@ const phases = {
     undo: 'The snapshot is kept.',
     skipWarning: 'No snapshot is saved. If etcd loses data, you will need an older snapshot.',
   },
+  removeMembers: {
+    title: 'Remove etcd members',
+    purpose: 'Removes the named etcd members that have no node, if etcd keeps its quorum.',
+    undo: 'Cannot be rolled back. The host must be wiped before it can rejoin.',
+  },
   removeDeadNodes: {
     title: 'Remove dead nodes',
     purpose: 'Delete each node and its etcd member without touching its host.',

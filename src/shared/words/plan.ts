@@ -31,6 +31,11 @@ export const planText = {
   restart: 'Restart the services',
   restartHint: (isLimited: boolean) =>
     `On ${isLimited ? 'the selected hosts' : 'all hosts'}, one server at a time. Pods keep running.`,
+  quorum: {
+    reason: 'Reason for overriding the quorum check',
+    hint: 'The API is down while a server restarts. The reason is saved in the report.',
+    warning: 'This restarts a server although etcd loses quorum meanwhile.',
+  },
   drain: {
     force: 'Force the drain',
     forceHint:

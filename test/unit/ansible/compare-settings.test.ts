@@ -412,3 +412,36 @@ test.each([
   expect(found).toHaveLength(1);
   expect(found.join()).not.toContain('S3CRET');
 });
+
+describe('a drop-in file', () => {
+  const dropIn = (text: string) => ({ files: { 'config.yaml.d/50-x.yaml': text } });
+  const before = { tlsSans: ['api.site'] };
+
+  test.each<[string, Case, readonly string[]]>([
+    ['replaces the TLS names', { before, ...dropIn('tls-san: [x]') }, ['overridden tls-san: x -> api.site']],
+    ['repeats the TLS names', { before, ...dropIn('tls-san: [x, api.site]') }, []],
+    ['adds to the TLS names', { before, ...dropIn('tls-san+: [x]') }, []],
+    [
+      'keeps a TLS name that was deleted',
+      { before, after: { tlsSans: [] }, ...dropIn('tls-san: [api.site]') },
+      ['overridden tls-san: api.site -> not set'],
+    ],
+    [
+      'joins through another address',
+      { node: a1, before: { apiAddress: 'vip' }, ...dropIn('server: https://old:9345') },
+      ['overridden server: old -> vip'],
+    ],
+    [
+      'joins through a server that leaves',
+      {
+        node: a1,
+        nodesAfter: [s1, { ...s2, reassignment: 'spare' }, a1],
+        ...dropIn('server: https://10.0.0.2:9345'),
+      },
+      ['overridden server: 10.0.0.2 -> a remaining server'],
+    ],
+    ['joins through a server that stays', { node: a1, ...dropIn('server: https://10.0.0.2:9345') }, []],
+  ])('%s', (_what, given, expected) => {
+    expect(differences(given)).toEqual(expected);
+  });
+});

@@ -68,11 +68,18 @@ describe('the output of a dry run', () => {
     expect(lines).toHaveLength(2);
   });
 
+  it('does not report a match if a finding lists a difference', () => {
+    const summary = { unchanged: 4, wouldChange: 0, unknown: 0 };
+    expect(summaryLine(summary, [{ rule: 'F227', severity: 'warn' }])).toContain(
+      'findings above list differences',
+    );
+  });
+
   it('counts the steps, or reports that there is nothing to do', () => {
-    expect(summaryLine({ unchanged: 4, wouldChange: 0, unknown: 0 })).toBe(
+    expect(summaryLine({ unchanged: 4, wouldChange: 0, unknown: 0 }, [])).toBe(
       'Nothing to do: no change in 4 steps.',
     );
-    expect(summaryLine({ unchanged: 0, wouldChange: 3, unknown: 2 })).toBe(
+    expect(summaryLine({ unchanged: 0, wouldChange: 3, unknown: 2 }, [])).toBe(
       '5 steps: 3 would change, 2 unknown.',
     );
   });

@@ -121,6 +121,33 @@ describe('a healthy API server', () => {
     expect(host.reads).toEqual(['/etc/rancher/rke2/rke2.yaml']);
   });
 
+  it('lists the claimed volumes that only one node can use', async () => {
+    const volume = (name: string | null, key: string, values: string[], operator = 'In') => ({
+      spec: {
+        ...(name !== null && { claimRef: { namespace: 'shop', name } }),
+        nodeAffinity: {
+          required: { nodeSelectorTerms: [{ matchExpressions: [{ key, operator, values }] }] },
+        },
+      },
+    });
+    const items = [
+      volume('local-path', 'kubernetes.io/hostname', ['a1']),
+      volume('topolvm', 'topology.topolvm.io/node', ['a2']),
+      volume('openebs', 'openebs.io/nodename', ['a3']),
+      volume(null, 'kubernetes.io/hostname', ['a1']),
+      volume('replicated', 'kubernetes.io/hostname', ['a1', 'a2']),
+      volume('elsewhere', 'kubernetes.io/hostname', ['a1'], 'NotIn'),
+      volume('zonal', 'topology.kubernetes.io/zone', ['a1']),
+      { spec: { claimRef: { namespace: 'shop', name: 'nfs' } } },
+    ];
+    const api = await startApi((_request, response) => json(response, 200, { metadata: {}, items }));
+    expect(await (await accessTo(api.port).connect()).localVolumes(rootContext())).toEqual([
+      { claim: 'shop/local-path', nodeName: 'a1' },
+      { claim: 'shop/topolvm', nodeName: 'a2' },
+      { claim: 'shop/openebs', nodeName: 'a3' },
+    ]);
+  });
+
   it('keeps one session for all callers', async () => {
     const api = await startApi(answers);
     const { host, connect } = accessTo(api.port);

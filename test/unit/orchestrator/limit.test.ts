@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { limitedBatches, resolveLimit } from '../../../src/main/orchestrator/engine/limit.ts';
 import type { Desired, ReadTools, Step } from '../../../src/main/orchestrator/engine/phase.ts';
 import { install } from '../../../src/main/orchestrator/operations/converge/index.ts';
-import { verifyCluster } from '../../../src/main/orchestrator/operations/converge/join-nodes.ts';
+import { verifyCluster } from '../../../src/main/orchestrator/operations/converge/verify-cluster.ts';
 import { uninstall } from '../../../src/main/orchestrator/operations/uninstall/index.ts';
 import { otherEmptyServers, serverMayJoin } from '../../../src/main/orchestrator/phases/distribution-node.ts';
 import { rootContext } from '../../../src/main/platform/call-context.ts';

@@ -214,6 +214,7 @@ function harness(start: LiveCluster, secrets: readonly string[] = [], strays: re
           },
         }),
     },
+    crash: () => undefined,
     bundles: { stagingDirectory: '/staged' },
     vault: {
       has: (secret: { kind: string }) => kept.has(secret.kind),

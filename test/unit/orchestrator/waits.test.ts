@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { CheckResult, LiveCluster, ReadTools } from '../../../src/main/orchestrator/engine/phase.ts';
-import { verifyCluster } from '../../../src/main/orchestrator/operations/converge/join-nodes.ts';
+import { verifyCluster } from '../../../src/main/orchestrator/operations/converge/verify-cluster.ts';
 import { distributionAbsent } from '../../../src/main/orchestrator/waits/distribution-absent.ts';
 import {
   installedVersion,

@@ -36,6 +36,10 @@ const probe = (sections: Readonly<Record<string, string>>) =>
     .map(([name, text]) => `\n${marker} ${name}\n${text}\n`)
     .join('');
 
+it('reads the node name that Calico has saved', () => {
+  expect(facts(probe({ calico: 'agent-9' })).calicoNodeName).toBe('agent-9');
+});
+
 describe('facts of a bare Debian host', () => {
   const actual = facts(fixture('debian-bare.txt'));
 

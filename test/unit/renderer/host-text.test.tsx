@@ -66,6 +66,18 @@ function band(steps: readonly RunStep[], status: RunStatus = 'running'): string 
   );
 }
 
+it('does not report that no changes were needed if a finding lists a difference', () => {
+  const subject = { kind: 'node', name: 'stray' } as const;
+  const run = runViewOf({
+    ...snapshot,
+    run: { ...snapshot.run, status: 'unchanged', error: null },
+    findings: [{ rule: 'F227', severity: 'warn', subject, fact: '', why: '', fix: [] }],
+  });
+  expect(render(<StatusBand run={run} columns={[]} durations={null} appNow={0} />)).toContain(
+    'findings list differences',
+  );
+});
+
 const waiting: Partial<RunStep> = {
   waitingFor: HOSTILE,
   lastReason: HOSTILE,

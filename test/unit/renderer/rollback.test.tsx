@@ -123,6 +123,14 @@ describe('the rollback dialog', () => {
     expect(html).toMatch(/<button type="submit"[^>]* disabled=""/);
   });
 
+  it('offers to force the drain only if nodes are drained, and never preselects it', async () => {
+    const all = await preview('all');
+    expect(render({ preview: all })).not.toContain('Force the drain');
+    const html = render({ preview: { ...all, drains: true }, failedHosts: [] });
+    expect(html).toContain('Force the drain');
+    expect(html).not.toContain('checked');
+  });
+
   it('offers no scope when no host failed', () => {
     expect(render({ failedHosts: [] })).not.toContain('type="radio"');
     expect(render({})).toContain('Only failed hosts: km7-a3');

@@ -1,7 +1,8 @@
 import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { makePlan } from '../../../src/main/orchestrator/engine/make-plan.ts';
+import { joinFirstAgent } from '../../../src/main/orchestrator/operations/converge/join-nodes.ts';
 import { operations } from '../../../src/main/orchestrator/operations/index.ts';
 import { rootContext } from '../../../src/main/platform/call-context.ts';
 import { isoNow } from '../../../src/main/platform/clock.ts';
@@ -13,9 +14,10 @@ import { readDesired } from '../../../src/main/use-cases/clusters/desired.ts';
 import type { AppDeps } from '../../../src/main/use-cases/deps.ts';
 import { createActiveRuns } from '../../../src/main/use-cases/runs/active-runs.ts';
 import { collectEvidence, evidenceDirectory } from '../../../src/main/use-cases/runs/evidence.ts';
-import { readRollback, startRollback } from '../../../src/main/use-cases/runs/rollback.ts';
+import { dryRunRollback, readRollback, startRollback } from '../../../src/main/use-cases/runs/rollback.ts';
 import { MusterError } from '../../../src/shared/model/error.ts';
 import { type RunId, runIdSchema } from '../../../src/shared/model/ids.ts';
+import type { Plan } from '../../../src/shared/model/plan.ts';
 import { stepsToUndo } from '../../../src/shared/model/rollback.ts';
 import type { IdleRunStatus, StepStatus } from '../../../src/shared/model/run.ts';
 import type { OperationId } from '../../../src/shared/operations/index.ts';
@@ -73,6 +75,7 @@ async function past(
   steps: Readonly<Record<string, Extract<StepStatus, 'done' | 'unchanged' | 'failed'>>>,
   status: IdleRunStatus = 'done',
   operation: OperationId = 'install',
+  changes: Partial<Plan> = {},
 ): Promise<RunId> {
   const { journal, clock } = database;
   clock.advance(60_000);
@@ -91,7 +94,7 @@ async function past(
     clusterId: desiredState.cluster.id,
     operation,
     status: 'running',
-    plan,
+    plan: { ...plan, ...changes },
     owner,
   } as const;
   journal.begin({ ...row, startedAt, finishedAt: null, error: null });
@@ -395,4 +398,20 @@ describe('evidence', () => {
     await collectEvidence(rootContext(), deps, request);
     await expect(collectEvidence(rootContext(), deps, request)).rejects.toMatchObject({ code: 'bad-input' });
   });
+});
+
+it.each([
+  ['does not inherit the force of its run', true, false],
+  ['is forced on request', false, true],
+])('a rollback %s', async (_, wasForced, force) => {
+  const drain = { timeoutSeconds: 30, force: wasForced };
+  const target = await past({ 'join-first-agent/a1': 'done' }, 'done', 'install', { drain });
+  if (joinFirstAgent.rollback === undefined) throw new Error('no rollback');
+  const isUndone = vi
+    .spyOn(joinFirstAgent.rollback, 'isUndone')
+    .mockResolvedValue({ state: 'met', evidence: '' });
+  onTestFinished(() => isUndone.mockRestore());
+  const deps = depsWith();
+  await dryRunRollback(rootContext(), deps, readRollback(deps, { target, limit: { kind: 'all' }, force }));
+  expect(isUndone.mock.calls[0]?.[2].desired.drain).toEqual({ timeoutSeconds: 30, force });
 });

@@ -55,6 +55,18 @@ it('keeps the key, so that earlier snapshots stay readable, and never reuses a n
   expect(readFileSync(path()).subarray(1, 13)).not.toEqual(first.subarray(1, 13));
 });
 
+it('keeps the snapshot of the run when a rollback saves its own', async () => {
+  await save(content);
+  await saveSnapshotFile(
+    deps(),
+    run,
+    { name: 'later', token: 'x', read: content },
+    '2026-03-08T08:00:00.000Z',
+  );
+  expect(decrypt(readFileSync(path()))).toBe(plainText);
+  expect(readdirSync(dirname(path()))).toContain('etcd-snapshot-rollback-20260308T080000000Z.sealed');
+});
+
 it('leaves no file if the download fails halfway', async () => {
   const lost = new MusterError('host-unreachable', 's1 went away.');
   await expect(save((write) => content(write).then(() => Promise.reject(lost)))).rejects.toBe(lost);

@@ -27,7 +27,7 @@ import {
 
 /** What a shortcut has done to the desired state, and what it adds to the request. */
 interface Shortcut {
-  readonly request?: Pick<StartRequest, 'limit' | 'restart'>;
+  readonly request?: Pick<StartRequest, 'limit' | 'restart' | 'removeMembers'>;
   readonly remove?: readonly string[];
   readonly revert?: Revert;
   /** Whether the site file is out of date afterwards. */
@@ -46,13 +46,18 @@ export function addNodeCommands(program: Command, run: CommandRunner): void {
       },
       flags.dryRun ? 'copy' : 'write',
     );
-  addRunOptions(define('remove <nodes...>', help.remove), ['force', 'drain-timeout']).action(
-    (names: string[], flags: Flags) =>
-      start(flags, (deps, cluster) => ({
-        remove: names,
-        revert: removeNodes(deps, cluster, names),
-        editsSite: true,
-      })),
+  const remove = define('remove <nodes...>', help.remove).option('--etcd-member', help.options.etcdMember);
+  addRunOptions(remove, ['force', 'drain-timeout']).action(
+    (names: string[], flags: Flags & { readonly etcdMember?: boolean }) =>
+      start(flags, (deps, cluster) =>
+        flags.etcdMember
+          ? { request: { removeMembers: names } }
+          : {
+              remove: names,
+              revert: removeNodes(deps, cluster, names),
+              editsSite: true,
+            },
+      ),
   );
   const replace = define('replace <node>', help.replace.command).option('--with <host>', help.replace.with);
   addRunOptions(replace, ['force', 'drain-timeout']).action(

@@ -9,7 +9,8 @@ import {
   operationTitle,
 } from '../../../shared/operations/index.ts';
 import type { ConfirmationText, OperationOption } from '../../../shared/operations/operation.ts';
-import { LAST_AGENT_RULE, QUORUM_RULE } from '../../../shared/rules/converge/check-changes.ts';
+import { LAST_AGENT_RULE } from '../../../shared/rules/converge/check-capacity.ts';
+import { QUORUM_RULE } from '../../../shared/rules/converge/check-changes.ts';
 import { isBlocked } from '../../../shared/rules/preflight/preflight.ts';
 import { visible } from '../../../shared/rules/text/plain-text.ts';
 import { changeLines, changeText } from '../../../shared/words/changes.ts';
@@ -250,7 +251,7 @@ export async function showDryRun(
   }
   command.print('');
   printChanges(command, result.plan);
-  command.print(summaryLine(summary));
+  command.print(summaryLine(summary, findings));
   if (result.plan.limit !== undefined) command.print(limitText(result.plan.limit));
   if (hostKeys.all().length > known) {
     command.print(dryRunText.hostKeysNotSaved);

@@ -34,6 +34,7 @@ interface RollbackOptions {
   readonly to?: string;
   readonly dryRun: boolean;
   readonly yes?: string;
+  readonly force: boolean;
 }
 
 export function addRollbackCommand(program: Command, run: CommandRunner): void {
@@ -43,15 +44,18 @@ export function addRollbackCommand(program: Command, run: CommandRunner): void {
     .addOption(new Option('--only-failed', help.rollback.onlyFailed).default(false).conflicts('to'))
     .option('--to <phase>', help.rollback.to)
     .option('--dry-run', help.rollback.dryRun, false)
+    .option('--force', help.rollback.force, false)
     .option('--yes <name>', help.options.yes);
   rollbackCommand
     .addOption(withoutOption())
-    .action((target: string | undefined, { onlyFailed, to, dryRun, yes, without }: RollbackOptions) => {
-      const all: RollbackLimit = onlyFailed ? { kind: 'only-failed' } : { kind: 'all' };
-      const limit: RollbackLimit = to === undefined ? all : { kind: 'to', phaseId: to };
-      const args = { target: target ?? null, limit, dryRun, yes: yes ?? null, without };
-      return run((command) => rollback(command, args));
-    });
+    .action(
+      (target: string | undefined, { onlyFailed, to, dryRun, yes, without, force }: RollbackOptions) => {
+        const all: RollbackLimit = onlyFailed ? { kind: 'only-failed' } : { kind: 'all' };
+        const limit: RollbackLimit = to === undefined ? all : { kind: 'to', phaseId: to };
+        const args = { target: target ?? null, limit, dryRun, yes: yes ?? null, without, force };
+        return run((command) => rollback(command, args));
+      },
+    );
 }
 
 interface RollbackArguments {
@@ -59,6 +63,7 @@ interface RollbackArguments {
   readonly target: string | null;
   readonly limit: RollbackLimit;
   readonly dryRun: boolean;
+  readonly force: boolean;
   /** The value of `--yes`. */
   readonly yes: string | null;
   /** Names of unreachable hosts to skip. */
@@ -86,7 +91,7 @@ async function rollback(command: CommandContext, args: RollbackArguments): Promi
     );
     return exitCodes.ok;
   }
-  command.print(...withoutLines(args.without));
+  command.print(...withoutLines(args.without), ...(offer.drains && offer.force ? [rollbackText.forced] : []));
   if (offer.touchesHosts && !(await confirmRollback(command, offer, args.yes))) return exitCodes.cancelled;
   return startAndFollow(command, offer, args.without);
 }

@@ -1,5 +1,7 @@
 import type { DryRunLine, DryRunSummary } from '../../../shared/model/dry-run.ts';
 import { nothingToDo } from '../../../shared/model/dry-run.ts';
+import type { Finding } from '../../../shared/model/finding.ts';
+import { mayDiffer } from '../../../shared/rules/converge/check-changes.ts';
 import { oneLine, visible } from '../../../shared/rules/text/plain-text.ts';
 import { dryRunText } from '../../../shared/words/cli.ts';
 
@@ -29,6 +31,12 @@ function diffLines(diff: string): string[] {
     .map((line) => `          ${line}`);
 }
 
-export function summaryLine(summary: DryRunSummary): string {
-  return nothingToDo(summary) ? dryRunText.nothingToDo(summary.unchanged) : dryRunText.summary(summary);
+export function summaryLine(
+  summary: DryRunSummary,
+  findings: readonly Pick<Finding, 'rule' | 'severity'>[],
+): string {
+  if (!nothingToDo(summary)) return dryRunText.summary(summary);
+  return mayDiffer(findings) || findings.some(({ severity }) => severity === 'block')
+    ? dryRunText.mayDiffer
+    : dryRunText.nothingToDo(summary.unchanged);
 }

@@ -15,7 +15,10 @@ export const crashPoints = [
   'undo-finished',
   'run-finished',
 ] as const;
-export type CrashPoint = (typeof crashPoints)[number];
+
+/** Places inside a step. `member-removed`: a server has left etcd, but its service is still enabled and would rejoin. */
+export const stepCrashPoints = ['member-removed'] as const;
+export type CrashPoint = (typeof crashPoints | typeof stepCrashPoints)[number];
 
 /** Does nothing outside tests. */
 export type CrashHook = (

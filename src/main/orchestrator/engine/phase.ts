@@ -28,6 +28,7 @@ import type {
 } from '../../ports/playbook-runner.ts';
 import type { SecretVault } from '../../ports/secrets.ts';
 import type { Stores } from '../../ports/stores.ts';
+import type { CrashHook } from './crash-points.ts';
 import type { NodeStatuses } from './node-statuses.ts';
 
 /** The desired state, frozen when the plan is made. */
@@ -55,6 +56,8 @@ export interface Desired {
   readonly restart?: boolean | undefined;
   /** The user's reason for restarting servers although etcd loses quorum meanwhile. */
   readonly quorumOverride?: string | undefined;
+  /** Names of etcd members without a node that the user wants removed. */
+  readonly removeMembers?: readonly string[] | undefined;
   /** Names of the hosts that were removed while they were down, and have not been wiped. */
   readonly unwiped?: readonly string[];
 }
@@ -175,6 +178,7 @@ export interface WriteTools extends ReadTools {
   readonly reportWait: (stepId: StepId, wait: Wait) => void;
   /** Saves it encrypted, with the run's other files. */
   readonly saveSnapshot: (snapshot: Snapshot) => Promise<void>;
+  readonly crash: CrashHook;
   readonly writeReport: () => Promise<void>;
   readonly lock: Pick<ClusterLock, 'verify' | 'acquire'>;
 }
@@ -275,6 +279,8 @@ export interface Operation extends OperationInfo {
   readonly phases: readonly Phase[];
   /** Reads the actual state before the plan is made. Null if there is nothing to compare with. Changes nothing. */
   observe?(ctx: CallContext, tools: ReadTools): Promise<Observation | null>;
+  /** Called with the lock, before the steps of these nodes are rolled back. */
+  beforeRollback?(ctx: CallContext, nodes: ReadonlySet<NodeId>, tools: WriteTools): Promise<void>;
   /** Called when a run has failed or was cancelled. It may not have the lock, and `ctx` may be aborted. Never throws. */
   afterFailure?(ctx: CallContext, tools: WriteTools, error: MusterError): Promise<void>;
 }

@@ -33,6 +33,7 @@ import { conditionOf, findNode, isCordonedByMuster, isServer } from '../waits/no
 import { registryPasswords } from './distribution-node.ts';
 import { hasOtherAuthority } from './fetch-kubeconfig.ts';
 import { connectApi } from './leave-cluster.ts';
+import { resolveApiAddress } from './resolve-api-address.ts';
 import { currentNodes, targetOf } from './steps.ts';
 
 const PARALLEL_HOSTS = 50;
@@ -74,12 +75,18 @@ export async function readActualState(
     };
     return [node.id, state] as const;
   });
+  // A leaving server is asked last, because it may resolve its own name to a loopback address.
+  const readable = hosts.flatMap(({ node, host }) => (host.status === 'read' ? [node] : []));
+  const resolver = leaving.some(({ role }) => role === 'server')
+    ? (readable.find(({ reassignment }) => reassignment === null) ?? readable[0])
+    : undefined;
   return {
     readAt: ctx.clock.now(),
     nodes: new Map(states),
     apiProblem: live.isReachable ? null : live.reason,
     registered: registered.map(({ name }) => name),
     members,
+    ...(resolver !== undefined && { apiAddresses: await resolveApiAddress(ctx, resolver, tools) }),
   };
 }
 
@@ -95,6 +102,7 @@ export async function compareWithActual(
     limit,
     restart,
     quorumOverride,
+    removeMembers,
     drain,
     unwiped = [],
     mayCreateCluster,
@@ -106,6 +114,7 @@ export async function compareWithActual(
     limit,
     restart,
     quorumOverride,
+    removeMembers,
     unwiped,
     force: drain?.force === true,
   };

@@ -7,6 +7,7 @@ import {
   existingClusters,
   type InspectedHost,
 } from '../../../shared/rules/cluster/existing-cluster.ts';
+import { hasApiAddress } from '../../../shared/rules/converge/check-address-owner.ts';
 import { mayExist } from '../../../shared/rules/preflight/membership.ts';
 import { type CallContext, withDeadline } from '../../platform/call-context.ts';
 import { mapLimited } from '../../platform/concurrency.ts';
@@ -20,6 +21,7 @@ import { conditionOf, findNode } from '../waits/node-conditions.ts';
 import { otherEmptyServers, type PlaybookOptions } from './distribution-node.ts';
 import { removedFromCluster, removeNode } from './leave-cluster.ts';
 import { TOKEN_PLACEHOLDER } from './preview-playbook.ts';
+import { resolveApiAddress } from './resolve-api-address.ts';
 import { binaryOf, initialServerOf, nodeOf, targetOf } from './steps.ts';
 
 const PARALLEL_HOSTS = 20;
@@ -41,7 +43,7 @@ export async function serverAccess(
   tools: ReadTools,
 ): Promise<JoinAccess> {
   const { server, agent } = await readTokens(ctx, tools);
-  const joinAddress = await joinAddressFor(ctx, joining, tools);
+  const joinAddress = await serverJoinAddress(ctx, joining, tools);
   return { token: server, joinAddress, ...(agent !== null && { agentToken: passwordOf(agent) }) };
 }
 
@@ -79,6 +81,27 @@ async function joinAddressFor(ctx: CallContext, joining: readonly Step[], tools:
   return (
     tools.desired.cluster.apiAddress ?? joinServer(await tools.liveCluster(ctx), joining, tools).internalIp
   );
+}
+
+/** The API address does not answer while the server that has it is being installed. */
+async function serverJoinAddress(
+  ctx: CallContext,
+  joining: readonly Step[],
+  tools: ReadTools,
+): Promise<string> {
+  const { cluster, changes = [] } = tools.desired;
+  const { apiAddress } = cluster;
+  const other = joinServer(await tools.liveCluster(ctx), joining, tools);
+  if (apiAddress === null) return other.internalIp;
+  const resolved = await resolveApiAddress(ctx, other, tools);
+  const installing = [
+    ...joining.map((step) => nodeOf(step).id),
+    ...changes.flatMap(({ action, role, nodeId }) =>
+      action === 'join' && role === 'server' ? [nodeId] : [],
+    ),
+  ];
+  const isDown = installing.some((id) => hasApiAddress(tools.nodeById(id), apiAddress, resolved));
+  return isDown ? other.internalIp : apiAddress;
 }
 
 /** A server to join through that is not itself joining. One that is about to leave is the last choice. */

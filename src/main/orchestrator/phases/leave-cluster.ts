@@ -55,7 +55,7 @@ export async function readNode(
   return findNode(requireReachable(await currentCluster(ctx, tools)).nodes, node);
 }
 
-function requireReachable(live: LiveCluster): ReachableCluster {
+export function requireReachable(live: LiveCluster): ReachableCluster {
   if (live.isReachable) return live;
   throw new MusterError('cluster-api', `The Kubernetes API is unreachable: ${live.reason}`, {
     fix: 'Check the network, and that a majority of the servers is running.',
@@ -95,6 +95,7 @@ export async function leaveAndStop(ctx: CallContext, node: Node, tools: WriteToo
     if (node.role === 'server')
       await waitUntil(interruptible(ctx), (pollCtx) => serverMayLeave(pollCtx, node, tools));
     await deleteNodeAndMember(ctx, node, tools);
+    if (node.role === 'server') tools.crash('member-removed', {});
   }
   const unit = traitsOf(tools.desired.cluster.distribution).units[node.role ?? 'agent'];
   const writer = await tools.hosts.writer(ctx, targetOf(tools.desired, node));

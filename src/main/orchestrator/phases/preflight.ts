@@ -108,7 +108,10 @@ async function checkInstalledNodes(
   const actual = desired.actual ?? (await readActualState(ctx, tools, factsOf));
   const { changes, findings } = await compareWithActual(ctx, actual, tools);
   // An install that has no cluster to compare with writes the configuration of every node that has not joined yet.
-  const installs = changes.filter(({ nodeId }) => !isInstalled(tools.nodeById(nodeId), desired.cluster));
+  const installs = changes.filter(
+    ({ action, nodeId }) =>
+      action !== 'remove-member' && !isInstalled(tools.nodeById(nodeId), desired.cluster),
+  );
   return [...findings, ...checkUnplanned(changes, isRun ? (desired.changes ?? installs) : null)];
 }
 

@@ -41,6 +41,11 @@ export function nodeNameOf({ name }: EtcdMember): string {
   return name.replace(/-[0-9a-f]{8}$/, '');
 }
 
+/** A member that never started is named by its address. */
+export function memberNameOf(member: EtcdMember): string {
+  return nodeNameOf(member) || (addressOf(member.peerUrls[0] ?? '') ?? member.id);
+}
+
 /**
  * Matches by name, which is the node's name plus eight hex digits (K3s docs: embedded etcd), or by peer address, because a member
  * that never started has no name.
@@ -106,7 +111,7 @@ export async function readMembers(ctx: CallContext, tools: EtcdTools): Promise<r
       const address = addressOf(member.peerUrls[0] ?? '');
       const hasMoved = server !== undefined && address !== null && !hasAddress(member, server.internalIp);
       return {
-        name: server?.hostname ?? (nodeNameOf(member) || (address ?? member.id)),
+        name: server?.hostname ?? memberNameOf(member),
         ...(hasMoved && { formerAddress: address }),
         isLearner: member.isLearner,
         isHealthy: own?.members.some(({ id }) => id === member.id) === true,

@@ -75,6 +75,7 @@ export function parseFacts(stdout: string, info: ProbeInfo): HostFacts {
     missingCommands: sections.lines('missing'),
     installed: parseInstalled(sections),
     clusterData: parseClusterData(sections),
+    ...(sections.text('calico') !== '' && { calicoNodeName: sections.text('calico') }),
     ...parseDataDirectory(sections),
     ...(sections.text('flannel') !== '' && { flannelInterface: sections.text('flannel') }),
     ...(info.paths !== undefined && parseScope(sections, info.paths)),

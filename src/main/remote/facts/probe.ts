@@ -226,6 +226,7 @@ for x in ${traceUnits}; do
 done
 [ $# = 0 ] || systemctl show --property Id,LoadState,ActiveState,UnitFileState "$@"
 s paths; for x in ${tracePaths}; do [ -e "$x" ] && echo "$x"; done
+s calico; [ -f /var/lib/calico/nodename ] && head -c 253 /var/lib/calico/nodename
 s versions
 for x in ${programPaths.join(' ')}; do
   [ -x "$x" ] && printf '%s\\t%s\\n' "$x" "$(timeout 5 "$x" --version | head -n 1)"

@@ -11,8 +11,14 @@ import { runDirectory } from './run-directory.ts';
 
 const FORMAT_VERSION = 1;
 
-export function snapshotPath(deps: Pick<AppDeps, 'runsDirectory'>, runId: RunId): string {
-  return join(runDirectory(deps, runId), 'etcd-snapshot.sealed');
+/** @param rollbackAt when a rollback of the run started (ISO 8601). Its snapshot must not replace an earlier one. */
+export function snapshotPath(
+  deps: Pick<AppDeps, 'runsDirectory'>,
+  runId: RunId,
+  rollbackAt?: string,
+): string {
+  const suffix = rollbackAt === undefined ? '' : `-rollback-${rollbackAt.replace(/[^\dTZ]/g, '')}`;
+  return join(runDirectory(deps, runId), `etcd-snapshot${suffix}.sealed`);
 }
 
 /**
@@ -24,13 +30,14 @@ export async function saveSnapshotFile(
   deps: Pick<AppDeps, 'runsDirectory' | 'vault'>,
   run: Pick<Run, 'id' | 'clusterId'>,
   { read, ...header }: Snapshot,
+  rollbackAt?: string,
 ): Promise<void> {
   const name = { kind: 'cluster-snapshot-key', id: run.clusterId } as const;
   const key = deps.vault.open(name) ?? randomBytes(32).toString('hex');
   if (!deps.vault.has(name)) deps.vault.seal(name, key);
   const nonce = randomBytes(12);
   const cipher = createCipheriv('aes-256-gcm', Buffer.from(key, 'hex'), nonce);
-  const path = snapshotPath(deps, run.id);
+  const path = snapshotPath(deps, run.id, rollbackAt);
   const part = `${path}.part`;
   try {
     await mkdir(dirname(path), { recursive: true, mode: 0o700 });

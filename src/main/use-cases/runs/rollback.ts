@@ -14,7 +14,14 @@ import { checkSingleCluster } from '../../../shared/rules/preflight/membership.t
 import { type PrecheckResult, precheck, waitUntilMet } from '../../orchestrator/engine/checks.ts';
 import { executeRollback, type Rollback, statusBeforeRollback } from '../../orchestrator/engine/execute.ts';
 import { isSelected } from '../../orchestrator/engine/limit.ts';
-import type { ChangingPhase, Desired, Phase, ReadTools, UndoStep } from '../../orchestrator/engine/phase.ts';
+import type {
+  ChangingPhase,
+  Desired,
+  Phase,
+  ReadTools,
+  UndoStep,
+  WriteTools,
+} from '../../orchestrator/engine/phase.ts';
 import { isSkipped } from '../../orchestrator/engine/run-state.ts';
 import { operations } from '../../orchestrator/operations/index.ts';
 import { refreshKubeconfig } from '../../orchestrator/phases/fetch-kubeconfig.ts';
@@ -42,11 +49,16 @@ export interface RollbackRequest {
   /** A run id or a cluster name; null for the only cluster. */
   readonly target: string | null;
   readonly limit: RollbackLimit;
+  /** Whether drains may delete data. Never taken from the run: its force was meant for other nodes. */
+  readonly force?: boolean;
 }
 
 /** A planned rollback, for the user to confirm. */
 export interface RollbackOffer extends ChosenRollback {
   readonly touchesHosts: boolean;
+  /** Whether it may drain nodes that joined a running cluster. */
+  readonly drains: boolean;
+  readonly force: boolean;
   /** Whether there is anything to do: steps to roll back, or a result that was not saved. */
   readonly isOpen: boolean;
 }
@@ -65,7 +77,12 @@ export function readRollback(
     const phase = phaseNamed(chosen.run, phaseId);
     return phase?.kind === 'change' && phase.changes === 'hosts';
   });
-  return { ...chosen, touchesHosts, isOpen: undo.length > 0 || chosen.run.status === 'needs-attention' };
+  const touched = touchedNodes(chosen.plan);
+  const drains = (chosen.run.plan.changes ?? []).some(
+    ({ action, nodeId }) => action === 'join' && touched.has(nodeId),
+  );
+  const isOpen = undo.length > 0 || chosen.run.status === 'needs-attention';
+  return { ...chosen, touchesHosts, drains, force: request.force === true, isOpen };
 }
 
 export interface StartedRollback extends StartedRun {
@@ -112,7 +129,7 @@ export async function startRollback(
   const selected = reached
     .filter((node) => isSelected(run.plan, node))
     .map((node) => targetOf(desired, node));
-  const work: Rollback = {
+  const workWith = (tools: WriteTools): Rollback => ({
     run,
     plan,
     operation: operations[run.operation],
@@ -127,11 +144,12 @@ export async function startRollback(
         await collectEvidence(working, deps, request);
         working.log.info(`Evidence saved in ${evidence}`);
       }
+      await operations[run.operation].beforeRollback?.(working, touchedNodes(plan), tools);
       markReady();
     },
-  };
+  });
   const finished = withRunTools(ctx, deps, { run, reading, rollsBack: true }, async (working, execution) => {
-    const result = await executeRollback(working, work, execution);
+    const result = await executeRollback(working, workWith(execution.tools), execution);
     removeDoneCleanups(deps, run.id);
     if (result.status === 'rolled-back' && run.plan.changes?.some(({ role }) => role === 'server')) {
       keepInitialServer(deps, run);
@@ -262,7 +280,7 @@ async function checkStep(
 async function readForRollback(
   ctx: CallContext,
   deps: AppDeps,
-  { run, plan: rollback }: RollbackOffer,
+  { run, plan: rollback, force }: RollbackOffer,
 ): Promise<DesiredReading> {
   const { plan, clusterId } = run;
   const withAction = (action: ChangeAction) =>
@@ -282,7 +300,8 @@ async function readForRollback(
     const message = `Nothing was rolled back, because a removed node needs the bundle to rejoin: ${blocker.fact}.`;
     throw new MusterError('bundle-incomplete', message, { fix: blocker.fix });
   }
-  return { ...reading, desired: withChanges({ ...reading.desired, drain: plan.drain }, plan.changes) };
+  const drain = { ...plan.drain, force };
+  return { ...reading, desired: withChanges({ ...reading.desired, drain }, plan.changes) };
 }
 
 /** Rolling back the join of a new initial server leaves the cluster without one. */

@@ -133,7 +133,9 @@ export function toolsFor(
     installedSettings: deps.installedSettings,
     earlierSettings: earlierSettings(deps, reading.desired),
     hasSnapshot: () => existsSync(snapshotPath(deps, run.id)),
-    saveSnapshot: (snapshot) => saveSnapshotFile(deps, run, snapshot),
+    saveSnapshot: (snapshot) =>
+      saveSnapshotFile(deps, run, snapshot, rollsBack ? isoNow(deps.clock) : undefined),
+    crash: deps.crash,
     reportWait: (stepId, wait) => journal.setStep(run.id, stepId, { status: 'waiting', ...wait }),
     nodeStatuses: createNodeStatuses({
       nodes: stores.nodes,

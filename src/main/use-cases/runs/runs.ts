@@ -10,6 +10,7 @@ import {
   installsNodes,
   type NodeChange,
   quorumOverrideOf,
+  removedMembers,
   removedNames,
 } from '../../../shared/model/change.ts';
 import { MusterError } from '../../../shared/model/error.ts';
@@ -57,6 +58,8 @@ export interface StartRequest {
   readonly newCluster?: string;
   /** Names of the nodes that may be removed. A plan that removes any other is refused. */
   readonly remove?: readonly string[];
+  /** Names of etcd members without a node to remove. */
+  readonly removeMembers?: readonly string[] | undefined;
   readonly drain?: DrainOptions | undefined;
   /** Restart the nodes although no setting requires it. */
   readonly restart?: boolean | undefined;
@@ -64,12 +67,12 @@ export interface StartRequest {
   readonly quorumOverride?: string | undefined;
   /** The plan that the user confirmed. If absent, the current plan is started without a comparison. */
   readonly shown?: PlanOutline;
-  /** The cluster's name, typed to confirm the removals in `shown`. */
+  /** The cluster's name, typed to confirm the removals or the quorum override in `shown`. */
   readonly typedName?: string;
 }
 
 export function startRequest({ clusterId, operation, options }: PlanRequest): StartRequest {
-  const { pauseBefore, pauseBetween, skip, limit, drain, restart } = options;
+  const { pauseBefore, pauseBetween, skip, limit, drain, restart, quorumOverride } = options;
   const reasons = new Map(skip.map(({ phaseId, reason }) => [phaseId, reason]));
   return {
     clusterId,
@@ -77,6 +80,7 @@ export function startRequest({ clusterId, operation, options }: PlanRequest): St
     limit,
     drain,
     restart,
+    quorumOverride,
     options: { pauseBefore, pauseBetween, skip: reasons },
   };
 }
@@ -129,6 +133,7 @@ export function withChanges(desired: Desired, changes: readonly NodeChange[] | u
     ...desired,
     changes,
     quorumOverride: quorumOverrideOf(changes),
+    removeMembers: removedMembers(changes),
     ...(dead.length > 0 && { skippedHosts }),
   };
 }
@@ -151,17 +156,19 @@ export async function planRun(
   });
   const { newCluster } = request;
   if (newCluster !== undefined) checkTypedName(desired.cluster.name, newCluster);
-  const { drain, restart, quorumOverride } = request;
+  const { drain, restart, quorumOverride, removeMembers } = request;
   const requested = {
     ...desired,
     limit,
     drain,
     restart,
     quorumOverride,
+    removeMembers,
     mayCreateCluster: newCluster !== undefined,
   };
   const found = await operation.observe?.(ctx, previewTools(deps, { ...read, desired: requested }).tools);
   const { changes, actual, findings = [] } = found ?? {};
+  requireMembers(requested, changes);
   const planned = { ...withChanges(requested, changes), actual };
   const withoutBundle = !operation.needsBundle || !installsNodes(changes);
   const reading = withoutBundle ? { ...read, desired: planned } : await withBundle(ctx, deps, planned);
@@ -179,6 +186,21 @@ export async function planRun(
     options: request.options ?? defaultRunOptions,
   });
   return { ...reading, plan, operation, returning };
+}
+
+/** @throws MusterError `not-found` for a requested etcd member that the plan does not remove. */
+function requireMembers(
+  { cluster, removeMembers }: Desired,
+  changes: readonly NodeChange[] | undefined,
+): void {
+  const unknown = removeMembers?.find((name) => !removedMembers(changes).includes(name));
+  if (unknown === undefined) return;
+  throw new MusterError('not-found', `Found no etcd member "${unknown}" without a node in ${cluster.name}.`, {
+    fix: [
+      'Check that a majority of the servers is running.',
+      commandStep('To list such members', 'up', 'site.yaml', '--dry-run'),
+    ],
+  });
 }
 
 /** @throws MusterError `bad-input` for a timeout of a phase that no operation has. */
@@ -238,7 +260,8 @@ export async function startRun(ctx: CallContext, deps: AppDeps, request: StartRe
   if (request.shown === undefined) return startPlannedRun(ctx, deps, reading, request.remove);
   requireShownPlan({ ...reading.plan, revision: revisionOf(deps, request.clusterId) }, request.shown);
   const removed = removedNames(reading.plan.changes);
-  if (removed.length > 0) checkTypedName(reading.plan.clusterName, request.typedName ?? '');
+  if (removed.length > 0 || quorumOverrideOf(reading.plan.changes) !== undefined)
+    checkTypedName(reading.plan.clusterName, request.typedName ?? '');
   return startPlannedRun(ctx, deps, reading, removed);
 }
 

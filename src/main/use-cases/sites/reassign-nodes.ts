@@ -115,7 +115,10 @@ function memberNamed({ stores }: EditDeps, cluster: Cluster, name: string): Node
   const node = nodes.find(({ hostname }) => hostname === name);
   if (node !== undefined) return node;
   throw new MusterError('not-found', `Cluster ${cluster.name} has no node "${name}".`, {
-    fix: `Use one of: ${nodes.map(({ hostname }) => hostname).join(', ')}.`,
+    fix: [
+      `Use one of: ${nodes.map(({ hostname }) => hostname).join(', ')}.`,
+      commandStep('To remove an etcd member that has no node', 'remove', name, '--etcd-member'),
+    ],
   });
 }
 

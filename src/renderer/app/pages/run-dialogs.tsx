@@ -136,11 +136,11 @@ export function RollbackFlow({ runId, run, without, connection, onClose, onFaile
     onClose,
     onFailed,
   });
-  const startRollback = (typedName: string) => {
+  const startRollback = (typedName: string, force: boolean) => {
     if (preview === null) return;
     const steps = stepsToUndo(preview.plan).map(({ stepId }) => stepId);
     start((client) =>
-      client.call('runs.rollback', { runId, limit, steps, without: [...without], typedName }),
+      client.call('runs.rollback', { runId, limit, steps, without: [...without], typedName, force }),
     );
   };
   return (

@@ -1,6 +1,8 @@
+import { useState } from 'react';
 import type { RunOptionsInput } from '../../../shared/contract/runs.ts';
 import { type DrainOptions, defaultDrain } from '../../../shared/model/change.ts';
 import type { Plan } from '../../../shared/model/plan.ts';
+import { QUORUM_RULE } from '../../../shared/rules/converge/check-changes.ts';
 import { text } from '../../../shared/words/text.ts';
 import { formatDuration } from '../../../shared/words/units.ts';
 import { Choice } from '../../ui/forms/field.tsx';
@@ -35,6 +37,9 @@ export function ChangeOptions({ plan, options, onOptions }: ChangeOptionsProps) 
       {restart ? (
         <p className="small muted plan-hint">{words.restartHint(options.limit !== undefined)}</p>
       ) : null}
+      {mayOverrideQuorum(plan) || options.quorumOverride !== undefined ? (
+        <QuorumOverride options={options} onOptions={onOptions} />
+      ) : null}
       {drains ? (
         <>
           <label className="checkbox">
@@ -58,5 +63,42 @@ export function ChangeOptions({ plan, options, onOptions }: ChangeOptionsProps) 
         </>
       ) : null}
     </>
+  );
+}
+
+/** Only a restart can be overridden: after a removal, quorum would not return. */
+function mayOverrideQuorum(plan: Plan | null): boolean {
+  const restarts = (name: string) =>
+    plan?.changes?.some(({ action, hostname }) => action === 'restart' && hostname === name);
+  return (plan?.findings ?? []).some(
+    ({ rule, severity, subject }) => rule === QUORUM_RULE && severity === 'block' && restarts(subject.name),
+  );
+}
+
+/** The reason applies on Enter or when the field is left, because each new value compares the hosts again. */
+function QuorumOverride({ options, onOptions }: Omit<ChangeOptionsProps, 'plan'>) {
+  const [typed, setTyped] = useState(options.quorumOverride ?? '');
+  const apply = () => {
+    const quorumOverride = typed.trim() || undefined;
+    if (quorumOverride !== options.quorumOverride) onOptions({ ...options, quorumOverride });
+  };
+  return (
+    <label className="field">
+      <span className="small">{text.plan.quorum.reason}</span>
+      <input
+        value={typed}
+        maxLength={500}
+        autoComplete="off"
+        onChange={(event) => setTyped(event.target.value)}
+        onBlur={apply}
+        onKeyDown={(event) => {
+          if (event.key !== 'Enter') return;
+          // Enter would otherwise start the run.
+          event.preventDefault();
+          apply();
+        }}
+      />
+      <span className="small muted">{text.plan.quorum.hint}</span>
+    </label>
   );
 }

@@ -1,5 +1,5 @@
 import type { RunDurations, RunOptionsInput } from '../../../shared/contract/runs.ts';
-import { removedNames } from '../../../shared/model/change.ts';
+import { quorumOverrideOf, removedNames } from '../../../shared/model/change.ts';
 import type { WireError } from '../../../shared/model/error.ts';
 import type { Plan } from '../../../shared/model/plan.ts';
 import { operationInfo } from '../../../shared/operations/index.ts';
@@ -155,15 +155,19 @@ export interface PlanStartProps {
   readonly onLeave: () => void;
 }
 
-/** Why the cluster's name must be typed; null if the plan deletes no data. */
+/** Why the cluster's name must be typed; null if the plan deletes no data and keeps quorum. */
 function warningOf({ operation, clusterName, changes }: Plan): string | null {
   const { confirmation } = operationInfo(operation);
   if (confirmation !== null) return confirmation.warning(clusterName);
   const removed = removedNames(changes);
-  return removed.length === 0 ? null : text.plan.removes(removed, clusterName);
+  const warnings = [
+    ...(removed.length === 0 ? [] : [text.plan.removes(removed, clusterName)]),
+    ...(quorumOverrideOf(changes) === undefined ? [] : [text.plan.quorum.warning]),
+  ];
+  return warnings.length === 0 ? null : warnings.join(' ');
 }
 
-/** Asks for the cluster's name only if the plan deletes data. */
+/** Asks for the cluster's name only if the plan deletes data or overrides the quorum check. */
 export function PlanStart(props: PlanStartProps) {
   const { plan, options, onOptions, starting, onStart, onLeave } = props;
   const [typed, onTyped] = useKeyedState(props.planKey, '');

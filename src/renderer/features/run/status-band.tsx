@@ -2,6 +2,7 @@ import type { ReactNode } from 'react';
 import type { RunDurations } from '../../../shared/contract/runs.ts';
 import type { NodeId } from '../../../shared/model/ids.ts';
 import { isPartlyRolledBack, type RunStep } from '../../../shared/model/run.ts';
+import { mayDiffer } from '../../../shared/rules/converge/check-changes.ts';
 import { visible } from '../../../shared/rules/text/plain-text.ts';
 import { describeFix } from '../../../shared/words/fixes.ts';
 import { capitalize } from '../../../shared/words/grammar.ts';
@@ -162,6 +163,8 @@ function SuccessBand({ run, appNow }: { run: RunView; appNow: number }) {
   const duration = formatDuration(runDurationMs(run, appNow));
   if (status === 'done')
     return <Band tone="green" mark="done" sentence={text.run.doneIn(duration)} foot={limit} />;
+  if (mayDiffer(run.snapshot.findings))
+    return <Band tone="ochre" mark="warns" sentence={text.plan.changes.mayDiffer} foot={limit} />;
   const sentence = limit === undefined ? text.run.unchangedIn(duration) : NO_CHANGES_IN_LIMIT;
   return <Band tone="green" mark="unchanged" sentence={sentence} foot={limit} />;
 }

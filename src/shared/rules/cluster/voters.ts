@@ -46,7 +46,7 @@ export function plannedVoters(
 }
 
 function rowsOfChange(change: NodeChange): readonly VotersRow[] {
-  const leaves = isRemoval(change);
+  const leaves = isRemoval(change) || change.action === 'remove-member';
   if (change.etcd === null || !(leaves || change.action === 'join')) return [];
   return [{ host: change.hostname, leaves, ...toleranceWith(change.etcd) }];
 }

@@ -70,6 +70,8 @@ export interface ActualState {
   readonly apiProblem: string | null;
   /** Names of all Node objects. */
   readonly registered: readonly string[];
+  /** The addresses behind `apiAddress`. Read only if a server should leave. */
+  readonly apiAddresses?: readonly string[];
   /** Null if etcd is unreachable. */
   readonly members: readonly Member[] | null;
 }

@@ -1,9 +1,9 @@
 import { isRemoval, type NodeChange } from '../../model/change.ts';
 import type { Finding } from '../../model/finding.ts';
 import { commandStep, withCliHint } from '../../model/fix.ts';
-import { desiredRoleOf, type Node, stayingNodes } from '../../model/node.ts';
+import { desiredRoleOf, type Node } from '../../model/node.ts';
 import { clusterDataOf } from '../cluster/existing-cluster.ts';
-import { isBootstrapped, isOccupied } from '../cluster/lifecycle.ts';
+import { isBootstrapped } from '../cluster/lifecycle.ts';
 import {
   checkInstalledVersion,
   checkSettings,
@@ -14,8 +14,10 @@ import {
 } from '../preflight/installed.ts';
 import { block, findingOf, nodeSubject, type Violation, warn } from '../preflight/rule.ts';
 import type { HostState, NodeState } from './actual-state.ts';
+import { checkAddressOwner } from './check-address-owner.ts';
+import { checkCapacity } from './check-capacity.ts';
 import { checkCertificates, UNKNOWN_TLS_NAMES_RULE } from './check-certificates.ts';
-import type { ConvergeInput, Difference } from './plan-changes.ts';
+import { type ConvergeInput, type Difference, extraMembers } from './plan-changes.ts';
 
 export interface ChangeCheckInput extends ConvergeInput {
   /** Whether drains may delete data. */
@@ -25,8 +27,6 @@ export interface ChangeCheckInput extends ConvergeInput {
 }
 
 export const QUORUM_RULE = 'F220';
-/** The user confirms this warning by typing the cluster's name. */
-export const LAST_AGENT_RULE = 'F225';
 
 const rules = {
   quorum: {
@@ -42,8 +42,6 @@ const rules = {
     number: 'F223',
     why: 'A drain waits until the budget allows the eviction, or until the drain timeout.',
   },
-  capacity: { number: 'F224', why: 'Evicted pods need another node to run on.' },
-  lastAgent: { number: LAST_AGENT_RULE, why: 'Workloads will share the servers with etcd and the API.' },
   address: { number: 'F226', why: 'Nodes contact the join address when they start.' },
   extra: { number: 'F227', why: 'Muster never removes a node that you did not name.' },
   shared: { number: 'F230', why: 'Some settings must be the same on all servers.' },
@@ -110,7 +108,7 @@ function checkQuorum({ nodes, actual }: ConvergeInput, unsafe: Difference['unsaf
       ),
     ];
   }
-  const fact = `${hostname} cannot ${action === 'join' ? 'join' : isRemoval(change) ? 'be removed' : 'be restarted'}: ${problem}`;
+  const fact = `${hostname} cannot ${action === 'join' ? 'join' : action === 'restart' ? 'be restarted' : 'be removed'}: ${problem}`;
   const fix =
     change.etcd?.voters === 0
       ? 'Add another server first.'
@@ -186,7 +184,7 @@ function hasMemberData({ role }: Node, { facts }: HostState, { cluster }: Conver
   );
 }
 
-function checkRemoval(removal: NodeChange, { api, drain }: NodeState, input: ChangeCheckInput): Finding[] {
+function checkRemoval(removal: NodeChange, state: NodeState, input: ChangeCheckInput): Finding[] {
   const { hostname } = removal;
   const { apiProblem, members } = input.actual;
   if (apiProblem !== null || members === null) {
@@ -194,23 +192,8 @@ function checkRemoval(removal: NodeChange, { api, drain }: NodeState, input: Cha
     const down = commandStep('To remove the whole cluster instead', 'down', input.cluster.name);
     return [about(removal, rules.removal, block(fact, 'Start a majority of the servers.', down))];
   }
-  if (removal.action === 'remove-dead') {
-    const violation =
-      api !== null && api.ready !== 'Unknown'
-        ? block(
-            `${hostname} is unreachable from this laptop, but still reports to the cluster`,
-            `Check the network between this laptop and ${hostname}. If the host was switched off a moment ago, try again in a minute.`,
-          )
-        : warn(
-            `${hostname} is down, so it is not uninstalled and may rejoin when it starts`,
-            commandStep(
-              'Wipe its disk before you start it. If it starts with its old data',
-              'remove',
-              hostname,
-            ),
-          );
-    return [about(removal, rules.removal, violation)];
-  }
+  if (removal.action === 'remove-dead') return checkDeadRemoval(removal, state);
+  const { drain } = state;
   const force = withCliHint('To remove the node anyway, force the drain', 'add `--force`');
   const losses = (drain?.losses ?? []).map((loss) =>
     about(
@@ -228,6 +211,28 @@ function checkRemoval(removal: NodeChange, { api, drain }: NodeState, input: Cha
   return [...losses, ...budgets];
 }
 
+function checkDeadRemoval(removal: NodeChange, { api, drain }: NodeState): Finding[] {
+  const { hostname } = removal;
+  const violation =
+    api !== null && api.ready !== 'Unknown'
+      ? block(
+          `${hostname} is unreachable from this laptop, but still reports to the cluster`,
+          `Check the network between this laptop and ${hostname}. If the host was switched off a moment ago, try again in a minute.`,
+        )
+      : warn(
+          `${hostname} is down, so it is not uninstalled and may rejoin when it starts`,
+          commandStep(
+            'Wipe its disk before you start it. If it starts with its old data',
+            'remove',
+            hostname,
+          ),
+        );
+  const fix =
+    'If the disk is still readable, copy the data before you wipe it. Then recreate the claim or the pod.';
+  const lost = (drain?.losses ?? []).map((loss) => about(removal, rules.data, warn(loss, fix)));
+  return [about(removal, rules.removal, violation), ...lost];
+}
+
 function checkOutage({ cluster }: ConvergeInput, changes: readonly NodeChange[]): Finding[] {
   const voters = changes.find(({ action, etcd }) => action === 'restart' && etcd !== null)?.etcd?.voters;
   if (voters === undefined || voters > 2) return [];
@@ -236,44 +241,6 @@ function checkOutage({ cluster }: ConvergeInput, changes: readonly NodeChange[])
     'Running pods are not affected. To restart without an outage, use 3 servers.',
   );
   return [findingOf(rules.quorum, { ...violation, subject: { kind: 'cluster', name: cluster.name } })];
-}
-
-function checkCapacity({ nodes, actual }: ConvergeInput, changes: readonly NodeChange[]): Finding[] {
-  const removals = changes.filter(isRemoval);
-  const last = removals.at(-1);
-  if (last === undefined) return [];
-  const remaining = nodes.flatMap((node) =>
-    changes.some(({ nodeId }) => nodeId === node.id)
-      ? stayingNodes([node])
-      : isOccupied(node.status)
-        ? [node]
-        : [],
-  );
-  const acceptsPods = ({ id, taints }: Node) => {
-    const api = actual.nodes.get(id)?.api;
-    const isCordoned = api?.isCordoned === true && !api.isCordonedByMuster;
-    return (
-      !isCordoned && api?.ready !== 'Unknown' && taints.every(({ effect }) => effect === 'PreferNoSchedule')
-    );
-  };
-  const lastAgent = removals.findLast(({ role }) => role === 'agent');
-  if (
-    !remaining.some(acceptsPods) &&
-    removals.some(({ action }) => action === 'remove') &&
-    nodes.some(acceptsPods)
-  ) {
-    const fact = `after ${last.hostname} is removed, no node would accept pods: all others are tainted, cordoned or down`;
-    return [about(last, rules.capacity, block(fact, 'Add an agent, or delete the taints of a node.'))];
-  }
-  if (lastAgent === undefined || remaining.some(({ role }) => role === 'agent')) return [];
-  const fact = `${lastAgent.hostname} is the last agent, so its pods move to the servers`;
-  return [
-    about(
-      lastAgent,
-      rules.lastAgent,
-      warn(fact, 'To keep workloads off the servers, add another agent first.'),
-    ),
-  ];
 }
 
 function checkJoinAddress(input: ConvergeInput, changes: readonly NodeChange[]): Finding[] {
@@ -297,19 +264,8 @@ function checkJoinAddress(input: ConvergeInput, changes: readonly NodeChange[]):
       desiredRoleOf(node) !== 'server' &&
       changes.some((each) => each.nodeId === node.id),
   );
-  const owner = leaving.find((node) =>
-    [node.internalIp, node.externalIp ?? '', node.hostname].includes(cluster.apiAddress ?? '-'),
-  );
-  if (owner !== undefined) {
-    const fact = `${owner.hostname} cannot be removed, because its address is the cluster's apiAddress`;
-    return [
-      about(
-        owner,
-        rules.address,
-        block(fact, 'Set apiAddress to a load balancer or a remaining server, or delete the setting.'),
-      ),
-    ];
-  }
+  const owner = checkAddressOwner(input, leaving);
+  const ofOwner = owner === null ? [] : [about(owner.node, rules.address, owner.violation)];
   const stranded = nodes.filter(
     (node) =>
       node.reassignment === null &&
@@ -317,11 +273,10 @@ function checkJoinAddress(input: ConvergeInput, changes: readonly NodeChange[]):
       !changes.some(({ nodeId }) => nodeId === node.id),
   );
   const fix = withCliHint('Include it in this run', 'add it to `--limit`');
+  const violation = block('it joins through a server that would be removed', fix);
   return leaving.length === 0
     ? []
-    : stranded.map((node) =>
-        about(node, rules.address, block('it joins through a server that would be removed', fix)),
-      );
+    : [...ofOwner, ...stranded.map((node) => about(node, rules.address, violation))];
 }
 
 /** A server whose values differ from the running servers' cannot join (K3s: CriticalControlArgs). */
@@ -341,10 +296,11 @@ function checkSharedSettings({ nodes, actual }: ConvergeInput, changes: readonly
   return [about(joining, rules.shared, block(fact, installedFirst))];
 }
 
-function checkExtraMembers({ nodes, actual, unwiped }: ChangeCheckInput): Finding[] {
+function checkExtraMembers(input: ChangeCheckInput): Finding[] {
+  const { nodes, actual, unwiped, removeMembers = [] } = input;
   const known = new Set(nodes.map(({ hostname }) => hostname));
   const registered = actual.registered.filter((name) => !known.has(name));
-  const members = (actual.members ?? []).filter(({ name }) => !known.has(name) && !registered.includes(name));
+  const members = extraMembers(input).filter(({ name }) => !removeMembers.includes(name));
   return [
     ...registered.map((hostname) =>
       about(
@@ -366,7 +322,7 @@ function checkExtraMembers({ nodes, actual, unwiped }: ChangeCheckInput): Findin
       return about(
         { hostname: name },
         rules.extra,
-        warn(fact, 'If its host is gone, remove it with `etcdctl member remove`.'),
+        warn(fact, commandStep('If its host is gone', 'remove', name, '--etcd-member')),
       );
     }),
   ];

@@ -1,5 +1,6 @@
-import { type ChangeAction, isRemoval, type LabelPatch, type NodeChange } from '../../model/change.ts';
+import type { ChangeAction, LabelPatch, NodeChange } from '../../model/change.ts';
 import type { Cluster } from '../../model/cluster.ts';
+import { nodeIdSchema } from '../../model/ids.ts';
 import { desiredRoleOf, type Node, type NodeRole, stayingNodes } from '../../model/node.ts';
 import { traitsOf } from '../cluster/distributions.ts';
 import { clusterDataOf } from '../cluster/existing-cluster.ts';
@@ -28,6 +29,8 @@ export interface ConvergeInput {
   readonly restart?: boolean | undefined;
   /** The user's reason for restarting servers although etcd loses quorum meanwhile. */
   readonly quorumOverride?: string | undefined;
+  /** Names of etcd members without a node that the user wants removed. */
+  readonly removeMembers?: readonly string[] | undefined;
 }
 
 /** A change that the quorum gate would refuse, unless it has an override. */
@@ -56,7 +59,23 @@ export function planChanges(input: ConvergeInput): Difference {
     .filter(({ hostname }) => limit === undefined || limit.includes(hostname))
     .flatMap((node) => changesOf(node, input))
     .toSorted((one, other) => rank(one) - rank(other));
-  return withQuorum(withJoinAddressMove(changes, input), input);
+  return withQuorum([...memberRemovals(input), ...withJoinAddressMove(changes, input)], input);
+}
+
+/** The etcd members that have no node, neither in the cluster nor in the site file. */
+export function extraMembers({ nodes, actual }: ConvergeInput): readonly Member[] {
+  const known = new Set([...nodes.map(({ hostname }) => hostname), ...actual.registered]);
+  return (actual.members ?? []).filter(({ name }) => !known.has(name));
+}
+
+/** Without the API, it is unknown whether a member has a node. */
+function memberRemovals(input: ConvergeInput): readonly NodeChange[] {
+  const names = input.actual.apiProblem === null ? extraMembers(input).map(({ name }) => name) : [];
+  return [...new Set(input.removeMembers)]
+    .filter((name) => names.includes(name))
+    .map((hostname, index) =>
+      change('remove-member', { id: nodeIdSchema.parse(`etcd-member-${index}`), hostname }, 'server'),
+    );
 }
 
 /**
@@ -64,6 +83,7 @@ export function planChanges(input: ConvergeInput): Difference {
  * replacements are ready and no node joins through them any more.
  */
 const stages = [
+  'remove-member',
   'remove-dead',
   'remove-to-reinstall',
   'prepare',
@@ -81,6 +101,7 @@ export type Stage = (typeof stages)[number];
 
 export function stageOf({ action, role, nextRole, wasServer }: NodeChange): Stage {
   switch (action) {
+    case 'remove-member':
     case 'remove-dead':
     case 'prepare':
       return action;
@@ -92,14 +113,18 @@ export function stageOf({ action, role, nextRole, wasServer }: NodeChange): Stag
     case 'restart':
       return `restart-${role}s`;
     case 'remove':
-      // A server that becomes an agent stays until the new servers have joined: it may be the only one.
-      return nextRole === 'server' || nextRole === role ? 'remove-to-reinstall' : `remove-${role}s`;
+      return removalStage(role, nextRole);
   }
+}
+
+/** A server that becomes an agent stays until the new servers have joined: it may be the only one. */
+function removalStage(role: NodeRole, nextRole: NodeRole | undefined): Stage {
+  return nextRole === 'server' || nextRole === role ? 'remove-to-reinstall' : `remove-${role}s`;
 }
 
 function change(
   action: ChangeAction,
-  { id, hostname }: Node,
+  { id, hostname }: Pick<Node, 'id' | 'hostname'>,
   role: NodeRole,
   details: readonly string[] = [],
 ): NodeChange {
@@ -118,8 +143,9 @@ function changesOf(node: Node, input: ConvergeInput): readonly NodeChange[] {
     return [change('join', node, role, details), ...keepLabels(node, role, state)];
   }
   const problem = healthProblem(node, { host, api }, input.actual);
+  const repair = problem ?? bootProblem(role, host, input.cluster);
   return [
-    ...(problem === null ? prepare(node, host, input) : [change('repair', node, role, [problem])]),
+    ...(repair === null ? prepare(node, host, input) : [change('repair', node, role, [repair])]),
     ...(api === null ? [] : relabel(node, host, api)),
     ...restart(node, { ...state, host, isHealthy: problem === null }, input),
   ];
@@ -132,14 +158,20 @@ function reassign(node: Node, state: NodeState, cluster: Cluster): readonly Node
   const role = isServer ? 'server' : (node.role ?? 'agent');
   const nextRole = desiredRoleOf(node);
   // A host that must join again cannot be given up. The run reports that it is unreachable.
-  if (nextRole === null && host.status === 'down')
-    return [change('remove-dead', node, role, ['the host is down, and must be wiped before it can rejoin'])];
+  if (nextRole === null && host.status === 'down') return [removeDead(node, role, drain?.losses)];
   const evictions = drain?.workloads.map((workload) => `evict ${workload}`);
   const removal = change('remove', node, role, evictions);
   if (nextRole === null) return [removal];
   const rejoin = [change('join', node, nextRole), ...keepLabels(node, nextRole, state)];
   const wasServer = role === 'server' && nextRole === 'agent';
   return [{ ...removal, nextRole }, ...rejoin.map((each) => (wasServer ? { ...each, wasServer } : each))];
+}
+
+function removeDead(node: Node, role: NodeRole, losses: readonly string[] = []): NodeChange {
+  return change('remove-dead', node, role, [
+    'the host is down, and must be wiped before it can rejoin',
+    ...losses,
+  ]);
 }
 
 function runsServer({ facts }: HostState, { distribution }: Cluster): boolean {
@@ -175,6 +207,14 @@ function healthProblem(
   if (member?.isHealthy === false) return 'its etcd member does not respond';
   if (isNotReady(node, api)) return 'it is NotReady';
   return node.status === 'active' ? null : 'its last run did not finish';
+}
+
+function bootProblem(role: NodeRole, { facts }: HostState, { distribution }: Cluster): string | null {
+  const name = traitsOf(distribution).units[role];
+  const unit = facts.installed.flatMap(({ units }) => units).find((each) => each.name === name);
+  return unit === undefined || unit.enabled === 'enabled'
+    ? null
+    : 'its service is not enabled, and would not start after a reboot';
 }
 
 /** An agent that is silent is restarted instead. */
@@ -264,6 +304,7 @@ const requests: Partial<Record<ChangeAction, QuorumRequest['action']>> = {
   restart: 'restart',
   remove: 'remove',
   'remove-dead': 'remove',
+  'remove-member': 'remove',
 };
 
 function affectsEtcd({ action, role, nodeId }: NodeChange, actual: ActualState): boolean {
@@ -287,7 +328,7 @@ function withQuorum(changes: readonly NodeChange[], { actual, quorumOverride }: 
     if (request === 'add') members = members.filter((member) => !isRebuilt(member));
     const problem = request === undefined ? null : quorumProblem(members, { action: request, name });
     const others = members.filter((member) => member.name !== name);
-    members = isRemoval(each) ? others : [...others, { name, isLearner: false, isHealthy: true }];
+    members = request === 'remove' ? others : [...others, { name, isLearner: false, isHealthy: true }];
     // Quorum returns after a restart. After a removal it would not, so that has no override.
     const isOverridden = problem !== null && action === 'restart' && quorumOverride !== undefined;
     const planned = { ...each, etcd: votersOf(members), ...(isOverridden && { quorumOverride }) };

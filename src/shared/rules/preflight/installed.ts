@@ -5,6 +5,7 @@ import { commandStep, type Fix, type FixStep } from '../../model/fix.ts';
 import type { Node } from '../../model/node.ts';
 import { traitsOf } from '../cluster/distributions.ts';
 import { isBootstrapped } from '../cluster/lifecycle.ts';
+import { oneLine } from '../text/plain-text.ts';
 import {
   block,
   findingOf,
@@ -233,6 +234,20 @@ function checkLeftovers(host: InspectedNode, input: PreflightInput): Violation |
           ]),
       ...installations.map(fixFor),
     );
+  return checkCalicoName(host, input) ?? checkResidue(found);
+}
+
+/** Calico books the first pod addresses under the old name, and later hands them out again (projectcalico/calico#12257). */
+function checkCalicoName({ node, facts }: InspectedNode, { cluster }: PreflightInput): Violation | null {
+  const name = facts.calicoNodeName ?? node.hostname;
+  if (name === node.hostname || cluster.cni === 'cilium' || cluster.cni === 'flannel') return null;
+  return block(
+    `/var/lib/calico/nodename names another node, ${oneLine(name)}, so two pods could get the same address`,
+    'The host is a clone or was renamed. Delete /var/lib/calico and /var/lib/cni on it.',
+  );
+}
+
+function checkResidue(found: readonly InstalledDistribution[]): Violation | null {
   const paths = found.flatMap((entry) => entry.paths);
   return paths.length === 0
     ? null

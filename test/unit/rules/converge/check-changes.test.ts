@@ -25,6 +25,7 @@ const summaryOf = (sample: Sample) =>
   findingsOf(sample).map(({ rule, severity, subject }) => `${rule} ${severity} ${subject.name}`);
 const tainted: NodeSample = { node: { taints: [{ key: 'only', value: '', effect: 'NoSchedule' }] } };
 const withData: NodeSample = { ...leaving, drain: { losses: ['pod a/b has data in an emptyDir volume'] } };
+const leavingAt: NodeSample = { node: { reassignment: 'spare', internalIp: '10.1.1.3' } };
 const expiring = (certificateExpiresAt: string): NodeSample => ({ host: { certificateExpiresAt } });
 const voter = (name: string) => ({ name, isLearner: false, isHealthy: true });
 
@@ -76,6 +77,25 @@ describe('a plan is blocked', () => {
       'when a node would restart without a file that its settings name',
       { nodes: { a1: { host: { ...edited.host, missingFiles: ['/etc/ca.pem'] } } } },
       'F232 block a1',
+    ],
+    [
+      'when the API address is a name that resolves to a server that leaves',
+      {
+        cluster: { apiAddress: 'api.site' },
+        nodes: { s3: leavingAt },
+        actual: { apiAddresses: ['10.1.1.3'] },
+      },
+      'F226 block s3',
+    ],
+    [
+      'when the only node that accepts pods would be reinstalled',
+      { names: 's1 a1', nodes: { s1: tainted, a1: becoming('agent') } },
+      'F224 block a1',
+    ],
+    [
+      'when the only other node that accepts pods joins after the drain',
+      { names: 's1 a1', nodes: { s1: tainted, a1: becoming('agent'), a2: added } },
+      'F224 block a1',
     ],
     ['when a drain would delete data', { nodes: { a1: withData } }, 'F222 block a1'],
     [
@@ -171,6 +191,25 @@ describe('a plan has a warning', () => {
       { nodes: { a1: { host: { missingFiles: ['/etc/ca.pem'] } } } },
       'F232 warn a1',
     ],
+    [
+      'when a server that leaves is one of several behind the API address',
+      {
+        cluster: { apiAddress: 'api.site' },
+        nodes: { s3: leavingAt },
+        actual: { apiAddresses: ['10.1.1.2', '10.1.1.3'] },
+      },
+      'F226 warn s3',
+    ],
+    [
+      'when a server that leaves has the virtual IP',
+      { cluster: { apiAddress: '10.0.0.1' }, nodes: { s3: leaving } },
+      'F226 warn s3',
+    ],
+    [
+      'when the only node that accepts pods is reinstalled by force',
+      { names: 's1 a1', nodes: { s1: tainted, a1: becoming('agent') }, force: true },
+      'F224 warn a1',
+    ],
     ['when a dead host is left as it is', { nodes: { s3: dead } }, 'F221 warn s3'],
     ['when a forced drain deletes data', { nodes: { a1: withData }, force: true }, 'F222 warn a1'],
     [
@@ -201,6 +240,13 @@ describe('a plan has a warning', () => {
     expect(summaryOf(sample)).toEqual([finding]);
   });
 
+  it('for each volume on a dead node, which its change lists too', () => {
+    const loss = 'volume claim shop/db is stored on this node';
+    const sample = { nodes: { a1: { ...dead, drain: { losses: [loss] } } } };
+    expect(findingsOf(sample)).toMatchObject([{ rule: 'F221' }, { rule: 'F222', fact: loss }]);
+    expect(planChanges(inputOf(sample)).changes[0]?.details).toContain(loss);
+  });
+
   it('when a host that was removed as dead has rejoined', () => {
     expect(findingsOf({ actual: { registered: ['a9'] }, unwiped: ['a9'] })).toMatchObject([
       { rule: 'F227', fix: [commandStep('To remove and wipe it', 'remove', 'a9')] },
@@ -211,6 +257,10 @@ describe('a plan has a warning', () => {
 describe('a plan has no findings', () => {
   it.each<[string, Sample]>([
     ['without changes', {}],
+    [
+      'when one of two agents is reinstalled',
+      { names: 's1 a1 a2', nodes: { s1: tainted, a1: becoming('agent') } },
+    ],
     ['when three servers restart', { restart: true }],
     ['when a server is replaced', { nodes: { s1: leaving, s4: added } }],
     ['when the last agent is replaced', { names: 's1 a1', nodes: { s1: tainted, a1: leaving, a2: added } }],
@@ -228,6 +278,32 @@ describe('a plan has no findings', () => {
     ['when certificates expire later', { nodes: { a1: expiring('2026-06-01T00:00:00Z') } }],
   ])('%s', (_, sample) => {
     expect(summaryOf(sample)).toEqual([]);
+  });
+});
+
+describe('a dead etcd member without a node', () => {
+  const members = [voter('s1'), voter('s2'), { ...voter('s9'), isHealthy: false }];
+  const sample = { names: 's1 s2', nodes: { s4: added }, actual: { members } };
+
+  it('blocks a join, and the finding has the command that removes it', () => {
+    expect(findingsOf(sample)).toMatchObject([
+      { rule: 'F220' },
+      { rule: 'F227', fix: [commandStep('If its host is gone', 'remove', 's9', '--etcd-member')] },
+    ]);
+  });
+
+  it('is removed before the join if it is named, but a node never is', () => {
+    const named = { ...sample, removeMembers: ['s9', 's2'] };
+    expect(findingsOf(named)).toEqual([]);
+    expect(planChanges(inputOf(named)).changes).toMatchObject([
+      { action: 'remove-member', hostname: 's9', etcd: { voters: 2, healthy: 2 } },
+      { action: 'join' },
+    ]);
+  });
+
+  it('is not removed without quorum', () => {
+    const actual = { members: members.slice(1) };
+    expect(summaryOf({ names: 's2', actual, removeMembers: ['s9'] })).toEqual(['F220 block s9']);
   });
 });
 

@@ -25,7 +25,9 @@ export interface NodeSample {
 }
 
 export interface Sample
-  extends Partial<Pick<ChangeCheckInput, 'limit' | 'restart' | 'quorumOverride' | 'force' | 'unwiped'>> {
+  extends Partial<
+    Pick<ChangeCheckInput, 'limit' | 'restart' | 'quorumOverride' | 'force' | 'unwiped' | 'removeMembers'>
+  > {
   /** The nodes of the cluster; `s1 s2 s3 a1 a2` by default. A name with `s` is a server. */
   readonly names?: string;
   /** Nodes that are not in `names` are added. */

@@ -305,6 +305,13 @@ describe('leftovers', () => {
     expect(problems(withFirst({ facts, node: { status: 'failed' } }))).toEqual(['F143 block server-1']);
   });
 
+  it.each([
+    ['agent-9', ['F143 block server-1']],
+    ['server-1', []],
+  ])('compares the node name of Calico, %s, with that of a new host', (calicoNodeName, expected) => {
+    expect(problems(withFirst({ facts: { calicoNodeName } }))).toEqual(expected);
+  });
+
   it('shows evidence and names the script', () => {
     const [finding] = findingsOf(
       withFirst({ facts: { installed: [running({ distribution: 'k3s', version: 'v1.30.0+k3s1' })] } }),

@@ -25,17 +25,27 @@ const POLL_MS = 1000;
 /** How long pods that were deleted by force get to stop. Uninstalling ends the rest. */
 const FORCE_GRACE_MS = 60_000;
 
-const forceFix = withCliHint(
+const forceInRun = withCliHint(
   'To remove the node anyway, start a new run and force the drain',
   '`muster remove NODE --force`',
 );
+export const forceInRollback = withCliHint(
+  'To remove the node anyway, roll back again and force the drain',
+  'add `--force`',
+);
+type ForceFix = typeof forceInRun;
 
 /**
  * Cordons a node, evicts its pods, and waits until each of their workloads has a ready pod elsewhere. The caller uncordons the node
  * if this or a later step fails.
  * @throws MusterError `node-failed` if data would be lost; `deadline`, naming what blocks the drain. Force overrides both.
  */
-export async function drain(ctx: CallContext, step: Step, tools: WriteTools): Promise<void> {
+export async function drain(
+  ctx: CallContext,
+  step: Step,
+  tools: WriteTools,
+  forceFix = forceInRun,
+): Promise<void> {
   const node = nodeOf(step);
   const { timeoutSeconds, force } = tools.desired.drain ?? defaultDrain;
   const found = await readNode(ctx, node, tools);
@@ -46,7 +56,7 @@ export async function drain(ctx: CallContext, step: Step, tools: WriteTools): Pr
       unschedulable: true,
       annotations: { [CORDON_ANNOTATION]: tools.runId },
     });
-  if (!force) await requireNoLoss(ctx, node, tools);
+  if (!force) await requireNoLoss(ctx, node, tools, forceFix);
   const evicted = podsToEvict(node.hostname, await api.pods(ctx, { nodeName: node.hostname }));
   // Only a running kubelet confirms that a pod has stopped, and it may go silent during the drain.
   const waitsForExit = async (checking: CallContext) => {
@@ -62,7 +72,7 @@ export async function drain(ctx: CallContext, step: Step, tools: WriteTools): Pr
         onWait: (state) => tools.reportWait(step.id, state),
       }),
     );
-  const progress = { node, evicted, waitsForExit, waitsForWorkloads: !force };
+  const progress = { node, evicted, waitsForExit, waitsForWorkloads: !force, forceFix };
   const ignoreTimeout = (error: unknown) => {
     ctx.signal.throwIfAborted();
     if (!force || !(error instanceof MusterError) || error.code !== 'deadline') throw error;
@@ -78,7 +88,12 @@ export async function drain(ctx: CallContext, step: Step, tools: WriteTools): Pr
 }
 
 /** Checked after the cordon, because pods may have arrived since the plan was made. */
-async function requireNoLoss(ctx: CallContext, node: Node, tools: WriteTools): Promise<void> {
+export async function requireNoLoss(
+  ctx: CallContext,
+  node: Node,
+  tools: WriteTools,
+  forceFix: ForceFix,
+): Promise<void> {
   const losses = (await previewDrains(ctx, [node], tools)).get(node.hostname)?.losses ?? [];
   if (losses.length === 0) return;
   throw new MusterError('node-failed', `${node.hostname} cannot be drained: ${losses.join('; ')}.`, {
@@ -92,6 +107,7 @@ interface Drain {
   readonly evicted: readonly Pod[];
   readonly waitsForExit: (ctx: CallContext) => Promise<boolean>;
   readonly waitsForWorkloads: boolean;
+  readonly forceFix: ForceFix;
 }
 
 /** The pods in the namespaces that the drain touches, and those of them that are still on the node. */
@@ -108,7 +124,7 @@ async function readPods(ctx: CallContext, api: ClusterApi, { node, evicted, wait
 }
 
 async function evictPods(ctx: CallContext, api: ClusterApi, state: Drain): Promise<CheckResult> {
-  const { node, evicted } = state;
+  const { node, evicted, forceFix } = state;
   const { pods, left } = await readPods(ctx, api, state);
   const next = nextEvictions(node.hostname, pods).filter((pod) => left.includes(pod));
   const refused: Pod[] = [];
@@ -121,7 +137,11 @@ async function evictPods(ctx: CallContext, api: ClusterApi, state: Drain): Promi
     const [down] = state.waitsForWorkloads ? workloadsDown(evicted, pods) : [];
     if (down === undefined)
       return { state: 'met', evidence: `${count(evicted.length, 'pod', 'pods')} evicted` };
-    return { state: 'pending', waitingFor: `the pods of ${node.hostname} to move`, ...noReplacement(down) };
+    return {
+      state: 'pending',
+      waitingFor: `the pods of ${node.hostname} to move`,
+      ...noReplacement(down, forceFix),
+    };
   }
   const waitingFor = `${left.length} of ${count(Math.max(evicted.length, left.length), 'pod', 'pods')} to leave ${node.hostname}`;
   const [blocked] = refused;
@@ -137,12 +157,12 @@ async function evictPods(ctx: CallContext, api: ClusterApi, state: Drain): Promi
   }
   const unreplaced = left.find((pod) => !pod.isTerminating && !next.includes(pod));
   if (unreplaced !== undefined)
-    return { state: 'pending', waitingFor, ...noReplacement(workloadOf(unreplaced)) };
+    return { state: 'pending', waitingFor, ...noReplacement(workloadOf(unreplaced), forceFix) };
   const fix = ['Find out why the pod does not stop, or allow the drain more time.', forceFix];
   return { state: 'pending', waitingFor, reason: `pod ${nameOf(first)} is stopping`, fix };
 }
 
-function noReplacement(workload: string): { readonly reason: string; readonly fix: Fix } {
+function noReplacement(workload: string, forceFix: ForceFix): { readonly reason: string; readonly fix: Fix } {
   return {
     reason: `${workload} has no ready pod on another node`,
     fix: [

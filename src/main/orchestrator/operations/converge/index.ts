@@ -16,10 +16,10 @@ import {
   joinFirstAgent,
   joinFormerServers,
   joinServers,
-  verifyCluster,
 } from './join-nodes.ts';
 import { prepareHosts } from './prepare-hosts.ts';
 import { relabelFormerServers, relabelNodes } from './relabel-nodes.ts';
+import { removeMembers } from './remove-members.ts';
 import {
   removeAgents,
   removeDeadNodes,
@@ -28,7 +28,8 @@ import {
   uncordonInterruptedDrains,
 } from './remove-nodes.ts';
 import { backUpSettings, restartAgents, restartServers } from './restart-nodes.ts';
-import { saveSnapshot } from './save-snapshot.ts';
+import { saveSnapshot, saveSnapshotBeforeRollback } from './save-snapshot.ts';
+import { verifyCluster } from './verify-cluster.ts';
 
 /** Brings a cluster to its desired state. Installing is the case where nothing exists yet. The order is that of `plan-changes.ts`. */
 export const install: Operation = {
@@ -42,6 +43,7 @@ export const install: Operation = {
     );
     return compareWithActual(ctx, actual, tools);
   },
+  beforeRollback: saveSnapshotBeforeRollback,
   afterFailure: uncordonInterruptedDrains,
   phases: [
     connect,
@@ -49,6 +51,7 @@ export const install: Operation = {
     preflight,
     lockCluster,
     saveSnapshot,
+    removeMembers,
     removeDeadNodes,
     removeToReinstall,
     backUpSettings,

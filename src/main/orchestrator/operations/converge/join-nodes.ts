@@ -1,21 +1,21 @@
-import { isRemoval } from '../../../../shared/model/change.ts';
+import { MusterError } from '../../../../shared/model/error.ts';
 import type { StepId } from '../../../../shared/model/ids.ts';
 import type { Node } from '../../../../shared/model/node.ts';
 import { traitsOf } from '../../../../shared/rules/cluster/distributions.ts';
 import { clusterDataOf } from '../../../../shared/rules/cluster/existing-cluster.ts';
-import { count } from '../../../../shared/words/grammar.ts';
 import { phaseText } from '../../../../shared/words/phases.ts';
 import type { CallContext } from '../../../platform/call-context.ts';
-import { isSelected } from '../../engine/limit.ts';
+import { unitCommand } from '../../../ports/commands.ts';
 import type {
   ApplyResult,
   ChangingPhase,
   CheckResult,
   Desired,
+  LiveCluster,
   PhaseRollback,
-  ReadOnlyPhase,
   ReadTools,
   Step,
+  UndoStep,
   WriteTools,
 } from '../../engine/phase.ts';
 import { isSkipped } from '../../engine/run-state.ts';
@@ -33,7 +33,6 @@ import {
   removeReplacedNodes,
   serverAccess,
 } from '../../phases/join-cluster.ts';
-import { connectApi } from '../../phases/leave-cluster.ts';
 import { previewPlaybook, TOKEN_PLACEHOLDER } from '../../phases/preview-playbook.ts';
 import {
   agentsRollback,
@@ -45,8 +44,6 @@ import { stageBundle, uploadBundle } from '../../phases/stage-bundle.ts';
 import {
   applyEach,
   changedNodes,
-  clusterStep,
-  currentNodes,
   inBatches,
   initialServerOf,
   type Named,
@@ -56,18 +53,35 @@ import {
   serversOf,
   targetOf,
 } from '../../phases/steps.ts';
-import { readMembers, serverVotes } from '../../waits/etcd.ts';
-import { firstUnmet } from '../../waits/first-unmet.ts';
+import { parseProperties } from '../../waits/distribution-running.ts';
+import { readMembers } from '../../waits/etcd.ts';
 import { findNode, nodeReady } from '../../waits/node-conditions.ts';
-import { drain, uncordonAfterFailure } from './drain.ts';
+import { drain, forceInRollback, requireNoLoss, uncordonAfterFailure } from './drain.ts';
 
 const joining = {
   kind: 'change',
   changes: 'hosts',
   nodeStatus: { during: 'installing', after: 'active' },
-  verify: nodeJoined,
+  verify: async (ctx, step, tools) => {
+    const joined = await nodeJoined(ctx, step, tools);
+    return joined.state === 'met' ? ((await disabledUnit(ctx, step, tools)) ?? joined) : joined;
+  },
   before: installedBefore,
 } as const satisfies Partial<ChangingPhase>;
+
+/** Null if the service starts at boot. */
+async function disabledUnit(ctx: CallContext, step: Step, tools: ReadTools): Promise<CheckResult | null> {
+  const node = tools.nodeById(nodeOf(step).id);
+  const unit = traitsOf(tools.desired.cluster.distribution).units[node.role ?? 'agent'];
+  const runner = await tools.hosts.reader(ctx, targetOf(tools.desired, node));
+  const { stdout } = await runner.read(ctx, unitCommand(`${unit}.service`));
+  if (parseProperties(stdout).get('UnitFileState') === 'enabled') return null;
+  return {
+    state: 'pending',
+    waitingFor: `${unit} on ${node.hostname} to be enabled`,
+    reason: 'it would not start after a reboot',
+  };
+}
 
 function serversToJoin(desired: Desired, { isInitial }: Pick<Node, 'isInitial'>): readonly Named[] {
   const servers = desired.changes === undefined ? serversOf(desired) : changedNodes(desired, 'join-servers');
@@ -165,14 +179,18 @@ function withDrain(rollback: PhaseRollback): PhaseRollback {
   return {
     ...rollback,
     undo: async (ctx, batch, tools) => {
-      const live = tools.desired.changes === undefined ? null : await tools.liveCluster(ctx);
+      if (tools.desired.changes === undefined) return rollback.undo(ctx, batch, tools);
+      const live = await tools.liveCluster(ctx);
       const ready = batch.filter(
-        (step) => live !== null && nodeReady(live, nodeOf(step), tools.desired.cluster).state === 'met',
+        (step) => nodeReady(live, nodeOf(step), tools.desired.cluster).state === 'met',
       );
+      const vacate = (step: UndoStep) =>
+        ready.includes(step)
+          ? drain(ctx, step, tools, forceInRollback)
+          : requireNoData(ctx, nodeOf(step), tools, live);
       const results = new Map<StepId, ApplyResult>();
       try {
-        for (const [id, result] of await applyEach(ready, 1, (step) => drain(ctx, step, tools)))
-          if (!result.ok) results.set(id, result);
+        for (const [id, result] of await applyEach(batch, 1, vacate)) if (!result.ok) results.set(id, result);
         const drained = batch.filter(({ id }) => !results.has(id));
         for (const [id, result] of drained.length === 0 ? [] : await rollback.undo(ctx, drained, tools))
           results.set(id, result);
@@ -183,6 +201,24 @@ function withDrain(rollback: PhaseRollback): PhaseRollback {
       }
     },
   };
+}
+
+/** A node that is not Ready is not drained, but uninstalling deletes its volumes too. A server needs the API to leave anyway. */
+async function requireNoData(
+  ctx: CallContext,
+  node: Node,
+  tools: WriteTools,
+  live: LiveCluster,
+): Promise<void> {
+  if (tools.desired.drain?.force === true) return;
+  if (live.isReachable) {
+    if (findNode(live.nodes, node) !== undefined) await requireNoLoss(ctx, node, tools, forceInRollback);
+  } else if (node.role === 'agent') {
+    const message = `${node.hostname} was not uninstalled, because its volumes are unknown while the API is unreachable: ${live.reason}`;
+    throw new MusterError('cluster-api', message, {
+      fix: ['Start a majority of the servers.', forceInRollback],
+    });
+  }
 }
 
 export async function installServers(ctx: CallContext, batch: readonly Step[], tools: WriteTools) {
@@ -272,52 +308,3 @@ export const joinFormerServers: ChangingPhase = {
     return installAgents(ctx, batch, tools);
   },
 };
-
-export const verifyCluster: ReadOnlyPhase = {
-  ...phaseText.verifyCluster,
-  kind: 'observe',
-  id: 'verify-cluster',
-  timeout: { seconds: 600 },
-  installStage: 'completed',
-  plan: (desired) => clusterStep('verify-cluster', `Verify ${desired.cluster.name}`),
-  verify: async (ctx, _step, tools) => {
-    const { desired } = tools;
-    const live = await tools.liveCluster(ctx);
-    // An agent outside the limit may be down, but the cluster needs every server that has joined.
-    const hasJoined = (node: Node) =>
-      node.status === 'active' || (live.isReachable && findNode(live.nodes, node) !== undefined);
-    const nodes = currentNodes(tools)
-      .filter(({ id, reassignment }) => reassignment === null && !isSkipped(desired, id))
-      .filter((node) => isSelected(desired, node) || (node.role === 'server' && hasJoined(node)));
-    const servers = nodes.filter(({ role }) => role === 'server');
-    const result = await firstUnmet([
-      ...nodes.map((node) => () => nodeReady(live, node, desired.cluster)),
-      async () =>
-        firstUnmet(
-          (await Promise.all(servers.map((server) => serverVotes(ctx, server, tools)))).map(
-            (vote) => () => vote,
-          ),
-        ),
-      () => removedServersAreUnlisted(ctx, tools),
-    ]);
-    if (result.state !== 'met') return result;
-    const evidence = `${count(nodes.length, 'node', 'nodes')} Ready, ${count(servers.length, 'voter', 'voters')}, ${desired.cluster.version}`;
-    return { state: 'met', evidence };
-  },
-};
-
-/** While the `kubernetes` Service lists a removed server, some requests from pods fail (rancher/rke2#1959). */
-async function removedServersAreUnlisted(ctx: CallContext, tools: ReadTools): Promise<CheckResult> {
-  const removed = (tools.desired.changes ?? [])
-    .filter((change) => isRemoval(change) && change.role === 'server' && change.nextRole !== 'server')
-    .map(({ nodeId }) => tools.nodeById(nodeId));
-  const addresses = removed.length === 0 ? [] : await (await connectApi(ctx, tools)).apiServerAddresses(ctx);
-  const listed = removed.find(({ internalIp }) => addresses.includes(internalIp));
-  if (listed === undefined) return { state: 'met', evidence: 'no removed server is listed' };
-  return {
-    state: 'pending',
-    waitingFor: `${listed.hostname} to be removed from the kubernetes Service`,
-    reason: `it still lists ${listed.internalIp}`,
-    fix: `Make sure that no API server is running on ${listed.hostname}.`,
-  };
-}

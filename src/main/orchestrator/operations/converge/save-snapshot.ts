@@ -1,12 +1,14 @@
 import { posix } from 'node:path';
 import { MusterError } from '../../../../shared/model/error.ts';
+import type { NodeId } from '../../../../shared/model/ids.ts';
 import type { Node } from '../../../../shared/model/node.ts';
 import { dataPathsOf } from '../../../../shared/rules/cluster/distributions.ts';
 import { phaseText } from '../../../../shared/words/phases.ts';
-import type { CallContext } from '../../../platform/call-context.ts';
+import { type CallContext, withDeadline } from '../../../platform/call-context.ts';
 import type { ChangingPhase, Desired, WriteTools } from '../../engine/phase.ts';
 import { apiIsReady } from '../../phases/distribution-node.ts';
 import { readTokens } from '../../phases/join-cluster.ts';
+import { connectApi } from '../../phases/leave-cluster.ts';
 import { applyEach, binaryOf, clusterStep, targetOf } from '../../phases/steps.ts';
 
 /** The server adds its name and the time. */
@@ -34,6 +36,32 @@ export const saveSnapshot: ChangingPhase = {
     undo: async () => new Map(),
   },
 };
+
+const ROLLBACK_SNAPSHOT_MS = 300_000;
+
+/** The run's own snapshot may be weeks old. A failure is only a warning, because the rollback may be what repairs the cluster. */
+export async function saveSnapshotBeforeRollback(
+  ctx: CallContext,
+  nodes: ReadonlySet<NodeId>,
+  tools: WriteTools,
+): Promise<void> {
+  const changes = tools.desired.changes?.filter(({ nodeId }) => nodes.has(nodeId));
+  if (!changesControlPlane({ ...tools.desired, changes })) return;
+  try {
+    await withDeadline(
+      ctx,
+      { ms: ROLLBACK_SNAPSHOT_MS, what: 'Saving an etcd snapshot' },
+      async (limited) => {
+        await connectApi(limited, tools);
+        await takeSnapshot(limited, tools);
+      },
+    );
+  } catch (error) {
+    ctx.signal.throwIfAborted();
+    if (!(error instanceof MusterError)) throw error;
+    ctx.log.warn(`Rolling back without a new etcd snapshot. ${error.message}`);
+  }
+}
 
 /** A cluster whose install never finished has nothing to save. */
 function changesControlPlane({ cluster, changes = [] }: Desired): boolean {

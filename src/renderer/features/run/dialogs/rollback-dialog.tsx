@@ -29,7 +29,7 @@ export interface RollbackDialogProps {
   readonly preview: RollbackPreview | null;
   readonly error: WireError | null;
   readonly starting: boolean;
-  readonly onStart: (typedName: string) => void;
+  readonly onStart: (typedName: string, force: boolean) => void;
   readonly onClose: () => void;
 }
 
@@ -39,6 +39,7 @@ const FORM = 'rollback';
 export function RollbackDialog(props: RollbackDialogProps) {
   const { clusterName, preview, error } = props;
   const [typed, setTyped] = useKeyedState(listOf(preview), '');
+  const [force, setForce] = useKeyedState(listOf(preview), false);
   const words = text.rollback;
   const title = words.title(clusterName);
   const ready = isReady(props, typed);
@@ -61,7 +62,7 @@ export function RollbackDialog(props: RollbackDialogProps) {
         id={FORM}
         onSubmit={(event) => {
           event.preventDefault();
-          if (ready) props.onStart(typed);
+          if (ready) props.onStart(typed, force);
         }}
       >
         <WithoutNote hosts={props.without} />
@@ -70,6 +71,7 @@ export function RollbackDialog(props: RollbackDialogProps) {
         {preview === null ? null : (
           <RollbackList rows={rollbackRows(preview.plan, props.hostOf)} isOpen={preview.isOpen} />
         )}
+        {preview?.drains === true ? <ForceDrain force={force} onForce={setForce} /> : null}
         {preview?.isOpen === true ? <Consequences plan={preview.plan} /> : null}
       </form>
     </Dialog>
@@ -138,6 +140,26 @@ function Scopes({ failedHosts, scope, onScope, starting }: RollbackDialogProps) 
         </label>
       ))}
     </fieldset>
+  );
+}
+
+function ForceDrain({ force, onForce }: { force: boolean; onForce: (force: boolean) => void }) {
+  const words = text.plan.drain;
+  return (
+    <>
+      <label className="checkbox">
+        <input
+          type="checkbox"
+          checked={force}
+          aria-describedby="force-rollback-hint"
+          onChange={() => onForce(!force)}
+        />
+        {words.force}
+      </label>
+      <p className="small muted" id="force-rollback-hint">
+        {words.forceHint}
+      </p>
+    </>
   );
 }
 
