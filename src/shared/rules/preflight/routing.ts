@@ -146,7 +146,7 @@ const podInterface = hostRule({
   why: 'Canal and flannel use the interface of the default route, or one name for all nodes. That interface may not reach the other nodes.',
   checkHost: (host, { cluster, nodes }) => {
     const { distribution, cni } = cluster;
-    if (distribution !== 'rke2' || (cni !== 'canal' && cni !== 'flannel') || !isJoining(host)) return null;
+    if (distribution !== 'rke2' || !['canal', 'flannel'].includes(cni) || !isJoining(host)) return null;
     const node = { ...host.node, facts: host.facts };
     const own = ownInterface(node);
     const config = ownChartConfig(cluster) ?? '';
