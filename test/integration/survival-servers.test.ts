@@ -33,7 +33,9 @@ describe.skipIf(!isRoot)('the servers of an RKE2 cluster (skipped without root: 
     await edge.muster('up', site);
     expect(await edge.configOf('agent-1')).toContain('https://api.site:9345');
     await edge.lab.sh('agent-1', 'systemctl disable rke2-agent');
-    expect(await edge.muster('up', site)).toContain('its service is not enabled');
+    const start = await edge.startOf('agent-1');
+    expect(await edge.muster('up', site)).toContain('enable rke2-agent');
+    expect(await edge.startOf('agent-1')).toBe(start);
     expect(await edge.lab.sh('agent-1', 'systemctl is-enabled rke2-agent')).toContain('enabled');
     expect(await edge.exitsWith(3, 'remove', 'server-2')).toContain('api.site resolves to it');
   });

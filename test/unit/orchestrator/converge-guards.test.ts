@@ -1,5 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import type { Desired, UndoStep, WriteTools } from '../../../src/main/orchestrator/engine/phase.ts';
+import {
+  type Desired,
+  deadlineMsOf,
+  type UndoStep,
+  type WriteTools,
+} from '../../../src/main/orchestrator/engine/phase.ts';
 import { drain } from '../../../src/main/orchestrator/operations/converge/drain.ts';
 import { joinAgents } from '../../../src/main/orchestrator/operations/converge/join-nodes.ts';
 import { removeMembers } from '../../../src/main/orchestrator/operations/converge/remove-members.ts';
@@ -18,6 +23,7 @@ import { rootContext } from '../../../src/main/platform/call-context.ts';
 import { type ChangeAction, defaultDrain, type NodeChange } from '../../../src/shared/model/change.ts';
 import { clusterIdSchema, stepIdSchema } from '../../../src/shared/model/ids.ts';
 import type { Node } from '../../../src/shared/model/node.ts';
+import type { PlannedPhase } from '../../../src/shared/model/plan.ts';
 import { clusterRow, nodeRow } from '../../support/descriptions.ts';
 import { etcdAnswers, type MemberHealth } from '../../support/etcd-answers.ts';
 import { changeOf } from '../../support/node-change.ts';
@@ -209,6 +215,7 @@ describe('after a server was removed, the run', () => {
     expect(await verify({ leaseRenewals: async () => new Map([['a1', 'old']]) })).toMatchObject({
       reason: 'no heartbeat from a1 since a server was removed',
       fix: [{ args: ['a1'] }],
+      timeout: { error: { fix: [{ args: ['a1'] }] } },
     });
   });
 
@@ -227,12 +234,21 @@ it.each([
   ).toMatchObject(result);
 });
 
-it.each([
-  ['enabled', 'met'],
-  ['disabled', 'pending'],
-])('the repair of a running node whose unit is %s is %s', async (unit, state) => {
-  const { tools } = harness({ output: { UnitFileState: `ActiveState=active\nUnitFileState=${unit}` } });
-  expect(await joinAgents.verify(ctx, stepOf(a1), tools)).toMatchObject({ state });
+it('a rollback does not wipe the volumes of a node that rejoined after an interrupted removal', async () => {
+  const { tools, done } = harness({ nodes: [s1, spare(a1)], desired: { changes: [change('remove', a1)] } });
+  const results = await removeAgents.rollback.undo(
+    ctx,
+    [{ ...stepOf(a1), before: { uid: 'earlier' } }],
+    tools,
+  );
+  expect([...results.values()]).toMatchObject(failure('volume claim shop/db'));
+  expect(done).toEqual([]);
+});
+
+it('a rollback of a join has time for a whole drain', () => {
+  const desired = { ...harness({}).tools.desired, changes: [], drain: { timeoutSeconds: 1800, force: true } };
+  const planned = { id: 'join-agents', deadlineMs: 0, batches: [[stepOf(a1)]] } as unknown as PlannedPhase;
+  expect(deadlineMsOf(planned, desired, joinAgents.rollback)).toBeGreaterThan(1_800_000);
 });
 
 it.each([
@@ -264,6 +280,7 @@ describe('a snapshot', () => {
     const { tools, done } = harness({ output, desired, ...world });
     await saveSnapshotBeforeRollback(ctx, new Set([id]), tools);
     expect(done.includes(`download ${name(5)}`)).toBe(isSaved);
+    expect(done.join()).not.toContain('--name before-muster-run');
   });
 });
 

@@ -17,13 +17,13 @@ import { interruptible, isPauseRequested, Pause, SafeStop, stopIfRequested } fro
 import {
   type ChangingPhase,
   changesHosts,
+  deadlineMsOf,
   type Operation,
   type Phase,
   phaseOf,
   repeats,
   rollbackOf,
   type Step,
-  timeoutMsOf,
   toStep,
   worksWithoutHost,
 } from './phase.ts';
@@ -57,7 +57,7 @@ async function executePhase<S extends Step>(
   if (isForward) deps.crash('phase-started', { phaseId: planned.id });
   const what = `${isForward ? 'The phase' : 'Rolling back'} "${planned.title}"`;
   const phaseCtx = direction.phase.kind === 'observe' ? interruptible(ctx) : ctx;
-  const ms = timeoutMsOf(planned.id, tools.desired) ?? planned.deadlineMs;
+  const ms = deadlineMsOf(planned, tools.desired, isForward ? undefined : rollbackOf(direction.phase));
   try {
     return await withDeadline(phaseCtx, { ms, what }, async (limited) => {
       let changed = 0;

@@ -7,7 +7,7 @@ import type { Finding } from '../../../shared/model/finding.ts';
 import type { Fix } from '../../../shared/model/fix.ts';
 import type { NodeId, RunId, StepId } from '../../../shared/model/ids.ts';
 import type { Node } from '../../../shared/model/node.ts';
-import type { PlannedStep } from '../../../shared/model/plan.ts';
+import type { PlannedPhase, PlannedStep } from '../../../shared/model/plan.ts';
 import type { StepBefore } from '../../../shared/model/run.ts';
 import type { Site } from '../../../shared/model/site.ts';
 import type { OperationInfo } from '../../../shared/operations/index.ts';
@@ -204,6 +204,8 @@ export interface PhaseRollback {
   ): Promise<ReadonlyMap<StepId, ApplyResult>>;
   /** Used instead of `undo` if the host is unreachable. Absent if the phase changed only the host. */
   removeFromCluster?(ctx: CallContext, step: UndoStep, tools: WriteTools): Promise<void>;
+  /** Added to the phase's timeout, for work that only a rollback does. */
+  extraMsPerStep?(desired: Desired): number;
   /** All steps go to `undo` in one batch, which then serializes what must not happen at the same time. */
   readonly singleBatch?: boolean;
   readonly nodeStatus?: { readonly during: 'draining'; readonly after: 'removed' };
@@ -289,6 +291,12 @@ export interface Operation extends OperationInfo {
 export function timeoutMsOf(phaseId: string, { cluster }: Pick<Desired, 'cluster'>): number | null {
   const minutes = cluster.timeouts?.[phaseId];
   return minutes === undefined ? null : minutes * 60_000;
+}
+
+/** The time limit of a planned phase, or of its rollback if one is given. */
+export function deadlineMsOf(planned: PlannedPhase, desired: Desired, rollback?: PhaseRollback): number {
+  const extraMs = (rollback?.extraMsPerStep?.(desired) ?? 0) * planned.batches.flat().length;
+  return (timeoutMsOf(planned.id, desired) ?? planned.deadlineMs) + extraMs;
 }
 
 export function worksWithoutHost(phase: Phase): boolean {

@@ -56,7 +56,7 @@ export interface RollbackRequest {
 /** A planned rollback, for the user to confirm. */
 export interface RollbackOffer extends ChosenRollback {
   readonly touchesHosts: boolean;
-  /** Whether it may drain nodes that joined a running cluster. */
+  /** Whether it may uninstall nodes of a running cluster: those that joined, or rejoined after an interrupted removal. */
   readonly drains: boolean;
   readonly force: boolean;
   /** Whether there is anything to do: steps to roll back, or a result that was not saved. */
@@ -79,7 +79,7 @@ export function readRollback(
   });
   const touched = touchedNodes(chosen.plan);
   const drains = (chosen.run.plan.changes ?? []).some(
-    ({ action, nodeId }) => action === 'join' && touched.has(nodeId),
+    ({ action, nodeId }) => (action === 'join' || action === 'remove') && touched.has(nodeId),
   );
   const isOpen = undo.length > 0 || chosen.run.status === 'needs-attention';
   return { ...chosen, touchesHosts, drains, force: request.force === true, isOpen };

@@ -2,6 +2,7 @@ import type { Cluster } from '../../model/cluster.ts';
 import type { HostFacts } from '../../model/facts.ts';
 import type { Node } from '../../model/node.ts';
 import { isJoining } from '../preflight/rule.ts';
+import { traitsOf } from './distributions.ts';
 import { requiredKernelParameters } from './host-needs.ts';
 
 /** What "Prepare hosts" must change on one host, besides the settings that every node gets. */
@@ -11,6 +12,8 @@ export interface HostFixes {
   readonly kernelParameters: Readonly<Record<string, string>>;
   /** Paths of the swap files and devices to disable. */
   readonly swap: readonly string[];
+  /** The service of a running node, if it would not start at boot. */
+  readonly disabledUnits: readonly string[];
 }
 
 /** Swap stays on a running node: its pods may need that memory. */
@@ -28,16 +31,29 @@ export function hostFixes(cluster: Cluster, node: Node, facts: HostFacts): HostF
           actual !== undefined && (actual[name] !== value || facts.bootParameters?.[name] !== value),
       ),
     ),
+    disabledUnits: facts.installed
+      .flatMap(({ units }) => (isJoining({ node, facts }) ? [] : units))
+      .filter(
+        ({ name, enabled }) =>
+          name === traitsOf(cluster.distribution).units[node.role ?? 'agent'] && enabled === 'disabled',
+      )
+      .map(({ name }) => name),
     swap: disablesSwap ? (facts.swap?.paths ?? []) : [],
   };
 }
 
 /** One clause per fix; empty if there is none. */
-export function describeFixes({ packages, kernelParameters, swap }: HostFixes): readonly string[] {
+export function describeFixes({
+  packages,
+  kernelParameters,
+  swap,
+  disabledUnits,
+}: HostFixes): readonly string[] {
   return [
     ...packages.map((name) => `install ${name}`),
     ...Object.entries(kernelParameters).map(([name, value]) => `set ${name} to ${value}`),
     ...swap.map((path) => `disable swap on ${path}`),
+    ...disabledUnits.map((unit) => `enable ${unit}, which would not start after a reboot`),
   ];
 }
 

@@ -67,7 +67,8 @@ function drainWithoutCapacity(input: ConvergeInput, changes: readonly NodeChange
   return changes.find(({ action, nodeId }) => {
     if (action === 'join' && nodes.some((node) => node.id === nodeId && isUntainted(node)))
       available.add(nodeId);
-    return isRemoval({ action }) && available.delete(nodeId) && action === 'remove' && available.size === 0;
+    const evictsPods = action === 'remove' && input.actual.nodes.get(nodeId)?.drain?.workloads.length !== 0;
+    return isRemoval({ action }) && available.delete(nodeId) && evictsPods && available.size === 0;
   });
 }
 

@@ -143,9 +143,8 @@ function changesOf(node: Node, input: ConvergeInput): readonly NodeChange[] {
     return [change('join', node, role, details), ...keepLabels(node, role, state)];
   }
   const problem = healthProblem(node, { host, api }, input.actual);
-  const repair = problem ?? bootProblem(role, host, input.cluster);
   return [
-    ...(repair === null ? prepare(node, host, input) : [change('repair', node, role, [repair])]),
+    ...(problem === null ? prepare(node, host, input) : [change('repair', node, role, [problem])]),
     ...(api === null ? [] : relabel(node, host, api)),
     ...restart(node, { ...state, host, isHealthy: problem === null }, input),
   ];
@@ -207,14 +206,6 @@ function healthProblem(
   if (member?.isHealthy === false) return 'its etcd member does not respond';
   if (isNotReady(node, api)) return 'it is NotReady';
   return node.status === 'active' ? null : 'its last run did not finish';
-}
-
-function bootProblem(role: NodeRole, { facts }: HostState, { distribution }: Cluster): string | null {
-  const name = traitsOf(distribution).units[role];
-  const unit = facts.installed.flatMap(({ units }) => units).find((each) => each.name === name);
-  return unit === undefined || unit.enabled === 'enabled'
-    ? null
-    : 'its service is not enabled, and would not start after a reboot';
 }
 
 /** An agent that is silent is restarted instead. */

@@ -29,6 +29,8 @@ const leavingAt: NodeSample = { node: { reassignment: 'spare', internalIp: '10.1
 const expiring = (certificateExpiresAt: string): NodeSample => ({ host: { certificateExpiresAt } });
 const voter = (name: string) => ({ name, isLearner: false, isHealthy: true });
 
+const busyAgent = { ...becoming('agent'), drain: { workloads: ['Deployment shop/web: 1 pod'] } };
+
 describe('a plan is blocked', () => {
   it.each<[string, Sample, string]>([
     ['when a removal would lose quorum', { nodes: { s2: down, s3: leaving } }, 'F220 block s3'],
@@ -89,12 +91,12 @@ describe('a plan is blocked', () => {
     ],
     [
       'when the only node that accepts pods would be reinstalled',
-      { names: 's1 a1', nodes: { s1: tainted, a1: becoming('agent') } },
+      { names: 's1 a1', nodes: { s1: tainted, a1: busyAgent } },
       'F224 block a1',
     ],
     [
       'when the only other node that accepts pods joins after the drain',
-      { names: 's1 a1', nodes: { s1: tainted, a1: becoming('agent'), a2: added } },
+      { names: 's1 a1', nodes: { s1: tainted, a1: busyAgent, a2: added } },
       'F224 block a1',
     ],
     ['when a drain would delete data', { nodes: { a1: withData } }, 'F222 block a1'],
@@ -207,7 +209,7 @@ describe('a plan has a warning', () => {
     ],
     [
       'when the only node that accepts pods is reinstalled by force',
-      { names: 's1 a1', nodes: { s1: tainted, a1: becoming('agent') }, force: true },
+      { names: 's1 a1', nodes: { s1: tainted, a1: busyAgent }, force: true },
       'F224 warn a1',
     ],
     ['when a dead host is left as it is', { nodes: { s3: dead } }, 'F221 warn s3'],

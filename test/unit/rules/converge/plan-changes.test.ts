@@ -340,11 +340,11 @@ describe('the quorum in a plan', () => {
   });
 });
 
-it('repairs a running node whose service is disabled', () => {
+it('only enables a running service that is disabled', () => {
   const facts = factsWith('v1.20.2+rke2r1', false);
   const units = [{ name: 'rke2-agent', active: 'active', enabled: 'disabled' }];
   const installed = facts.installed.map((each) => ({ ...each, units }));
   expect(changesOf({ nodes: { a1: { host: { facts: { ...facts, installed } } } } })).toMatchObject([
-    { action: 'repair', hostname: 'a1', details: [expect.stringContaining('not enabled')] },
+    { action: 'prepare', hostname: 'a1', details: [expect.stringContaining('enable rke2-agent')] },
   ]);
 });

@@ -15,7 +15,7 @@ import { count } from '../../../../shared/words/grammar.ts';
 import { type CallContext, withDeadline } from '../../../platform/call-context.ts';
 import type { ClusterApi } from '../../../ports/cluster-api.ts';
 import { waitUntilMet } from '../../engine/checks.ts';
-import type { CheckResult, Step, WriteTools } from '../../engine/phase.ts';
+import type { CheckResult, Desired, Step, WriteTools } from '../../engine/phase.ts';
 import { previewDrains } from '../../phases/actual-state.ts';
 import { connectApi, readNode } from '../../phases/leave-cluster.ts';
 import { nodeOf } from '../../phases/steps.ts';
@@ -24,6 +24,10 @@ import { CORDON_ANNOTATION, conditionOf, isCordonedByMuster } from '../../waits/
 const POLL_MS = 1000;
 /** How long pods that were deleted by force get to stop. Uninstalling ends the rest. */
 const FORCE_GRACE_MS = 60_000;
+
+export function longestDrainMs({ drain: options = defaultDrain }: Desired): number {
+  return options.timeoutSeconds * 1000 + FORCE_GRACE_MS;
+}
 
 const forceInRun = withCliHint(
   'To remove the node anyway, start a new run and force the drain',
@@ -56,7 +60,7 @@ export async function drain(
       unschedulable: true,
       annotations: { [CORDON_ANNOTATION]: tools.runId },
     });
-  if (!force) await requireNoLoss(ctx, node, tools, forceFix);
+  await requireNoLoss(ctx, node, tools, forceFix);
   const evicted = podsToEvict(node.hostname, await api.pods(ctx, { nodeName: node.hostname }));
   // Only a running kubelet confirms that a pod has stopped, and it may go silent during the drain.
   const waitsForExit = async (checking: CallContext) => {
@@ -87,7 +91,7 @@ export async function drain(
     );
 }
 
-/** Checked after the cordon, because pods may have arrived since the plan was made. */
+/** Checked after the cordon, because pods may have arrived since the plan was made. With force, each loss is only logged. */
 export async function requireNoLoss(
   ctx: CallContext,
   node: Node,
@@ -95,6 +99,10 @@ export async function requireNoLoss(
   forceFix: ForceFix,
 ): Promise<void> {
   const losses = (await previewDrains(ctx, [node], tools)).get(node.hostname)?.losses ?? [];
+  if (tools.desired.drain?.force === true) {
+    for (const loss of losses) ctx.log.warn(`Forced on ${node.hostname}: ${loss}.`);
+    return;
+  }
   if (losses.length === 0) return;
   throw new MusterError('node-failed', `${node.hostname} cannot be drained: ${losses.join('; ')}.`, {
     fix: ['Move or delete them first.', forceFix],

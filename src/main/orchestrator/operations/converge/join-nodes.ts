@@ -5,15 +5,13 @@ import { traitsOf } from '../../../../shared/rules/cluster/distributions.ts';
 import { clusterDataOf } from '../../../../shared/rules/cluster/existing-cluster.ts';
 import { phaseText } from '../../../../shared/words/phases.ts';
 import type { CallContext } from '../../../platform/call-context.ts';
-import { unitCommand } from '../../../ports/commands.ts';
+import { waitUntilMet } from '../../engine/checks.ts';
 import type {
   ApplyResult,
   ChangingPhase,
-  CheckResult,
   Desired,
   LiveCluster,
   PhaseRollback,
-  ReadTools,
   Step,
   UndoStep,
   WriteTools,
@@ -53,35 +51,17 @@ import {
   serversOf,
   targetOf,
 } from '../../phases/steps.ts';
-import { parseProperties } from '../../waits/distribution-running.ts';
 import { readMembers } from '../../waits/etcd.ts';
-import { findNode, nodeReady } from '../../waits/node-conditions.ts';
-import { drain, forceInRollback, requireNoLoss, uncordonAfterFailure } from './drain.ts';
+import { nodeReady } from '../../waits/node-conditions.ts';
+import { drain, forceInRollback, longestDrainMs, requireNoLoss, uncordonAfterFailure } from './drain.ts';
 
 const joining = {
   kind: 'change',
   changes: 'hosts',
   nodeStatus: { during: 'installing', after: 'active' },
-  verify: async (ctx, step, tools) => {
-    const joined = await nodeJoined(ctx, step, tools);
-    return joined.state === 'met' ? ((await disabledUnit(ctx, step, tools)) ?? joined) : joined;
-  },
+  verify: nodeJoined,
   before: installedBefore,
 } as const satisfies Partial<ChangingPhase>;
-
-/** Null if the service starts at boot. */
-async function disabledUnit(ctx: CallContext, step: Step, tools: ReadTools): Promise<CheckResult | null> {
-  const node = tools.nodeById(nodeOf(step).id);
-  const unit = traitsOf(tools.desired.cluster.distribution).units[node.role ?? 'agent'];
-  const runner = await tools.hosts.reader(ctx, targetOf(tools.desired, node));
-  const { stdout } = await runner.read(ctx, unitCommand(`${unit}.service`));
-  if (parseProperties(stdout).get('UnitFileState') === 'enabled') return null;
-  return {
-    state: 'pending',
-    waitingFor: `${unit} on ${node.hostname} to be enabled`,
-    reason: 'it would not start after a reboot',
-  };
-}
 
 function serversToJoin(desired: Desired, { isInitial }: Pick<Node, 'isInitial'>): readonly Named[] {
   const servers = desired.changes === undefined ? serversOf(desired) : changedNodes(desired, 'join-servers');
@@ -178,6 +158,7 @@ async function startStoppedServers(
 function withDrain(rollback: PhaseRollback): PhaseRollback {
   return {
     ...rollback,
+    extraMsPerStep: (desired) => (desired.changes === undefined ? 0 : longestDrainMs(desired)),
     undo: async (ctx, batch, tools) => {
       if (tools.desired.changes === undefined) return rollback.undo(ctx, batch, tools);
       const live = await tools.liveCluster(ctx);
@@ -203,17 +184,22 @@ function withDrain(rollback: PhaseRollback): PhaseRollback {
   };
 }
 
-/** A node that is not Ready is not drained, but uninstalling deletes its volumes too. A server needs the API to leave anyway. */
+/** A node that is not Ready is not drained, but uninstalling deletes its volumes too, even if its Node object is gone. */
 async function requireNoData(
   ctx: CallContext,
   node: Node,
   tools: WriteTools,
   live: LiveCluster,
 ): Promise<void> {
-  if (tools.desired.drain?.force === true) return;
-  if (live.isReachable) {
-    if (findNode(live.nodes, node) !== undefined) await requireNoLoss(ctx, node, tools, forceInRollback);
-  } else if (node.role === 'agent') {
+  // A server needs the API to leave anyway, and the API returns a few seconds after etcd.
+  if (node.role === 'server')
+    await waitUntilMet(ctx, {
+      check: (checking) => apiIsReady(checking, [], tools),
+      pollMs: 1000,
+      isCancellable: true,
+    });
+  if (live.isReachable || node.role === 'server') return requireNoLoss(ctx, node, tools, forceInRollback);
+  if (tools.desired.drain?.force !== true) {
     const message = `${node.hostname} was not uninstalled, because its volumes are unknown while the API is unreachable: ${live.reason}`;
     throw new MusterError('cluster-api', message, {
       fix: ['Start a majority of the servers.', forceInRollback],

@@ -116,6 +116,7 @@ async function prepare(
   batch: readonly Step[],
   tools: WriteTools,
 ): Promise<ReadonlyMap<StepId, ApplyResult>> {
+  const enabled = await applyEach(batch, PARALLEL_HOSTS, (step) => enableService(ctx, step, tools));
   const installed = new Set(changedNodes(tools.desired, 'prepare').map(({ id }) => id));
   const others = batch.filter((step) => !installed.has(nodeOf(step).id));
   const runOn = (steps: readonly Step[]) => runPlaybook(ctx, steps, tools, { playbook: 'prepare_hosts' });
@@ -131,7 +132,21 @@ async function prepare(
       },
     ),
   ]);
-  return new Map([...results, ...edited, ...(await runOn(unprepared))]);
+  return new Map([
+    ...results,
+    ...edited,
+    ...(await runOn(unprepared)),
+    ...[...enabled].filter(([, { ok }]) => !ok),
+  ]);
+}
+
+/** The install playbook would enable it too, but needs the bundle and may restart the service. */
+async function enableService(ctx: CallContext, step: Step, tools: WriteTools): Promise<void> {
+  const node = tools.nodeById(nodeOf(step).id);
+  const units = node.facts === null ? [] : hostFixes(tools.desired.cluster, node, node.facts).disabledUnits;
+  if (units.length === 0) return;
+  const writer = await tools.hosts.writer(ctx, targetOf(tools.desired, node));
+  await writer.exec(ctx, { argv: ['systemctl', 'enable', '--', ...units], sudo: true });
 }
 
 /** Does nothing if Muster's section is missing, or the file cannot be replaced because it is a mount. */

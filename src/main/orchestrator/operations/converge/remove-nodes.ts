@@ -42,7 +42,14 @@ import {
 import { serverMayLeave } from '../../waits/etcd.ts';
 import { firstUnmet } from '../../waits/first-unmet.ts';
 import { conditionOf, isCordonedByMuster, nodeReady } from '../../waits/node-conditions.ts';
-import { drain, uncordon, uncordonAfterFailure, warnStillCordoned } from './drain.ts';
+import {
+  drain,
+  forceInRollback,
+  requireNoLoss,
+  uncordon,
+  uncordonAfterFailure,
+  warnStillCordoned,
+} from './drain.ts';
 import { installAgents, installServers } from './join-nodes.ts';
 import { applyPatch } from './relabel-nodes.ts';
 
@@ -266,6 +273,8 @@ async function bringBack(ctx: CallContext, step: UndoStep, tools: WriteTools): P
   }
   if (saved.reassignment !== null || !isOccupied(saved.status)) {
     if (isOccupied(saved.status)) {
+      // Its service has joined again since the removal was interrupted, so it may have new volumes.
+      if (found !== undefined && !found.deleting) await requireNoLoss(ctx, node, tools, forceInRollback);
       await leaveAndStop(ctx, node, tools);
       await uninstall(ctx, { ...step, node }, 'uninstall_distribution', tools);
     }

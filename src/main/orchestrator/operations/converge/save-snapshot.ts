@@ -11,8 +11,8 @@ import { readTokens } from '../../phases/join-cluster.ts';
 import { connectApi } from '../../phases/leave-cluster.ts';
 import { applyEach, binaryOf, clusterStep, targetOf } from '../../phases/steps.ts';
 
-/** The server adds its name and the time. */
-const PREFIX = 'before-muster-run';
+/** The server adds its name and the time. Each prefix is pruned separately, so a repeated rollback keeps the snapshot of its run. */
+const prefixes = { run: 'before-muster-run', rollback: 'before-muster-rollback' } as const;
 /** On each server. The distribution prunes only its scheduled snapshots. */
 const KEPT_SNAPSHOTS = 3;
 
@@ -29,7 +29,7 @@ export const saveSnapshot: ChangingPhase = {
     tools.hasSnapshot()
       ? { state: 'met', evidence: 'saved on a server, and encrypted on this laptop' }
       : { state: 'pending', waitingFor: 'the snapshot', reason: 'not saved yet' },
-  run: (ctx, batch, tools) => applyEach(batch, 1, () => takeSnapshot(ctx, tools)),
+  run: (ctx, batch, tools) => applyEach(batch, 1, () => takeSnapshot(ctx, tools, prefixes.run)),
   rollback: {
     planUndo: () => ({ action: 'keep', description: phaseText.saveSnapshot.undo }),
     isUndone: async () => ({ state: 'met', evidence: 'the snapshot is kept' }),
@@ -53,7 +53,7 @@ export async function saveSnapshotBeforeRollback(
       { ms: ROLLBACK_SNAPSHOT_MS, what: 'Saving an etcd snapshot' },
       async (limited) => {
         await connectApi(limited, tools);
-        await takeSnapshot(limited, tools);
+        await takeSnapshot(limited, tools, prefixes.rollback);
       },
     );
   } catch (error) {
@@ -71,13 +71,13 @@ function changesControlPlane({ cluster, changes = [] }: Desired): boolean {
   );
 }
 
-async function takeSnapshot(ctx: CallContext, tools: WriteTools): Promise<void> {
+async function takeSnapshot(ctx: CallContext, tools: WriteTools, prefix: string): Promise<void> {
   const { desired } = tools;
   const { via, server: token } = await readTokens(ctx, tools);
   const writer = await tools.hosts.writer(ctx, targetOf(desired, via));
   const run = (...argv: readonly string[]) => writer.exec(ctx, { argv, sudo: true });
   const binary = binaryOf(tools.nodeById(via.id), desired);
-  const { stdout, stderr } = await run(binary, 'etcd-snapshot', 'save', '--name', PREFIX);
+  const { stdout, stderr } = await run(binary, 'etcd-snapshot', 'save', '--name', prefix);
   const name = /Snapshot ([\w.-]+) saved/.exec(stdout + stderr)?.[1];
   if (name === undefined) {
     throw new MusterError('node-failed', `${via.hostname} did not report the name of its snapshot.`, {
@@ -93,7 +93,7 @@ async function takeSnapshot(ctx: CallContext, tools: WriteTools): Promise<void> 
     token,
     read: async (onStdout) => void (await writer.exec(ctx, { argv, sudo: true, onStdout })),
   });
-  const listed = await run('find', directory, '-maxdepth', '1', '-name', `${PREFIX}-*`, '-printf', '%f\\n');
+  const listed = await run('find', directory, '-maxdepth', '1', '-name', `${prefix}-*`, '-printf', '%f\\n');
   const others = listed.stdout.split('\n').filter((each) => each !== '' && each !== name);
   const old = others.toSorted().slice(0, 1 - KEPT_SNAPSHOTS);
   if (old.length > 0) await run(binary, 'etcd-snapshot', 'delete', ...old);

@@ -1,4 +1,5 @@
 import { isRemoval } from '../../../../shared/model/change.ts';
+import { MusterError } from '../../../../shared/model/error.ts';
 import { commandStep } from '../../../../shared/model/fix.ts';
 import type { Node } from '../../../../shared/model/node.ts';
 import { count } from '../../../../shared/words/grammar.ts';
@@ -30,8 +31,9 @@ export const verifyCluster: ReadOnlyPhase = {
       .filter(({ id, reassignment }) => reassignment === null && !isSkipped(desired, id))
       .filter((node) => isSelected(desired, node) || (node.role === 'server' && hasJoined(node)));
     const servers = nodes.filter(({ role }) => role === 'server');
+    const isReady = (node: Node) => () => nodeReady(live, node, desired.cluster);
     const result = await firstUnmet([
-      ...nodes.map((node) => () => nodeReady(live, node, desired.cluster)),
+      ...servers.map(isReady),
       async () =>
         firstUnmet(
           (await Promise.all(servers.map((server) => serverVotes(ctx, server, tools)))).map(
@@ -40,6 +42,7 @@ export const verifyCluster: ReadOnlyPhase = {
         ),
       () => removedServersAreUnlisted(ctx, tools),
       () => agentsReachServers(ctx, nodes, tools),
+      ...nodes.filter(({ role }) => role === 'agent').map(isReady),
     ]);
     if (result.state !== 'met') return result;
     const evidence = `${count(nodes.length, 'node', 'nodes')} Ready, ${count(servers.length, 'voter', 'voters')}, ${desired.cluster.version}`;
@@ -65,6 +68,8 @@ async function removedServersAreUnlisted(ctx: CallContext, tools: ReadTools): Pr
 
 /** A kubelet renews its Lease every 10 seconds. */
 const RENEWAL_MS = 25_000;
+/** An agent that knows another server has found it by then. */
+const SILENCE_MS = 90_000;
 const POLL_MS = 1000;
 
 /**
@@ -92,10 +97,14 @@ async function agentsReachServers(
     silent = silent.filter((name) => now.get(name) === before.get(name));
     if (silent.length === 0) return met;
   }
+  const reason = `no heartbeat from ${silent.join(', ')} since a server was removed`;
+  const fix = [commandStep('To make them look for the remaining servers', 'restart', ...silent)];
+  const error = new MusterError('node-failed', `There has been ${reason}.`, { fix });
   return {
     state: 'pending',
     waitingFor: 'all agents to reach a remaining server',
-    reason: `no heartbeat from ${silent.join(', ')} since a server was removed`,
-    fix: [commandStep('To make them look for the remaining servers', 'restart', ...silent)],
+    reason,
+    fix,
+    timeout: { ms: SILENCE_MS, error },
   };
 }
