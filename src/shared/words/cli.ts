@@ -25,8 +25,9 @@ For the options of a command, run \`muster COMMAND --help\`.`,
   options: {
     cluster: 'cluster to use, if the site file has more than one',
     accept:
-      'accept new or changed settings in the site file without a prompt (repeatable); <kind> is hosts, host-keys, logins or clusters. To get the values, run a command without a terminal: `echo | muster check site.yaml`',
-    pauseBefore: 'pause before this phase, such as preflight (repeatable); a wrong name lists all phases',
+      'accept new or changed settings in the site file without a prompt (repeatable); <kind> is hosts, host-keys, logins or clusters. To print the exact options, run `echo | muster check site.yaml`',
+    pauseBefore:
+      'pause before this phase, such as preflight (repeatable); if the name is invalid, the error lists the valid phases',
     pauseBetween: 'pause after each batch that changed hosts',
     skip: 'skip an optional phase; the reason is saved with the run (repeatable)',
     limit:
@@ -41,7 +42,7 @@ For the options of a command, run \`muster COMMAND --help\`.`,
     force:
       'when draining, delete local data, and delete pods that have no controller; after the drain timeout, ignore PodDisruptionBudgets',
     drainTimeout: 'time limit for draining one node (default: 600)',
-    etcdMember: 'the names are etcd members that have no node and are not in the site file',
+    etcdMember: 'remove the named etcd members; they must have no node and must not be in the site file',
     overrideQuorum: 'restart servers even if etcd would lose quorum; your reason is saved in the report',
     savedCluster: 'cluster to use, if there is more than one',
   },

@@ -5,7 +5,7 @@ const states: Readonly<Record<LoginKeyHost['state'], string>> = {
   installed: 'installed',
   absent: 'not installed',
   unknown: 'unknown',
-  left: 'the host has left the site; to remove the key, delete the line that ends with "muster" from its authorized_keys',
+  left: 'removed from the site; to remove the key, delete the line that ends with "muster" from its authorized_keys',
 };
 
 /** Text about the SSH key that replaces the passwords of a site. */

@@ -34,7 +34,7 @@ export const planText = {
   quorum: {
     reason: 'Reason for overriding the quorum check',
     hint: 'The API is down while a server restarts. The reason is saved in the report.',
-    warning: 'This restarts a server although etcd loses quorum meanwhile.',
+    warning: 'etcd will lose quorum while the server restarts.',
   },
   drain: {
     force: 'Force the drain',

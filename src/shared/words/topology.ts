@@ -61,7 +61,7 @@ export const topologyText = {
   votes: 'voters',
   quorum: 'quorum',
   mayFail: 'can fail',
-  rows: { now: 'actual', saved: 'desired', draft: 'draft', drop: 'on drop' },
+  rows: { now: 'actual', saved: 'saved', draft: 'draft', drop: 'on drop' },
   ring: 'etcd voters',
   cluster: {
     open: 'Edit cluster…',
