@@ -11,6 +11,7 @@ import type { HostReader } from '../ports/hosts.ts';
 import { type ApiClient, createApiClient, explainNoResponse } from './api-client.ts';
 import { createEtcdAccess } from './etcd-access.ts';
 import { parseKubeconfig } from './kubeconfig.ts';
+import { createObjectApi } from './objects.ts';
 import { secureTunnel, TunnelAgent } from './tunnel-agent.ts';
 import { createWorkloadApi, listAll } from './workloads.ts';
 
@@ -152,6 +153,7 @@ function createClusterApi(client: ApiClient): ClusterApi {
   };
   return {
     ...createWorkloadApi(client),
+    ...createObjectApi(client),
     readiness: async (ctx) => {
       try {
         const response = await client.send(ctx, 'GET', '/readyz?verbose');

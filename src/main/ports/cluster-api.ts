@@ -1,3 +1,4 @@
+import type { z } from 'zod';
 import type { Cluster } from '../../shared/model/cluster.ts';
 import type { Budget, LocalVolume, Pod } from '../../shared/rules/cluster/drain.ts';
 import type { NodeTaint } from '../../shared/rules/cluster/labels.ts';
@@ -63,8 +64,28 @@ export interface WorkloadApi {
   deletePod(ctx: CallContext, pod: Pod): Promise<void>;
 }
 
+/** Objects of any kind, by their path in the API. Every method throws MusterError `cluster-api` if the request fails. */
+export interface ObjectApi {
+  /** Null if the cluster does not have this kind, such as a custom resource of software that is not installed. */
+  list<T>(
+    ctx: CallContext,
+    path: string,
+    item: z.ZodType<T>,
+    query?: Readonly<Record<string, string>>,
+  ): Promise<readonly T[] | null>;
+  /** Null if the object does not exist. */
+  find<T>(ctx: CallContext, path: string, schema: z.ZodType<T>): Promise<T | null>;
+  /** Resolves for 2xx, 404 and 409. The request must be safe to repeat. The body of a PATCH is a JSON merge patch. */
+  send(
+    ctx: CallContext,
+    method: 'GET' | 'DELETE' | 'POST' | 'PATCH',
+    path: string,
+    body?: object,
+  ): Promise<{ readonly status: number; readonly body: string }>;
+}
+
 /** The Kubernetes API of one cluster, through an SSH tunnel to one of its servers. */
-export interface ClusterApi extends WorkloadApi {
+export interface ClusterApi extends WorkloadApi, ObjectApi {
   /**
    * The reason is `ok` or explains why the API is not ready, including temporary connection errors.
    * @throws MusterError for problems that waiting cannot fix.
