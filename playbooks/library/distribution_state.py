@@ -41,7 +41,7 @@ UNINSTALL = {'rke2': ['rke2-uninstall.sh'], 'k3s': ['k3s-uninstall.sh', 'k3s-age
 SCRIPTS = {'rke2': ['rke2-killall.sh'], 'k3s': ['k3s-killall.sh']}
 LINKS = {'rke2': [], 'k3s': ['kubectl', 'crictl', 'ctr']}
 UNIT_DIRECTORIES = ['/etc/systemd/system', '/usr/local/lib/systemd/system', '/opt/rke2/lib/systemd/system']
-PROXY_DROP_IN = '90-muster-proxy.conf'
+DROP_INS = ['90-adopted.conf', '90-muster-proxy.conf']
 ARCHITECTURES = {'x86_64': 'amd64', 'aarch64': 'arm64', 'armv7l': 'armhf', 'armv8l': 'armhf', 's390x': 's390x'}
 
 
@@ -89,8 +89,8 @@ def files_of(name):
         for unit in UNITS[name]:
             found += [os.path.join(directory, unit + ending) for ending in ('.service', '.service.env', '.env')]
     for directory in ('/etc/systemd/system/%s.service.d' % unit for unit in UNITS[name]):
-        is_only_proxy = os.path.isdir(directory) and set(os.listdir(directory)) <= {PROXY_DROP_IN}
-        found.append(directory if is_only_proxy else os.path.join(directory, PROXY_DROP_IN))
+        has_only_ours = os.path.isdir(directory) and set(os.listdir(directory)) <= set(DROP_INS)
+        found += [directory] if has_only_ours else [os.path.join(directory, each) for each in DROP_INS]
     found += ['/usr/local/share/rke2', '/opt/rke2/share/rke2'] if name == 'rke2' else []
     return [path for path in found if os.path.lexists(path)]
 

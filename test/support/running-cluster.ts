@@ -55,13 +55,13 @@ metadata: {name: web}
 spec: {clusterIP: ${SERVICE_IP}, selector: {app: web}, ports: [{port: 80, targetPort: 8080}]}
 `;
 
-/** A cluster that Muster has installed on lab hosts, for tests that change it. */
+/** A cluster on lab hosts, for tests that change it. */
 export class RunningCluster {
   readonly lab: Lab;
   readonly cli: MusterCli;
-  readonly #options: Options;
+  readonly #options: Pick<Options, 'distribution' | 'anchor'>;
 
-  private constructor(lab: Lab, cli: MusterCli, options: Options) {
+  constructor(lab: Lab, cli: MusterCli, options: Pick<Options, 'distribution' | 'anchor'>) {
     this.lab = lab;
     this.cli = cli;
     this.#options = options;

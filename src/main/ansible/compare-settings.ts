@@ -1,6 +1,7 @@
 import { parse } from 'yaml';
 import type { Cluster } from '../../shared/model/cluster.ts';
 import { type Node, stayingNodes } from '../../shared/model/node.ts';
+import { isSameValue, joinAddressOf, valuesOf } from '../../shared/rules/adopt/node-settings.ts';
 import { imageKey, traitsOf } from '../../shared/rules/cluster/distributions.ts';
 import { type Labelled, parseTaint } from '../../shared/rules/cluster/labels.ts';
 import { secretVariables } from '../../shared/rules/cluster/managed-files.ts';
@@ -124,7 +125,7 @@ function compareConfig(files: Files, desired: DesiredSettings): readonly Setting
   return [...keys, ...extra].flatMap((key) => {
     const override = files.dropIns.findLast((dropIn) => key in dropIn);
     const actual = (override ?? files.main)[key];
-    if (sameValue(actual, expected[key])) return [];
+    if (isSameValue(actual, expected[key])) return [];
     const found = actual === undefined ? undefined : maskSetting(key, actual);
     const kind = override === undefined ? kindOf(key, desired.node) : 'overridden';
     return [differenceOf(settingName(key, desired.cluster), { actual: found, desired: expected[key], kind })];
@@ -157,24 +158,12 @@ export function configOf({ cluster, node, nodes }: DesiredSettings): Settings {
   return { 'data-dir': cluster.dataDir, ...common, ...own, ...buildNodeConfig(node) };
 }
 
-/** Ignores list order, and treats a value like a list of one, and 9 like "9". */
-function sameValue(one: JsonValue | undefined, other: JsonValue | undefined): boolean {
-  return JSON.stringify(listOf(one).toSorted()) === JSON.stringify(listOf(other).toSorted());
-}
-
-function listOf(value: unknown): readonly string[] {
-  if (value === undefined || value === null) return [];
-  return (Array.isArray(value) ? value : [value]).map((item) =>
-    typeof item === 'object' ? JSON.stringify(item) : String(item),
-  );
-}
-
 /** If both texts are equal, the difference is in a masked part. */
 function differenceOf(
   setting: string,
   { actual, desired, kind }: Compared & Pick<SettingDifference, 'kind'>,
 ): SettingDifference {
-  const texts = { actual: formatValues(listOf(actual)), desired: formatValues(listOf(desired)) };
+  const texts = { actual: formatValues(valuesOf(actual)), desired: formatValues(valuesOf(desired)) };
   const isMasked = kind === 'file' && texts.actual === texts.desired;
   return { setting, ...texts, kind: isMasked ? 'masked' : kind };
 }
@@ -202,7 +191,7 @@ function compareTlsNames(files: Files, desired: DesiredSettings): readonly Setti
   const expected = desired.cluster.tlsSans;
   const present = tlsNames(files);
   if (files.dropIns.some((dropIn) => 'tls-san' in dropIn)) return compareOverriddenNames(present, desired);
-  const extra = listOf(files.main['tls-san']).filter((name) => isLeftOver(name, files, desired));
+  const extra = valuesOf(files.main['tls-san']).filter((name) => isLeftOver(name, files, desired));
   const known = extra.length === 0 ? new Set() : automaticNames(desired);
   const removed = extra.filter((name) => !known.has(name) || wasInTlsSans(name, desired));
   const actual = [...expected.filter((name) => present.has(name)), ...removed];
@@ -229,7 +218,7 @@ function compareAddresses(files: Files, desired: DesiredSettings): readonly Sett
   const main = override === undefined ? files.main : { ...files.main, server: override.server ?? null };
   const effective = { ...files, main };
   return [...compareApiAddress(effective, desired), ...compareJoinAddress(effective, desired)].map((each) =>
-    override !== undefined && each.actual === formatValues(listOf(joinAddress(main)))
+    override !== undefined && each.actual === formatValues(valuesOf(joinAddressOf(main)))
       ? { ...each, setting: 'server', kind: 'overridden' }
       : each,
   );
@@ -260,25 +249,25 @@ function compareApiAddress(files: Files, desired: DesiredSettings): readonly Set
 }
 
 function addressOnServer(files: Files, desired: DesiredSettings): string | null {
-  const joined = joinAddress(files.main);
+  const joined = joinAddressOf(files.main);
   if (joined !== null && !serverAddresses(desired).has(joined)) return joined;
   const former = desired
     .earlier()
     .flatMap((settings) => settings['cluster.apiAddress'] ?? [])
-    .find((name) => listOf(files.main['tls-san']).includes(name) && isLeftOver(name, files, desired));
+    .find((name) => valuesOf(files.main['tls-san']).includes(name) && isLeftOver(name, files, desired));
   const { apiAddress } = desired.cluster;
   return former ?? (apiAddress !== null && tlsNames(files).has(apiAddress) ? apiAddress : null);
 }
 
 function addressOnAgent(files: Files, desired: DesiredSettings): string | null {
-  const joined = joinAddress(files.main);
+  const joined = joinAddressOf(files.main);
   const isAnyServer = joined !== null && serverAddresses(desired).has(joined);
   return desired.cluster.apiAddress === null && isAnyServer ? null : joined;
 }
 
 /** A node that joined through a server must not keep its address once that server leaves. */
 function compareJoinAddress({ main }: Files, desired: DesiredSettings): readonly SettingDifference[] {
-  const actual = joinAddress(main);
+  const actual = joinAddressOf(main);
   if (actual === null || actual === desired.cluster.apiAddress || !serverAddresses(desired).has(actual))
     return [];
   if (stayingServers(desired).some((server) => addressesOf(server).includes(actual))) return [];
@@ -293,20 +282,15 @@ export function addressesOf({ internalIp, externalIp, hostname }: Node): readonl
   return [internalIp, externalIp ?? [], hostname].flat();
 }
 
-/** Does not use a URL parser, which would normalize the spelling. */
-export function joinAddress(main: Settings): string | null {
-  return /^https:\/\/\[?(.+?)\]?:\d+$/.exec(listOf(main.server).join())?.[1] ?? null;
-}
-
 /** `tls-san` replaces the names of earlier files, and `tls-san+` adds to them. */
 function tlsNames({ main, dropIns }: Files): ReadonlySet<string> {
   const settings = [main, ...dropIns].slice(dropIns.findLastIndex((dropIn) => 'tls-san' in dropIn) + 1);
-  return new Set(settings.flatMap((each) => [...listOf(each['tls-san']), ...listOf(each['tls-san+'])]));
+  return new Set(settings.flatMap((each) => [...valuesOf(each['tls-san']), ...valuesOf(each['tls-san+'])]));
 }
 
 /** Whether a name is in a server's certificate but no longer in the site file. */
 function isLeftOver(name: string, files: Files, desired: DesiredSettings): boolean {
-  return tlsNames(files).has(name) && !listOf(configOf(desired)['tls-san']).includes(name);
+  return tlsNames(files).has(name) && !valuesOf(configOf(desired)['tls-san']).includes(name);
 }
 
 /** Every node is compared with the same history, which grows with each run. */
@@ -344,7 +328,7 @@ function compareRegistries(
       Array.isArray(value) && value.length === 0 && !hasForeignRegistries ? 'no endpoints' : value,
     );
     // Endpoints are tried in order.
-    if (JSON.stringify(listOf(actual)) === JSON.stringify(listOf(desiredValue))) return [];
+    if (JSON.stringify(valuesOf(actual)) === JSON.stringify(valuesOf(desiredValue))) return [];
     const setting = `registry.${name.replace(/\.(auth|tls)\./, '.')}`;
     if (hasForeignRegistries)
       return [
@@ -372,8 +356,8 @@ function flatten(settings: Settings, path = ''): ReadonlyMap<string, JsonValue> 
 
 function managedLabels({ main }: Files): Labelled {
   return {
-    labels: Object.fromEntries(listOf(main['node-label']).map((text) => splitOnce(text, '='))),
-    taints: listOf(main['node-taint']).map(parseTaint),
+    labels: Object.fromEntries(valuesOf(main['node-label']).map((text) => splitOnce(text, '='))),
+    taints: valuesOf(main['node-taint']).map(parseTaint),
   };
 }
 

@@ -1,6 +1,8 @@
 import { MusterError } from '../../shared/model/error.ts';
+import { joinAddressOf } from '../../shared/rules/adopt/node-settings.ts';
 import { traitsOf } from '../../shared/rules/cluster/distributions.ts';
 import type { DesiredSettings, InstalledSettings } from '../ports/installed-settings.ts';
+import { planTakeover, readConfiguration } from './adopted-settings.ts';
 import {
   addressesOf,
   asSettings,
@@ -8,10 +10,10 @@ import {
   compareSettings,
   configOf,
   HEADER,
-  joinAddress,
   parseSettings,
   stayingServers,
 } from './compare-settings.ts';
+import { renderSettings } from './render-settings.ts';
 import { buildLabelConfig, buildRegistries, type Settings } from './variables.ts';
 
 /** Keys that only the install or the labels' own step may change. */
@@ -19,12 +21,14 @@ const keptKeys = ['token', 'agent-token', 'cluster-init', 'node-label', 'node-ta
 
 export const installedSettings: InstalledSettings = {
   compare: compareSettings,
+  readConfiguration,
+  planTakeover,
   rewrite: (present, desired) => {
     const main = parseConfig(present.config);
     const { 'node-label': _labels, 'node-taint': _taints, ...settings } = configOf(desired);
     const kept = Object.fromEntries(Object.entries(main).filter(([key]) => keptKeys.includes(key)));
     return {
-      config: render({
+      config: renderSettings({
         ...settings,
         ...kept,
         ...chosenInterface(main, desired),
@@ -35,7 +39,7 @@ export const installedSettings: InstalledSettings = {
   },
   relabel: (config, labelled) => {
     const { 'node-label': _labels, 'node-taint': _taints, ...settings } = parseConfig(config);
-    return render({ ...settings, ...buildLabelConfig(labelled) });
+    return renderSettings({ ...settings, ...buildLabelConfig(labelled) });
   },
 };
 
@@ -51,7 +55,7 @@ function parseConfig(text: string): Settings {
 function joinSettings(main: Settings, desired: DesiredSettings): Settings {
   const { cluster, node } = desired;
   if (node.role === 'server' && main.server === undefined) return {};
-  const address = chooseJoinAddress(joinAddress(main), desired);
+  const address = chooseJoinAddress(joinAddressOf(main), desired);
   if (address !== null) {
     const host = address.includes(':') ? `[${address}]` : address;
     return { server: `https://${host}:${traitsOf(cluster.distribution).supervisorPort}` };
@@ -84,25 +88,5 @@ function rewriteRegistries(
     return typeof password === 'string' ? [[host, password]] : [];
   });
   const registries = buildRegistries(cluster.registry, { ...Object.fromEntries(kept), ...registryPasswords });
-  return Object.keys(registries).length === 0 ? null : render(registries);
-}
-
-/** Byte for byte what `playbooks/library/private_file.py` writes, so that a playbook sees no change and restarts nothing. */
-function render(settings: Settings): string {
-  return `${HEADER} Changes made here are overwritten.\n${yamlLines(settings, '').join('\n')}\n`;
-}
-
-function yamlLines(settings: Settings, pad: string): readonly string[] {
-  return Object.keys(settings)
-    .toSorted()
-    .flatMap((key) => {
-      const value = settings[key] ?? null;
-      const name = `${pad}${/^[-_]*\p{L}[\p{L}_-]*$/u.test(key) ? key : JSON.stringify(key)}:`;
-      const inner = asSettings(value);
-      if (value === null) return [];
-      if (inner !== null && Object.keys(inner).length > 0) return [name, ...yamlLines(inner, `${pad}  `)];
-      if (Array.isArray(value) && value.length > 0)
-        return [name, ...value.map((item) => `${pad}  - ${JSON.stringify(item)}`)];
-      return [`${name} ${JSON.stringify(value)}`];
-    });
+  return Object.keys(registries).length === 0 ? null : renderSettings(registries);
 }

@@ -5,6 +5,7 @@ import { createListeners, type Listeners } from '../platform/listeners.ts';
 import { readLicenses } from '../platform/resource-paths.ts';
 import type { VaultKeyControl } from '../ports/secrets.ts';
 import type { TerminalServices } from '../ports/terminals.ts';
+import { adoptCluster, forgetCluster } from '../use-cases/clusters/adopt.ts';
 import type { AppDeps } from '../use-cases/deps.ts';
 import { addCluster, addHosts, loginChoices } from '../use-cases/hosts/add-hosts.ts';
 import { openLogHost, readHostLog } from '../use-cases/hosts/host-logs.ts';
@@ -104,6 +105,13 @@ function siteHandlers({ deps, offered }: HandlerDeps, notify: () => void) {
     'hosts.remove': ({ input }) =>
       notifyAfter(notify, () => noOutput(() => removeHosts(deps, input.nodeIds))),
     'clusters.add': ({ input }) => notifyAfter(notify, () => addCluster(deps, input)),
+    async *'clusters.adopt'({ ctx, input }) {
+      const adoption = await adoptCluster(ctx, deps, input);
+      notify();
+      yield adoption;
+    },
+    'clusters.forget': ({ input }) =>
+      notifyAfter(notify, () => noOutput(() => forgetCluster(deps, input.clusterId))),
     'clusters.edit': ({ input }) => notifyAfter(notify, () => noOutput(() => editCluster(deps, input))),
     'clusters.remove': ({ input }) =>
       notifyAfter(notify, () => noOutput(() => removeCluster(deps, input.clusterId))),

@@ -7,6 +7,7 @@ import {
   reportError,
   runCommand,
 } from './command-context.ts';
+import { addAdoptCommands } from './commands/adopt.ts';
 import { addBundleCommands } from './commands/bundle.ts';
 import { addClusterCommands } from './commands/cluster.ts';
 import { addDbCommands } from './commands/db.ts';
@@ -66,6 +67,7 @@ export async function runProgram(argv: readonly string[], deps: ProgramDeps): Pr
   addPlanCommands(program, run);
   addOperationCommands(program, run);
   addNodeCommands(program, run);
+  addAdoptCommands(program, run);
   addResumeCommand(program, run);
   addRollbackCommand(program, run);
   addClusterCommands(program, run);

@@ -1,3 +1,4 @@
+import { createConnection } from 'node:net';
 import { checkServerIdentity } from 'node:tls';
 import { z } from 'zod';
 import type { Cluster } from '../../shared/model/cluster.ts';
@@ -13,6 +14,7 @@ import { createEtcdAccess } from './etcd-access.ts';
 import { parseKubeconfig } from './kubeconfig.ts';
 import { createObjectApi } from './objects.ts';
 import { secureTunnel, TunnelAgent } from './tunnel-agent.ts';
+import { explainDirectFailure, readUserKubeconfig } from './user-kubeconfig.ts';
 import { createWorkloadApi, listAll } from './workloads.ts';
 
 /** A frozen API server accepts the connection but never responds. */
@@ -66,6 +68,26 @@ export function createClusterAccess({ hosts }: ClusterAccessOptions): ClusterAcc
   return {
     connect: async (ctx, server, cluster) => {
       const session = sessions.get(keyOf(server, cluster)) ?? (await open(ctx, server, cluster));
+      return session.api;
+    },
+    readUserKubeconfig,
+    connectDirectly: async (ctx, kubeconfig) => {
+      const credentials = parseKubeconfig(kubeconfig, 'The kubeconfig');
+      const { host, port, token } = credentials;
+      const agent = new TunnelAgent(async () => createConnection({ host, port }), credentials);
+      const client = createApiClient({ agent, endpoint: { server: host, port }, host, token });
+      try {
+        const limit = { ms: FIRST_RESPONSE_MS, what: `Connecting to the API at ${host}` };
+        await withDeadline(ctx, limit, (limited) =>
+          client.get(limited, '/api/v1/nodes?limit=1', z.unknown()),
+        );
+      } catch (error) {
+        agent.destroy();
+        throw explainDirectFailure(error, credentials, ctx.clock.now());
+      }
+      // Its idle connections close after a few seconds, so an earlier one need not be destroyed.
+      const session = { api: createClusterApi(client), agent };
+      sessions.set(`${host}:${port}`, session);
       return session.api;
     },
     ...createEtcdAccess(hosts),

@@ -118,6 +118,16 @@ export interface ClusterAccess {
    * @throws MusterError `not-found` if the server has no kubeconfig yet; `cluster-api` if the API does not respond.
    */
   connect(ctx: CallContext, server: HostTarget, cluster: Cluster): Promise<ClusterApi>;
+  /**
+   * Opens the API at the address in a kubeconfig, without SSH. For an adopted cluster that has no logins.
+   * @throws MusterError `cluster-api`.
+   */
+  connectDirectly(ctx: CallContext, kubeconfig: string): Promise<ClusterApi>;
+  /**
+   * One context of a kubeconfig file on the laptop, or the current one for null, as a kubeconfig of its own.
+   * @throws MusterError `bad-input`.
+   */
+  readUserKubeconfig(path: string, context: string | null): Promise<string>;
   /** Those of the given names and addresses that the API certificate of `server` is not valid for. @throws the errors of `connect`. */
   namesMissingFromCertificate(
     ctx: CallContext,

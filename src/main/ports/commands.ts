@@ -100,6 +100,35 @@ export function nodeStateCommand(paths: {
   return markReadOnly({ argv, stdin: NODE_STATE_SCRIPT, sudo: true });
 }
 
+const HOST_CONFIGURATION_SCRIPT = `
+exec 2>/dev/null
+unit=$1 token=$2 list=$3 config=$4 registries=$5
+systemctl cat -- "$unit"; printf '\\0'
+systemctl show --value --property Environment -- "$unit"; printf '\\0'
+systemctl show --value --property EnvironmentFiles -- "$unit" | while read -r file rest; do cat -- "$file"; echo; done; printf '\\0'
+cat -- "$token"; printf '\\0'
+cat -- "$list"; printf '\\0'
+for file in "$config" "$config".d/*.yaml "$config".d/*.yml "$registries"; do
+  [ -f "$file" ] && { printf '%s\\0' "$file"; cat -- "$file"; printf '\\0'; }
+done
+exit 0
+`;
+
+/**
+ * Prints everything that configures a node, separated by NUL: the unit with its drop-ins, its variables, its environment files, the
+ * server token, the list of managed files, then the path and the content of each configuration file. The output contains secrets.
+ */
+export function hostConfigurationCommand(paths: {
+  readonly unit: string;
+  readonly token: string;
+  readonly list: string;
+  readonly config: string;
+  readonly registries: string;
+}): ReadCommand {
+  const argv = ['sh', '-s', '--', paths.unit, paths.token, paths.list, paths.config, paths.registries];
+  return markReadOnly({ argv, stdin: HOST_CONFIGURATION_SCRIPT, sudo: true });
+}
+
 /** Runs {@link NETWORK_SCRIPT}, which opens ports for a few seconds and leaves nothing behind. Each request is one line. */
 export function networkCommand(
   python: string,

@@ -1,7 +1,9 @@
-import type { Cluster } from '../../shared/model/cluster.ts';
+import type { Cluster, Distribution } from '../../shared/model/cluster.ts';
 import type { NodeId } from '../../shared/model/ids.ts';
 import type { Node } from '../../shared/model/node.ts';
 import type { Plan } from '../../shared/model/plan.ts';
+import type { Takeover } from '../../shared/rules/adopt/check-adoption.ts';
+import type { HostConfiguration } from '../../shared/rules/adopt/node-settings.ts';
 import type { Labelled } from '../../shared/rules/cluster/labels.ts';
 import type { SettingDifference } from '../../shared/rules/preflight/installed.ts';
 import type { SecretValues } from '../../shared/rules/site/secret-references.ts';
@@ -45,4 +47,8 @@ export interface InstalledSettings {
   rewrite(present: ConfigurationFiles, desired: DesiredSettings): ConfigurationFiles;
   /** `config.yaml` with other labels and taints. @throws the errors of `rewrite`. */
   relabel(config: string, labelled: Labelled): string;
+  /** @param output of `hostConfigurationCommand`. */
+  readConfiguration(output: string, distribution: Distribution): HostConfiguration;
+  /** @param desired its node must have current facts. */
+  planTakeover(configuration: HostConfiguration, desired: DesiredSettings): Takeover;
 }

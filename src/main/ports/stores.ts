@@ -25,7 +25,9 @@ export interface ClusterStore {
   list(): readonly Cluster[];
   byId(id: ClusterId): Cluster | null;
   byName(siteId: SiteId, name: string): Cluster | null;
+  /** `none` also ends an adoption. */
   setInstallStage(id: ClusterId, stage: InstallStage): void;
+  setManaged(id: ClusterId, isManaged: boolean): void;
 }
 
 export interface NodeStatusChange {
@@ -138,6 +140,11 @@ export interface SiteDescriptionStore {
    * @returns the rows as saved.
    */
   apply(description: SiteDescription): SiteDescription;
+  /**
+   * Like `apply`, but the description is the actual state of one cluster, which is saved as adopted and read-only, with active nodes.
+   * If the description does not have that cluster, it is saved as not installed.
+   */
+  applyAdoption(description: SiteDescription, clusterName: string): SiteDescription;
   /** Returns or throws what `apply` would, without saving anything. */
   preview(description: SiteDescription): SiteDescription;
   /** The desired state: each node appears as it will be after its reassignment. */

@@ -299,7 +299,7 @@ function indexMembers(file: SiteFile): MemberIndex {
 }
 
 /**
- * Every host needs a login, its own or its cluster's; there is no default of root. A spare host is not reported while a cluster
+ * Every host outside an adopted cluster needs a login, its own or its cluster's; there is no default of root. A spare host is not reported while a cluster
  * refers to an unknown host, because that may be a misspelling of its name.
  */
 function checkLogin(
@@ -309,7 +309,8 @@ function checkLogin(
 ): readonly SiteProblem[] {
   const cluster = clusterOf.get(name);
   if (cluster === undefined && hasUnknownHosts) return [];
-  if (file.hosts[name]?.credential !== undefined || cluster?.[1].credential !== undefined) return [];
+  const { credential = file.hosts[name]?.credential, adopted } = cluster?.[1] ?? {};
+  if (credential !== undefined || adopted === true) return [];
   const fix =
     cluster === undefined
       ? 'Add "credential:" to the host.'

@@ -168,7 +168,7 @@ function toCluster(ids: SiteIds, [name, file]: readonly [string, FileCluster]): 
     name,
     distribution: file.distribution,
     version: file.version,
-    origin: 'created',
+    origin: file.adopted === true ? 'registered' : 'created',
     apiAddress: orNull(file.apiAddress, addressText),
     ...toSettings(file),
     tlsSans: (file.tlsSans ?? []).map(addressText),
@@ -332,6 +332,7 @@ function fileCluster(cluster: Cluster, description: SiteDescription): FileCluste
   return {
     distribution: cluster.distribution,
     version: cluster.version,
+    adopted: omitDefault(cluster.origin === 'registered', false),
     bundle: cluster.bundlePath ?? undefined,
     bundleChecksums: omitEmptyMap(cluster.bundleChecksums),
     apiAddress: cluster.apiAddress ?? undefined,

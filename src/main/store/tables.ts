@@ -31,6 +31,7 @@ export const clusters = sqliteTable('clusters', {
   distribution: text('distribution').notNull(),
   version: text('version').notNull(),
   origin: text('origin').notNull(),
+  isManaged: text('is_managed'),
   apiAddress: text('api_address'),
   cni: text('cni').notNull(),
   dataDir: text('data_dir').notNull(),

@@ -1,4 +1,5 @@
 import type { z } from 'zod';
+import { adoptEntries } from './adopt.ts';
 import { appEntries } from './app.ts';
 import { fleetEntries } from './fleet.ts';
 import { hostVerificationEntries } from './host-verification.ts';
@@ -13,6 +14,7 @@ import { vaultEntries } from './vault.ts';
 
 /** The API between the main process and its front ends. Preload, handlers and client are derived from it. */
 export const contract = {
+  ...adoptEntries,
   ...appEntries,
   ...hostVerificationEntries,
   ...fleetEntries,

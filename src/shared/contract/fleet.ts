@@ -17,6 +17,7 @@ export const fleetClusterSchema = clusterSchema
     distribution: true,
     version: true,
     origin: true,
+    isManaged: true,
     apiAddress: true,
     cni: true,
     dataDir: true,

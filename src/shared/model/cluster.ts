@@ -61,6 +61,8 @@ export const clusterSchema = z.object({
   version: z.string(),
   /** `created`: installed by Muster. `registered`: installed with other tools, then adopted. */
   origin: z.enum(['created', 'registered']),
+  /** Set while the user allows Muster to change an adopted cluster. A site file cannot set it. */
+  isManaged: z.literal(true).optional(),
   /** VIP, DNS name or address that nodes join through; null means the initial server's internal address. */
   apiAddress: z.string().nullable(),
   cni: cniSchema,
@@ -97,6 +99,10 @@ export const clusterSchema = z.object({
   installStage: installStageSchema,
 });
 export type Cluster = z.infer<typeof clusterSchema>;
+
+export function isReadOnly({ origin, isManaged }: Pick<Cluster, 'origin' | 'isManaged'>): boolean {
+  return origin === 'registered' && isManaged !== true;
+}
 
 /** A reusable cluster layout: the number of servers and agents. */
 export const templateSchema = z.object({

@@ -2,11 +2,14 @@ import { z } from 'zod';
 
 /** Commands that a fix can name besides `resume` and `rollback`. They are saved with errors, so renaming one needs a migration. */
 const fixCommandSchema = z.enum([
+  'adopt',
   'bundle trust',
   'bundle verify',
   'db backup',
   'db verify',
   'down',
+  'export',
+  'manage',
   'plan',
   'remove',
   'replace',
@@ -17,6 +20,7 @@ const fixCommandSchema = z.enum([
   'show',
   'status',
   'unlock',
+  'unmanage',
   'up',
   'vault passphrase set',
 ]);

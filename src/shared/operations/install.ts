@@ -10,7 +10,7 @@ export const install: OperationDeclaration<'install'> = {
   deletesCluster: false,
   needsBundle: true,
   needsSecrets: true,
-  isOffered: ({ origin }) => origin === 'created',
+  isOffered: () => true,
   words: {
     help: 'install the cluster that a site file describes, or change a running cluster to match it',
     resumeTitle: (cluster) => `Resume applying changes to ${cluster}`,

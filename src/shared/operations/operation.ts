@@ -19,8 +19,10 @@ export interface OperationDeclaration<Id extends string = string> {
   readonly needsBundle: boolean;
   /** Whether it reads or saves the cluster's secrets, so that it cannot start while they are locked. */
   readonly needsSecrets: boolean;
+  /** It applies only to adopted clusters. No other operation runs on a read-only cluster. */
+  readonly isForAdopted?: true;
   /** Whether the command palette offers it for this cluster. */
-  isOffered(cluster: Pick<Cluster, 'installStage' | 'origin'>): boolean;
+  isOffered(cluster: Pick<Cluster, 'installStage' | 'origin' | 'isManaged'>): boolean;
   readonly words: {
     /** The description in `--help`. */
     readonly help: string;

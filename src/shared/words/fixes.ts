@@ -1,6 +1,7 @@
 import { type Fix, type FixAction, type FixCommand, type FixStep, RUN_PLACEHOLDER } from '../model/fix.ts';
 import type { RunId } from '../model/ids.ts';
 import { operationInfo } from '../operations/index.ts';
+import { adoptText } from './adopt.ts';
 import { fleetText } from './fleet.ts';
 import { historyText } from './history.ts';
 import { planText } from './plan.ts';
@@ -59,11 +60,14 @@ const inTerminal = (step: CommandAction) => `run \`${commandLine(step)}\` in a t
 const afterClosing = (step: CommandAction) => `close Muster and ${inTerminal(step)}`;
 
 const commandsInApp: Readonly<Record<FixCommand, (step: CommandAction) => string>> = {
+  adopt: () => `select "${adoptText.readAgain}" on ${FLEET_SCREEN}`,
   'bundle trust': afterClosing,
   'bundle verify': afterClosing,
   'db backup': inTerminal,
   'db verify': inTerminal,
   down: uninstallInApp,
+  export: inTerminal,
+  manage: () => `open ${PLAN_SCREEN} and select "${operationInfo('manage').title}"`,
   plan: () => `select "${siteFileText.button}" on ${FLEET_SCREEN}`,
   remove: removeInApp,
   replace: replaceInApp,
@@ -74,6 +78,7 @@ const commandsInApp: Readonly<Record<FixCommand, (step: CommandAction) => string
   show: inTerminal,
   status: inTerminal,
   unlock: afterClosing,
+  unmanage: () => `open ${PLAN_SCREEN} and select "${operationInfo('unmanage').title}"`,
   up: installInApp,
   'vault passphrase set': () => `select ${SECRETS_BUTTON}`,
 };

@@ -62,7 +62,7 @@ export const fleetText = {
 
 export const distributionText = { rke2: 'RKE2', k3s: 'K3s' } as const;
 
-export const originText = { created: 'created', registered: 'adopted' } as const;
+export const originText = { created: 'created', registered: 'adopted', readOnly: 'read-only' } as const;
 
 /** Titles of the notes in the list of what needs attention. */
 export const problemsText = {

@@ -333,6 +333,10 @@ const readOnlySite = {
   'hosts.replaceKey': refuseEdit,
   'hosts.confirmList': refuseEdit,
   'clusters.add': refuseEdit,
+  async *'clusters.adopt'({ input: { name } }) {
+    yield { clusterId: sampleSite.clusters[0].id, findings: name === 'blocked' ? sampleFindings : [] };
+  },
+  'clusters.forget': refuseEdit,
   'clusters.edit': refuseEdit,
   'clusters.remove': refuseEdit,
   'topology.siteFile': () => {

@@ -144,6 +144,8 @@ describe('the live cluster', () => {
       desired: { ...siteOf(initial), targets: new Map([[initial.id, target]]) },
       clusterAccess: {
         connect: () => Promise.reject(error),
+        connectDirectly: () => Promise.reject(error),
+        readUserKubeconfig: () => Promise.reject(error),
         adminKubeconfig: () => Promise.reject(error),
         etcdMembers: () => Promise.reject(error),
         removeEtcdMember: () => Promise.reject(error),

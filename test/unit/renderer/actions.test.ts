@@ -18,6 +18,9 @@ import { createViewStore } from '../../../src/renderer/stores/view/view-store.ts
 import type { RunSnapshot } from '../../../src/shared/contract/runs.ts';
 import type { Terminal } from '../../../src/shared/contract/terminals.ts';
 import { nodeIdSchema, type TerminalId, terminalIdSchema } from '../../../src/shared/model/ids.ts';
+import type { OperationId } from '../../../src/shared/operations/index.ts';
+import { install } from '../../../src/shared/operations/install.ts';
+import { uninstall } from '../../../src/shared/operations/uninstall.ts';
 import { endedRun, freshRun } from './samples.ts';
 
 /**
@@ -37,11 +40,13 @@ const declaredActions = [
   'topology',
   'run',
   'install',
+  'manage',
   'uninstall',
   'host',
   'terminal',
   'square',
   'fleet.hosts',
+  'fleet.adopt',
   'fleet.cluster',
   'fleet.file',
   'fleet.secrets',
@@ -127,14 +132,15 @@ const run = (snapshot: RunSnapshot | null, pausing = false) =>
     onReport: noop,
   });
 const plan = (
-  operation: 'install' | 'uninstall',
+  operation: OperationId,
   isLooking: boolean,
   isMade = true,
-  onOperation: (operation: 'install' | 'uninstall') => void = noop,
+  onOperation: (operation: OperationId) => void = noop,
 ) =>
   planActions({
     clusterName: 'km7',
     operation,
+    operations: [install, uninstall],
     hasPlan: isMade,
     blockedReason: null,
     isDryRunning: isLooking,

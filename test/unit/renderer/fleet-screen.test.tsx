@@ -115,6 +115,8 @@ describe('fleet screen', () => {
         onVerifyKeys={noop}
         onTerminal={noop}
         onNewCluster={noop}
+        onAdopt={noop}
+        onManage={noop}
       />,
     );
 

@@ -5,6 +5,8 @@ import { planAsText, planRows, stepLines } from '../../../src/renderer/features/
 import { PlanScreen } from '../../../src/renderer/features/plan/plan-screen.tsx';
 import type { Finding } from '../../../src/shared/model/finding.ts';
 import type { OperationId } from '../../../src/shared/operations/index.ts';
+import { install } from '../../../src/shared/operations/install.ts';
+import { uninstall } from '../../../src/shared/operations/uninstall.ts';
 import { sampleDryRun, sampleNodes, samplePlan, sampleSite } from '../../support/app/sample-site.ts';
 import { changeOf } from '../../support/node-change.ts';
 
@@ -21,6 +23,7 @@ function render(props: Partial<ComponentProps<typeof PlanScreen>>): string {
     <PlanScreen
       clusterName="km7"
       operation="install"
+      operations={[install, uninstall]}
       onOperation={noop}
       compares={false}
       plan={planFor('install')}

@@ -57,7 +57,7 @@ describe('the topology screen', () => {
 
   it.each([
     ['during a run', 'cluster-km7', 'A run is in progress on km7.'],
-    ['for a cluster that Muster did not install', 'cluster-km7-cam', 'km7-cam was not installed by Muster.'],
+    ['for a cluster that Muster did not install', 'cluster-km7-cam', 'km7-cam is read-only.'],
   ])('disables the plan %s, and says why', (_what, cluster, why) => {
     const app = scriptedApp({ pace: 1000 });
     app.start();

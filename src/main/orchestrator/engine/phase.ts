@@ -141,6 +141,8 @@ export interface ReadTools {
   readonly readSecrets: (ctx: CallContext) => Promise<SecretValues>;
   /** Includes the latest saved facts, unlike `desired.nodes`. */
   readonly nodeById: (id: NodeId) => Node;
+  /** The saved value, unlike `desired.cluster`. */
+  readonly isManaged: () => boolean;
   /** From reading the bundle before the run. */
   readonly bundleFindings: readonly Finding[];
   /** Facts are actual state, so saving them is not a change. */
@@ -172,7 +174,7 @@ export interface WriteTools extends ReadTools {
   readonly bundles: BundleLibrary;
   readonly playbooks: PlaybookRunner;
   readonly vault: SecretVault;
-  readonly stores: Pick<Stores, 'nodes'>;
+  readonly stores: Pick<Stores, 'nodes' | 'clusters'>;
   readonly nodeStatuses: NodeStatuses;
   /** Shows what a step is waiting for in the middle of its change. */
   readonly reportWait: (stepId: StepId, wait: Wait) => void;

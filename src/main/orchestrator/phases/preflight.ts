@@ -163,7 +163,7 @@ export async function checkSpareHosts(
   return finding === null ? [] : [finding];
 }
 
-function blockedError(blocking: readonly Finding[]): MusterError {
+export function blockedError(blocking: readonly Finding[]): MusterError {
   const [first] = blocking;
   const count = blocking.length === 1 ? '1 finding blocks' : `${blocking.length} findings block`;
   const example = first === undefined ? '' : `: ${first.rule} ${first.subject.name}: ${first.fact}`;

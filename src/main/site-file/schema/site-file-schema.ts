@@ -198,6 +198,9 @@ const cluster = z
         .array(field.packageName, { error: 'a list of package names' })
         .optional()
         .describe("Packages to install on every node that lacks them, from the host's own repositories."),
+      adopted: field.flag
+        .optional()
+        .describe('Set by `muster adopt`. Muster never installs this cluster, and its hosts need no login.'),
       keepSwap: field.flag.optional().describe('Leave swap on. By default, Muster disables it on new nodes.'),
       timeouts: z
         .record(z.string(), field.minutes, { error: 'a map of phases to minutes' })

@@ -1,5 +1,5 @@
 import { and, asc, eq, ne, or } from 'drizzle-orm';
-import type { Cluster } from '../../../shared/model/cluster.ts';
+import type { Cluster, InstallStage } from '../../../shared/model/cluster.ts';
 import type { Credential } from '../../../shared/model/credential.ts';
 import { MusterError } from '../../../shared/model/error.ts';
 import { commandStep } from '../../../shared/model/fix.ts';
@@ -12,7 +12,7 @@ import {
   type SiteId,
   siteIdSchema,
 } from '../../../shared/model/ids.ts';
-import { desiredRoleOf, type Node } from '../../../shared/model/node.ts';
+import { desiredRoleOf, type Node, type NodeStatus } from '../../../shared/model/node.ts';
 import { type Site, siteSchema } from '../../../shared/model/site.ts';
 import { isBootstrapped } from '../../../shared/rules/cluster/lifecycle.ts';
 import { newId } from '../../platform/ids.ts';
@@ -45,6 +45,26 @@ export function createDescriptionStore(db: MusterDatabase): SiteDescriptionStore
   };
   return {
     apply: (description) => transact(db, 'descriptions.apply', () => apply(description)),
+    applyAdoption: (description, name) =>
+      transact(db, 'descriptions.applyAdoption', () => {
+        const setStatus = (installStage: InstallStage, status: NodeStatus) => {
+          const site = db.orm.select().from(sites).where(eq(sites.name, description.site.name)).get();
+          const named = and(eq(clusters.siteId, site?.id ?? ''), eq(clusters.name, name));
+          const cluster = db.orm
+            .update(clusters)
+            .set({ installStage, isManaged: null })
+            .where(named)
+            .returning()
+            .get();
+          const members = and(eq(nodes.clusterId, cluster?.id ?? ''), ne(nodes.status, 'removed'));
+          db.orm.update(nodes).set({ status, reassignment: null }).where(members).run();
+        };
+        // The roles of pending nodes can change without a run.
+        setStatus('none', 'pending');
+        const { site } = apply(description);
+        if (description.clusters.some((cluster) => cluster.name === name)) setStatus('completed', 'active');
+        return load(db, site.id) ?? description;
+      }),
     preview: (description) =>
       withRollback((keep) => transact(db, 'descriptions.preview', () => keep(apply(description)))),
     load: (siteId) => read(db, 'descriptions.load', () => load(db, siteId)),
@@ -86,6 +106,10 @@ function applyDescription(db: MusterDatabase, description: SiteDescription): Sit
   const clusterOf = (id: ClusterId | null) => (id === null ? null : (clusterIds.get(id) ?? id));
   const inSite = new Set<string>(clusterIds.values());
   const bootstrapped = db.orm.select().from(clusters).all().filter(isBootstrapped);
+  requireAdoptedClusters(
+    bootstrapped.filter((cluster) => cluster.siteId === siteId && !inSite.has(cluster.id)),
+    description.site.name,
+  );
   applyNodes(db, siteId, {
     described: description.nodes.map((node) => ({
       ...node,
@@ -99,6 +123,20 @@ function applyDescription(db: MusterDatabase, description: SiteDescription): Sit
   dropUnusedClusters(db, siteId, new Set(clusterIds.values()));
   dropUnusedCredentials(db, siteId, new Set(credentialIds.values()));
   return siteId;
+}
+
+/** The file that was used to adopt a cluster does not have it yet, and lists its hosts as spare hosts. */
+function requireAdoptedClusters(
+  missing: readonly { name: string; origin: string }[],
+  siteName: string,
+): void {
+  const adopted = missing.find(({ origin }) => origin === 'registered');
+  if (adopted === undefined) return;
+  throw new MusterError(
+    'bad-input',
+    `The site file lacks the adopted cluster ${adopted.name} of ${siteName}. Nothing was changed.`,
+    { fix: [commandStep('To get a site file that has it', 'export')] },
+  );
 }
 
 function applySite(db: MusterDatabase, site: Site): SiteId {
@@ -151,7 +189,9 @@ function applyClusters(
       existing?.id ?? freeId(db, clusters, { desired: cluster.id, prefix: 'cluster' }),
     );
     const row = clusterRow({ ...cluster, id, siteId }, position);
-    const { installStage: _installStage, ...changes } = row;
+    const { installStage: _installStage, isManaged: _isManaged, origin, ...settings } = row;
+    // A site file must not make a read-only cluster writable.
+    const changes = { ...settings, ...(existing?.installStage === 'none' && { origin }) };
     db.orm.insert(clusters).values(row).onConflictDoUpdate({ target: clusters.id, set: changes }).run();
     ids.set(cluster.id, id);
   });

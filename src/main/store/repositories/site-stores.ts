@@ -69,8 +69,22 @@ export function createClusterStore(db: MusterDatabase): ClusterStore {
     setInstallStage: (id, stage) =>
       transact(db, 'clusters.setInstallStage', () => {
         const installStage = installStageSchema.parse(stage);
-        const { changes } = db.orm.update(clusters).set({ installStage }).where(eq(clusters.id, id)).run();
+        // Muster installs whatever runs there next.
+        const origin = installStage === 'none' && { origin: 'created', isManaged: null };
+        const { changes } = db.orm
+          .update(clusters)
+          .set({ installStage, ...origin })
+          .where(eq(clusters.id, id))
+          .run();
         if (changes === 0) throw new MusterError('not-found', `There is no cluster ${id} in the database.`);
+      }),
+    setManaged: (id, isManaged) =>
+      transact(db, 'clusters.setManaged', () => {
+        db.orm
+          .update(clusters)
+          .set({ isManaged: isManaged ? 'true' : null })
+          .where(eq(clusters.id, id))
+          .run();
       }),
   };
 }

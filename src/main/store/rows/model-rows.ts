@@ -40,7 +40,15 @@ export const credentialReader = rowReader({
   absentWhenNull: ['sudoPassword'],
 });
 
-const optionalClusterColumns = ['files', 'proxy', 'secrets', 'packages', 'keepSwap', 'timeouts'] as const;
+const optionalClusterColumns = [
+  'isManaged',
+  'files',
+  'proxy',
+  'secrets',
+  'packages',
+  'keepSwap',
+  'timeouts',
+] as const;
 
 export const clusterReader = rowReader({
   table: clusters,
@@ -154,6 +162,7 @@ export function clusterRow(cluster: Cluster, position: number): typeof clusters.
     imageOverrides: JSON.stringify(row.imageOverrides),
     variables: JSON.stringify(row.variables),
     bundleChecksums: JSON.stringify(row.bundleChecksums),
+    isManaged: optional(row.isManaged),
     files: optional(row.files),
     proxy: optional(row.proxy),
     secrets: optional(row.secrets),

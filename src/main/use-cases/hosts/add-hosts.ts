@@ -24,10 +24,10 @@ import {
 import type { Node } from '../../../shared/model/node.ts';
 import {
   defaultAgentBatchSize,
+  dnsAddressIn,
   networkDefaults,
   traitsOf,
 } from '../../../shared/rules/cluster/distributions.ts';
-import { formatAddress, parseNetworks } from '../../../shared/rules/hosts/addresses.ts';
 import { plainNameProblem } from '../../../shared/rules/hosts/names.ts';
 import { unusedName } from '../../../shared/rules/import/to-request.ts';
 import type { SiteDescription } from '../../ports/stores.ts';
@@ -113,14 +113,6 @@ function importedCluster(
   return { ...cluster, clusterDns: settings.clusterDns ?? dnsAddressIn(cluster.serviceCidr) };
 }
 
-/** The tenth address of the service network, as RKE2 and K3s choose it. */
-function dnsAddressIn(serviceCidr: string): string {
-  const [network] = parseNetworks(serviceCidr) ?? [];
-  return network === undefined
-    ? networkDefaults.clusterDns
-    : formatAddress({ ...network, value: network.value + 10n });
-}
-
 /** Adds the logins that the hosts need. An imported login never changes a saved one. */
 function withLogins(saved: readonly Credential[], { login, hosts }: Omit<AddHosts, 'site'>) {
   const common = hosts.some((host) => host.login === undefined) ? withLogin(saved, login) : null;
@@ -169,7 +161,7 @@ export function loginChoices({ stores }: Pick<AppDeps, 'stores'>, siteId: SiteId
 }
 
 /** The saved site, or an empty new one. A new site cannot use the name of an existing one. */
-function loadOrCreateSite(deps: AddDeps, which: SiteSelection): SiteDescription {
+export function loadOrCreateSite(deps: AddDeps, which: SiteSelection): SiteDescription {
   if ('siteId' in which) return descriptionOf(deps, which.siteId);
   const name = which.newSite.trim();
   if (deps.stores.sites.byName(name) !== null) {
@@ -185,7 +177,7 @@ function emptySite(name: string): SiteDescription {
   return { site, credentials: [], clusters: [], nodes: [], hostKeys: [] };
 }
 
-function withLogin(
+export function withLogin(
   all: readonly Credential[],
   login: LoginSelection,
 ): { readonly all: readonly Credential[]; readonly chosen: CredentialId } {
@@ -243,7 +235,7 @@ interface NodeContext {
   readonly ids: ReadonlyMap<string, NodeId>;
 }
 
-function newNode(
+export function newNode(
   { hostname, address, port, jump, ...imported }: AddedHost,
   { siteId, credentialId, ids }: NodeContext,
 ): Node {
@@ -279,7 +271,7 @@ function newNode(
   };
 }
 
-function newCluster(
+export function newCluster(
   { name, distribution, version, bundle, credential }: Omit<NewCluster, 'site'>,
   { site, credentials, clusters }: SiteDescription,
 ): Cluster {

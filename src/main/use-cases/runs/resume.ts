@@ -7,6 +7,7 @@ import { type NodeId, type RunId, runIdSchema } from '../../../shared/model/ids.
 import type { Node } from '../../../shared/model/node.ts';
 import type { ResumeChangeName, Run, RunStatus, SavedStep } from '../../../shared/model/run.ts';
 import { operationTitle } from '../../../shared/operations/index.ts';
+import { requireApplicable } from '../../../shared/rules/adopt/management.ts';
 import { restartStep } from '../../../shared/words/limit.ts';
 import { describeRunStatus } from '../../../shared/words/status.ts';
 import { statusBeforeRollback } from '../../orchestrator/engine/execute.ts';
@@ -116,7 +117,9 @@ export async function inspectResume(
   const run = chooseRunToResume(deps, target);
   await requireCurrentDatabase(deps, run.id);
   const state = readRunState(deps.journal, run);
-  const { siteId } = clusterById(deps, run.clusterId);
+  const cluster = clusterById(deps, run.clusterId);
+  requireApplicable(cluster, operations[run.operation]);
+  const { siteId } = cluster;
   const revision = deps.stores.sites.revision(siteId);
   const returning = returningNodes(deps, run, siteSavedAt(deps, siteId));
   const read = await readDesired(ctx, deps, run.clusterId, {

@@ -9,6 +9,7 @@ import {
   stepsToUndo,
 } from '../../../shared/model/rollback.ts';
 import type { Run, StepBefore } from '../../../shared/model/run.ts';
+import { requireApplicable } from '../../../shared/rules/adopt/management.ts';
 import { isUnreachable } from '../../../shared/rules/hosts/unreachable.ts';
 import { checkSingleCluster } from '../../../shared/rules/preflight/membership.ts';
 import { type PrecheckResult, precheck, waitUntilMet } from '../../orchestrator/engine/checks.ts';
@@ -35,6 +36,7 @@ import { addAuditEntry, auditedRun } from '../audit.ts';
 import { type DesiredReading, readDesired } from '../clusters/desired.ts';
 import type { AppDeps } from '../deps.ts';
 import { requireCurrentDatabase } from '../run-files/outdated-database.ts';
+import { clusterById } from '../sites/sites.ts';
 import { type ChosenRollback, chooseRollback, rollbackPlan } from './choose-rollback.ts';
 import { removeDoneCleanups } from './cleanups.ts';
 import { collectEvidence, evidenceDirectory } from './evidence.ts';
@@ -283,6 +285,7 @@ async function readForRollback(
   { run, plan: rollback, force }: RollbackOffer,
 ): Promise<DesiredReading> {
   const { plan, clusterId } = run;
+  requireApplicable(clusterById(deps, clusterId), operations[run.operation]);
   const withAction = (action: ChangeAction) =>
     (plan.changes ?? []).filter((change) => change.action === action).map(({ nodeId }) => nodeId);
   const [dead, removed] = [withAction('remove-dead'), withAction('remove')];

@@ -118,6 +118,7 @@ export function toolsFor(
     readSecrets: createSecretsReader(deps, reading.desired.cluster),
     stores,
     nodeById: (id) => requireNode(deps, id),
+    isManaged: () => stores.clusters.byId(run.clusterId)?.isManaged === true,
     saveFacts: (id, facts) => stores.nodes.setFacts(id, facts),
     reportFindings: (findings) => {
       stores.findings.replace(run.id, findings);
@@ -188,6 +189,7 @@ export function previewTools(
     clusterAccess,
     liveCluster: createLiveCluster({ desired, clusterAccess, nodeById }),
     nodeById,
+    isManaged: () => desired.cluster.isManaged === true,
     saveFacts: (id, collected) => void facts.set(id, collected),
     reportFindings: (found) => {
       findings = found;

@@ -2,6 +2,7 @@ import type { Cluster } from '../../../shared/model/cluster.ts';
 import { MusterError } from '../../../shared/model/error.ts';
 import { commandStep } from '../../../shared/model/fix.ts';
 import type { Node } from '../../../shared/model/node.ts';
+import { requireApplicable } from '../../../shared/rules/adopt/management.ts';
 import { isBootstrapped, isOccupied } from '../../../shared/rules/cluster/lifecycle.ts';
 import { addAuditEntry } from '../audit.ts';
 import type { AppDeps } from '../deps.ts';
@@ -82,7 +83,7 @@ function editNodes(
   cluster: Cluster,
   edit: (nodes: readonly Node[]) => readonly Node[],
 ): Revert {
-  requireIdleCluster(deps, cluster.id);
+  requireApplicable(requireIdleCluster(deps, cluster.id), {});
   if (!isBootstrapped(cluster)) {
     throw new MusterError('bad-input', `Cluster ${cluster.name} is not installed.`, {
       fix: [commandStep('Edit the site file instead. Then, to install the cluster', 'up', 'site.yaml')],

@@ -1,4 +1,5 @@
 import type { FleetSnapshot } from '../../../shared/contract/fleet.ts';
+import { adoptText } from '../../../shared/words/adopt.ts';
 import { text } from '../../../shared/words/text.ts';
 import { withJumpHosts } from '../../features/host-keys/jump-hosts.ts';
 import type { SiteDialog } from '../site/site-dialogs.tsx';
@@ -23,6 +24,13 @@ export function fleetActions({ fleet, onOpenDialog, onImportFile }: FleetActions
       run: () => onOpenDialog({ kind: 'hosts' }),
     },
     { id: 'fleet.cluster', group, title: labels.cluster, run: () => onOpenDialog({ kind: 'cluster' }) },
+    {
+      id: 'fleet.adopt',
+      group,
+      title: adoptText.open,
+      keywords: 'kubeconfig existing running',
+      run: () => onOpenDialog({ kind: 'adopt', cluster: null }),
+    },
     { id: 'fleet.file', group, title: labels.file, keywords: 'yaml import', run: onImportFile },
     {
       id: 'fleet.vault',

@@ -1,11 +1,12 @@
-import type { OperationId } from '../../../shared/operations/index.ts';
-import { operationList } from '../../../shared/operations/index.ts';
+import type { OperationId, OperationInfo } from '../../../shared/operations/index.ts';
 import { text } from '../../../shared/words/text.ts';
 import type { Action } from './action.ts';
 
 export interface PlanActionsRequest {
   readonly clusterName: string;
   readonly operation: OperationId;
+  /** Those that apply to the cluster. */
+  readonly operations: readonly OperationInfo[];
   readonly hasPlan: boolean;
   /** Why the plan cannot be started, or null. */
   readonly blockedReason: string | null;
@@ -23,7 +24,7 @@ export function planActions(request: PlanActionsRequest): readonly Action[] {
   const { clusterName: detail, operation, hasPlan, isDryRunning } = request;
   const labels = text.plan;
   const disabledReason = hasPlan ? undefined : text.palette.disabled.noPlan;
-  const others = operationList.filter(({ id }) => id !== operation);
+  const others = request.operations.filter(({ id }) => id !== operation);
   const group = 'do';
   return [
     {

@@ -1,6 +1,7 @@
 import type { FleetCluster, FleetNode, FleetSnapshot } from '../../../shared/contract/fleet.ts';
 import type { ClusterId, NodeId } from '../../../shared/model/ids.ts';
 import { operationList } from '../../../shared/operations/index.ts';
+import { isApplicable } from '../../../shared/rules/adopt/management.ts';
 import { isDeleted, isSpare } from '../../../shared/rules/cluster/lifecycle.ts';
 import { describeNodeStatus, describeRunStatus } from '../../../shared/words/status.ts';
 import { text } from '../../../shared/words/text.ts';
@@ -107,10 +108,8 @@ function pageActions({ onLegend }: ShellActionsRequest): readonly Action[] {
   ];
 }
 
-function clusterActions(
-  { id, name, siteId, installStage, origin }: FleetCluster,
-  { fleet }: ShellActionsRequest,
-): readonly Action[] {
+function clusterActions(cluster: FleetCluster, { fleet }: ShellActionsRequest): readonly Action[] {
+  const { id, name, siteId } = cluster;
   const site = fleet?.sites.find((one) => one.id === siteId)?.name ?? '';
   const run = fleet?.runs.find(({ run: { clusterId } }) => clusterId === id)?.run;
   const topology: Action = {
@@ -133,7 +132,7 @@ function clusterActions(
           },
         ];
   const plans = operationList
-    .filter((operation) => operation.isOffered({ installStage, origin }))
+    .filter((operation) => isApplicable(cluster, operation) && operation.isOffered(cluster))
     .map(
       (operation): Action => ({
         id: `${operation.id} ${id}`,

@@ -12,7 +12,13 @@ import { toWireError, type WireError } from '../../../shared/model/error.ts';
 import type { ClusterId, NodeId, RunId } from '../../../shared/model/ids.ts';
 import type { Plan } from '../../../shared/model/plan.ts';
 import { isBusy as isBusyRun } from '../../../shared/model/run.ts';
-import { type OperationId, operationInfo } from '../../../shared/operations/index.ts';
+import {
+  type OperationId,
+  type OperationInfo,
+  operationInfo,
+  operationList,
+} from '../../../shared/operations/index.ts';
+import { isApplicable } from '../../../shared/rules/adopt/management.ts';
 import { isBootstrapped } from '../../../shared/rules/cluster/lifecycle.ts';
 import { plannedVoters, type VotersRow } from '../../../shared/rules/cluster/voters.ts';
 import type { QuickFix } from '../../../shared/rules/runs/quick-fix.ts';
@@ -107,13 +113,18 @@ export function PlanPage({
       if (mounted.current) onStarted(runId);
     }, reportFailure);
   };
-  const { name, hosts, hostOf, votes, isBusy, isRunning, isGone } = clusterSummary(fleet, clusterId, plan);
+  const { name, hosts, hostOf, votes, operations, isBusy, isRunning, isGone } = clusterSummary(
+    fleet,
+    clusterId,
+    plan,
+  );
   const onSave = (content: string) =>
     saveText(content, { fileName: fileNameOf(name, operation), type: 'text/plain' });
   useActions(() =>
     planActions({
       clusterName: name,
       operation,
+      operations,
       hasPlan: plan !== null,
       blockedReason: whyCannotStart({
         plan,
@@ -136,8 +147,9 @@ export function PlanPage({
     <PlanScreen
       clusterName={name}
       operation={operation}
+      operations={operations}
       onOperation={onOperation}
-      compares={isRunning && !operationInfo(operation).deletesCluster}
+      compares={isRunning && operationInfo(operation).confirmation === null}
       plan={plan}
       planKey={planKey}
       error={error ?? startError}
@@ -172,6 +184,7 @@ interface ClusterSummary {
   readonly hosts: FleetSnapshot['nodes'];
   readonly hostOf: (id: NodeId) => string;
   readonly votes: readonly VotersRow[];
+  readonly operations: readonly OperationInfo[];
   readonly isBusy: boolean;
   readonly isRunning: boolean;
   /** The cluster does not exist. */
@@ -192,6 +205,7 @@ function clusterSummary(
     hosts: nodes.filter(({ status }) => status !== 'removed'),
     hostOf,
     votes: plan === null ? [] : plannedVoters(plan, new Set(voting.map(({ id }) => id)), hostOf),
+    operations: operationList.filter((each) => isApplicable(cluster ?? { origin: 'created' }, each)),
     isBusy: isLocked(fleet, clusterId),
     isRunning: cluster !== undefined && isBootstrapped(cluster),
     isGone: plan === null && fleet !== null && cluster === undefined,

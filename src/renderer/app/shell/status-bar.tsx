@@ -1,6 +1,7 @@
 import { useStore } from 'zustand';
 import type { FleetNode, FleetSnapshot } from '../../../shared/contract/fleet.ts';
 import type { VaultStatus } from '../../../shared/contract/vault.ts';
+import { isReadOnly } from '../../../shared/model/cluster.ts';
 import type { ClusterId } from '../../../shared/model/ids.ts';
 import { desiredRoleOf } from '../../../shared/model/node.ts';
 import { isBusy } from '../../../shared/model/run.ts';
@@ -170,7 +171,7 @@ function lockCell({ fleet, clusterId }: StatusBarInput): StatusCell {
 
 function bundleCell({ fleet, clusterId }: StatusBarInput): StatusCell {
   const clusters = fleet.clusters.filter(
-    ({ id, origin }) => (clusterId === null || id === clusterId) && origin === 'created',
+    (cluster) => (clusterId === null || cluster.id === clusterId) && !isReadOnly(cluster),
   );
   const without = clusters.filter(({ bundlePath }) => bundlePath === null);
   if (clusters.length === 0) return { name: labels.bundle, value: labels.none, mark: null };

@@ -1,16 +1,19 @@
 import { useState } from 'react';
-import type { FleetNode, FleetSnapshot } from '../../../shared/contract/fleet.ts';
+import type { FleetCluster, FleetNode, FleetSnapshot } from '../../../shared/contract/fleet.ts';
 import { MAX_VERIFIED_HOSTS } from '../../../shared/contract/host-verification.ts';
 import type { WireError } from '../../../shared/model/error.ts';
 import type { SiteId } from '../../../shared/model/ids.ts';
+import { manage } from '../../../shared/operations/manage.ts';
 import { text } from '../../../shared/words/text.ts';
 import type { Connection } from '../../api/connection.ts';
+import { withJumpHosts } from '../../features/host-keys/jump-hosts.ts';
 import type { ViewStore } from '../../stores/view/view-store.ts';
 import { ConfirmDialog } from '../../ui/dialog.tsx';
 import { ErrorNote } from '../../ui/notes/note.tsx';
 import { focusWhenShown } from '../focus.ts';
-import { navigate } from '../route.ts';
+import { navigate, planRoute } from '../route.ts';
 import { AddHostsFlow, NewClusterFlow } from './add-hosts-flow.tsx';
+import { AdoptDialog } from './adopt-dialog.tsx';
 import { HostKeysFlow, type HostKeysFlowProps } from './host-keys-flow.tsx';
 import { HostLogsDialog } from './host-logs-dialog.tsx';
 import { LoginKeyDialog } from './login-key-dialog.tsx';
@@ -19,6 +22,7 @@ import { VaultFlow } from './vault-flow.tsx';
 
 export type SiteDialog =
   | { readonly kind: 'contact'; readonly nodes: readonly FleetNode[] }
+  | { readonly kind: 'adopt'; readonly cluster: FleetCluster | null }
   | { readonly kind: 'logs'; readonly node: FleetNode }
   | { readonly kind: 'hosts' | 'cluster' | 'vault' }
   | { readonly kind: 'login-key'; readonly siteId: SiteId; readonly siteName: string }
@@ -117,6 +121,22 @@ function OpenDialog({ connection, fleet, view, dialog, onOpenDialog, onFailed }:
           }}
           onClose={close}
           onFailed={(error) => onFailed({ kind: 'cluster', error })}
+        />
+      );
+    case 'adopt':
+      return (
+        <AdoptDialog
+          connection={connection}
+          fleet={fleet}
+          cluster={dialog.cluster}
+          onManage={(clusterId) => {
+            close();
+            navigate(planRoute(clusterId, manage.id));
+          }}
+          onVerifyKeys={(nodes) =>
+            onOpenDialog({ kind: 'contact', nodes: withJumpHosts(nodes, fleet?.nodes ?? []) })
+          }
+          onClose={close}
         />
       );
     case 'secrets':

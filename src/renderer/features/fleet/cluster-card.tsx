@@ -1,9 +1,11 @@
 import type { ReactNode } from 'react';
-import type { FleetNode } from '../../../shared/contract/fleet.ts';
+import type { FleetCluster, FleetNode } from '../../../shared/contract/fleet.ts';
+import { isReadOnly } from '../../../shared/model/cluster.ts';
 import type { ClusterId, RunId } from '../../../shared/model/ids.ts';
 import { sshAddressOf } from '../../../shared/model/node.ts';
 import { isBusy } from '../../../shared/model/run.ts';
 import { operationInfo } from '../../../shared/operations/index.ts';
+import { adoptText } from '../../../shared/words/adopt.ts';
 import { describeNodeStatus } from '../../../shared/words/status.ts';
 import { text } from '../../../shared/words/text.ts';
 import { HostName } from '../../ui/hosts/host-name.tsx';
@@ -22,6 +24,8 @@ export interface ClusterCardProps {
   readonly now: number;
   readonly onOpenRun: (runId: RunId) => void;
   readonly onInstall: (clusterId: ClusterId) => void;
+  readonly onAdopt: (cluster: FleetCluster) => void;
+  readonly onManage: (clusterId: ClusterId) => void;
   readonly onTopology: (clusterId: ClusterId) => void;
   readonly onVerifyKeys: (nodes: readonly FleetNode[]) => void;
   readonly onTerminal: (node: FleetNode) => void;
@@ -151,7 +155,8 @@ function Details({ row, now }: { row: ClusterRow; now: number }) {
   );
 }
 
-function Actions({ row, onOpenRun, onInstall, onTopology, onVerifyKeys }: ClusterCardProps) {
+function Actions(props: ClusterCardProps) {
+  const { row, onOpenRun, onTopology, onVerifyKeys } = props;
   const { cluster, run } = row;
   const onlyRun = run !== null && (isBusy(run.run) || isLeaving(run.run));
   const nodes = [...row.servers, ...row.agents];
@@ -174,16 +179,35 @@ function Actions({ row, onOpenRun, onInstall, onTopology, onVerifyKeys }: Cluste
           {text.fleet.openRun}
         </button>
       )}
-      {onlyRun || cluster.origin === 'registered' || row.servers.length === 0 ? null : (
-        <button
-          type="button"
-          className={`btn ${cluster.installStage === 'completed' && !hasPendingHosts(row) && !hasReassignments(row) ? '' : 'primary'}`}
-          onClick={() => onInstall(cluster.id)}
-        >
-          {installLabel(row)}
-        </button>
-      )}
+      {onlyRun ? null : <PlanActions {...props} />}
     </>
+  );
+}
+
+function PlanActions({ row, onInstall, onAdopt, onManage }: ClusterCardProps) {
+  const { cluster } = row;
+  if (isReadOnly(cluster)) {
+    return (
+      <>
+        <button type="button" className="btn" onClick={() => onAdopt(cluster)}>
+          {adoptText.readAgain}
+        </button>
+        <button type="button" className="btn" onClick={() => onManage(cluster.id)}>
+          {adoptText.manage}
+        </button>
+      </>
+    );
+  }
+  if (row.servers.length === 0) return null;
+  const isSettled = cluster.installStage === 'completed' && !hasPendingHosts(row) && !hasReassignments(row);
+  return (
+    <button
+      type="button"
+      className={`btn ${isSettled ? '' : 'primary'}`}
+      onClick={() => onInstall(cluster.id)}
+    >
+      {installLabel(row)}
+    </button>
   );
 }
 

@@ -1,4 +1,5 @@
 import type { About } from '../../../shared/contract/app.ts';
+import { adoptText } from '../../../shared/words/adopt.ts';
 import { text } from '../../../shared/words/text.ts';
 import { Freshness, type FreshnessProps } from '../../ui/freshness.tsx';
 import { Legend } from '../../ui/mark.tsx';
@@ -11,9 +12,10 @@ export interface EmptyScreenProps {
   readonly nowMs: number;
   readonly onImportFile: () => void;
   readonly onAddHosts: () => void;
+  readonly onAdopt: () => void;
 }
 
-export function EmptyScreen({ about, live, nowMs, onImportFile, onAddHosts }: EmptyScreenProps) {
+export function EmptyScreen({ about, live, nowMs, onImportFile, onAddHosts, onAdopt }: EmptyScreenProps) {
   const labels = text.empty;
   return (
     <>
@@ -38,6 +40,15 @@ export function EmptyScreen({ about, live, nowMs, onImportFile, onAddHosts }: Em
             </div>
             <button type="button" className="btn" onClick={onImportFile}>
               {labels.fileButton}
+            </button>
+          </div>
+          <div className="start-option">
+            <div className="start-option-text">
+              <b>{adoptText.emptyTitle}</b>
+              <p className="prose">{adoptText.emptyHint}</p>
+            </div>
+            <button type="button" className="btn" onClick={onAdopt}>
+              {adoptText.open}
             </button>
           </div>
           <div className="caption">{labels.workflow}</div>

@@ -1,10 +1,11 @@
 import { useMemo, useRef } from 'react';
 import { useStore } from 'zustand';
 import type { About } from '../../../shared/contract/app.ts';
-import type { FleetNode, FleetSnapshot } from '../../../shared/contract/fleet.ts';
+import type { FleetCluster, FleetNode, FleetSnapshot } from '../../../shared/contract/fleet.ts';
 import type { WireError } from '../../../shared/model/error.ts';
 import type { ClusterId, RunId } from '../../../shared/model/ids.ts';
 import type { Site } from '../../../shared/model/site.ts';
+import { adoptText } from '../../../shared/words/adopt.ts';
 import { text } from '../../../shared/words/text.ts';
 import type { Live } from '../../stores/projections/live.ts';
 import { toggleMark, type ViewStore } from '../../stores/view/view-store.ts';
@@ -27,6 +28,9 @@ export interface FleetScreenProps {
   readonly view: ViewStore;
   readonly onOpenRun: (runId: RunId) => void;
   readonly onInstall: (clusterId: ClusterId) => void;
+  /** Null to adopt a new cluster. */
+  readonly onAdopt: (cluster: FleetCluster | null) => void;
+  readonly onManage: (clusterId: ClusterId) => void;
   readonly onTopology: (clusterId: ClusterId) => void;
   readonly onImportFile: () => void;
   readonly onAddHosts: () => void;
@@ -49,6 +53,7 @@ export function FleetScreen(props: FleetScreenProps) {
         nowMs={now}
         onImportFile={props.onImportFile}
         onAddHosts={props.onAddHosts}
+        onAdopt={() => props.onAdopt(null)}
       />
     );
   return <FleetOverview {...props} fleet={fleet} now={now} mark={mark} />;
@@ -82,6 +87,9 @@ function FleetOverview({ fleet, now, mark, ...props }: FleetOverviewProps) {
             <span className="push" />
             <button type="button" className="btn" onClick={props.onImportFile}>
               {text.siteFile.button}
+            </button>
+            <button type="button" className="btn" onClick={() => props.onAdopt(null)}>
+              {adoptText.open}
             </button>
             <button type="button" className="btn" onClick={props.onNewCluster}>
               {text.newCluster.button}

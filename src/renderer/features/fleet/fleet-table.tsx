@@ -1,6 +1,7 @@
 import { type RefObject, useLayoutEffect, useMemo, useRef } from 'react';
 import { useStore } from 'zustand';
-import type { FleetNode } from '../../../shared/contract/fleet.ts';
+import type { FleetCluster, FleetNode } from '../../../shared/contract/fleet.ts';
+import { isReadOnly } from '../../../shared/model/cluster.ts';
 import type { ClusterId, RunId } from '../../../shared/model/ids.ts';
 import { isBusy } from '../../../shared/model/run.ts';
 import type { Site } from '../../../shared/model/site.ts';
@@ -32,6 +33,8 @@ export interface FleetTableProps {
   readonly now: number;
   readonly onOpenRun: (runId: RunId) => void;
   readonly onInstall: (clusterId: ClusterId) => void;
+  readonly onAdopt: (cluster: FleetCluster) => void;
+  readonly onManage: (clusterId: ClusterId) => void;
   readonly onTopology: (clusterId: ClusterId) => void;
   readonly onSecrets: (site: Site) => void;
   readonly onVerifyKeys: (nodes: readonly FleetNode[]) => void;
@@ -204,7 +207,7 @@ function ClusterCells({
       </td>
       <td>
         {text.distribution[cluster.distribution]} {cluster.version}
-        <span className="wide-only">, {text.origin[cluster.origin]}</span>
+        <span className="wide-only">, {text.origin[isReadOnly(cluster) ? 'readOnly' : cluster.origin]}</span>
       </td>
       <td>
         <NodeMarks nodes={servers} />

@@ -3,7 +3,7 @@ import type { WireError } from '../../../shared/model/error.ts';
 import type { NodeId } from '../../../shared/model/ids.ts';
 import type { Plan } from '../../../shared/model/plan.ts';
 import type { OperationId } from '../../../shared/operations/index.ts';
-import { operationInfo, operationList } from '../../../shared/operations/index.ts';
+import { type OperationInfo, operationInfo } from '../../../shared/operations/index.ts';
 import type { VotersRow } from '../../../shared/rules/cluster/voters.ts';
 import type { QuickFix } from '../../../shared/rules/runs/quick-fix.ts';
 import { text } from '../../../shared/words/text.ts';
@@ -21,6 +21,8 @@ import './plan.css';
 export interface PlanScreenProps {
   readonly clusterName: string;
   readonly operation: OperationId;
+  /** Those that apply to the cluster. */
+  readonly operations: readonly OperationInfo[];
   readonly onOperation: (operation: OperationId) => void;
   /** Whether the plan compares a running cluster with its desired state. */
   readonly compares: boolean;
@@ -134,7 +136,7 @@ function PlanHead(props: PlanScreenProps) {
       <span className="muted">{words.operationList}:</span>
       {/* biome-ignore lint/a11y/useSemanticElements: a fieldset cannot be laid out as part of a bar. */}
       <div className="segmented" role="group" aria-label={words.operationList}>
-        {operationList.map(({ id: name, title }) => (
+        {props.operations.map(({ id: name, title }) => (
           <button
             type="button"
             key={name}

@@ -1,6 +1,7 @@
 import type { Cni, Distribution } from '../../model/cluster.ts';
 import type { HostFacts } from '../../model/facts.ts';
 import type { NodeRole } from '../../model/node.ts';
+import { formatAddress, parseNetworks } from '../hosts/addresses.ts';
 
 /** The minimum hardware according to the RKE2 or K3s documentation. */
 export interface HardwareMinimum {
@@ -123,6 +124,14 @@ export const networkDefaults = {
   clusterDns: '10.43.0.10',
   clusterDomain: 'cluster.local',
 } as const;
+
+/** The tenth address of the service network, as RKE2 and K3s choose it. */
+export function dnsAddressIn(serviceCidr: string): string {
+  const [network] = parseNetworks(serviceCidr) ?? [];
+  return network === undefined
+    ? networkDefaults.clusterDns
+    : formatAddress({ ...network, value: network.value + 10n });
+}
 
 /** Records what was on a host before the install, and therefore which files belong to it (`playbooks/library/install_record.py`). */
 export const installRecordFile = '/var/lib/muster/install.json';

@@ -214,11 +214,17 @@ function isNotReady({ role }: Node, api: ApiState | null): boolean {
 }
 
 function prepare(node: Node, host: HostState, { cluster, nodes }: ConvergeInput): readonly NodeChange[] {
+  // Other tools have prepared the hosts of an adopted cluster.
+  if (cluster.origin === 'registered' && !host.isPrepared && !lacksPackages(host, cluster)) return [];
   const problem = host.isPrepared
     ? hostsFileProblem(host.hostsFile, stayingNodes(nodes), leavingNames(nodes))
     : 'its kernel settings are missing';
   const details = [problem ?? [], describeFixes(hostFixes(cluster, node, host.facts))].flat();
   return details.length === 0 ? [] : [change('prepare', node, node.role ?? 'agent', details)];
+}
+
+function lacksPackages({ facts }: HostState, { packages = [] }: Cluster): boolean {
+  return facts.missingPackages?.some(({ name }) => packages.includes(name)) === true;
 }
 
 /** Names of the nodes that leave the cluster for good. */

@@ -33,7 +33,7 @@ export type PlacementNode = Pick<
 /** The fields of a cluster that placement needs. */
 export type PlacementCluster = Pick<
   Cluster,
-  'id' | 'siteId' | 'name' | 'distribution' | 'origin' | 'installStage'
+  'id' | 'siteId' | 'name' | 'distribution' | 'origin' | 'isManaged' | 'installStage'
 > & {
   /** Whether a run is in progress. */
   readonly busy: boolean;

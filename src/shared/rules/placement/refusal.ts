@@ -1,3 +1,4 @@
+import { isReadOnly } from '../../model/cluster.ts';
 import { isBootstrapped, isOccupied } from '../cluster/lifecycle.ts';
 import { findDuplicates, initialServerProblem } from '../cluster/topology.ts';
 import { normalizeAddress } from '../hosts/addresses.ts';
@@ -20,13 +21,12 @@ export function clusterRefusal(cluster: PlacementCluster): Refusal | null {
       fix: 'Wait for the run to finish, or cancel it.',
     };
   }
-  return cluster.origin === 'created'
-    ? null
-    : {
-        message: `${cluster.name} was not installed by Muster.`,
-        why: 'Muster cannot change the nodes of an adopted cluster yet.',
-        fix: 'Use the tools that installed the cluster.',
-      };
+  if (!isReadOnly(cluster)) return null;
+  return {
+    message: `${cluster.name} is read-only.`,
+    why: 'Muster changes an adopted cluster only with your consent.',
+    fix: 'To give it, select "Manage" on the Plan screen.',
+  };
 }
 
 /** Returns why a host cannot have its desired placement, or null. Installed nodes can move once the cluster is bootstrapped. */

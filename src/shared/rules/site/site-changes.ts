@@ -24,6 +24,7 @@ const ignoredFields: ReadonlySet<string> = new Set([
   'name',
   'hostname',
   'origin',
+  'isManaged',
   'installStage',
   'status',
   'reassignment',

@@ -45,9 +45,7 @@ describe('moveRefusal', () => {
     const after = moveHosts(before, ids('h1'), 'agent');
     expect(refused(before, after)).toBeNull();
     expect(refused(before, after, cluster({ busy: true }))).toBe('A run is in progress on edge.');
-    expect(refused(before, after, cluster({ origin: 'registered' }))).toBe(
-      'edge was not installed by Muster.',
-    );
+    expect(refused(before, after, cluster({ origin: 'registered' }))).toBe('edge is read-only.');
   });
 
   it('refuses two nodes with the same address in any notation', () => {

@@ -5,7 +5,6 @@ import json
 import os
 import re
 import subprocess
-import sys
 
 from . import certificates, client, containerd, control_plane, journal, node_passwords, processes, system
 
@@ -13,10 +12,14 @@ from . import certificates, client, containerd, control_plane, journal, node_pas
 _SUBJECTS = {"kubelet": "/O=system:nodes/CN=system:node:{}", "kube-proxy": "/CN=system:kube-proxy"}
 
 
-def _without_secrets(words):
-    """Command-line words with the values of token flags blotted out, in both forms a flag can have."""
-    shown = [re.sub("(token=).*", r"\1********", word) for word in words]
-    return ["********" if before in ("-t", "--token", "--agent-token") else word for before, word in zip(["", *shown], shown)]
+def _as_flags(values):
+    """The settings as command-line words, with secrets masked. The real programs also list those from the configuration files."""
+    words = []
+    for key, value in values.items():
+        for each in value if isinstance(value, list) else [value]:
+            text = str(each).lower() if isinstance(each, bool) else str(each)
+            words += [f"--{key}", "********" if re.search("token$|-key$|datastore-endpoint", key) else text]
+    return words
 
 
 class Node:
@@ -126,7 +129,7 @@ class Node:
     def annotations(self):
         """What the product writes on its own Node."""
         prefix = f"{self.flavour.name}.io"
-        arguments = json.dumps([self.settings.role, *_without_secrets(sys.argv[2:])])
+        arguments = json.dumps([self.settings.role, *_as_flags(self.settings.values)])
         return {
             f"{prefix}/internal-ip": self.settings.node_ip, f"{prefix}/hostname": self.settings.node_name, f"{prefix}/node-args": arguments,
             f"{prefix}/node-env": "{}", f"{prefix}/node-config-hash": hashlib.sha256(arguments.encode()).hexdigest().upper()[:52] + "====",

@@ -1,0 +1,88 @@
+const NO_CHANGE = 'Nothing was changed.';
+
+export const managePhaseText = {
+  check: {
+    title: 'Check adoption',
+    purpose: 'Check that Muster can manage every node, and that the saved settings match the hosts.',
+    undo: NO_CHANGE,
+  },
+  takeOver: {
+    title: 'Take over nodes',
+    purpose:
+      "Back up each node's configuration, and write the same settings to its config.yaml. No service restarts.",
+    undo: 'Restores the original configuration.',
+  },
+  enable: {
+    title: 'Enable management',
+    purpose: 'Save that Muster may change this cluster.',
+    undo: 'Makes the cluster read-only again.',
+  },
+  disable: {
+    title: 'Disable management',
+    purpose: 'Save that this cluster is read-only.',
+    undo: 'Cannot be rolled back. Manage the cluster again instead.',
+  },
+  release: {
+    title: 'Release nodes',
+    purpose:
+      "Restore each configuration that you have not changed, and delete Muster's files. No service restarts.",
+    undo: 'Cannot be rolled back. Manage the cluster again instead.',
+  },
+} as const;
+
+export const adoptHelp = {
+  command: 'read a running RKE2 or K3s cluster and save it as read-only; changes nothing on its hosts',
+  kubeconfig: 'read the cluster with this kubeconfig',
+  context: 'the context in the kubeconfig (default: the current one)',
+  server: 'read the cluster over SSH through this server: a saved host or an IP address',
+  port: 'the SSH port of hosts that are not saved yet',
+  site: 'the site: a name or a site file (default: the only site, or a new one named after the cluster)',
+  login: 'a saved login for the nodes',
+  user: 'the SSH user for a new login',
+  key: 'the private key for a new login (default: ssh-agent)',
+  forget: 'remove a read-only cluster from Muster; no host is contacted',
+} as const;
+
+export const adoptText = {
+  open: 'Adopt cluster…',
+  readAgain: 'Read again…',
+  manage: 'Manage…',
+  title: 'Adopt cluster',
+  titleAgain: (name: string) => `Read ${name} again`,
+  resultTitle: 'Cluster adopted',
+  intro:
+    'Muster reads the nodes and settings of a running RKE2 or K3s cluster. It stays read-only until you let Muster manage it.',
+  introAgain: "The cluster's saved nodes and settings are replaced with its actual ones.",
+  emptyTitle: 'Running cluster',
+  emptyHint: 'Read a cluster that was installed with other tools.',
+  newSite: 'New site, named after the cluster',
+  source: 'Read it through',
+  sources: {
+    saved: 'Its saved servers or kubeconfig',
+    kubeconfig: 'A kubeconfig',
+    server: 'SSH to a server',
+  },
+  path: 'Kubeconfig file',
+  context: 'Context (optional)',
+  server: 'Server',
+  serverHint: 'If the server is not listed, add it with "Add hosts…" and verify its host key first.',
+  login: 'Login for the nodes',
+  noLogin: 'None yet',
+  sameLogin: 'The same as for the server',
+  chooseServer: 'Choose a server.',
+  enterPath: 'Enter the absolute path of the kubeconfig.',
+  safetyNote: 'Nothing is changed in the cluster or on its hosts.',
+  reading: 'Reading the cluster and its hosts…',
+  submit: 'Adopt',
+  submitAgain: 'Read again',
+  forget: 'Forget cluster',
+  blocked: 'To manage it, fix the blockers and read it again.',
+  ready: 'Muster can manage it.',
+  adopted: (name: string, version: string, nodes: string) =>
+    `Cluster ${name} is adopted read-only: ${version}, ${nodes}.`,
+  needs: 'Before Muster can manage it:',
+  notes: 'Before you let Muster manage it:',
+  fixFirst: (name: string) => `Fix the blockers, then run \`muster adopt ${name}\` again.`,
+  next: (name: string) => `To let Muster change it, run \`muster manage ${name}\`.`,
+  forgotten: (name: string) => `Muster has forgotten cluster ${name}. Its hosts were not changed.`,
+} as const;
