@@ -136,6 +136,7 @@ function optionalSettings({
   packages = [],
   keepSwap,
   timeouts = {},
+  onboarding = {},
 }: FileCluster) {
   return omitUndefined({
     files: omitEmptyMap(files),
@@ -144,6 +145,7 @@ function optionalSettings({
     packages: omitEmptyList(packages),
     keepSwap: omitDefault(keepSwap, false),
     timeouts: omitEmptyMap(timeouts),
+    onboarding: omitEmptyMap(onboarding),
   });
 }
 
@@ -355,6 +357,7 @@ function fileCluster(cluster: Cluster, description: SiteDescription): FileCluste
     packages: cluster.packages,
     keepSwap: cluster.keepSwap,
     timeouts: cluster.timeouts,
+    onboarding: cluster.onboarding,
     agentBatchSize: omitDefault(cluster.agentBatchSize, defaults.agentBatchSize),
     servers: fileServers(nodes),
     agents: omitEmptyList(nodes.filter(({ role }) => role === 'agent').map(({ hostname }) => hostname)),

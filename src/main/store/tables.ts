@@ -53,6 +53,7 @@ export const clusters = sqliteTable('clusters', {
   packages: text('packages'),
   keepSwap: text('keep_swap'),
   timeouts: text('timeouts'),
+  onboarding: text('onboarding'),
 });
 
 export const nodes = sqliteTable('nodes', {

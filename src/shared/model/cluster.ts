@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { secretSourceSchema } from './credential.ts';
 import { clusterIdSchema, credentialIdSchema, siteIdSchema } from './ids.ts';
 import { variablesSchema } from './node.ts';
+import { profileSchema } from './profile.ts';
 
 export const distributionSchema = z.enum(['rke2', 'k3s']);
 export type Distribution = z.infer<typeof distributionSchema>;
@@ -86,6 +87,8 @@ export const clusterSchema = z.object({
   keepSwap: z.boolean().optional(),
   /** Phase id → minutes. Overrides the phase's own timeout. */
   timeouts: z.record(z.string(), z.number()).optional(),
+  /** Overrides fields of the profile that was learned from the cluster. */
+  onboarding: profileSchema.optional(),
   /** Default credential for the nodes. */
   credentialId: credentialIdSchema.nullable(),
   /** Bundle directory on the laptop. */

@@ -7,6 +7,7 @@ const fixCommandSchema = z.enum([
   'db backup',
   'db verify',
   'down',
+  'onboard',
   'plan',
   'remove',
   'replace',

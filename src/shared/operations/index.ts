@@ -1,9 +1,10 @@
 import { install } from './install.ts';
+import { onboard } from './onboard.ts';
 import type { OperationDeclaration } from './operation.ts';
 import { uninstall } from './uninstall.ts';
 
 /** The registry of operations, in the order of the plan screen. The compiler demands the phases of each in `main/orchestrator/operations`. */
-export const operationList = [install, uninstall] as const;
+export const operationList = [install, onboard, uninstall] as const;
 
 export type OperationId = (typeof operationList)[number]['id'];
 export type OperationInfo = OperationDeclaration<OperationId>;

@@ -1,6 +1,6 @@
 import { type Fix, type FixAction, type FixCommand, type FixStep, RUN_PLACEHOLDER } from '../model/fix.ts';
 import type { RunId } from '../model/ids.ts';
-import { operationInfo } from '../operations/index.ts';
+import { type OperationId, operationInfo } from '../operations/index.ts';
 import { fleetText } from './fleet.ts';
 import { historyText } from './history.ts';
 import { planText } from './plan.ts';
@@ -64,6 +64,7 @@ const commandsInApp: Readonly<Record<FixCommand, (step: CommandAction) => string
   'db backup': inTerminal,
   'db verify': inTerminal,
   down: uninstallInApp,
+  onboard: (step) => planInApp('onboard', step),
   plan: () => `select "${siteFileText.button}" on ${FLEET_SCREEN}`,
   remove: removeInApp,
   replace: replaceInApp,
@@ -74,7 +75,7 @@ const commandsInApp: Readonly<Record<FixCommand, (step: CommandAction) => string
   show: inTerminal,
   status: inTerminal,
   unlock: afterClosing,
-  up: installInApp,
+  up: (step) => planInApp('install', step),
   'vault passphrase set': () => `select ${SECRETS_BUTTON}`,
 };
 
@@ -159,9 +160,9 @@ function isWholeRollback({ action, args }: RunAction): boolean {
   return action === 'rollback' || (action === 'resume-rollback' && args !== undefined);
 }
 
-function installInApp(step: CommandAction): string {
+function planInApp(operation: OperationId, step: CommandAction): string {
   const [, option, hosts] = step.args ?? [];
-  const select = `open ${PLAN_SCREEN} and select "${operationInfo('install').title}"`;
+  const select = `open ${PLAN_SCREEN} and select "${operationInfo(operation).title}"`;
   // The Plan screen lists the removals and asks for the cluster's name.
   if (option === undefined || option === '--remove') return select;
   if (option !== '--limit') return afterClosing(step);

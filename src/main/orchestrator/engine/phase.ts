@@ -8,6 +8,7 @@ import type { Fix } from '../../../shared/model/fix.ts';
 import type { NodeId, RunId, StepId } from '../../../shared/model/ids.ts';
 import type { Node } from '../../../shared/model/node.ts';
 import type { PlannedPhase, PlannedStep } from '../../../shared/model/plan.ts';
+import type { LearnedProfile } from '../../../shared/model/profile.ts';
 import type { StepBefore } from '../../../shared/model/run.ts';
 import type { Site } from '../../../shared/model/site.ts';
 import type { OperationInfo } from '../../../shared/operations/index.ts';
@@ -60,6 +61,8 @@ export interface Desired {
   readonly removeMembers?: readonly string[] | undefined;
   /** Names of the hosts that were removed while they were down, and have not been wiped. */
   readonly unwiped?: readonly string[];
+  /** Absent before the cluster's first onboarding. */
+  readonly learnedProfile?: LearnedProfile | undefined;
 }
 
 /** What an operation found when it compared the desired state with the hosts. */
@@ -67,6 +70,10 @@ export interface Observation {
   readonly actual: ActualState;
   readonly changes: readonly NodeChange[];
   readonly findings: readonly Finding[];
+  /** Replaces the user's limit. */
+  readonly limit?: readonly string[];
+  /** Saved when the run starts. */
+  readonly learnedProfile?: LearnedProfile;
 }
 
 export interface Wait {

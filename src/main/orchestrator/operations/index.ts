@@ -1,7 +1,8 @@
 import type { OperationId } from '../../../shared/operations/index.ts';
 import type { Operation } from '../engine/phase.ts';
 import { install } from './converge/index.ts';
+import { onboard } from './onboard/index.ts';
 import { uninstall } from './uninstall/index.ts';
 
 /** Each operation of `shared/operations` with its phases. */
-export const operations: Readonly<Record<OperationId, Operation>> = { install, uninstall };
+export const operations: Readonly<Record<OperationId, Operation>> = { install, onboard, uninstall };

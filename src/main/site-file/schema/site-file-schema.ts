@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { cniSchema, distributionSchema } from '../../../shared/model/cluster.ts';
+import { profileSchema } from '../../../shared/model/profile.ts';
 import { referenceTo } from '../../../shared/rules/site/secret-references.ts';
 import * as field from './fields.ts';
 
@@ -203,6 +204,7 @@ const cluster = z
         .record(z.string(), field.minutes, { error: 'a map of phases to minutes' })
         .optional()
         .describe('Timeouts in minutes, by phase, such as join-agents: 5.'),
+      onboarding: profileSchema.optional(),
       agentBatchSize: field.batchSize
         .optional()
         .describe('Number of agents that are changed in parallel after the canary has succeeded.'),

@@ -12,6 +12,7 @@ import { networkMatrix } from './0010-network-matrix.ts';
 import { clusterFiles } from './0011-cluster-files.ts';
 import { clusterSettings } from './0012-cluster-settings.ts';
 import { loginKey } from './0013-login-key.ts';
+import { onboardingProfile } from './0014-onboarding-profile.ts';
 
 export const migrations: readonly Migration[] = [
   initial,
@@ -27,4 +28,5 @@ export const migrations: readonly Migration[] = [
   clusterFiles,
   clusterSettings,
   loginKey,
+  onboardingProfile,
 ];

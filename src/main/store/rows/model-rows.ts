@@ -40,7 +40,15 @@ export const credentialReader = rowReader({
   absentWhenNull: ['sudoPassword'],
 });
 
-const optionalClusterColumns = ['files', 'proxy', 'secrets', 'packages', 'keepSwap', 'timeouts'] as const;
+const optionalClusterColumns = [
+  'files',
+  'proxy',
+  'secrets',
+  'packages',
+  'keepSwap',
+  'timeouts',
+  'onboarding',
+] as const;
 
 export const clusterReader = rowReader({
   table: clusters,
@@ -160,6 +168,7 @@ export function clusterRow(cluster: Cluster, position: number): typeof clusters.
     packages: optional(row.packages),
     keepSwap: optional(row.keepSwap),
     timeouts: optional(row.timeouts),
+    onboarding: optional(row.onboarding),
   };
 }
 

@@ -11,6 +11,7 @@ import type { AppDeps } from '../deps.ts';
 import { hostTarget, hostTargets, type TargetSources } from '../hosts/host-targets.ts';
 import { pathsOfSite, withResolvedPaths } from '../sites/site-paths.ts';
 import { clusterById } from '../sites/sites.ts';
+import { learnedProfileOf } from './learned-profile.ts';
 
 /** The SSH target of each node of a cluster, with absolute key paths. */
 export function targetsOf(
@@ -94,7 +95,15 @@ export async function readDesired(
   const unwiped = deps.stores.cleanups
     .list()
     .flatMap(({ clusterName, hostname }) => (clusterName === cluster.name ? [hostname] : []));
-  const desired = { site, cluster, nodes, bundle: null, targets, unwiped };
+  const desired = {
+    site,
+    cluster,
+    nodes,
+    bundle: null,
+    targets,
+    unwiped,
+    learnedProfile: learnedProfileOf(deps, clusterId),
+  };
   return options.withoutBundle === true ? { desired, bundleFindings: [] } : withBundle(ctx, deps, desired);
 }
 

@@ -32,6 +32,7 @@ import type { CallContext } from '../../platform/call-context.ts';
 import { isoNow } from '../../platform/clock.ts';
 import { newId } from '../../platform/ids.ts';
 import { type DesiredReading, readDesired, withBundle } from '../clusters/desired.ts';
+import { saveLearnedProfile } from '../clusters/learned-profile.ts';
 import type { AppDeps } from '../deps.ts';
 import { clusterById } from '../sites/sites.ts';
 import { nodesToClean } from './cleanups.ts';
@@ -167,9 +168,9 @@ export async function planRun(
     mayCreateCluster: newCluster !== undefined,
   };
   const found = await operation.observe?.(ctx, previewTools(deps, { ...read, desired: requested }).tools);
-  const { changes, actual, findings = [] } = found ?? {};
+  const { changes, actual, findings = [], ...observed } = found ?? {};
   requireMembers(requested, changes);
-  const planned = { ...withChanges(requested, changes), actual };
+  const planned = { ...withChanges(requested, changes), actual, ...observed };
   const withoutBundle = !operation.needsBundle || !installsNodes(changes);
   const reading = withoutBundle ? { ...read, desired: planned } : await withBundle(ctx, deps, planned);
   const unchecked = desired.nodes.map((node) => ({ node, facts: null, error: null }));
@@ -179,7 +180,7 @@ export async function planRun(
     findings: [
       ...reading.bundleFindings,
       ...missingBundle(reading, withoutBundle),
-      ...checkLimit({ ...desired, nodes: unchecked }, limit),
+      ...checkLimit({ ...desired, nodes: unchecked }, planned.limit),
       ...findings,
     ],
     madeAt: isoNow(deps.clock),
@@ -312,6 +313,7 @@ export async function startPlannedRun(
     finishedAt: null,
     error: null,
   };
+  if (desired.learnedProfile !== undefined) saveLearnedProfile(deps, plan.clusterId, desired.learnedProfile);
   deps.journal.begin(run);
   reopenNodes(deps, run, reading.returning);
   return { runId: run.id, plan: run.plan, finished: continueRun(ctx, deps, { run, reading }) };

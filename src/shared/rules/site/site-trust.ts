@@ -117,6 +117,7 @@ function clusterLines(
     proxy,
     secrets = {},
     packages = [],
+    onboarding = {},
   }: Cluster,
   pathOf: (path: string) => string,
 ): string[] {
@@ -146,6 +147,8 @@ function clusterLines(
     ...(proxy === undefined ? [] : [`proxy ${[proxy.url, ...proxy.noProxy].join(' except ')}`]),
     ...Object.entries(secrets).map(([name, source]) => `secret ${name} ${sourceText(source, pathOf)}`),
     ...packages.map((name) => `package ${name}`),
+    // The profile names images that run on the nodes, and servers that the laptop connects to.
+    ...Object.entries(onboarding).map(([name, section]) => `onboarding ${name}: ${JSON.stringify(section)}`),
     // A manifest can run anything on the nodes, so every line is shown.
     ...Object.entries(files).flatMap(([name, content]) => [
       `file ${name}:`,

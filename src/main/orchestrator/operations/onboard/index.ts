@@ -1,0 +1,90 @@
+import { MusterError } from '../../../../shared/model/error.ts';
+import { commandStep } from '../../../../shared/model/fix.ts';
+import { onboard as declaration } from '../../../../shared/operations/onboard.ts';
+import { factsScopeOf } from '../../../../shared/rules/cluster/host-needs.ts';
+import {
+  checkOtherChanges,
+  isNewJoin,
+  selectNodes,
+} from '../../../../shared/rules/onboard/plan-onboarding.ts';
+import type { CallContext } from '../../../platform/call-context.ts';
+import type { Observation, Operation, ReadTools } from '../../engine/phase.ts';
+import { compareWithActual, readActualState } from '../../phases/actual-state.ts';
+import { connect, gatherFacts } from '../../phases/connect.ts';
+import { lockCluster } from '../../phases/lock-cluster.ts';
+import { preflight } from '../../phases/preflight.ts';
+import { report } from '../../phases/report.ts';
+import { stageBundle } from '../../phases/stage-bundle.ts';
+import { targetOf } from '../../phases/steps.ts';
+import { joinFirstAgent, joinServers } from '../converge/join-nodes.ts';
+import { prepareHosts } from '../converge/prepare-hosts.ts';
+import { saveSnapshot, saveSnapshotBeforeRollback } from '../converge/save-snapshot.ts';
+import { joinAgentsAfterCanary, nodesReady } from './join.ts';
+import { type Learners, learnProfile } from './profile.ts';
+
+const learners: Learners = {
+  // GitOps
+  // Storage and monitoring
+  // Security
+};
+
+/** Joins new nodes to a running cluster, and checks that they work with its components. Members are never changed. */
+export const onboard: Operation = {
+  ...declaration,
+  observe,
+  beforeRollback: saveSnapshotBeforeRollback,
+  phases: [
+    // 1. Pre-validation
+    connect,
+    gatherFacts,
+    preflight,
+    lockCluster,
+    saveSnapshot,
+    // 2. GitOps activation
+    // 3. Join
+    stageBundle,
+    prepareHosts,
+    joinServers,
+    joinFirstAgent,
+    joinAgentsAfterCanary,
+    nodesReady,
+    // 4. Storage
+    // 5. Network
+    // 6. Monitoring
+    // 7. Security
+    // 8. Post-validation
+    // 9. Health
+    report,
+  ],
+};
+
+/** The run is limited to the new nodes, so the engine refuses every step that would change another host. */
+async function observe(ctx: CallContext, tools: ReadTools): Promise<Observation> {
+  const { desired, hosts } = tools;
+  const { cluster } = desired;
+  if (cluster.installStage !== 'completed')
+    throw new MusterError('bad-input', `Cluster ${cluster.name} is not installed, so no node can join it.`, {
+      fix: [commandStep('To install it', 'up', 'site.yaml')],
+    });
+  ctx.progress({ text: `Comparing ${cluster.name} with its hosts` });
+  const actual = await readActualState(ctx, tools, (node) =>
+    hosts.facts(ctx, targetOf(desired, node), factsScopeOf(cluster, node)),
+  );
+  if (actual.apiProblem !== null)
+    throw new MusterError('cluster-api', `The API of ${cluster.name} is unreachable: ${actual.apiProblem}`, {
+      fix: 'Start a majority of the servers. Nothing was changed.',
+    });
+  const input = { cluster, nodes: desired.nodes, actual, limit: desired.limit };
+  const limit = selectNodes(input);
+  const { changes, findings } = await compareWithActual(ctx, actual, {
+    ...tools,
+    desired: { ...desired, limit },
+  });
+  return {
+    actual,
+    limit,
+    changes: changes.filter((change) => isNewJoin(change, input)),
+    findings: [...findings, ...checkOtherChanges(input)],
+    learnedProfile: await learnProfile(ctx, tools, learners),
+  };
+}
