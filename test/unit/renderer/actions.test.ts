@@ -18,6 +18,7 @@ import { createViewStore } from '../../../src/renderer/stores/view/view-store.ts
 import type { RunSnapshot } from '../../../src/shared/contract/runs.ts';
 import type { Terminal } from '../../../src/shared/contract/terminals.ts';
 import { nodeIdSchema, type TerminalId, terminalIdSchema } from '../../../src/shared/model/ids.ts';
+import type { OperationId } from '../../../src/shared/operations/index.ts';
 import { endedRun, freshRun } from './samples.ts';
 
 /**
@@ -127,10 +128,10 @@ const run = (snapshot: RunSnapshot | null, pausing = false) =>
     onReport: noop,
   });
 const plan = (
-  operation: 'install' | 'uninstall',
+  operation: OperationId,
   isLooking: boolean,
   isMade = true,
-  onOperation: (operation: 'install' | 'uninstall') => void = noop,
+  onOperation: (operation: OperationId) => void = noop,
 ) =>
   planActions({
     clusterName: 'km7',
