@@ -17,6 +17,7 @@ import { addNodeCommands } from './commands/nodes.ts';
 import { addOpenCommand } from './commands/open.ts';
 import { addOperationCommands } from './commands/operations.ts';
 import { addPlanCommands } from './commands/plan.ts';
+import { addProfileCommand } from './commands/profile.ts';
 import { addResumeCommand } from './commands/resume.ts';
 import { addRollbackCommand } from './commands/rollback.ts';
 import { addSecretCommands, addVaultCommands } from './commands/secrets.ts';
@@ -69,6 +70,7 @@ export async function runProgram(argv: readonly string[], deps: ProgramDeps): Pr
   addResumeCommand(program, run);
   addRollbackCommand(program, run);
   addClusterCommands(program, run);
+  addProfileCommand(program, run);
   addImportCommand(program, run);
   addHistoryCommands(program, run);
   addSupportBundleCommand(program, run);

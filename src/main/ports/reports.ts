@@ -1,5 +1,6 @@
 import type { Bundle } from '../../shared/model/bundle.ts';
 import type { Cluster } from '../../shared/model/cluster.ts';
+import type { ClusterHealth } from '../../shared/model/cluster-health.ts';
 import type { Finding } from '../../shared/model/finding.ts';
 import type { Node } from '../../shared/model/node.ts';
 import type { Run, RunPhase, RunStep } from '../../shared/model/run.ts';
@@ -25,6 +26,8 @@ export interface RunReportInput {
   readonly run: Run;
   readonly phases: readonly RunPhase[];
   readonly steps: readonly RunStep[];
+  /** Only for a run that saved the health of its cluster. */
+  readonly health?: { readonly before: ClusterHealth; readonly after: ClusterHealth | null };
   readonly findings: readonly Finding[];
   readonly madeAt: string;
 }

@@ -21,6 +21,7 @@ import type { RunReportInput } from '../ports/reports.ts';
 import { clusterSection, topologySection } from './cluster-sections.ts';
 import { findingsSection } from './findings-section.ts';
 import { formatElapsed, formatTime } from './format.ts';
+import { healthSections } from './onboarding-sections.ts';
 import { type Block, type Cell, heading, type Page, type Tone } from './page.ts';
 
 const outcomeTones: Readonly<Record<RunStatus, Tone>> = {
@@ -48,6 +49,7 @@ export function runPage(input: RunReportInput): Page {
       { kind: 'list', ordered: true, items: nextSteps(input) },
       ...changesSection(input),
       ...rollbackSection(input),
+      ...healthSections(input),
       ...clusterSection(input),
       ...topologySection(input),
       ...phasesSection({ planned: run.plan.phases, phases, steps, nodes }),

@@ -33,9 +33,42 @@ const monitoringSchema = z
   )
   .describe('Prometheus and node-exporter.');
 
-const securitySchema = z.strictObject({ required }, mapError).describe('Security features.');
+const securitySchema = z
+  .strictObject(
+    {
+      rbac: flag
+        .optional()
+        .describe('Require that a node can read its own Node object, but not all secrets.'),
+      podSecurity: flag
+        .optional()
+        .describe('Require that Pod Security is enforced in the namespace default.'),
+      networkPolicies: flag.optional().describe('Require that the cluster has network policies.'),
+      secretsDecryption: flag
+        .optional()
+        .describe('Require that Flux decrypts secrets with SOPS, without errors.'),
+    },
+    mapError,
+  )
+  .describe('Security requirements.');
 
-const networkSchema = z.strictObject({ required }, mapError).describe('The test of the pod network.');
+const imageError = { error: 'an image name' };
+
+const networkSchema = z
+  .strictObject(
+    {
+      image: z
+        .string(imageError)
+        .regex(/^[A-Za-z0-9][\w./:@-]{0,254}$/, imageError)
+        .optional()
+        .describe(
+          "An image that keeps running without arguments, as any user. Default: each node's pause image.",
+        ),
+      dns: flag.optional().describe('Whether pods must resolve a Service.'),
+      nodePort: flag.optional().describe('Whether a NodePort must answer on a new node. Default: true.'),
+    },
+    mapError,
+  )
+  .describe('The test of the pod network.');
 
 /** What a new node must work with. Every field is optional, because a field in the site file overrides only the learned one. */
 export const profileSchema = z

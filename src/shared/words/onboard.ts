@@ -1,6 +1,45 @@
+import type { ClusterHealth, HealthPart } from '../model/cluster-health.ts';
+import { knownValue, type Resources } from '../model/live-state.ts';
+import { gib } from './units.ts';
+
 const NO_CHANGE = 'Nothing was changed.';
 
 export const onboardPhaseText = {
+  preValidate: {
+    title: 'Pre-validation',
+    purpose: 'Check the health of the cluster, the new hosts, and the network between them.',
+    undo: NO_CHANGE,
+  },
+  saveHealth: {
+    title: 'Save cluster health',
+    purpose: 'Save which nodes and workloads are healthy before anything is changed.',
+    undo: NO_CHANGE,
+  },
+  network: {
+    title: 'Check network',
+    purpose:
+      'Start a test pod on every node. Test pods, a Service, DNS and a NodePort from each new node, then delete the pods.',
+    undo: 'Deletes any test pods that are left.',
+    skipWarning: 'If you skip this phase, pods may be scheduled on a node whose network does not work.',
+  },
+  security: {
+    title: 'Check security',
+    purpose: 'Check RBAC, Pod Security, network policies and SOPS decryption, as the profile requires.',
+    undo: NO_CHANGE,
+    skipWarning: 'If you skip this phase, the security requirements of the profile are not checked.',
+  },
+  postValidate: {
+    title: 'Post-validation',
+    purpose: 'Check that every node and workload that was healthy before is still healthy.',
+    undo: NO_CHANGE,
+    skipWarning: 'If you skip this phase, Muster does not notice a workload that stops working.',
+  },
+  compareHealth: {
+    title: 'Compare health',
+    purpose: 'Wait until the DaemonSets run on the new nodes, and compare the cluster before and after.',
+    undo: NO_CHANGE,
+    skipWarning: 'If you skip this phase, Muster does not wait for the DaemonSets on the new nodes.',
+  },
   nodesReady: {
     title: 'Wait for Ready',
     purpose: 'Wait until every new node is Ready.',
@@ -8,7 +47,87 @@ export const onboardPhaseText = {
   },
 } as const;
 
+export const podNetworkText = {
+  preview: 'start a test pod on every node, test the network, and delete the pods',
+  notDeleted: (reason: string) =>
+    `The test pods were not deleted. Resume or roll back the run to delete them. ${reason}`,
+  podFix: (node: string) =>
+    `Check the CNI and the kubelet's log on ${node}. If the image is missing, name one under "onboarding.network.image" in the site file.`,
+  outcomes: {
+    refused: 'connection refused',
+    timeout: 'no answer',
+    unreachable: 'unreachable',
+    stalled: 'it connects, but large packets are lost',
+    'no-name': 'it does not resolve the Service',
+    unexpected: 'the test printed unexpected output',
+  },
+  fixes: {
+    pods: 'Check that no firewall blocks the ports of the CNI between these nodes, and that the CNI uses the right interface.',
+    mtu: 'Check that the nodes and the switches between them use the same MTU.',
+    service: 'Check kube-proxy on the new node.',
+    dns: 'Check the CoreDNS pods. If the cluster has no DNS, set "onboarding.network.dns" to false in the site file.',
+    nodePort:
+      'Open the NodePort range on the new node. If it is closed on purpose, set "onboarding.network.nodePort" to false in the site file.',
+    room: 'Check that another node is Ready and has room for one more pod.',
+  },
+} as const;
+
+export const profileText = {
+  help: "show a cluster's onboarding profile: what a new node must work with",
+  resetHelp: 'delete the learned profile, so that the next onboarding learns it again',
+  notLearned: (cluster: string) =>
+    `# Muster learns the profile of ${cluster} at the next \`muster onboard\`.`,
+  edit: (cluster: string) =>
+    `# To edit a field, set it under clusters.${cluster}.onboarding in the site file.`,
+} as const;
+
+export const onboardReportText = {
+  health: 'Cluster before and after',
+  columns: ['Measure', 'Before', 'After'],
+  readAt: (before: string, after: string | null) =>
+    `Read at ${before}${after === null ? '. The run did not reach the second reading' : ` and ${after}`}.`,
+  recommendations: 'Recommendations',
+  noRecommendations: 'Nothing needs attention.',
+  fixPart: (fact: string) => `${fact}. Read its events and logs.`,
+  moreParts: (more: number) => `Check the other unhealthy objects too (${more} in total).`,
+  skipped: (phase: string, reason: string) => `"${phase}" was skipped (${reason}). Check this yourself.`,
+} as const;
+
+/** A clause about a part that is not healthy. */
+export function describePart({ kind, name, ready, desired }: HealthPart): string {
+  return `${kind} ${name} ${/^Deployment$|Set$/.test(kind) ? `has ${ready} of ${desired} pods ready` : 'is not healthy'}`;
+}
+
+/** One row for each kind of object and each resource: its name, before, and after. */
+export function healthRows(
+  before: ClusterHealth,
+  after: ClusterHealth | null,
+): readonly (readonly [string, string, string])[] {
+  const row = (name: string, cell: (health: ClusterHealth) => string) =>
+    [name, cell(before), after === null ? 'unknown' : cell(after)] as const;
+  const healthy = (kind: string) =>
+    row(`Healthy ${kind}s`, ({ parts }) => {
+      const all = parts.filter((part) => part.kind === kind);
+      return `${all.filter(({ ready, desired }) => ready >= desired).length} of ${all.length}`;
+    });
+  const requested = (name: string, field: keyof Resources, format: (value: number) => string) =>
+    row(name, ({ capacity }) => {
+      const totals = knownValue(capacity);
+      return totals === null
+        ? 'unknown'
+        : `${format(totals.requested[field])} of ${format(totals.allocatable[field])}`;
+    });
+  return [
+    ...[...new Set([...before.parts, ...(after?.parts ?? [])].map(({ kind }) => kind))].map(healthy),
+    requested('Requested CPUs', 'cpuMillis', (millis) => String(millis / 1000)),
+    requested('Requested memory', 'memoryBytes', gib),
+    requested('Pods', 'pods', String),
+  ];
+}
+
 export const onboardText = {
+  list: (items: readonly string[], shown: number) =>
+    `${items.slice(0, shown).join('; ')}${items.length > shown ? `; and ${items.length - shown} more` : ''}`,
   notInstalled: (component: string) => `${component} is not installed here`,
   missing: (component: string, cluster: string) =>
     `The onboarding profile requires ${component}, but it is not installed in ${cluster}.`,

@@ -153,6 +153,8 @@ export interface ReadTools {
   /** Facts are actual state, so saving them is not a change. */
   readonly saveFacts: (id: NodeId, facts: HostFacts) => void;
   readonly reportFindings: (findings: readonly Finding[]) => void;
+  /** What a phase has observed and a later one needs. It survives a crash. Never a secret. */
+  readonly runData: { read(name: string): string | null; save(name: string, text: string): void };
   readonly reportExists: () => boolean;
   /** This run's lock on its cluster. */
   readonly lock: Pick<ClusterLock, 'verify'>;

@@ -16,7 +16,7 @@ import { lockedNodes } from '../../../shared/rules/runs/lock.ts';
 import { phaseText } from '../../../shared/words/phases.ts';
 import { type CallContext, withDeadline } from '../../platform/call-context.ts';
 import { mapLimited } from '../../platform/concurrency.ts';
-import type { ReadOnlyPhase, ReadTools, SpareHost } from '../engine/phase.ts';
+import type { CheckResult, ReadOnlyPhase, ReadTools, SpareHost } from '../engine/phase.ts';
 import { HOST_UNREACHABLE, isSkipped } from '../engine/run-state.ts';
 import { compareWithActual, readActualState } from './actual-state.ts';
 import { clusterStep, targetOf } from './steps.ts';
@@ -33,31 +33,38 @@ export const preflight: ReadOnlyPhase = {
   id: 'preflight',
   timeout: { seconds: 120 },
   plan: (desired) => clusterStep('preflight', `Run preflight checks for ${desired.cluster.name}`),
-  verify: async (ctx, _step, tools) => {
-    const { cluster, nodes, bundle } = tools.desired;
-    const isReached = ({ id }: Node) => !isSkipped(tools.desired, id);
-    const inspected = nodes.map((node) => {
-      const now = tools.nodeById(node.id);
-      return { node: now, facts: isReached(node) ? now.facts : null, error: null };
-    });
-    const input = { cluster, nodes: inspected, bundle };
-    const duplicateCluster = tools.desired.mayCreateCluster === true ? null : checkNewCluster(input);
-    const { findings, locked } = await checkHosts(ctx, input, tools, [
-      ...checkLimit(input, tools.desired.limit),
-      ...(duplicateCluster === null ? [] : [duplicateCluster]),
-    ]);
-    if (locked !== null) return { state: 'failed', error: locked };
-    tools.reportFindings(findings);
-    const blocking = findings.filter(({ severity }) => severity === 'block');
-    if (blocking.length > 0) return { state: 'failed', error: blockedError(blocking) };
-    const warnings = findings.filter(({ severity }) => severity === 'warn').length;
-    return {
-      state: 'met',
-      evidence:
-        warnings === 0 ? 'no problems found' : `${warnings} ${warnings === 1 ? 'warning' : 'warnings'}`,
-    };
-  },
+  verify: (ctx, _step, tools) => runPreflight(ctx, tools, []),
 };
+
+/** @param more the findings of an operation's own checks. */
+export async function runPreflight(
+  ctx: CallContext,
+  tools: ReadTools,
+  more: readonly Finding[],
+): Promise<CheckResult> {
+  const { cluster, nodes, bundle } = tools.desired;
+  const isReached = ({ id }: Node) => !isSkipped(tools.desired, id);
+  const inspected = nodes.map((node) => {
+    const now = tools.nodeById(node.id);
+    return { node: now, facts: isReached(node) ? now.facts : null, error: null };
+  });
+  const input = { cluster, nodes: inspected, bundle };
+  const duplicateCluster = tools.desired.mayCreateCluster === true ? null : checkNewCluster(input);
+  const { findings, locked } = await checkHosts(ctx, input, tools, [
+    ...more,
+    ...checkLimit(input, tools.desired.limit),
+    ...(duplicateCluster === null ? [] : [duplicateCluster]),
+  ]);
+  if (locked !== null) return { state: 'failed', error: locked };
+  tools.reportFindings(findings);
+  const blocking = findings.filter(({ severity }) => severity === 'block');
+  if (blocking.length > 0) return { state: 'failed', error: blockedError(blocking) };
+  const warnings = findings.filter(({ severity }) => severity === 'warn').length;
+  return {
+    state: 'met',
+    evidence: warnings === 0 ? 'no problems found' : `${warnings} ${warnings === 1 ? 'warning' : 'warnings'}`,
+  };
+}
 
 /**
  * All checks that need facts from hosts, for a run and for `muster check`. The hardware and software of skipped and leaving hosts do not matter.

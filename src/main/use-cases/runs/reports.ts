@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { mkdir, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { healthNames, parseHealth } from '../../../shared/model/cluster-health.ts';
 import { MusterError } from '../../../shared/model/error.ts';
 import type { RunId } from '../../../shared/model/ids.ts';
 import type { Node } from '../../../shared/model/node.ts';
@@ -14,6 +15,7 @@ import type { AppDeps } from '../deps.ts';
 import { runDirectory } from '../run-files/run-directory.ts';
 import { pathsOfSite } from '../sites/site-paths.ts';
 import { clusterById } from '../sites/sites.ts';
+import { runDataOf } from './run-data.ts';
 
 type ReportDeps = Pick<AppDeps, 'stores' | 'journal' | 'reports' | 'clock' | 'runsDirectory' | 'vault'>;
 
@@ -58,6 +60,8 @@ function reportInput(deps: ReportDeps, runId: RunId): RunReportInput {
   const site = stores.sites.list().find(({ id }) => id === cluster.siteId);
   if (site === undefined)
     throw new MusterError('not-found', `The site of cluster ${cluster.name} is missing.`);
+  const { read } = runDataOf(deps, runId);
+  const before = parseHealth(read(healthNames.before));
   return {
     site,
     cluster,
@@ -70,6 +74,7 @@ function reportInput(deps: ReportDeps, runId: RunId): RunReportInput {
     phases: journal.phases(runId),
     steps: journal.steps(runId),
     findings: stores.findings.ofRun(runId),
+    ...(before !== null && { health: { before, after: parseHealth(read(healthNames.after)) } }),
     madeAt: isoNow(deps.clock),
   };
 }

@@ -21,6 +21,7 @@ import { saveSnapshotFile, snapshotPath } from '../run-files/snapshot-file.ts';
 import { createSecretsReader } from '../secrets/cluster-secrets.ts';
 import { cleanupsOf } from './cleanups.ts';
 import { reportExists, writeRunReport } from './reports.ts';
+import { runDataOf } from './run-data.ts';
 import { createRunLog, loggedProgress } from './run-log.ts';
 
 /** The interval between two checks of a condition. */
@@ -126,6 +127,7 @@ export function toolsFor(
         findings.map((finding) => ({ type: 'finding' as const, finding })),
       );
     },
+    runData: runDataOf(deps, run.id),
     reportExists: () => reportExists(deps, run.id),
     writeReport: () => writeRunReport(deps, run.id),
     lock,
@@ -156,6 +158,7 @@ export function previewTools(
   const { hosts, bundles, clusterAccess, vault, clock, playbooks } = deps;
   const { desired, bundleFindings } = reading;
   const facts = new Map<NodeId, HostFacts>();
+  const data = new Map<string, string>();
   let findings: readonly Finding[] = bundleFindings;
   const nodeById = (id: NodeId) => {
     const node = requireNode(deps, id);
@@ -192,6 +195,7 @@ export function previewTools(
     reportFindings: (found) => {
       findings = found;
     },
+    runData: { read: (name) => data.get(name) ?? null, save: (name, text) => void data.set(name, text) },
     reportExists: () => false,
     // A dry run changes nothing, so it needs no lock.
     lock: { verify: () => Promise.resolve(null) },

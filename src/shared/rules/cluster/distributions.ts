@@ -138,6 +138,7 @@ export interface DataPaths {
   readonly nodeToken: string;
   readonly agentToken: string;
   readonly kubeletCertificate: string;
+  readonly containerdConfig: string;
   readonly images: string;
   readonly etcd: string;
   /** etcd certificates, including server-ca.crt, client.crt and client.key. */
@@ -153,6 +154,7 @@ export function dataPathsOf(distribution: Distribution, dataDir: string): DataPa
     nodeToken: `${root}/server/node-token`,
     agentToken: `${root}/server/agent-token`,
     kubeletCertificate: `${root}/agent/client-kubelet.crt`,
+    containerdConfig: `${root}/agent/etc/containerd/config.toml`,
     images: `${root}/agent/images`,
     etcd: `${root}/server/db/etcd`,
     etcdTls: `${root}/server/tls/etcd`,

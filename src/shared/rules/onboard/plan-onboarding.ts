@@ -55,11 +55,11 @@ const leftOut: Readonly<Partial<Record<NodeChange['action'], string>>> = {
   'remove-dead': 'removal',
 };
 
-/** Warns about the differences on the members, which onboarding leaves alone. */
+/** Warns about the differences on the nodes outside the limit, which onboarding leaves alone. */
 export function checkOtherChanges(input: ConvergeInput): readonly Finding[] {
   return planChanges({ ...input, limit: undefined }).changes.flatMap((change) => {
     const name = leftOut[change.action];
-    if (name === undefined || isNewJoin(change, input)) return [];
+    if (name === undefined || isNewJoin(change, input) || input.limit?.includes(change.hostname)) return [];
     const details = change.details.length === 0 ? '' : ` (${change.details.join('; ')})`;
     const violation = warn(
       `its pending ${name} is not part of this onboarding${details}`,

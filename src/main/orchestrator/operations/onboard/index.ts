@@ -2,30 +2,31 @@ import { MusterError } from '../../../../shared/model/error.ts';
 import { commandStep } from '../../../../shared/model/fix.ts';
 import { onboard as declaration } from '../../../../shared/operations/onboard.ts';
 import { factsScopeOf } from '../../../../shared/rules/cluster/host-needs.ts';
-import {
-  checkOtherChanges,
-  isNewJoin,
-  selectNodes,
-} from '../../../../shared/rules/onboard/plan-onboarding.ts';
+import { isNewJoin, selectNodes } from '../../../../shared/rules/onboard/plan-onboarding.ts';
 import type { CallContext } from '../../../platform/call-context.ts';
 import type { Observation, Operation, ReadTools } from '../../engine/phase.ts';
 import { compareWithActual, readActualState } from '../../phases/actual-state.ts';
 import { connect, gatherFacts } from '../../phases/connect.ts';
 import { lockCluster } from '../../phases/lock-cluster.ts';
-import { preflight } from '../../phases/preflight.ts';
 import { report } from '../../phases/report.ts';
 import { stageBundle } from '../../phases/stage-bundle.ts';
 import { targetOf } from '../../phases/steps.ts';
 import { joinFirstAgent, joinServers } from '../converge/join-nodes.ts';
 import { prepareHosts } from '../converge/prepare-hosts.ts';
 import { saveSnapshot, saveSnapshotBeforeRollback } from '../converge/save-snapshot.ts';
+import { compareHealth, postValidate, saveHealth } from './health.ts';
 import { joinAgentsAfterCanary, nodesReady } from './join.ts';
+import { checkNetwork, learnNetwork } from './network.ts';
+import { checkRunningCluster, preValidate } from './pre-validate.ts';
 import { type Learners, learnProfile } from './profile.ts';
+import { checkSecurity, learnSecurity } from './security.ts';
 
 const learners: Learners = {
   // GitOps
   // Storage and monitoring
-  // Security
+  // Security and network
+  security: learnSecurity,
+  network: learnNetwork,
 };
 
 /** Joins new nodes to a running cluster, and checks that they work with its components. Members are never changed. */
@@ -37,8 +38,9 @@ export const onboard: Operation = {
     // 1. Pre-validation
     connect,
     gatherFacts,
-    preflight,
+    preValidate,
     lockCluster,
+    saveHealth,
     saveSnapshot,
     // 2. GitOps activation
     // 3. Join
@@ -50,10 +52,14 @@ export const onboard: Operation = {
     nodesReady,
     // 4. Storage
     // 5. Network
+    checkNetwork,
     // 6. Monitoring
     // 7. Security
+    checkSecurity,
     // 8. Post-validation
+    postValidate,
     // 9. Health
+    compareHealth,
     report,
   ],
 };
@@ -76,15 +82,13 @@ async function observe(ctx: CallContext, tools: ReadTools): Promise<Observation>
     });
   const input = { cluster, nodes: desired.nodes, actual, limit: desired.limit };
   const limit = selectNodes(input);
-  const { changes, findings } = await compareWithActual(ctx, actual, {
-    ...tools,
-    desired: { ...desired, limit },
-  });
+  const limited = { ...tools, desired: { ...desired, limit } };
+  const { changes, findings } = await compareWithActual(ctx, actual, limited);
   return {
     actual,
     limit,
     changes: changes.filter((change) => isNewJoin(change, input)),
-    findings: [...findings, ...checkOtherChanges(input)],
+    findings: [...findings, ...(await checkRunningCluster(ctx, actual, limited))],
     learnedProfile: await learnProfile(ctx, tools, learners),
   };
 }

@@ -1,0 +1,28 @@
+import { isHealthy } from '../../shared/rules/onboard/compare-health.ts';
+import { describePart, healthRows, onboardReportText as text } from '../../shared/words/onboard.ts';
+import type { RunReportInput } from '../ports/reports.ts';
+import { formatTime } from './format.ts';
+import { type Block, heading } from './page.ts';
+
+const SHOWN_PARTS = 20;
+
+/** The cluster before and after, and recommendations. Empty for a run that saved no health. */
+export function healthSections({ health, run }: RunReportInput): readonly Block[] {
+  if (health === undefined) return [];
+  const { before, after } = health;
+  const faulty = (after ?? before).parts.filter((part) => !isHealthy(part));
+  const recommendations = [
+    ...faulty.slice(0, SHOWN_PARTS).map((part) => text.fixPart(describePart(part))),
+    ...(faulty.length > SHOWN_PARTS ? [text.moreParts(faulty.length - SHOWN_PARTS)] : []),
+    ...run.plan.phases.flatMap(({ title, skip }) => (skip === null ? [] : [text.skipped(title, skip)])),
+  ];
+  return [
+    heading(text.health),
+    { kind: 'paragraph', text: text.readAt(formatTime(before.readAt), after && formatTime(after.readAt)) },
+    { kind: 'table', columns: text.columns, rows: healthRows(before, after) },
+    heading(text.recommendations),
+    recommendations.length === 0
+      ? { kind: 'paragraph', text: text.noRecommendations }
+      : { kind: 'list', ordered: false, items: recommendations },
+  ];
+}
