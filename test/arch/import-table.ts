@@ -27,7 +27,7 @@ export const importTable: readonly ImportRule[] = [
   },
 
   { folder: 'src/main/platform', imports: ['src/shared', 'package.json'], packages: ['node:'] },
-  { folder: 'src/main/ports', imports: mainBase, packages: ['node:'] },
+  { folder: 'src/main/ports', imports: mainBase, packages: ['node:', 'zod'] },
   { folder: 'src/main/orchestrator/engine', imports: adapterBase, packages: [] },
   {
     folder: 'src/main/orchestrator/waits',
@@ -37,7 +37,7 @@ export const importTable: readonly ImportRule[] = [
   {
     folder: 'src/main/orchestrator/phases',
     imports: [...adapterBase, 'src/main/orchestrator/engine', 'src/main/orchestrator/waits'],
-    packages: ['node:'],
+    packages: ['node:', 'zod'],
   },
   {
     folder: 'src/main/orchestrator/operations',

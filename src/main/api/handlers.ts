@@ -5,6 +5,7 @@ import { createListeners, type Listeners } from '../platform/listeners.ts';
 import { readLicenses } from '../platform/resource-paths.ts';
 import type { VaultKeyControl } from '../ports/secrets.ts';
 import type { TerminalServices } from '../ports/terminals.ts';
+import { readLiveState } from '../use-cases/clusters/live-state.ts';
 import type { AppDeps } from '../use-cases/deps.ts';
 import { addCluster, addHosts, loginChoices } from '../use-cases/hosts/add-hosts.ts';
 import { openLogHost, readHostLog } from '../use-cases/hosts/host-logs.ts';
@@ -129,6 +130,7 @@ function hostHandlers({ deps, hostVerifier }: HandlerDeps, notify: () => void) {
     }
   }
   return {
+    'clusters.live': ({ ctx, input }) => readLiveState({ ...ctx, isUnattended: true }, deps, input.clusterId),
     'log.hostSources': async ({ ctx, input }) => (await openLogHost(ctx, deps, input.nodeId)).sources,
     'log.host': ({ ctx, input }) => readHostLog(ctx, deps, input),
     'loginKey.status': ({ input }) => loginKeyStatus(deps, input.siteId),

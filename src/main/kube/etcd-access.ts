@@ -19,17 +19,23 @@ const LINEARIZABLE = Uint8Array.of(0x08, 0x01);
 /** The etcd part of {@link ClusterAccess}. Connections are not cached: a new one proves that the member is running now. */
 export function createEtcdAccess(
   hosts: Pick<HostReader, 'reader' | 'tunnel'>,
-): Pick<ClusterAccess, 'etcdMembers' | 'removeEtcdMember'> {
+): Pick<ClusterAccess, 'etcdMembers' | 'etcdLeader' | 'removeEtcdMember'> {
   const list = async (ctx: CallContext, endpoint: EtcdEndpoint) =>
-    callEtcd(ctx, endpoint, { method: 'MemberList', message: LINEARIZABLE, decode: decodeMembers });
+    callEtcd(ctx, endpoint, { method: 'Cluster/MemberList', message: LINEARIZABLE, decode: decodeMembers });
   return {
     etcdMembers: async (ctx, server, cluster) =>
       list(ctx, await loadEndpoint(ctx, hosts, { server, cluster })),
+    etcdLeader: async (ctx, server, cluster) =>
+      callEtcd(ctx, await loadEndpoint(ctx, hosts, { server, cluster }), {
+        method: 'Maintenance/Status',
+        message: new Uint8Array(),
+        decode: decodeLeader,
+      }),
     removeEtcdMember: async (ctx, { id, ...where }) => {
       const endpoint = await loadEndpoint(ctx, hosts, where);
       try {
         await callEtcd(ctx, endpoint, {
-          method: 'MemberRemove',
+          method: 'Cluster/MemberRemove',
           message: encodeMemberRemove(id),
           decode: () => null,
         });
@@ -81,9 +87,9 @@ interface EtcdEndpoint {
   readonly credentials: TlsCredentials;
 }
 
-/** A call to etcd's Cluster service. */
+/** A call to one of etcd's services. */
 export interface EtcdCall<T> {
-  readonly method: 'MemberList' | 'MemberRemove';
+  readonly method: 'Cluster/MemberList' | 'Cluster/MemberRemove' | 'Maintenance/Status';
   readonly message: Uint8Array;
   /** @throws Error for a malformed response. */
   readonly decode: (response: Uint8Array) => T;
@@ -145,7 +151,7 @@ function unary(session: ClientHttp2Session, { method, message }: Request): Promi
     session.on('error', reject);
     const stream = session.request({
       [constants.HTTP2_HEADER_METHOD]: 'POST',
-      [constants.HTTP2_HEADER_PATH]: `/etcdserverpb.Cluster/${method}`,
+      [constants.HTTP2_HEADER_PATH]: `/etcdserverpb.${method}`,
       [constants.HTTP2_HEADER_CONTENT_TYPE]: 'application/grpc',
       [constants.HTTP2_HEADER_TE]: 'trailers',
     });
@@ -214,6 +220,12 @@ export function decodeMembers(response: Uint8Array): readonly EtcdMember[] {
       isLearner: numberOf(fields, 5) !== 0n,
     };
   });
+}
+
+/** Field 4 of a StatusResponse. It is 0 during an election. */
+function decodeLeader(response: Uint8Array): string | null {
+  const id = numberOf([...fieldsOf(response)], 4);
+  return id === 0n ? null : String(id);
 }
 
 /** Encodes a MemberRemoveRequest. */

@@ -20,6 +20,8 @@ export interface CallContext {
   readonly log: Logger;
   readonly clock: Clock;
   readonly progress: (progress: Progress) => void;
+  /** Forbids prompts on the terminal. A missing password or an unknown host key is then an error. */
+  readonly isUnattended?: boolean;
 }
 
 /** The root context for front ends and tests. By default it never aborts. */

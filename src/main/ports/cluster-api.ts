@@ -131,6 +131,8 @@ export interface ClusterAccess {
    * @throws MusterError `not-found` if the server has no certificates; `cluster-api` if etcd does not respond.
    */
   etcdMembers(ctx: CallContext, server: HostTarget, cluster: Cluster): Promise<readonly EtcdMember[]>;
+  /** The id of the leader that this server's member knows, or null. @throws the errors of `etcdMembers`. */
+  etcdLeader(ctx: CallContext, server: HostTarget, cluster: Cluster): Promise<string | null>;
   /**
    * Succeeds if the member does not exist.
    * @throws the errors of `etcdMembers`, and `cluster-api` if etcd refuses.

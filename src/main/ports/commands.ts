@@ -298,3 +298,16 @@ export function clusterSummaryCommand(kubectl: string, kubeconfig: string): Read
 export function resolveCommand(name: string): ReadCommand {
   return markReadOnly({ argv: ['timeout', '10', 'getent', 'ahosts', name], allowExit: [2, 124, 127] });
 }
+
+const CERTIFICATES_SCRIPT = `
+cd -- "$1" 2>/dev/null || exit 0
+for file in agent/*.crt server/tls/*.crt server/tls/etcd/*.crt server/tls/kube-*/*.crt; do
+  [ -f "$file" ] || continue
+  printf '%s\\n' "$file"; sed -n '/BEGIN CERTIFICATE/,/END CERTIFICATE/p; /END CERTIFICATE/q' "$file"; printf '\\0'
+done
+`;
+
+/** For each certificate file of a node: its path in the data directory on one line, its first certificate, and NUL. Never a key. */
+export function certificatesCommand(dataDir: string): ReadCommand {
+  return markReadOnly({ argv: ['sh', '-s', '--', dataDir], stdin: CERTIFICATES_SCRIPT, sudo: true });
+}

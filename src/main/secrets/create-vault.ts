@@ -105,7 +105,7 @@ function askOnce(
 }
 
 async function ask(ctx: CallContext, prompt: SecretPrompt | undefined, what: string): Promise<string> {
-  if (prompt === undefined) throw cannotPrompt(what);
+  if (prompt === undefined || ctx.isUnattended === true) throw cannotPrompt(what);
   const answer = await prompt(ctx, `${capitalize(what)}: `);
   if (answer === '') throw emptyAnswer(what);
   return answer;
@@ -131,7 +131,8 @@ function createPassphrasePrompt(key: VaultKey, prompt: SecretPrompt | undefined)
   return async (ctx) => {
     const { state, opensWithPassphrase } = key.status();
     if (state !== 'locked') return;
-    if (prompt === undefined || !opensWithPassphrase) return void key.forOpening();
+    if (prompt === undefined || ctx.isUnattended === true || !opensWithPassphrase)
+      return void key.forOpening();
     asking ??= askForPassphrase(ctx, prompt).finally(() => {
       asking = null;
     });

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { clusterSchema } from '../model/cluster.ts';
 import { hostFactsSchema } from '../model/facts.ts';
 import { clusterIdSchema, nodeIdSchema } from '../model/ids.ts';
+import { liveStateSchema } from '../model/live-state.ts';
 import { nodeSchema } from '../model/node.ts';
 import { cleanupSchema, runPhaseSchema, runStepSchema, type StepStatus } from '../model/run.ts';
 import { revisionSchema, siteSchema } from '../model/site.ts';
@@ -107,5 +108,7 @@ export const fleetSnapshotSchema = z.object({
 export type FleetSnapshot = z.infer<typeof fleetSnapshotSchema>;
 
 export const fleetEntries = {
+  /** Connects to the hosts of the cluster, without prompts. A part that cannot be read has its reason. */
+  'clusters.live': query(z.object({ clusterId: clusterIdSchema }), liveStateSchema),
   'fleet.snapshot': query(z.object({ clusterId: clusterIdSchema.optional() }), fleetSnapshotSchema),
 } as const;

@@ -77,7 +77,7 @@ For the options of a command, run \`muster COMMAND --help\`.`,
     dryRun: 'check the hosts and show what would be rolled back; changes nothing',
   },
 
-  status: 'show the saved status of all clusters; does not connect to hosts',
+  status: 'show the saved status of all clusters; connects to hosts only with --live',
   kubeconfig: {
     command: 'print or save the admin kubeconfig of a cluster',
     out: 'save it to a new file that only you can read',

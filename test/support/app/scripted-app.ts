@@ -26,6 +26,7 @@ import { noTerminals } from './no-terminals.ts';
 import { DIED, playInstall, type Script } from './play-install.ts';
 import { playRollback } from './play-rollback.ts';
 import { markInstalled, sampleChanges, saveRoles } from './running-cluster.ts';
+import { sampleLiveState } from './sample-live-state.ts';
 import {
   type SampleNodes,
   sampleDryRun,
@@ -282,6 +283,7 @@ export function scriptedApp(options: ScriptedAppOptions): ScriptedApp {
       readAt: new Date().toISOString(),
       lines: Array.from({ length: Math.min(lines, 60) }, (_, index) => `rke2[4127]: line ${index}`),
     }),
+    'clusters.live': sampleLiveState,
     'log.hostSources': () => ({ units: ['rke2-agent'], pods: ['kube-system/coredns-1'] }),
     'log.host': async function* ({ ctx, input: { source } }) {
       for (let line = 1; !ctx.signal.aborted; line += 1) {

@@ -146,6 +146,7 @@ describe('the live cluster', () => {
         connect: () => Promise.reject(error),
         adminKubeconfig: () => Promise.reject(error),
         etcdMembers: () => Promise.reject(error),
+        etcdLeader: async () => null,
         removeEtcdMember: () => Promise.reject(error),
         namesMissingFromCertificate: () => Promise.reject(error),
         close: () => Promise.resolve(),

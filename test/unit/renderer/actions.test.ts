@@ -45,6 +45,7 @@ const declaredActions = [
   'fleet.cluster',
   'fleet.file',
   'fleet.secrets',
+  'fleet.live',
   'fleet.login-key',
   'fleet.vault',
   'fleet.host-keys',

@@ -109,6 +109,7 @@ describe('fleet screen', () => {
         onOpenRun={noop}
         onInstall={noop}
         onTopology={noop}
+        onLiveState={noop}
         onImportFile={noop}
         onSecrets={noop}
         onAddHosts={noop}

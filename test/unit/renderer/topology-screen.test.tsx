@@ -32,6 +32,7 @@ function render(
       requests={{
         host: () => Promise.resolve(null),
         terminal: () => undefined,
+        liveState: () => undefined,
         logs: () => undefined,
         templates: () => Promise.resolve([]),
         saveTemplate: () => Promise.resolve(true),

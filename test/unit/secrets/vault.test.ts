@@ -217,6 +217,13 @@ describe('secret sources', () => {
     expect(one.redact('typed')).toBe('[redacted]');
   });
 
+  test('does not prompt in an unattended call', async () => {
+    const one = vault({ prompt: async () => 'typed' });
+    await expect(one.resolve({ ...ctx, isUnattended: true }, { from: 'ask' }, sudo)).rejects.toThrow(
+      'cannot prompt',
+    );
+  });
+
   test('prompts again after an interrupted prompt', async () => {
     let asked = 0;
     const one = vault({

@@ -8,21 +8,31 @@ import { cleanupText } from '../../../shared/rules/runs/cleanup.ts';
 import { describeLockOwner } from '../../../shared/rules/runs/lock.ts';
 import { oneLine } from '../../../shared/rules/text/plain-text.ts';
 import { clusterText, help, lockText } from '../../../shared/words/cli.ts';
+import { liveProblems, liveSections, liveText } from '../../../shared/words/live-state.ts';
 import { describeNodeStatus } from '../../../shared/words/status.ts';
 import { createPrivateFile } from '../../platform/private-file.ts';
+import { readLiveState } from '../../use-cases/clusters/live-state.ts';
 import { fleetStatus } from '../../use-cases/clusters/status.ts';
 import { type ClusterLockReport, readClusterLock, unlockCluster } from '../../use-cases/clusters/unlock.ts';
 import { clusterNamed, exportSite } from '../../use-cases/sites/sites.ts';
 import type { CommandContext, CommandRunner } from '../command-context.ts';
 import { confirmName } from '../confirm-name.ts';
 import { type ExitCode, exitCodes } from '../exit-codes.ts';
+import { table } from '../output/table.ts';
 import { runStatusLine } from '../output/timeline.ts';
 
 export function addClusterCommands(program: Command, run: CommandRunner): void {
   program
     .command('status')
+    .argument('[cluster]', liveText.help.cluster)
     .description(help.status)
-    .action(() => run(status, 'read-only'));
+    .option('--live', liveText.help.live, false)
+    // A read-only database could not pin a host key that the user confirms.
+    .action((cluster: string | undefined, { live }: { live: boolean }) =>
+      live
+        ? run((command) => liveStatus(command, cluster), 'copy')
+        : run((command) => status(command, cluster), 'read-only'),
+    );
   program
     .command('kubeconfig [cluster]')
     .description(help.kubeconfig.command)
@@ -53,8 +63,42 @@ export function addClusterCommands(program: Command, run: CommandRunner): void {
     );
 }
 
-async function status(command: CommandContext): Promise<ExitCode> {
-  const clusters = fleetStatus(command.app.deps);
+function savedStatus({ app }: CommandContext, clusterName: string | undefined) {
+  const only = clusterName === undefined ? null : clusterNamed(app.deps, clusterName).id;
+  return fleetStatus(app.deps).filter(({ cluster }) => only === null || cluster.id === only);
+}
+
+async function liveStatus(command: CommandContext, clusterName: string | undefined): Promise<ExitCode> {
+  const ctx = { ...command.ctx, isUnattended: !command.terminal.interactive };
+  const clusters = await Promise.all(
+    savedStatus(command, clusterName).map(async (saved) => ({
+      ...saved,
+      live: await readLiveState(ctx, command.app.deps, saved.cluster.id),
+    })),
+  );
+  command.json({ type: 'status', clusters });
+  if (clusters.length === 0) command.print(clusterText.none);
+  for (const { cluster, live } of clusters) {
+    const problems = liveProblems(live);
+    const block = (title: string, lines: readonly string[]) => [
+      '',
+      title,
+      ...lines.map((line) => `  ${line}`),
+    ];
+    command.print(
+      `${liveText.title(cluster.name)}. ${liveText.readAt(live.readAt)}`,
+      ...liveSections(live).flatMap(({ title, headers, rows, note }) =>
+        block(title, [...(note === null ? [] : [note]), ...table(headers, rows)]),
+      ),
+      ...block(problems.length === 0 ? liveText.noProblems : liveText.attention, problems),
+      '',
+    );
+  }
+  return exitCodes.ok;
+}
+
+async function status(command: CommandContext, clusterName: string | undefined): Promise<ExitCode> {
+  const clusters = savedStatus(command, clusterName);
   if (command.options.json) {
     command.json({ type: 'status', clusters });
     return exitCodes.ok;

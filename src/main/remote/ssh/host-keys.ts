@@ -110,7 +110,7 @@ export class HostKeys {
   async #ask(ctx: CallContext, target: HostTarget, offered: OfferedKey): Promise<void> {
     const firstSeenAt = isoNow(this.#clock);
     const key: HostKey = { endpoint: endpointOf(target), ...offered, firstSeenAt, confirmedAt: firstSeenAt };
-    if (!(await this.#decider.confirm(ctx, { target, key }))) {
+    if (ctx.isUnattended === true || !(await this.#decider.confirm(ctx, { target, key }))) {
       const message = `The host key of ${describeTarget(target)} has not been verified: ${maskedFingerprint(offered)}.`;
       throw new MusterError('host-key-unknown', message, {
         host: target.name,

@@ -1,4 +1,5 @@
 import type { FleetSnapshot } from '../../../shared/contract/fleet.ts';
+import { liveText } from '../../../shared/words/live-state.ts';
 import { text } from '../../../shared/words/text.ts';
 import { withJumpHosts } from '../../features/host-keys/jump-hosts.ts';
 import type { SiteDialog } from '../site/site-dialogs.tsx';
@@ -31,6 +32,7 @@ export function fleetActions({ fleet, onOpenDialog, onImportFile }: FleetActions
       keywords: 'vault keychain lock unlock password key file',
       run: () => onOpenDialog({ kind: 'vault' }),
     },
+    ...(fleet?.clusters ?? []).map((cluster) => liveStateAction(cluster, onOpenDialog)),
     ...sites.map(
       ({ id: siteId, name: siteName }): Action => ({
         id: `fleet.secrets ${siteId}`,
@@ -61,4 +63,17 @@ export function fleetActions({ fleet, onOpenDialog, onImportFile }: FleetActions
       };
     }),
   ];
+}
+
+function liveStateAction(
+  cluster: FleetSnapshot['clusters'][number],
+  onOpenDialog: FleetActionsRequest['onOpenDialog'],
+): Action {
+  return {
+    id: `fleet.live ${cluster.id}`,
+    group: 'do',
+    title: liveText.open(cluster.name),
+    keywords: 'health refresh capacity etcd certificates',
+    run: () => onOpenDialog({ kind: 'live', cluster }),
+  };
 }

@@ -30,6 +30,7 @@ export function FleetPage({ live, about, view, onOpenDialog, onInstall, onFiles 
       onOpenRun={(runId) => navigate({ screen: 'run', runId })}
       onInstall={onInstall}
       onTopology={(clusterId) => navigate({ screen: 'topology', clusterId })}
+      onLiveState={(cluster) => onOpenDialog({ kind: 'live', cluster })}
       onTerminal={goToTerminal}
       onVerifyKeys={(nodes) =>
         onOpenDialog({ kind: 'contact', nodes: withJumpHosts(nodes, live.known?.nodes ?? []) })

@@ -300,6 +300,7 @@ export function topologyRequests(
     removeCluster: (clusterId) => attempt((client) => client.call('clusters.remove', { clusterId })),
     removeHosts: (nodeIds) => attempt((client) => client.call('hosts.remove', { nodeIds: [...nodeIds] })),
     terminal: goToTerminal,
+    liveState: (cluster) => onOpenDialog({ kind: 'live', cluster }),
     logs: (node) => onOpenDialog({ kind: 'logs', node }),
     host: (nodeId) => read((client) => client.call('topology.host', { nodeId })),
     templates: () => read(async (client) => (await client.call('topology.templates', {})).templates),

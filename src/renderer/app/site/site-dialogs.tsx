@@ -13,12 +13,14 @@ import { navigate } from '../route.ts';
 import { AddHostsFlow, NewClusterFlow } from './add-hosts-flow.tsx';
 import { HostKeysFlow, type HostKeysFlowProps } from './host-keys-flow.tsx';
 import { HostLogsDialog } from './host-logs-dialog.tsx';
+import { LiveStateDialog, type LiveStateDialogProps } from './live-state-dialog.tsx';
 import { LoginKeyDialog } from './login-key-dialog.tsx';
 import { SecretsFlow } from './secrets-flow.tsx';
 import { VaultFlow } from './vault-flow.tsx';
 
 export type SiteDialog =
   | { readonly kind: 'contact'; readonly nodes: readonly FleetNode[] }
+  | { readonly kind: 'live'; readonly cluster: LiveStateDialogProps['cluster'] }
   | { readonly kind: 'logs'; readonly node: FleetNode }
   | { readonly kind: 'hosts' | 'cluster' | 'vault' }
   | { readonly kind: 'login-key'; readonly siteId: SiteId; readonly siteName: string }
@@ -81,6 +83,7 @@ type OpenDialogProps = SiteDialogsProps & {
 
 function OpenDialog({ connection, fleet, view, dialog, onOpenDialog, onFailed }: OpenDialogProps) {
   const close = () => onOpenDialog(null);
+  const { nodes, sites } = fleet ?? { nodes: [], sites: [] };
   switch (dialog.kind) {
     case 'hosts':
       return (
@@ -100,7 +103,7 @@ function OpenDialog({ connection, fleet, view, dialog, onOpenDialog, onFailed }:
         <VerifyHosts
           connection={connection}
           nodes={dialog.nodes}
-          all={fleet?.nodes ?? []}
+          all={nodes}
           onAdd={() => onOpenDialog({ kind: 'hosts' })}
           onClose={close}
         />
@@ -109,7 +112,7 @@ function OpenDialog({ connection, fleet, view, dialog, onOpenDialog, onFailed }:
       return (
         <NewClusterFlow
           connection={connection}
-          sites={fleet?.sites ?? []}
+          sites={sites}
           onCreated={(clusterId) => {
             close();
             navigate({ screen: 'topology', clusterId });
@@ -133,6 +136,15 @@ function OpenDialog({ connection, fleet, view, dialog, onOpenDialog, onFailed }:
     case 'logs':
       return (
         <HostLogsDialog key={dialog.node.id} connection={connection} node={dialog.node} onClose={close} />
+      );
+    case 'live':
+      return (
+        <LiveStateDialog
+          key={dialog.cluster.id}
+          connection={connection}
+          cluster={dialog.cluster}
+          onClose={close}
+        />
       );
     case 'vault':
       return <VaultFlow connection={connection} onClose={close} />;

@@ -4,6 +4,8 @@ import type { ClusterId, RunId } from '../../../shared/model/ids.ts';
 import { sshAddressOf } from '../../../shared/model/node.ts';
 import { isBusy } from '../../../shared/model/run.ts';
 import { operationInfo } from '../../../shared/operations/index.ts';
+import { isBootstrapped } from '../../../shared/rules/cluster/lifecycle.ts';
+import { liveText } from '../../../shared/words/live-state.ts';
 import { describeNodeStatus } from '../../../shared/words/status.ts';
 import { text } from '../../../shared/words/text.ts';
 import { HostName } from '../../ui/hosts/host-name.tsx';
@@ -23,6 +25,7 @@ export interface ClusterCardProps {
   readonly onOpenRun: (runId: RunId) => void;
   readonly onInstall: (clusterId: ClusterId) => void;
   readonly onTopology: (clusterId: ClusterId) => void;
+  readonly onLiveState: (cluster: { readonly id: ClusterId; readonly name: string }) => void;
   readonly onVerifyKeys: (nodes: readonly FleetNode[]) => void;
   readonly onTerminal: (node: FleetNode) => void;
 }
@@ -61,6 +64,11 @@ export function ClusterCard(props: ClusterCardProps) {
       <footer className="cluster-foot">
         <Details row={row} now={now} />
         <span className="push" />
+        {isBootstrapped(row.cluster) ? (
+          <button type="button" className="btn" onClick={() => props.onLiveState(row.cluster)}>
+            {liveText.button}
+          </button>
+        ) : null}
         <Actions {...props} />
       </footer>
     </div>

@@ -28,6 +28,7 @@ export interface FleetScreenProps {
   readonly onOpenRun: (runId: RunId) => void;
   readonly onInstall: (clusterId: ClusterId) => void;
   readonly onTopology: (clusterId: ClusterId) => void;
+  readonly onLiveState: (cluster: { readonly id: ClusterId; readonly name: string }) => void;
   readonly onImportFile: () => void;
   readonly onAddHosts: () => void;
   readonly onVerifyKeys: (nodes: readonly FleetNode[]) => void;

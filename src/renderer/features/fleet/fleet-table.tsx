@@ -33,6 +33,7 @@ export interface FleetTableProps {
   readonly onOpenRun: (runId: RunId) => void;
   readonly onInstall: (clusterId: ClusterId) => void;
   readonly onTopology: (clusterId: ClusterId) => void;
+  readonly onLiveState: (cluster: { readonly id: ClusterId; readonly name: string }) => void;
   readonly onSecrets: (site: Site) => void;
   readonly onVerifyKeys: (nodes: readonly FleetNode[]) => void;
   readonly onTerminal: (node: FleetNode) => void;

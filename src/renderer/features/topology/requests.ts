@@ -12,6 +12,7 @@ import type { ClusterId, NodeId } from '../../../shared/model/ids.ts';
 export interface TopologyRequests {
   terminal(node: FleetNode): void;
   logs(node: FleetNode): void;
+  liveState(cluster: { readonly id: ClusterId; readonly name: string }): void;
   /** Null if the request failed. */
   host(nodeId: NodeId): Promise<HostDetails | null>;
   /** Null if the request failed. */

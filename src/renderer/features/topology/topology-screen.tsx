@@ -12,6 +12,8 @@ import { type ReactNode, type RefObject, useEffect, useMemo, useRef } from 'reac
 import { useStore } from 'zustand';
 import type { FleetSnapshot } from '../../../shared/contract/fleet.ts';
 import type { ClusterId } from '../../../shared/model/ids.ts';
+import { isBootstrapped } from '../../../shared/rules/cluster/lifecycle.ts';
+import { liveText } from '../../../shared/words/live-state.ts';
 import { text } from '../../../shared/words/text.ts';
 import type { Live } from '../../stores/projections/live.ts';
 import { redo, type TopologyStore, undo } from '../../stores/view/topology-store.ts';
@@ -129,7 +131,7 @@ function Editor(props: EditorProps) {
           <LoadBalancerBox canvas={canvas} />
           <AgentZone {...zone} grouping={grouping} theme={theme} head={<ZoneName name="agent" />} />
           <Joins canvas={canvas} store={store} only={only} root={root} />
-          <CanvasFooter canvas={canvas} />
+          <CanvasFooter canvas={canvas} requests={requests} />
         </GridFrame>
       </div>
       <aside className="properties" data-region="margin" aria-label={words.properties}>
@@ -208,7 +210,7 @@ function CanvasHeader({ canvas, store, root, onSiteFile, onSettings }: CanvasHea
 }
 
 /** Cluster settings that no host card shows. */
-function CanvasFooter({ canvas }: { readonly canvas: Canvas }) {
+function CanvasFooter({ canvas, requests }: Pick<EditorProps, 'canvas' | 'requests'>) {
   const words = text.topology;
   return (
     <div className="canvas-foot">
@@ -224,6 +226,11 @@ function CanvasFooter({ canvas }: { readonly canvas: Canvas }) {
           </dd>
         </div>
       </dl>
+      {isBootstrapped(canvas.cluster) ? (
+        <button type="button" className="btn slim" onClick={() => requests.liveState(canvas.cluster)}>
+          {liveText.button}
+        </button>
+      ) : null}
       <RegistryBox hosts={canvas.cluster.registries} />
     </div>
   );

@@ -1,5 +1,6 @@
 import type { Finding } from '../../model/finding.ts';
 import { commandStep } from '../../model/fix.ts';
+import { RENEWAL_DAYS } from '../../model/live-state.ts';
 import type { Node } from '../../model/node.ts';
 import { findingOf, nodeSubject, warn } from '../preflight/rule.ts';
 import type { HostState, NodeState } from './actual-state.ts';
@@ -15,8 +16,6 @@ const tlsNamesRule = {
   why: 'Clients reject a certificate that lacks the name they connect to.',
 } as const;
 
-/** RKE2 and K3s renew a certificate at a start within this time of its expiry. Newer releases allow 120 days. */
-const RENEWAL_DAYS = 90;
 const DAY_MS = 86_400_000;
 
 /** Warns about certificates that expire soon or could not be read. @param now in milliseconds. */
