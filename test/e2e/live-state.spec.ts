@@ -1,7 +1,7 @@
 import { expectAccessible } from './accessible.ts';
 import { expect, test } from './served-app.ts';
 
-test.use({ options: { script: 'fails', pace: 5, empty: false } });
+test.use({ options: { script: 'good', pace: 5, empty: false, isRunning: true } });
 
 test('shows the live state of a cluster with its age, and refreshes it', async ({ page, served }, info) => {
   await page.goto(served.server.url);
