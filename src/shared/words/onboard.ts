@@ -87,7 +87,7 @@ export const onboardReportText = {
   readAt: (before: string, after: string | null) =>
     `Read at ${before}${after === null ? '. The run did not reach the second reading' : ` and ${after}`}.`,
   recommendations: 'Recommendations',
-  noRecommendations: 'Nothing needs attention.',
+  noRecommendations: 'None. All nodes and workloads are healthy, and no phase was skipped.',
   fixPart: (fact: string) => `${fact}. Read its events and logs.`,
   moreParts: (more: number) => `Check the other unhealthy objects too (${more} in total).`,
   skipped: (phase: string, reason: string) => `"${phase}" was skipped (${reason}). Check this yourself.`,

@@ -66,6 +66,7 @@ const declaredActions = [
   'plan.dry-run.stop',
   'plan.save',
   'plan.install',
+  'plan.onboard',
   'plan.uninstall',
   'run.pause',
   'run.cancel',
@@ -272,13 +273,13 @@ describe('the palette', () => {
     expect(run(null)).toEqual([]);
   });
 
-  it('offers to switch a plan to the other operation', () => {
+  it('offers to switch a plan to another operation', () => {
     const asked: string[] = [];
     for (const operation of ['install', 'uninstall'] as const)
       plan(operation, false, true, (other) => asked.push(other))
         .at(-1)
         ?.run();
-    expect(asked).toEqual(['uninstall', 'install']);
+    expect(asked).toEqual(['uninstall', 'onboard']);
   });
 
   it('applies terminal actions to the active pane', () => {

@@ -137,7 +137,7 @@ export function PlanPage({
       clusterName={name}
       operation={operation}
       onOperation={onOperation}
-      compares={isRunning && !operationInfo(operation).deletesCluster}
+      compares={isRunning && operationInfo(operation).options.includes('remove')}
       plan={plan}
       planKey={planKey}
       error={error ?? startError}

@@ -22,7 +22,7 @@ export interface PlanScreenProps {
   readonly clusterName: string;
   readonly operation: OperationId;
   readonly onOperation: (operation: OperationId) => void;
-  /** Whether the plan compares a running cluster with its desired state. */
+  /** Whether the plan may restart or remove the nodes of a running cluster. */
   readonly compares: boolean;
   /** Null while it is being created. */
   readonly plan: Plan | null;

@@ -143,7 +143,7 @@ export interface PlanStartProps {
   readonly error: WireError | null;
   /** Whether another run is in progress on the cluster. */
   readonly busy: boolean;
-  /** Whether the plan compares a running cluster with its desired state. */
+  /** Whether the plan may restart or remove the nodes of a running cluster. */
   readonly compares: boolean;
   /** Hosts that the run can be limited to. */
   readonly hosts: HostSelectionProps['hosts'];

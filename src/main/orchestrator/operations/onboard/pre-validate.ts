@@ -1,3 +1,4 @@
+import { healthNames } from '../../../../shared/model/cluster-health.ts';
 import { MusterError } from '../../../../shared/model/error.ts';
 import type { Finding } from '../../../../shared/model/finding.ts';
 import type { Node } from '../../../../shared/model/node.ts';
@@ -39,7 +40,9 @@ export const preValidate: ReadOnlyPhase = {
       return facts;
     };
     const actual = desired.actual ?? (await readActualState(ctx, tools, factsOf));
-    const findings = await checkRunningCluster(ctx, actual, tools);
+    // A server that stopped while it joined may have cost the quorum, and resuming its join is what restores it.
+    const isResumedWithoutApi = actual.apiProblem !== null && tools.runData.read(healthNames.before) !== null;
+    const findings = isResumedWithoutApi ? [] : await checkRunningCluster(ctx, actual, tools);
     return runPreflight(ctx, { ...tools, desired: { ...desired, actual } }, findings);
   },
 };
