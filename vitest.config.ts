@@ -21,6 +21,7 @@ const extended = [
   'data-directory',
   'distribution-*',
   'limit',
+  'onboard-addons',
   'quorum-gate',
   'rollback-continue',
   'rollback-hosts',

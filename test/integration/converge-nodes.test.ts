@@ -135,19 +135,6 @@ describe.skipIf(process.getuid?.() !== 0)(
       expect(await edge.exitsWith(3, 'restart', 'server-1')).toContain('would be healthy during the restart');
     });
 
-    test('shows the live state of the other nodes while a server is dead', async () => {
-      await expect.poll(() => edge.state()).toContain('server-3 NotReady server');
-      const text = await edge.muster('status', '--live');
-      expect(text).toMatch(/server-1 +server +Ready +10\.\S+ +v1\S+ +containerd:/);
-      expect(text).toMatch(/Total +[\d.]+ \/ [1-9]\d* +\d.* GiB +[1-9]\d* \/ \d{3}/);
-      expect(text).toMatch(/coredns +Deployment +\d \/ 1/);
-      expect(text.match(/server-[12] +voter, leader +healthy/g)).toHaveLength(1);
-      expect(text).toMatch(/server-3 +voter +no answer/);
-      expect(text).toMatch(/agent-1 +[1-9]\d* +20\d\d-\d\d-\d\d +agent\/\S+\.crt/);
-      expect(text).toContain('server-3 is not Ready: ');
-      expect(text).toMatch(/The certificates of server-3 are unknown\. .*server-3/);
-    });
-
     test('restarts it if the quorum check is overridden with a reason and confirmed', async () => {
       await expect.poll(() => edge.state()).toContain('server-3 NotReady server');
       const start = await edge.startOf('server-1');

@@ -110,6 +110,26 @@ describe.skipIf(!isRoot)('a K3s cluster behind a jump host (skipped without root
     expect(await runDirectories(cli)).toEqual([]);
   });
 
+  test('shows the live state, and names a host that does not answer', async () => {
+    await lab.sh('agent-1', 'systemctl stop ssh');
+    const result = await cli
+      .run(['status', '--live'])
+      .finally(() => lab.sh('agent-1', 'systemctl start ssh'));
+    expect(result.code, result.stderr).toBe(0);
+    for (const line of [
+      /agent-1 +agent +Ready +10\.\S+ +v1\S+ +containerd:/,
+      /Total +[\d.]+ \/ [1-9]\d* +\d.* GiB +[1-9]\d* \/ \d{3}/,
+      /coredns +Deployment +\d \/ 1/,
+      /server-1 +voter, leader +healthy/,
+      /server-1 +[1-9]\d+ +20\d\d-\d\d-\d\d +\S+\.crt/,
+      /The certificates of agent-1 are unknown\. .*agent-1/,
+    ])
+      expect(result.stdout).toMatch(line);
+    expect(JSON.parse((await cli.run(['--json', 'status', 'edge', '--live'])).stdout)).toMatchObject({
+      clusters: [{ live: { missingNodes: [], certificates: [{}, { files: { status: 'read' } }] } }],
+    });
+  });
+
   test("creates directories that others can read, although root's umask is 077", async () => {
     const modes = await lab.sh('server-1', 'stat -c %a /etc/rancher /var/lib/rancher /usr/local/bin/k3s');
     expect(modes).toBe('755\n755\n755\n');

@@ -311,3 +311,28 @@ done
 export function certificatesCommand(dataDir: string): ReadCommand {
   return markReadOnly({ argv: ['sh', '-s', '--', dataDir], stdin: CERTIFICATES_SCRIPT, sudo: true });
 }
+
+/** iscsid may be started by its socket, and then creates the initiator name itself (Longhorn docs: installation requirements). */
+const LONGHORN_HOST_SCRIPT = `
+exec 2>/dev/null
+PATH=$PATH:/usr/local/sbin:/usr/sbin:/sbin
+has() { command -v "$1" >/dev/null; }
+runs() { systemctl is-active --quiet "$1"; }
+if ! has iscsiadm; then echo iscsiadm
+elif runs iscsid.service; then grep -q '^InitiatorName=.' /etc/iscsi/initiatorname.iscsi || echo initiator
+elif ! runs iscsid.socket; then echo iscsid
+fi
+[ -d /sys/module/iscsi_tcp ] || modprobe --dry-run iscsi_tcp >/dev/null || echo module
+has mount.nfs4 || has mount.nfs || echo nfs
+if runs multipathd.service; then
+  cat /etc/multipath.conf /etc/multipath/conf.d/*.conf | sed -n '/^[[:space:]]*blacklist[[:space:]]*{/,/^}/p' |
+    grep -Eq '^[^#]*((devnode|wwid)[[:space:]]+"?(\\^?sd|\\.?\\*)|vendor[[:space:]]+"?IET)' || echo multipath
+fi
+for tool in bash curl findmnt blkid lsblk; do has "$tool" || echo tools; done
+exit 0
+`;
+
+/** Prints one word for each prerequisite of Longhorn that the host lacks. */
+export function longhornHostCommand(): ReadCommand {
+  return markReadOnly({ argv: ['sh', '-s'], stdin: LONGHORN_HOST_SCRIPT, sudo: true });
+}

@@ -19,15 +19,32 @@ const storageSchema = z
   .strictObject(
     {
       required,
+      disks: flag.optional().describe('Whether a new node must have schedulable Longhorn disks.'),
+      nfs: flag.optional().describe('Whether a new host needs the NFS client, for ReadWriteMany volumes.'),
     },
     mapError,
   )
   .describe('Longhorn.');
 
+const daemonSetError = { error: 'NAMESPACE/NAME, such as monitoring/node-exporter' };
+const serviceError = { error: 'NAMESPACE/NAME:PORT, such as monitoring/prometheus:9090' };
+
 const monitoringSchema = z
   .strictObject(
     {
       required,
+      nodeExporter: z
+        .string(daemonSetError)
+        .regex(/^[a-z0-9-]+\/[a-z0-9.-]+$/, daemonSetError)
+        .optional()
+        .describe('The DaemonSet of node-exporter, as NAMESPACE/NAME.'),
+      prometheus: z
+        .string(serviceError)
+        .regex(/^[a-z0-9-]+\/[a-z0-9-]+:[a-z0-9-]+(\/[\w-]+)*$/, serviceError)
+        .optional()
+        .describe(
+          'The service of Prometheus, as NAMESPACE/NAME:PORT. A route prefix may follow, such as /prometheus.',
+        ),
     },
     mapError,
   )

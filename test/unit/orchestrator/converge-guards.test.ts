@@ -97,6 +97,7 @@ function harness({ nodes = [s1, s2, a1], ready = 'True', etcd = { s1: 'up', s2: 
     patchNode: async (_ctx: unknown, name: string) => done.push(`patch ${name}`),
     pods: async () => [],
     budgets: async () => [],
+    list: async () => null,
     localVolumes: async () => [{ claim: 'shop/db', nodeName: 'a1' }],
     apiServerAddresses: async () => [],
     ...world.api,

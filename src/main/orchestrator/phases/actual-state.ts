@@ -33,6 +33,7 @@ import { conditionOf, findNode, isCordonedByMuster, isServer } from '../waits/no
 import { registryPasswords } from './distribution-node.ts';
 import { hasOtherAuthority } from './fetch-kubeconfig.ts';
 import { connectApi } from './leave-cluster.ts';
+import { longhornLosses } from './longhorn.ts';
 import { resolveApiAddress } from './resolve-api-address.ts';
 import { currentNodes, targetOf } from './steps.ts';
 
@@ -344,10 +345,18 @@ export async function previewDrains(
   if (nodes.length === 0) return new Map();
   return withDeadline(ctx, { ms: API_MS, what: 'Listing the workloads' }, async (limited) => {
     const api = await connectApi(limited, tools);
-    const [budgets, volumes] = await Promise.all([api.budgets(limited), api.localVolumes(limited)]);
+    const [budgets, volumes, longhorn] = await Promise.all([
+      api.budgets(limited),
+      api.localVolumes(limited),
+      longhornLosses(limited, nodes, tools),
+    ]);
     const previews = await mapLimited(nodes, PARALLEL_HOSTS, async ({ hostname: nodeName }) => {
       const pods = await api.pods(limited, { nodeName });
-      return [nodeName, previewDrain(nodeName, { pods, budgets, volumes })] as const;
+      const preview = previewDrain(nodeName, { pods, budgets, volumes });
+      return [
+        nodeName,
+        { ...preview, losses: [...preview.losses, ...(longhorn.get(nodeName) ?? [])] },
+      ] as const;
     });
     return new Map(previews);
   });

@@ -22,14 +22,34 @@ import { conditionOf, isServer } from '../waits/node-conditions.ts';
 import { playbookFinished } from '../waits/playbook-finished.ts';
 import { runPlaybook } from './distribution-node.ts';
 import { leaveAndStop, removedFromCluster, removeNode, removeUnreachableNode } from './leave-cluster.ts';
+import { removedFromLonghorn, removeFromLonghorn } from './longhorn.ts';
 import { applyEach, nodeOf, serversOf, targetOf } from './steps.ts';
 
 const PARALLEL_AGENTS = 10;
 
 const nodeStatus = { during: 'draining', after: 'removed' } as const;
 
-const leaveCluster: NonNullable<PhaseRollback['removeFromCluster']> = (ctx, step, tools) =>
-  removeUnreachableNode(ctx, nodeOf(step), tools);
+const leaveCluster: NonNullable<PhaseRollback['removeFromCluster']> = async (ctx, step, tools) => {
+  await removeUnreachableNode(ctx, nodeOf(step), tools);
+  await removeFromLonghorn(ctx, nodeOf(step), tools);
+};
+
+async function removeObjects(ctx: CallContext, step: Step, tools: WriteTools): Promise<void> {
+  await removeNode(ctx, nodeOf(step), tools);
+  await removeFromLonghorn(ctx, nodeOf(step), tools);
+}
+
+async function objectsAreRemoved(
+  ctx: CallContext,
+  step: Step,
+  tools: ReadTools,
+  live: LiveCluster,
+): Promise<CheckResult> {
+  return firstUnmet([
+    () => removedFromCluster(ctx, nodeOf(step), tools, live),
+    () => removedFromLonghorn(ctx, nodeOf(step), tools),
+  ]);
+}
 
 /** Uninstalls agents, then removes them from the cluster if it still exists. */
 export const agentsRollback: PhaseRollback = {
@@ -41,7 +61,7 @@ export const agentsRollback: PhaseRollback = {
     firstUnmet([() => hostIsClean(ctx, step, tools), () => agentIsRemoved(ctx, step, tools)]),
   undo: async (ctx, batch, tools) => {
     const results = await uninstall(ctx, batch, tools);
-    return applyToSucceeded(batch, results, PARALLEL_AGENTS, (step) => removeNode(ctx, nodeOf(step), tools));
+    return applyToSucceeded(batch, results, PARALLEL_AGENTS, (step) => removeObjects(ctx, step, tools));
   },
 };
 
@@ -63,7 +83,7 @@ export const joiningServersRollback = {
   isUndone: (ctx, step, tools) =>
     firstUnmet([
       () => hostIsClean(ctx, step, tools),
-      async () => removedFromCluster(ctx, nodeOf(step), tools, await tools.liveCluster(ctx)),
+      async () => objectsAreRemoved(ctx, step, tools, await tools.liveCluster(ctx)),
     ]),
   undo: async (ctx, batch, tools) => {
     const order = inLeavingOrder(await readMembers(ctx, tools), batch);
@@ -72,7 +92,7 @@ export const joiningServersRollback = {
     if (removed.length === 0) return left;
     const results = new Map([...left, ...(await uninstall(ctx, removed, tools))]);
     // Its service may have registered the node again before it stopped.
-    return applyToSucceeded(removed, results, 1, (step) => removeNode(ctx, nodeOf(step), tools));
+    return applyToSucceeded(removed, results, 1, (step) => removeObjects(ctx, step, tools));
   },
 } satisfies PhaseRollback;
 
@@ -147,7 +167,7 @@ export async function hostIsClean(ctx: CallContext, step: Step, tools: ReadTools
 /** An unreachable cluster counts as having no agents. */
 async function agentIsRemoved(ctx: CallContext, step: Step, tools: ReadTools): Promise<CheckResult> {
   const live = await tools.liveCluster(ctx);
-  if (live.isReachable) return removedFromCluster(ctx, nodeOf(step), tools, live);
+  if (live.isReachable) return objectsAreRemoved(ctx, step, tools, live);
   return { state: 'met', evidence: `uninstalled; the cluster is unreachable: ${live.reason}` };
 }
 

@@ -76,9 +76,14 @@ export function podsToEvict(nodeName: string, pods: readonly Pod[]): readonly Po
   );
 }
 
+/** Longhorn recreates these pods, and its data is in the replicas. If they needed force, force would hide a last replica. */
+function isLonghornPod({ labels }: Pod): boolean {
+  return labels['longhorn.io/component'] === 'instance-manager' || labels.app === 'longhorn-ui';
+}
+
 /** The add-ons of RKE2 and K3s keep only caches in emptyDir volumes, and would otherwise block every drain. */
 function lossOf(pod: Pod): readonly string[] {
-  if (pod.isTerminating) return [];
+  if (pod.isTerminating || isLonghornPod(pod)) return [];
   if (pod.owner === null) return [`pod ${nameOf(pod)} has no controller to recreate it`];
   return pod.hasEmptyDir && pod.namespace !== 'kube-system'
     ? [`pod ${nameOf(pod)} has data in an emptyDir volume`]
@@ -103,11 +108,14 @@ export function workloadOf(pod: Pod): string {
 export function blockingBudgets(pod: Pod, budgets: readonly Budget[]): readonly string[] {
   return budgets
     .filter(({ namespace, disruptionsAllowed }) => namespace === pod.namespace && disruptionsAllowed < 1)
-    .filter(({ selector }) => selector?.every((term) => matches(term, pod.labels)) === true)
+    .filter(({ selector }) => selector?.every((term) => matchesTerm(term, pod.labels)) === true)
     .map(nameOf);
 }
 
-function matches({ key, operator, values }: SelectorTerm, labels: Pod['labels']): boolean {
+export function matchesTerm(
+  { key, operator, values }: Omit<SelectorTerm, 'operator'> & { readonly operator: string },
+  labels: Pod['labels'],
+): boolean {
   const value = Object.hasOwn(labels, key) ? labels[key] : undefined;
   if (operator === 'Exists' || operator === 'DoesNotExist')
     return (value !== undefined) === (operator === 'Exists');

@@ -89,6 +89,11 @@ describe('the preview of a drain', () => {
     ['reports a pod without a controller', { owner: null }, ['pod shop/p has no controller to recreate it']],
     ['reports an emptyDir volume', { hasEmptyDir: true }, ['pod shop/p has data in an emptyDir volume']],
     ['ignores the caches of add-ons', { hasEmptyDir: true, namespace: 'kube-system' }, []],
+    [
+      'ignores the instance manager of Longhorn',
+      { owner: null, labels: { 'longhorn.io/component': 'instance-manager' } },
+      [],
+    ],
     ['ignores a pod that is terminating', { owner: null, isTerminating: true }, []],
   ])('%s', (_, changes, losses) => {
     expect(previewDrain('a1', { pods: [pod('p', changes)], budgets: [], volumes: [] }).losses).toEqual(

@@ -1,6 +1,8 @@
 import { defaultDrain } from '../../../../shared/model/change.ts';
 import { MusterError } from '../../../../shared/model/error.ts';
 import { type Fix, withCliHint } from '../../../../shared/model/fix.ts';
+import type { NodeId } from '../../../../shared/model/ids.ts';
+import { knownValue } from '../../../../shared/model/live-state.ts';
 import type { Node } from '../../../../shared/model/node.ts';
 import {
   blockingBudgets,
@@ -12,12 +14,15 @@ import {
   workloadsDown,
 } from '../../../../shared/rules/cluster/drain.ts';
 import { count } from '../../../../shared/words/grammar.ts';
+import { longhornText } from '../../../../shared/words/storage.ts';
 import { type CallContext, withDeadline } from '../../../platform/call-context.ts';
 import type { ClusterApi } from '../../../ports/cluster-api.ts';
 import { waitUntilMet } from '../../engine/checks.ts';
 import type { CheckResult, Desired, Step, WriteTools } from '../../engine/phase.ts';
 import { previewDrains } from '../../phases/actual-state.ts';
+import { tryReading } from '../../phases/cluster-state.ts';
 import { connectApi, readNode } from '../../phases/leave-cluster.ts';
+import { longhornLosses } from '../../phases/longhorn.ts';
 import { nodeOf } from '../../phases/steps.ts';
 import { CORDON_ANNOTATION, conditionOf, isCordonedByMuster } from '../../waits/node-conditions.ts';
 
@@ -107,6 +112,38 @@ export async function requireNoLoss(
   throw new MusterError('node-failed', `${node.hostname} cannot be drained: ${losses.join('; ')}.`, {
     fix: ['Move or delete them first.', forceFix],
   });
+}
+
+const LONGHORN_MS = 30_000;
+
+/**
+ * A rollback removes its nodes phase by phase, so it would otherwise find a last replica only after the volume's other nodes are gone.
+ * If the API does not answer, the check before each drain decides.
+ * @throws MusterError `node-failed`, unless the drain is forced.
+ */
+export async function requireNoLastReplica(
+  ctx: CallContext,
+  ids: ReadonlySet<NodeId>,
+  tools: WriteTools,
+): Promise<void> {
+  const { changes = [], drain: options } = tools.desired;
+  const leaving = changes
+    .filter(({ action, nodeId }) => action === 'join' && ids.has(nodeId))
+    .map(({ nodeId }) => tools.nodeById(nodeId));
+  if (leaving.length === 0 || options?.force === true) return;
+  const limit = { ms: LONGHORN_MS, what: 'Listing the Longhorn replicas' };
+  const reading = await tryReading(ctx, limit, (limited) => longhornLosses(limited, leaving, tools));
+  const losses = [...(knownValue(reading) ?? [])].filter(([, lines]) => lines.length > 0);
+  if (losses.length === 0) return;
+  const names = losses.map(([name]) => name).join(', ');
+  const volumes = [...new Set(losses.flatMap(([, lines]) => lines))].join('; ');
+  throw new MusterError(
+    'node-failed',
+    `Removing ${names} would lose data: ${volumes}. Nothing was rolled back.`,
+    {
+      fix: [longhornText.moveReplicas, forceInRollback],
+    },
+  );
 }
 
 interface Drain {

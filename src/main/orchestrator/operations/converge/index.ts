@@ -10,6 +10,7 @@ import { preflight } from '../../phases/preflight.ts';
 import { report } from '../../phases/report.ts';
 import { stageBundle } from '../../phases/stage-bundle.ts';
 import { targetOf } from '../../phases/steps.ts';
+import { requireNoLastReplica } from './drain.ts';
 import {
   installInitialServer,
   joinAgents,
@@ -43,7 +44,10 @@ export const install: Operation = {
     );
     return compareWithActual(ctx, actual, tools);
   },
-  beforeRollback: saveSnapshotBeforeRollback,
+  beforeRollback: async (ctx, nodes, tools) => {
+    await requireNoLastReplica(ctx, nodes, tools);
+    await saveSnapshotBeforeRollback(ctx, nodes, tools);
+  },
   afterFailure: uncordonInterruptedDrains,
   phases: [
     connect,

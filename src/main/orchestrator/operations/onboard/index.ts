@@ -16,15 +16,19 @@ import { preflight } from '../../phases/preflight.ts';
 import { report } from '../../phases/report.ts';
 import { stageBundle } from '../../phases/stage-bundle.ts';
 import { targetOf } from '../../phases/steps.ts';
+import { requireNoLastReplica } from '../converge/drain.ts';
 import { joinFirstAgent, joinServers } from '../converge/join-nodes.ts';
 import { prepareHosts } from '../converge/prepare-hosts.ts';
 import { saveSnapshot, saveSnapshotBeforeRollback } from '../converge/save-snapshot.ts';
 import { joinAgentsAfterCanary, nodesReady } from './join.ts';
+import { checkMonitoring, learnMonitoring } from './monitoring.ts';
 import { type Learners, learnProfile } from './profile.ts';
+import { checkStorage, learnStorage } from './storage.ts';
 
 const learners: Learners = {
   // GitOps
-  // Storage and monitoring
+  storage: learnStorage,
+  monitoring: learnMonitoring,
   // Security
 };
 
@@ -32,7 +36,10 @@ const learners: Learners = {
 export const onboard: Operation = {
   ...declaration,
   observe,
-  beforeRollback: saveSnapshotBeforeRollback,
+  beforeRollback: async (ctx, nodes, tools) => {
+    await requireNoLastReplica(ctx, nodes, tools);
+    await saveSnapshotBeforeRollback(ctx, nodes, tools);
+  },
   phases: [
     // 1. Pre-validation
     connect,
@@ -49,8 +56,10 @@ export const onboard: Operation = {
     joinAgentsAfterCanary,
     nodesReady,
     // 4. Storage
+    checkStorage,
     // 5. Network
     // 6. Monitoring
+    checkMonitoring,
     // 7. Security
     // 8. Post-validation
     // 9. Health
