@@ -22,6 +22,7 @@ const extended = [
   'distribution-*',
   'limit',
   'onboard',
+  'onboard-addons',
   'quorum-gate',
   'rollback-continue',
   'rollback-hosts',

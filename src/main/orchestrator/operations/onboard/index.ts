@@ -11,19 +11,23 @@ import { lockCluster } from '../../phases/lock-cluster.ts';
 import { report } from '../../phases/report.ts';
 import { stageBundle } from '../../phases/stage-bundle.ts';
 import { targetOf } from '../../phases/steps.ts';
+import { requireNoLastReplica } from '../converge/drain.ts';
 import { joinFirstAgent, joinServers } from '../converge/join-nodes.ts';
 import { prepareHosts } from '../converge/prepare-hosts.ts';
 import { saveSnapshot, saveSnapshotBeforeRollback } from '../converge/save-snapshot.ts';
 import { compareHealth, postValidate, saveHealth } from './health.ts';
 import { joinAgentsAfterCanary, nodesReady } from './join.ts';
+import { checkMonitoring, learnMonitoring } from './monitoring.ts';
 import { checkNetwork, learnNetwork } from './network.ts';
 import { checkRunningCluster, preValidate } from './pre-validate.ts';
 import { type Learners, learnProfile } from './profile.ts';
 import { checkSecurity, learnSecurity } from './security.ts';
+import { checkStorage, learnStorage } from './storage.ts';
 
 const learners: Learners = {
   // GitOps
-  // Storage and monitoring
+  storage: learnStorage,
+  monitoring: learnMonitoring,
   // Security and network
   security: learnSecurity,
   network: learnNetwork,
@@ -33,7 +37,10 @@ const learners: Learners = {
 export const onboard: Operation = {
   ...declaration,
   observe,
-  beforeRollback: saveSnapshotBeforeRollback,
+  beforeRollback: async (ctx, nodes, tools) => {
+    await requireNoLastReplica(ctx, nodes, tools);
+    await saveSnapshotBeforeRollback(ctx, nodes, tools);
+  },
   phases: [
     // 1. Pre-validation
     connect,
@@ -51,9 +58,11 @@ export const onboard: Operation = {
     joinAgentsAfterCanary,
     nodesReady,
     // 4. Storage
+    checkStorage,
     // 5. Network
     checkNetwork,
     // 6. Monitoring
+    checkMonitoring,
     // 7. Security
     checkSecurity,
     // 8. Post-validation
