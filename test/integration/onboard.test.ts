@@ -50,6 +50,7 @@ describe.skipIf(process.getuid?.() !== 0)('onboarding (skipped without root: hos
     });
     await cluster.killAt('step-applied@join-first-agent/agent-1', 'onboard', site);
     const output = await cluster.muster('resume', 'edge');
+    expect(output).toContain('Check storage (agent-1, agent-2): Longhorn is not installed here');
     await cluster.expectMembers(both);
     expect(await stateOfMember()).toBe(member);
     expect(await testPods()).toBe('');

@@ -5,9 +5,11 @@ import { operationInfo } from '../../shared/operations/index.ts';
 import { mayDiffer } from '../../shared/rules/converge/check-changes.ts';
 import { NEW_CLUSTER_RULE } from '../../shared/rules/preflight/membership.ts';
 import { cleanupText } from '../../shared/rules/runs/cleanup.ts';
+import { oneLine } from '../../shared/rules/text/plain-text.ts';
 import { changeText } from '../../shared/words/changes.ts';
 import { confirmText, preflightText, runEndText } from '../../shared/words/cli.ts';
 import { AFTER_LIMIT, limitText, NO_CHANGES_IN_LIMIT } from '../../shared/words/limit.ts';
+import { onboardText } from '../../shared/words/onboard.ts';
 import { cleanupsOfCluster } from '../use-cases/runs/cleanups.ts';
 import { reportPath } from '../use-cases/runs/reports.ts';
 import { isComplete, type ResumeOffer, readResume, resumeRun } from '../use-cases/runs/resume.ts';
@@ -117,6 +119,7 @@ export function printRunEnd(command: CommandContext, run: FollowedRun): ExitCode
     pause: run.pause ?? null,
     resumeCommand: isComplete ? null : resumeCommand,
   });
+  command.print(...evidenceLines(command, run.started));
   const findings = app.deps.stores.findings.ofRun(runId);
   const problems = findings.filter(({ severity }) => severity !== 'ok');
   if (problems.length > 0) command.print('', preflightText.findings, ...findingLines(findings));
@@ -135,6 +138,25 @@ export function printRunEnd(command: CommandContext, run: FollowedRun): ExitCode
   }
   command.print(...resultLines(command, run));
   return exitCodes.ok;
+}
+
+/** The evidence of the operation's result phases. Nodes with the same evidence share a line. */
+function evidenceLines({ app }: CommandContext, { runId, plan }: FollowedRun['started']): readonly string[] {
+  const { resultPhases = [] } = operationInfo(plan.operation);
+  const lines = plan.phases
+    .filter(({ id }) => resultPhases.includes(id))
+    .flatMap(({ id, title }) => {
+      const steps = app.deps.journal
+        .steps(runId)
+        .filter(({ phaseId, status }) => phaseId === id && (status === 'done' || status === 'unchanged'));
+      return [...Map.groupBy(steps, ({ output }) => output)].map(([output, same]) => {
+        const names = same.flatMap(
+          ({ nodeId }) => (nodeId && app.deps.stores.nodes.byId(nodeId)?.hostname) ?? [],
+        );
+        return oneLine(`${title}${names.length === 0 ? '' : ` (${names.join(', ')})`}: ${output ?? ''}`);
+      });
+    });
+  return lines.length === 0 ? [] : ['', onboardText.results, ...lines.map((line) => `  ${line}`)];
 }
 
 /** The result of a completed run, and the cleanup that skipped hosts still need. */

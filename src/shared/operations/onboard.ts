@@ -10,6 +10,14 @@ export const onboard: OperationDeclaration<'onboard'> = {
   deletesCluster: false,
   needsBundle: true,
   needsSecrets: true,
+  resultPhases: [
+    'check-storage',
+    'check-network',
+    'check-monitoring',
+    'check-security',
+    'post-validate',
+    'compare-health',
+  ],
   isOffered: ({ installStage }) => installStage === 'completed',
   words: {
     help: 'join the new nodes of a site file to a running cluster, and check that they work with its components',

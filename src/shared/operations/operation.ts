@@ -19,6 +19,8 @@ export interface OperationDeclaration<Id extends string = string> {
   readonly needsBundle: boolean;
   /** Whether it reads or saves the cluster's secrets, so that it cannot start while they are locked. */
   readonly needsSecrets: boolean;
+  /** Ids of the phases whose evidence the CLI prints at the end, because "done" alone would hide what was not checked. */
+  readonly resultPhases?: readonly string[];
   /** Whether the command palette offers it for this cluster. */
   isOffered(cluster: Pick<Cluster, 'installStage' | 'origin'>): boolean;
   readonly words: {

@@ -126,6 +126,7 @@ export function healthRows(
 }
 
 export const onboardText = {
+  results: 'Results:',
   list: (items: readonly string[], shown: number) =>
     `${items.slice(0, shown).join('; ')}${items.length > shown ? `; and ${items.length - shown} more` : ''}`,
   notInstalled: (component: string) => `${component} is not installed here`,

@@ -48,6 +48,12 @@ describe('completed phases', () => {
     expect(collapsedColumns(matrixOf(good), nothing)).toBe(0);
   });
 
+  it('collapse when a finished run has too many to read', () => {
+    const matrix = matrixOf(good);
+    const columns = [...matrix.columns, ...matrix.columns];
+    expect(columns.length - collapsedColumns({ ...matrix, columns }, nothing)).toBe(10);
+  });
+
   it.each(['failed', 'waiting', 'running', 'interrupted', 'rollback-failed', 'rolled-back'] as const)(
     'stay visible when a step is %s',
     (status) => {

@@ -5,6 +5,9 @@ import type { Cell, Column, Group, Matrix, Row } from './matrix.ts';
 /** With more phases than this, completed ones are collapsed. */
 export const MAX_COLUMNS = 12;
 
+/** More phases than this do not fit on a laptop's screen without breaking the words of their titles. */
+export const MAX_READABLE_COLUMNS = 14;
+
 /** With more rows than this, completed ones are collapsed. */
 export const MAX_ROWS = 24;
 
@@ -18,13 +21,14 @@ export interface CollapseRequest {
   readonly always: boolean;
 }
 
-/** How many leading phases collapse into one column. 0 for a finished run, which is shown in full. */
+/** How many leading phases collapse into one column. A finished run is shown in full if it fits. */
 export function collapsedColumns({ columns, groups }: Matrix, { keep, always }: CollapseRequest): number {
   if (!always && columns.length <= MAX_COLUMNS) return 0;
   const rows = groups.flatMap((group) => group.rows);
   const passed = columns.findIndex(
     (column, index) => keep.has(column.phase.id) || !isPhaseComplete(column, rows, index),
   );
+  if (passed === -1 && columns.length > MAX_READABLE_COLUMNS) return columns.length - MAX_COLUMNS + 2;
   return passed < 2 ? 0 : passed;
 }
 

@@ -5,11 +5,14 @@ import type { NodeId } from '../../../../shared/model/ids.ts';
 import { text } from '../../../../shared/words/text.ts';
 import type { ViewStore } from '../../../stores/view/view-store.ts';
 import { toggled } from '../../../ui/toggled.ts';
-import { collapsedColumns, collapseRows, firstVisibleStep } from './collapse.ts';
+import { collapsedColumns, collapseRows, firstVisibleStep, MAX_READABLE_COLUMNS } from './collapse.ts';
 import { CollapsedHeader, focusStep } from './collapsed-cells.tsx';
 import { type Column, type Group, type Matrix, onlyMark, type Row, tabStopOf } from './matrix.ts';
 import { GroupRows, type WorstFindings } from './matrix-rows.tsx';
 import { type Line, linesOf } from './row-blocks.ts';
+
+/** Fits the longest word of a phase's title. */
+const COLUMN_PX = 70;
 
 export interface MatrixTableProps {
   readonly matrix: Matrix;
@@ -43,7 +46,15 @@ export function MatrixTable({ view, clusterName, appNow, ...props }: MatrixTable
   const first = groups.flatMap(({ lines }) => lines).find(({ kind }) => kind === 'row');
   return (
     <section className="matrix" data-region="matrix" aria-label={text.run.matrix}>
-      <table onKeyDown={moveFocus} onFocus={(event) => setLast(stepAt(event))}>
+      <table
+        style={
+          columns.length > MAX_READABLE_COLUMNS
+            ? { minWidth: `calc(var(--name-width) + ${columns.length * COLUMN_PX}px)` }
+            : undefined
+        }
+        onKeyDown={moveFocus}
+        onFocus={(event) => setLast(stepAt(event))}
+      >
         <colgroup>
           <col className="names" />
           {collapsed === 0 ? null : <col className="collapsed" />}
