@@ -209,7 +209,7 @@ export class MusterCli {
 
 /** The options that accept the site file of a command. */
 function acceptingOptions(words: readonly string[]): readonly string[] {
-  const command = words.findIndex((word) => ['up', 'plan', 'check'].includes(word));
+  const command = words.findIndex((word) => ['up', 'onboard', 'plan', 'check'].includes(word));
   const file = words[command + 1];
   if (command < 0 || file === undefined || !existsSync(file) || !statSync(file).isFile()) return [];
   return acceptOptions(readFileSync(file, 'utf8'));
