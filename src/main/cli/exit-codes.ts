@@ -36,6 +36,7 @@ const byErrorCode: Readonly<Record<ErrorCode, ExitCode>> = {
   'database-from-future': exitCodes.database,
   deadline: exitCodes.stopped,
   'disk-full': exitCodes.stopped,
+  git: exitCodes.stopped,
   'host-key-changed': exitCodes.host,
   'host-key-unknown': exitCodes.host,
   'host-login': exitCodes.host,

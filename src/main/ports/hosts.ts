@@ -140,10 +140,34 @@ export interface HostProbes {
   readBanner(ctx: CallContext, endpoint: Endpoint): Promise<string | null>;
 }
 
+export type GitService = 'git-upload-pack' | 'git-receive-pack';
+
+/** A running Git service: it speaks first, receives one request, and answers. */
+export interface GitSession {
+  /**
+   * The next part of its output; null at the end.
+   * @throws MusterError `host-unreachable` if the connection is lost.
+   */
+  read(): Promise<Buffer | null>;
+  /** Also closes its input. */
+  send(request: Buffer): void;
+  stderr(): string;
+  close(): void;
+}
+
+export interface GitSessions {
+  /** @throws MusterError with a specific code for each kind of connection or login failure. */
+  openGit(
+    ctx: CallContext,
+    target: HostTarget,
+    request: { readonly service: GitService; readonly path: string },
+  ): Promise<GitSession>;
+}
+
 /** The site's login key, or the method that the site file names for the login. */
 export type LoginMethod = 'login-key' | 'credential';
 
-export interface Hosts extends HostWriter, HostShells, HostProbes {
+export interface Hosts extends HostWriter, HostShells, HostProbes, GitSessions {
   /**
    * Runs one command on a new connection, which proves that this method works now.
    * @throws MusterError `host-login` if the host rejects it, and the errors of `writer` and `exec`.

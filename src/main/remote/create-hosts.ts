@@ -9,6 +9,7 @@ import type { SecretVault } from '../ports/secrets.ts';
 import type { HostKeyStore } from '../ports/stores.ts';
 import { checkExit } from './exec/command-errors.ts';
 import { createKillers } from './exec/group-killer.ts';
+import { openGit } from './exec/open-git.ts';
 import { createRemote, type Remote } from './exec/remote.ts';
 import { gatherFacts } from './facts/gather-facts.ts';
 import { uploadFile, writeFile } from './file-transfer.ts';
@@ -68,6 +69,7 @@ export function createHosts({ vault, hostKeys, decider, clock, agentSocket }: Ho
     facts: (ctx, target, scope) => gatherFacts(ctx, remote(target), scope),
     tunnel: (ctx: CallContext, target: HostTarget, port: number): Promise<Duplex> =>
       openTunnel(ctx, pool, { target, port }),
+    openGit: (ctx, target, request) => openGit(ctx, pool, { ...request, target }),
     shell: (ctx, target, size) => openShell(ctx, shells, { target, size }),
     startUpload: (ctx, target, request) => startSftpUpload(ctx, shells, { ...request, target }),
     checkKey: (ctx, target) => pool.checkKey(ctx, target),

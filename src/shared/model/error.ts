@@ -17,6 +17,7 @@ export const errorCodeSchema = z.enum([
   'database-from-future',
   'deadline',
   'disk-full',
+  'git',
   'host-key-changed',
   'host-key-unknown',
   'host-login',
