@@ -7,6 +7,7 @@ import { installedSettings } from './ansible/rewrite-settings.ts';
 import { createHandlers } from './api/handlers.ts';
 import type { Handlers } from './api/router.ts';
 import { createBundleLibrary } from './bundles/bundle-library.ts';
+import { createGit } from './git/create-git.ts';
 import { createClusterAccess } from './kube/cluster-access.ts';
 import { rewriteKubeconfig } from './kube/kubeconfig.ts';
 import { mergeKubeconfig } from './kube/merge-kubeconfig.ts';
@@ -197,6 +198,7 @@ function createDeps(request: DepsRequest): AppDeps {
     playbooks,
     bundles,
     clusterAccess: createClusterAccess({ hosts }),
+    createGit: (targetOf) => createGit({ hosts, targetOf }),
     locks: createClusterLocks({ hosts }),
     vault,
     siteFile: siteFileCodec,

@@ -56,6 +56,7 @@ export function engineHarness(shape: { readonly servers: number; readonly agents
   if (cluster === undefined) throw new Error('the description has no cluster');
   const desired: Desired = { site, cluster, nodes, bundle: null, targets: new Map() };
 
+  const addedTools = {};
   const owner = { pid: process.pid, startedAt: new Date().toISOString(), host: 'test' };
   const whole = ({ phases }: Pick<Operation, 'phases'>): Operation => ({
     ...installInfo,
@@ -91,7 +92,7 @@ export function engineHarness(shape: { readonly servers: number; readonly agents
     const result = await executeRun(options.ctx ?? rootContext(), row, whole(operation), {
       journal: written,
       clusters: stores.clusters,
-      tools: toolsFor(row, options.skippedHosts),
+      tools: toolsFor(row, options.skippedHosts, options.crash),
       nodeStatuses: createNodeStatuses({
         nodes: stores.nodes,
         cleanups: options.cleanups ?? noCleanups,
@@ -154,7 +155,7 @@ export function engineHarness(shape: { readonly servers: number; readonly agents
     return row.id;
   }
 
-  function toolsFor(row: Run, skippedHosts: ReadonlySet<NodeId> = new Set()): WriteTools {
+  function toolsFor(row: Run, skippedHosts: ReadonlySet<NodeId> = new Set(), crash = noCrash): WriteTools {
     const untouched = new Proxy({}, { get: (_, name) => failTool(String(name)) });
     const tools = {
       runId: row.id,
@@ -162,6 +163,8 @@ export function engineHarness(shape: { readonly servers: number; readonly agents
       desired: { ...desired, skippedHosts },
       nodeById: (id: NodeId) => nodeById(id),
       stores,
+      crash,
+      ...addedTools,
     };
     // These phases touch no host, so all other tools throw.
     return new Proxy(tools, {
@@ -188,6 +191,7 @@ export function engineHarness(shape: { readonly servers: number; readonly agents
     resume,
     runUntilKilled,
     toolsFor,
+    addTools: (tools: object) => void Object.assign(addedTools, tools),
     nodeById,
     close,
   };

@@ -59,7 +59,7 @@ export async function rollback(
     {
       journal,
       clusters: stores.clusters,
-      tools: harness.toolsFor(run, options.skippedHosts),
+      tools: harness.toolsFor(run, options.skippedHosts, options.crash),
       nodeStatuses: createNodeStatuses({
         nodes: stores.nodes,
         cleanups: options.cleanups ?? noCleanups,

@@ -254,6 +254,11 @@ function checkCluster(name: string, cluster: FileCluster, file: SiteFile): reado
   return [
     ...checkDistribution(name, cluster),
     ...checkReference(['clusters', name, 'credential'], cluster.credential, credentials),
+    ...checkReference(
+      ['clusters', name, 'onboarding', 'gitops', 'repository', 'host'],
+      cluster.onboarding?.gitops?.repository?.host,
+      { what: 'hosts', entries: file.hosts },
+    ),
     ...checkInitial(name, cluster),
     ...checkAddresses(name, cluster, file),
   ];

@@ -7,6 +7,8 @@ import type { LogSink } from '../platform/log.ts';
 import type { BundleLibrary } from '../ports/bundles.ts';
 import type { ClusterAccess, KubeconfigMerge } from '../ports/cluster-api.ts';
 import type { ClusterLocks } from '../ports/cluster-lock.ts';
+import type { Git } from '../ports/git.ts';
+import type { HostTarget } from '../ports/host-target.ts';
 import type { Hosts } from '../ports/hosts.ts';
 import type { InstalledSettings } from '../ports/installed-settings.ts';
 import type { Journal, OwnerState } from '../ports/journal.ts';
@@ -24,6 +26,8 @@ export interface AppDeps {
   readonly playbooks: PlaybookRunner;
   readonly bundles: BundleLibrary;
   readonly clusterAccess: ClusterAccess;
+  /** @param targetOf finds a host of the site by its name. No other host is contacted. */
+  readonly createGit: (targetOf: (hostname: string) => HostTarget) => Git;
   readonly locks: ClusterLocks;
   readonly vault: SecretVault;
   readonly siteFile: SiteFileCodec;

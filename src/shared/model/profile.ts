@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { gitOpsFields } from './gitops.ts';
 
 /** The site file uses these schemas too, so each has a description, and an error text that completes the sentence "Use …". */
 const flag = z.boolean({ error: 'true or false' });
@@ -10,6 +11,7 @@ const gitopsSchema = z
   .strictObject(
     {
       required,
+      ...gitOpsFields,
     },
     mapError,
   )

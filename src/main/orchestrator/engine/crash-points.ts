@@ -16,8 +16,11 @@ export const crashPoints = [
   'run-finished',
 ] as const;
 
-/** Places inside a step. `member-removed`: a server has left etcd, but its service is still enabled and would rejoin. */
-export const stepCrashPoints = ['member-removed'] as const;
+/**
+ * Places inside a step. `member-removed`: a server has left etcd, but its service is still enabled and would rejoin.
+ * `committed` and `pushed`: before and after a Git commit reaches its repository.
+ */
+export const stepCrashPoints = ['member-removed', 'committed', 'pushed'] as const;
 export type CrashPoint = (typeof crashPoints | typeof stepCrashPoints)[number];
 
 /** Does nothing outside tests. */

@@ -18,6 +18,7 @@ import type { CallContext } from '../../platform/call-context.ts';
 import type { BundleLibrary } from '../../ports/bundles.ts';
 import type { ClusterAccess, ClusterNode } from '../../ports/cluster-api.ts';
 import type { ClusterLock, ClusterLocks } from '../../ports/cluster-lock.ts';
+import type { Git, GitReader } from '../../ports/git.ts';
 import type { HostTarget } from '../../ports/host-target.ts';
 import type { HostReader, HostWriter } from '../../ports/hosts.ts';
 import type { DesiredSettings, InstalledSettings } from '../../ports/installed-settings.ts';
@@ -142,6 +143,9 @@ export interface ReadTools {
   readonly hosts: HostReader;
   readonly clusterAccess: ClusterAccess;
   readonly liveCluster: LiveClusterReader;
+  readonly git: GitReader;
+  /** Every host of the site, with or without a role. */
+  readonly siteHosts: () => readonly Node[];
   readonly bundles: Pick<BundleLibrary, 'verify' | 'filesFor' | 'findGaps' | 'stagingDirectory'>;
   readonly vault: Pick<SecretVault, 'open' | 'has' | 'protect'>;
   /** The values of the cluster's `secrets`. @throws the errors of `SecretVault.resolve`. */
@@ -178,6 +182,7 @@ export interface WriteTools extends ReadTools {
   readonly hosts: HostWriter;
   readonly bundles: BundleLibrary;
   readonly playbooks: PlaybookRunner;
+  readonly git: Git;
   readonly vault: SecretVault;
   readonly stores: Pick<Stores, 'nodes'>;
   readonly nodeStatuses: NodeStatuses;

@@ -28,7 +28,7 @@ function valueAt(data: unknown, path: Path): unknown {
 }
 
 function unknownKey(path: Path, key: string): SiteProblem {
-  const known = knownKeys(siteFileSchema, path);
+  const known = knownKeys(siteFileSchema, path).filter((other) => other !== key);
   const near = nearest(key, known);
   const fix = near === null ? `Remove it. Valid keys: ${known.join(', ')}.` : `Use ${near} instead.`;
   const location = path.length === 0 ? 'at the top level' : `in ${formatPath(path)}`;
@@ -151,5 +151,7 @@ export function knownKeys(root: z.core.$ZodType, path: Path): readonly string[] 
     if (schema === null) return [];
   }
   const here = unwrap(schema);
+  if (here instanceof z.ZodDiscriminatedUnion)
+    return [...new Set(here.options.flatMap((option) => knownKeys(option, [])))];
   return here instanceof z.ZodObject ? Object.keys(here.shape) : [];
 }

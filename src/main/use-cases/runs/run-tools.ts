@@ -17,6 +17,7 @@ import { createLogger } from '../../platform/log.ts';
 import type { ClusterLock } from '../../ports/cluster-lock.ts';
 import type { DesiredReading } from '../clusters/desired.ts';
 import type { AppDeps } from '../deps.ts';
+import { targetOfNode } from '../hosts/terminal-hosts.ts';
 import { saveSnapshotFile, snapshotPath } from '../run-files/snapshot-file.ts';
 import { createSecretsReader } from '../secrets/cluster-secrets.ts';
 import { cleanupsOf } from './cleanups.ts';
@@ -114,6 +115,8 @@ export function toolsFor(
     }),
     bundles: deps.bundles,
     playbooks: deps.playbooks,
+    git: gitFor(deps, reading.desired),
+    siteHosts: () => stores.nodes.ofSite(reading.desired.site.id),
     vault: deps.vault,
     readSecrets: createSecretsReader(deps, reading.desired.cluster),
     stores,
@@ -156,6 +159,7 @@ export function previewTools(
   const { hosts, bundles, clusterAccess, vault, clock, playbooks } = deps;
   const { desired, bundleFindings } = reading;
   const facts = new Map<NodeId, HostFacts>();
+  const { readBranch, checkWritable } = gitFor(deps, desired);
   let findings: readonly Finding[] = bundleFindings;
   const nodeById = (id: NodeId) => {
     const node = requireNode(deps, id);
@@ -186,6 +190,8 @@ export function previewTools(
     },
     readSecrets: createSecretsReader(deps, desired.cluster),
     clusterAccess,
+    git: { readBranch, checkWritable },
+    siteHosts: () => deps.stores.nodes.ofSite(desired.site.id),
     liveCluster: createLiveCluster({ desired, clusterAccess, nodeById }),
     nodeById,
     saveFacts: (id, collected) => void facts.set(id, collected),
@@ -215,6 +221,16 @@ function earlierSettings(
     known ??= journal.runsOf(cluster.id).map(({ plan }) => plan.desired);
     return known;
   };
+}
+
+function gitFor(deps: AppDeps, { site }: Desired): WriteTools['git'] {
+  return deps.createGit((name) => {
+    const host = deps.stores.nodes.ofSite(site.id).find(({ hostname }) => hostname === name);
+    if (host !== undefined) return targetOfNode(deps, host.id);
+    throw new MusterError('git', `The Git server ${name} is not a host of site ${site.name}.`, {
+      fix: 'Add it under "hosts" in the site file, with its address and login.',
+    });
+  });
 }
 
 /** The lock of a run, not acquired yet. */

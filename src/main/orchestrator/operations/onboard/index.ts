@@ -19,11 +19,14 @@ import { targetOf } from '../../phases/steps.ts';
 import { joinFirstAgent, joinServers } from '../converge/join-nodes.ts';
 import { prepareHosts } from '../converge/prepare-hosts.ts';
 import { saveSnapshot, saveSnapshotBeforeRollback } from '../converge/save-snapshot.ts';
+import { activateGitOps } from './activate-gitops.ts';
 import { joinAgentsAfterCanary, nodesReady } from './join.ts';
 import { type Learners, learnProfile } from './profile.ts';
+import { learnGitOpsProfile } from './reconcile.ts';
 
 const learners: Learners = {
   // GitOps
+  gitops: learnGitOpsProfile,
   // Storage and monitoring
   // Security
 };
@@ -41,6 +44,7 @@ export const onboard: Operation = {
     lockCluster,
     saveSnapshot,
     // 2. GitOps activation
+    activateGitOps,
     // 3. Join
     stageBundle,
     prepareHosts,

@@ -1,0 +1,187 @@
+import { renameSync, rmSync } from 'node:fs';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import type { z } from 'zod';
+import { createGit } from '../../../src/main/git/create-git.ts';
+import type { ReadTools } from '../../../src/main/orchestrator/engine/phase.ts';
+import { activateGitOps } from '../../../src/main/orchestrator/operations/onboard/activate-gitops.ts';
+import type { HostTarget } from '../../../src/main/ports/host-target.ts';
+import type { ProfileSection } from '../../../src/shared/model/profile.ts';
+import { engineHarness } from '../../support/engine-harness.ts';
+import { createRepository, localGitSessions } from '../../support/git-repository.ts';
+import { changeOf } from '../../support/node-change.ts';
+import { operationOf, rollBackUntilKilled, rollback } from '../../support/rollback-harness.ts';
+
+const FILE = 'nodes/kustomization.yaml';
+const ORIGINAL = 'resources:\n  - base.yaml\n  # - a1.yaml\n  # - a2.yaml\n';
+const COLLEAGUE = 'Change by a colleague';
+const patient = { deadlineMs: 60_000 };
+
+/** The real engine, journal and Git, with a stand-in for Argo CD that syncs when it is asked to refresh. */
+function setUp(agents = 1, files: Record<string, string> = { 'nodes/a2.yaml': '' }) {
+  const repo = createRepository({ [FILE]: ORIGINAL, 'nodes/a1.yaml': '', ...files });
+  const harness = engineHarness({ servers: 1, agents });
+  onTestFinished(harness.close);
+  const argo = { isInstalled: true, isAutomated: true, isStuck: false, revision: repo.tip() };
+  const application = () => ({
+    metadata: { namespace: 'argocd', name: 'nodes' },
+    spec: {
+      source: { repoURL: 'https://git-1/fleet.git' },
+      syncPolicy: argo.isAutomated ? { automated: { prune: true } } : {},
+    },
+    status: { sync: { status: 'Synced', revision: argo.revision } },
+  });
+  const api = {
+    list: async (_: unknown, path: string, item: z.ZodType) =>
+      argo.isInstalled && path.endsWith('/applications') ? [item.parse(application())] : null,
+    send: async () => {
+      if (argo.isAutomated && !argo.isStuck) argo.revision = repo.tip();
+    },
+  };
+  const gitops: ProfileSection<'gitops'> = {
+    repository: { host: 'git-1', path: repo.path, branch: 'main' },
+    edit: { action: 'uncomment', file: FILE, line: '- {node}.yaml' },
+  };
+  const { desired } = harness;
+  const joining = desired.nodes.filter(({ role }) => role === 'agent');
+  Object.assign(desired, {
+    cluster: { ...desired.cluster, onboarding: { gitops } },
+    changes: joining.map(({ id, hostname }) => changeOf('join', hostname, { nodeId: id })),
+    targets: new Map(desired.nodes.map(({ id }) => [id, {}])),
+  });
+  const tools: Partial<Record<keyof ReadTools, unknown>> = {
+    git: createGit({ hosts: localGitSessions, targetOf: () => ({}) as HostTarget }),
+    liveCluster: async () => ({ isReachable: true, via: desired.nodes[0], nodes: [] }),
+    clusterAccess: { connect: async () => api },
+  };
+  harness.addTools(tools);
+  const operation = operationOf([activateGitOps]);
+  const content = () => repo.git('show', `main:${FILE}`);
+  const run = (options = {}) => harness.run(operation, { ...patient, ...options });
+  return { repo, harness, argo, gitops, operation, content, run };
+}
+
+describe('GitOps activation', () => {
+  test('commits for each node, and a rollback reverts only those commits', async () => {
+    const { repo, harness, argo, operation, content, run } = setUp(2);
+    const {
+      status,
+      run: { id },
+    } = await run();
+    expect([status, argo.revision]).toEqual(['done', repo.tip()]);
+    repo.push({ [FILE]: `${content()}  - theirs.yaml\n` });
+    expect((await rollback(harness, id, operation)).status).toBe('rolled-back');
+    expect([content(), argo.revision]).toEqual([`${ORIGINAL}  - theirs.yaml\n`, repo.tip()]);
+    expect(repo.subjects()).toEqual([
+      ...['Revert "Enable node a1"', 'Revert "Enable node a2"', COLLEAGUE],
+      ...['Enable node a2', 'Enable node a1', COLLEAGUE],
+    ]);
+  });
+
+  test.each(['committed', 'pushed'])('makes one commit and one revert when killed at "%s"', async (point) => {
+    const { repo, harness, argo, operation, content } = setUp();
+    const dies = (passed: string) => passed === point;
+    const id = await harness.runUntilKilled(operation, dies, patient);
+    expect((await harness.resume(id, operation)).status).toBe('done');
+    await rollBackUntilKilled(harness, id, operation, { dies });
+    expect((await rollback(harness, id, operation)).status).toBe('rolled-back');
+    expect([repo.subjects().length, content(), argo.revision]).toEqual([3, ORIGINAL, repo.tip()]);
+  });
+
+  test('does not revert the same edit by a colleague', async () => {
+    const { repo, harness, operation } = setUp();
+    const id = await harness.runUntilKilled(operation, (point) => point === 'committed', patient);
+    repo.push({ [FILE]: ORIGINAL.replace('# ', '') });
+    expect((await harness.resume(id, operation)).status).toBe('done');
+    expect((await rollback(harness, id, operation)).status).toBe('rolled-back');
+    expect(repo.subjects()).toEqual([COLLEAGUE, COLLEAGUE]);
+  });
+
+  test('edits again if another push came first', async () => {
+    const { repo, content, run } = setUp();
+    const crash = (point: string) => {
+      if (point === 'committed' && repo.subjects().length === 1)
+        repo.push({ [FILE]: `# Theirs\n${ORIGINAL}` });
+    };
+    expect((await run({ crash })).status).toBe('done');
+    expect(content()).toBe(`# Theirs\n${ORIGINAL.replace('# ', '')}`);
+  });
+
+  test('fails if the server accepts the push but drops the commit', async () => {
+    const { repo, run } = setUp();
+    repo.hook('post-receive', 'read old new ref; git update-ref $ref $old');
+    expect((await run()).error?.message).toMatch(
+      /accepted commit \w+, but branch main of \S+ does not have it/,
+    );
+  });
+
+  test('is not done while an older revision is applied', async () => {
+    const { argo, run } = setUp();
+    argo.isStuck = true;
+    expect((await run({ deadlineMs: 4000 })).error?.message).toContain('argocd/nodes to apply commit');
+  });
+
+  test.each([
+    ['automated sync is off', { isAutomated: false }, 'has no automated sync'],
+    ['the cluster follows another repository', { revision: 'a'.repeat(40) }, 'which is not in branch main'],
+    ['the configuration of one node is missing', {}, 'refer to nodes/a2.yaml, which is not in'],
+  ])('pushes nothing if %s', async (_, state, message) => {
+    const { repo, argo, run } = setUp(2, {});
+    Object.assign(argo, state);
+    expect((await run()).error?.message).toContain(message);
+    expect(repo.subjects()).toEqual([COLLEAGUE]);
+  });
+
+  test('fails without GitOps only if the profile requires it', async () => {
+    const { argo, gitops, run } = setUp();
+    argo.isInstalled = false;
+    gitops.edit = undefined;
+    expect((await run()).status).toBe('unchanged');
+    gitops.required = true;
+    expect((await run()).error?.message).toContain('requires Flux or Argo CD');
+  });
+
+  test('commits to a USB stick without waiting, and continues a rollback once the stick is back', async () => {
+    const { repo, harness, argo, gitops, operation, content, run } = setUp();
+    argo.isAutomated = false;
+    Object.assign(gitops, { reconcile: false, repository: { path: repo.path, branch: 'main' } });
+    const { id } = (await run()).run;
+    renameSync(repo.path, `${repo.path}.away`);
+    expect((await rollback(harness, id, operation)).error?.message).toContain('no bare Git repository');
+    renameSync(`${repo.path}.away`, repo.path);
+    expect((await rollback(harness, id, operation)).status).toBe('rolled-back');
+    expect([repo.subjects().length, content()]).toEqual([3, ORIGINAL]);
+  });
+});
+
+describe('the rollback of a GitOps activation', () => {
+  test('stops at a conflict, and continues after it is resolved by hand', async () => {
+    const { repo, harness, operation, content, run } = setUp();
+    const { id } = (await run()).run;
+    repo.push({ [FILE]: content().replace('a1.yaml', 'a1.yaml # keep') });
+    expect((await rollback(harness, id, operation)).error?.message).toContain(
+      'conflicts with a later commit',
+    );
+    repo.push({ [FILE]: ORIGINAL });
+    expect((await rollback(harness, id, operation)).status).toBe('rolled-back');
+    expect(repo.subjects()).toHaveLength(4);
+  });
+
+  test('does not report success if a rewritten history hides the commit', async () => {
+    const { repo, harness, operation, run } = setUp();
+    const { id } = (await run()).run;
+    const identity = ['-m', 'Squashed', 'main^{tree}'];
+    repo.git('update-ref', 'refs/heads/main', repo.git('commit-tree', ...identity).trim());
+    expect((await rollback(harness, id, operation)).error?.message).toContain('the history was rewritten');
+  });
+
+  test('finds the commit of a run that was resumed with another edit rule', async () => {
+    const { repo, harness, gitops, operation } = setUp(1, { 'values.yaml': 'nodes: []\n' });
+    repo.hook('pre-receive', 'exit 1');
+    const { id } = (await harness.run(operation, patient)).run;
+    rmSync(`${repo.path}/hooks/pre-receive`);
+    gitops.edit = { action: 'add', file: 'values.yaml', list: 'nodes', entry: '{node}' };
+    expect((await harness.resume(id, operation)).status).toBe('done');
+    expect((await rollback(harness, id, operation)).status).toBe('rolled-back');
+    expect([repo.subjects().length, repo.git('show', 'main:values.yaml')]).toEqual([3, 'nodes: []\n']);
+  });
+});
