@@ -22,6 +22,7 @@ import { saveSnapshotFile, snapshotPath } from '../run-files/snapshot-file.ts';
 import { createSecretsReader } from '../secrets/cluster-secrets.ts';
 import { cleanupsOf } from './cleanups.ts';
 import { reportExists, writeRunReport } from './reports.ts';
+import { runDataOf } from './run-data.ts';
 import { createRunLog, loggedProgress } from './run-log.ts';
 
 /** The interval between two checks of a condition. */
@@ -129,6 +130,7 @@ export function toolsFor(
         findings.map((finding) => ({ type: 'finding' as const, finding })),
       );
     },
+    runData: runDataOf(deps, run.id),
     reportExists: () => reportExists(deps, run.id),
     writeReport: () => writeRunReport(deps, run.id),
     lock,
@@ -160,6 +162,7 @@ export function previewTools(
   const { desired, bundleFindings } = reading;
   const facts = new Map<NodeId, HostFacts>();
   const { readBranch, checkWritable } = gitFor(deps, desired);
+  const data = new Map<string, string>();
   let findings: readonly Finding[] = bundleFindings;
   const nodeById = (id: NodeId) => {
     const node = requireNode(deps, id);
@@ -198,6 +201,7 @@ export function previewTools(
     reportFindings: (found) => {
       findings = found;
     },
+    runData: { read: (name) => data.get(name) ?? null, save: (name, text) => void data.set(name, text) },
     reportExists: () => false,
     // A dry run changes nothing, so it needs no lock.
     lock: { verify: () => Promise.resolve(null) },
