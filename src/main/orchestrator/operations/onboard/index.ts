@@ -15,20 +15,21 @@ import { requireNoLastReplica } from '../converge/drain.ts';
 import { joinFirstAgent, joinServers } from '../converge/join-nodes.ts';
 import { prepareHosts } from '../converge/prepare-hosts.ts';
 import { saveSnapshot, saveSnapshotBeforeRollback } from '../converge/save-snapshot.ts';
+import { activateGitOps } from './activate-gitops.ts';
 import { compareHealth, postValidate, saveHealth } from './health.ts';
 import { joinAgentsAfterCanary, nodesReady } from './join.ts';
 import { checkMonitoring, learnMonitoring } from './monitoring.ts';
 import { checkNetwork, learnNetwork } from './network.ts';
 import { checkRunningCluster, preValidate } from './pre-validate.ts';
 import { type Learners, learnProfile } from './profile.ts';
+import { learnGitOpsProfile } from './reconcile.ts';
 import { checkSecurity, learnSecurity } from './security.ts';
 import { checkStorage, learnStorage } from './storage.ts';
 
 const learners: Learners = {
-  // GitOps
+  gitops: learnGitOpsProfile,
   storage: learnStorage,
   monitoring: learnMonitoring,
-  // Security and network
   security: learnSecurity,
   network: learnNetwork,
 };
@@ -50,6 +51,7 @@ export const onboard: Operation = {
     saveHealth,
     saveSnapshot,
     // 2. GitOps activation
+    activateGitOps,
     // 3. Join
     stageBundle,
     prepareHosts,
