@@ -37,7 +37,7 @@ export const importTable: readonly ImportRule[] = [
   {
     folder: 'src/main/orchestrator/phases',
     imports: [...adapterBase, 'src/main/orchestrator/engine', 'src/main/orchestrator/waits'],
-    packages: ['node:'],
+    packages: ['node:', 'zod'],
   },
   {
     folder: 'src/main/orchestrator/operations',
@@ -56,6 +56,7 @@ export const importTable: readonly ImportRule[] = [
   { folder: 'src/main/terminals', imports: adapterBase, packages: ['node:'] },
   { folder: 'src/main/ansible', imports: adapterBase, packages: ['node:', 'yaml', 'zod'] },
   { folder: 'src/main/kube', imports: adapterBase, packages: ['node:', 'yaml', 'zod'] },
+  { folder: 'src/main/git', imports: adapterBase, packages: ['node:'] },
   { folder: 'src/main/bundles', imports: adapterBase, packages: ['node:', 'zod'] },
   { folder: 'src/main/secrets', imports: adapterBase, packages: ['node:', 'zod'] },
   { folder: 'src/main/reports', imports: adapterBase, packages: ['node:', 'pdfmake', 'fontkit'] },
@@ -73,6 +74,7 @@ export const importTable: readonly ImportRule[] = [
       'src/main/terminals',
       'src/main/ansible',
       'src/main/kube',
+      'src/main/git',
       'src/main/bundles',
       'src/main/secrets',
       'src/main/reports',

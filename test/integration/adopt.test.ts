@@ -108,6 +108,7 @@ describe.skipIf(process.getuid?.() !== 0)(
       expect(output).toMatch(/server-2 +server, initial/);
       expect(output).toContain('F401 server-2, server-1, agent-1: it has no login');
       expect(await cluster.muster('export')).toContain('max-pods=90');
+      expect((await cluster.cli.run(['status', '--live'])).stdout).toMatch(/agent-1 .*Ready/);
       await cluster.muster('forget', 'edge');
       expect(await cluster.muster('status')).not.toContain('edge');
     });

@@ -10,6 +10,7 @@ const fixCommandSchema = z.enum([
   'down',
   'export',
   'manage',
+  'onboard',
   'plan',
   'remove',
   'replace',

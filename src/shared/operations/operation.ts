@@ -21,6 +21,8 @@ export interface OperationDeclaration<Id extends string = string> {
   readonly needsSecrets: boolean;
   /** It applies only to adopted clusters. No other operation runs on a read-only cluster. */
   readonly isForAdopted?: true;
+  /** Ids of the phases whose evidence the CLI prints at the end, because "done" alone would hide what was not checked. */
+  readonly resultPhases?: readonly string[];
   /** Whether the command palette offers it for this cluster. */
   isOffered(cluster: Pick<Cluster, 'installStage' | 'origin' | 'isManaged'>): boolean;
   readonly words: {

@@ -1,6 +1,6 @@
 import { type Fix, type FixAction, type FixCommand, type FixStep, RUN_PLACEHOLDER } from '../model/fix.ts';
 import type { RunId } from '../model/ids.ts';
-import { operationInfo } from '../operations/index.ts';
+import { type OperationId, operationInfo } from '../operations/index.ts';
 import { adoptText } from './adopt.ts';
 import { fleetText } from './fleet.ts';
 import { historyText } from './history.ts';
@@ -67,7 +67,8 @@ const commandsInApp: Readonly<Record<FixCommand, (step: CommandAction) => string
   'db verify': inTerminal,
   down: uninstallInApp,
   export: inTerminal,
-  manage: () => `open ${PLAN_SCREEN} and select "${operationInfo('manage').title}"`,
+  manage: (step) => planInApp('manage', step),
+  onboard: (step) => planInApp('onboard', step),
   plan: () => `select "${siteFileText.button}" on ${FLEET_SCREEN}`,
   remove: removeInApp,
   replace: replaceInApp,
@@ -78,8 +79,8 @@ const commandsInApp: Readonly<Record<FixCommand, (step: CommandAction) => string
   show: inTerminal,
   status: inTerminal,
   unlock: afterClosing,
-  unmanage: () => `open ${PLAN_SCREEN} and select "${operationInfo('unmanage').title}"`,
-  up: installInApp,
+  unmanage: (step) => planInApp('unmanage', step),
+  up: (step) => planInApp('install', step),
   'vault passphrase set': () => `select ${SECRETS_BUTTON}`,
 };
 
@@ -164,9 +165,9 @@ function isWholeRollback({ action, args }: RunAction): boolean {
   return action === 'rollback' || (action === 'resume-rollback' && args !== undefined);
 }
 
-function installInApp(step: CommandAction): string {
+function planInApp(operation: OperationId, step: CommandAction): string {
   const [, option, hosts] = step.args ?? [];
-  const select = `open ${PLAN_SCREEN} and select "${operationInfo('install').title}"`;
+  const select = `open ${PLAN_SCREEN} and select "${operationInfo(operation).title}"`;
   // The Plan screen lists the removals and asks for the cluster's name.
   if (option === undefined || option === '--remove') return select;
   if (option !== '--limit') return afterClosing(step);

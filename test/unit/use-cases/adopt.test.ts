@@ -67,9 +67,8 @@ async function adopt(
     login: null,
     ...request,
   } as const;
-  const [adoption] = await Array.fromAsync(test.app.handlers['clusters.adopt']({ ctx, input }));
-  if (adoption === undefined) throw new Error('no result');
-  return adoption;
+  for await (const adoption of test.app.handlers['clusters.adopt']({ ctx, input })) return adoption;
+  throw new Error('no result');
 }
 
 const savedNodes = () =>

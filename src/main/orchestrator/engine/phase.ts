@@ -8,6 +8,7 @@ import type { Fix } from '../../../shared/model/fix.ts';
 import type { NodeId, RunId, StepId } from '../../../shared/model/ids.ts';
 import type { Node } from '../../../shared/model/node.ts';
 import type { PlannedPhase, PlannedStep } from '../../../shared/model/plan.ts';
+import type { LearnedProfile } from '../../../shared/model/profile.ts';
 import type { StepBefore } from '../../../shared/model/run.ts';
 import type { Site } from '../../../shared/model/site.ts';
 import type { OperationInfo } from '../../../shared/operations/index.ts';
@@ -17,6 +18,7 @@ import type { CallContext } from '../../platform/call-context.ts';
 import type { BundleLibrary } from '../../ports/bundles.ts';
 import type { ClusterAccess, ClusterNode } from '../../ports/cluster-api.ts';
 import type { ClusterLock, ClusterLocks } from '../../ports/cluster-lock.ts';
+import type { Git, GitReader } from '../../ports/git.ts';
 import type { HostTarget } from '../../ports/host-target.ts';
 import type { HostReader, HostWriter } from '../../ports/hosts.ts';
 import type { DesiredSettings, InstalledSettings } from '../../ports/installed-settings.ts';
@@ -60,6 +62,8 @@ export interface Desired {
   readonly removeMembers?: readonly string[] | undefined;
   /** Names of the hosts that were removed while they were down, and have not been wiped. */
   readonly unwiped?: readonly string[];
+  /** Absent before the cluster's first onboarding. */
+  readonly learnedProfile?: LearnedProfile | undefined;
 }
 
 /** What an operation found when it compared the desired state with the hosts. */
@@ -67,6 +71,10 @@ export interface Observation {
   readonly actual: ActualState;
   readonly changes: readonly NodeChange[];
   readonly findings: readonly Finding[];
+  /** Replaces the user's limit. */
+  readonly limit?: readonly string[];
+  /** Saved when the run starts. */
+  readonly learnedProfile?: LearnedProfile;
 }
 
 export interface Wait {
@@ -135,6 +143,9 @@ export interface ReadTools {
   readonly hosts: HostReader;
   readonly clusterAccess: ClusterAccess;
   readonly liveCluster: LiveClusterReader;
+  readonly git: GitReader;
+  /** Every host of the site, with or without a role. */
+  readonly siteHosts: () => readonly Node[];
   readonly bundles: Pick<BundleLibrary, 'verify' | 'filesFor' | 'findGaps' | 'stagingDirectory'>;
   readonly vault: Pick<SecretVault, 'open' | 'has' | 'protect'>;
   /** The values of the cluster's `secrets`. @throws the errors of `SecretVault.resolve`. */
@@ -148,6 +159,8 @@ export interface ReadTools {
   /** Facts are actual state, so saving them is not a change. */
   readonly saveFacts: (id: NodeId, facts: HostFacts) => void;
   readonly reportFindings: (findings: readonly Finding[]) => void;
+  /** What a phase has observed and a later one needs. It survives a crash. Never a secret. */
+  readonly runData: { read(name: string): string | null; save(name: string, text: string): void };
   readonly reportExists: () => boolean;
   /** This run's lock on its cluster. */
   readonly lock: Pick<ClusterLock, 'verify'>;
@@ -173,6 +186,7 @@ export interface WriteTools extends ReadTools {
   readonly hosts: HostWriter;
   readonly bundles: BundleLibrary;
   readonly playbooks: PlaybookRunner;
+  readonly git: Git;
   readonly vault: SecretVault;
   readonly stores: Pick<Stores, 'nodes' | 'clusters'>;
   readonly nodeStatuses: NodeStatuses;

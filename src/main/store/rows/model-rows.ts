@@ -48,6 +48,7 @@ const optionalClusterColumns = [
   'packages',
   'keepSwap',
   'timeouts',
+  'onboarding',
 ] as const;
 
 export const clusterReader = rowReader({
@@ -169,6 +170,7 @@ export function clusterRow(cluster: Cluster, position: number): typeof clusters.
     packages: optional(row.packages),
     keepSwap: optional(row.keepSwap),
     timeouts: optional(row.timeouts),
+    onboarding: optional(row.onboarding),
   };
 }
 

@@ -149,7 +149,7 @@ export function PlanPage({
       operation={operation}
       operations={operations}
       onOperation={onOperation}
-      compares={isRunning && operationInfo(operation).confirmation === null}
+      compares={isRunning && operationInfo(operation).options.includes('remove')}
       plan={plan}
       planKey={planKey}
       error={error ?? startError}

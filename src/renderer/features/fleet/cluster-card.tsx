@@ -5,7 +5,9 @@ import type { ClusterId, RunId } from '../../../shared/model/ids.ts';
 import { sshAddressOf } from '../../../shared/model/node.ts';
 import { isBusy } from '../../../shared/model/run.ts';
 import { operationInfo } from '../../../shared/operations/index.ts';
+import { isBootstrapped } from '../../../shared/rules/cluster/lifecycle.ts';
 import { adoptText } from '../../../shared/words/adopt.ts';
+import { liveText } from '../../../shared/words/live-state.ts';
 import { describeNodeStatus } from '../../../shared/words/status.ts';
 import { text } from '../../../shared/words/text.ts';
 import { HostName } from '../../ui/hosts/host-name.tsx';
@@ -27,6 +29,7 @@ export interface ClusterCardProps {
   readonly onAdopt: (cluster: FleetCluster) => void;
   readonly onManage: (clusterId: ClusterId) => void;
   readonly onTopology: (clusterId: ClusterId) => void;
+  readonly onLiveState: (cluster: { readonly id: ClusterId; readonly name: string }) => void;
   readonly onVerifyKeys: (nodes: readonly FleetNode[]) => void;
   readonly onTerminal: (node: FleetNode) => void;
 }
@@ -65,6 +68,11 @@ export function ClusterCard(props: ClusterCardProps) {
       <footer className="cluster-foot">
         <Details row={row} now={now} />
         <span className="push" />
+        {isBootstrapped(row.cluster) ? (
+          <button type="button" className="btn" onClick={() => props.onLiveState(row.cluster)}>
+            {liveText.button}
+          </button>
+        ) : null}
         <Actions {...props} />
       </footer>
     </div>

@@ -32,6 +32,7 @@ export interface FleetScreenProps {
   readonly onAdopt: (cluster: FleetCluster | null) => void;
   readonly onManage: (clusterId: ClusterId) => void;
   readonly onTopology: (clusterId: ClusterId) => void;
+  readonly onLiveState: (cluster: { readonly id: ClusterId; readonly name: string }) => void;
   readonly onImportFile: () => void;
   readonly onAddHosts: () => void;
   readonly onVerifyKeys: (nodes: readonly FleetNode[]) => void;

@@ -36,6 +36,7 @@ export interface FleetTableProps {
   readonly onAdopt: (cluster: FleetCluster) => void;
   readonly onManage: (clusterId: ClusterId) => void;
   readonly onTopology: (clusterId: ClusterId) => void;
+  readonly onLiveState: (cluster: { readonly id: ClusterId; readonly name: string }) => void;
   readonly onSecrets: (site: Site) => void;
   readonly onVerifyKeys: (nodes: readonly FleetNode[]) => void;
   readonly onTerminal: (node: FleetNode) => void;

@@ -24,7 +24,7 @@ export interface PlanScreenProps {
   /** Those that apply to the cluster. */
   readonly operations: readonly OperationInfo[];
   readonly onOperation: (operation: OperationId) => void;
-  /** Whether the plan compares a running cluster with its desired state. */
+  /** Whether the plan may restart or remove the nodes of a running cluster. */
   readonly compares: boolean;
   /** Null while it is being created. */
   readonly plan: Plan | null;

@@ -1,0 +1,105 @@
+import { MusterError } from '../../../../shared/model/error.ts';
+import { commandStep } from '../../../../shared/model/fix.ts';
+import { onboard as declaration } from '../../../../shared/operations/onboard.ts';
+import { factsScopeOf } from '../../../../shared/rules/cluster/host-needs.ts';
+import { isNewJoin, selectNodes } from '../../../../shared/rules/onboard/plan-onboarding.ts';
+import type { CallContext } from '../../../platform/call-context.ts';
+import type { Observation, Operation, ReadTools } from '../../engine/phase.ts';
+import { compareWithActual, readActualState } from '../../phases/actual-state.ts';
+import { connect, gatherFacts } from '../../phases/connect.ts';
+import { lockCluster } from '../../phases/lock-cluster.ts';
+import { report } from '../../phases/report.ts';
+import { stageBundle } from '../../phases/stage-bundle.ts';
+import { targetOf } from '../../phases/steps.ts';
+import { requireNoLastReplica } from '../converge/drain.ts';
+import { joinFirstAgent, joinServers } from '../converge/join-nodes.ts';
+import { prepareHosts } from '../converge/prepare-hosts.ts';
+import { saveSnapshot, saveSnapshotBeforeRollback } from '../converge/save-snapshot.ts';
+import { activateGitOps } from './activate-gitops.ts';
+import { compareHealth, postValidate, saveHealth } from './health.ts';
+import { joinAgentsAfterCanary, nodesReady } from './join.ts';
+import { checkMonitoring, learnMonitoring } from './monitoring.ts';
+import { checkNetwork, learnNetwork } from './network.ts';
+import { checkRunningCluster, preValidate } from './pre-validate.ts';
+import { type Learners, learnProfile } from './profile.ts';
+import { learnGitOpsProfile } from './reconcile.ts';
+import { checkSecurity, learnSecurity } from './security.ts';
+import { checkStorage, learnStorage } from './storage.ts';
+
+const learners: Learners = {
+  gitops: learnGitOpsProfile,
+  storage: learnStorage,
+  monitoring: learnMonitoring,
+  security: learnSecurity,
+  network: learnNetwork,
+};
+
+/** Joins new nodes to a running cluster, and checks that they work with its components. Members are never changed. */
+export const onboard: Operation = {
+  ...declaration,
+  observe,
+  beforeRollback: async (ctx, nodes, tools) => {
+    await requireNoLastReplica(ctx, nodes, tools);
+    await saveSnapshotBeforeRollback(ctx, nodes, tools);
+  },
+  phases: [
+    // 1. Pre-validation
+    connect,
+    gatherFacts,
+    preValidate,
+    lockCluster,
+    saveHealth,
+    saveSnapshot,
+    // 2. GitOps activation
+    activateGitOps,
+    // 3. Join
+    stageBundle,
+    prepareHosts,
+    joinServers,
+    joinFirstAgent,
+    joinAgentsAfterCanary,
+    nodesReady,
+    // 4. Storage
+    checkStorage,
+    // 5. Network
+    checkNetwork,
+    // 6. Monitoring
+    checkMonitoring,
+    // 7. Security
+    checkSecurity,
+    // 8. Post-validation
+    postValidate,
+    // 9. Health
+    compareHealth,
+    report,
+  ],
+};
+
+/** The run is limited to the new nodes, so the engine refuses every step that would change another host. */
+async function observe(ctx: CallContext, tools: ReadTools): Promise<Observation> {
+  const { desired, hosts } = tools;
+  const { cluster } = desired;
+  if (cluster.installStage !== 'completed')
+    throw new MusterError('bad-input', `Cluster ${cluster.name} is not installed, so no node can join it.`, {
+      fix: [commandStep('To install it', 'up', 'site.yaml')],
+    });
+  ctx.progress({ text: `Comparing ${cluster.name} with its hosts` });
+  const actual = await readActualState(ctx, tools, (node) =>
+    hosts.facts(ctx, targetOf(desired, node), factsScopeOf(cluster, node)),
+  );
+  if (actual.apiProblem !== null)
+    throw new MusterError('cluster-api', `The API of ${cluster.name} is unreachable: ${actual.apiProblem}`, {
+      fix: 'Start a majority of the servers. Nothing was changed.',
+    });
+  const input = { cluster, nodes: desired.nodes, actual, limit: desired.limit };
+  const limit = selectNodes(input);
+  const limited = { ...tools, desired: { ...desired, limit } };
+  const { changes, findings } = await compareWithActual(ctx, actual, limited);
+  return {
+    actual,
+    limit,
+    changes: changes.filter((change) => isNewJoin(change, input)),
+    findings: [...findings, ...(await checkRunningCluster(ctx, actual, limited))],
+    learnedProfile: await learnProfile(ctx, tools, learners),
+  };
+}
