@@ -22,6 +22,7 @@ describe.skipIf(process.getuid?.() !== 0)(
     let cluster: RunningCluster;
     let original: readonly (readonly string[])[];
     let starts: readonly string[];
+    let spareHost: unknown;
 
     /** Without the files that a running node keeps changing. */
     const snapshots = () =>
@@ -41,6 +42,8 @@ describe.skipIf(process.getuid?.() !== 0)(
     const exported = async (edit?: (file: Document) => void) => {
       const file = parseDocument(await cluster.muster('export'));
       file.setIn(['clusters', 'edge', 'bundle'], await standInBundle('k3s'));
+      // A host that was rolled back is no longer in the site.
+      file.setIn(['hosts', 'agent-2'], spareHost);
       edit?.(file);
       return cluster.cli.file('site.yaml', file.toString());
     };
@@ -65,7 +68,12 @@ describe.skipIf(process.getuid?.() !== 0)(
         'server-2',
         `${script} server --cluster-init --token ${token} --tls-san api.site --etcd-s3-secret-key ${S3_KEY}`,
       );
-      await manual.configure('server-1', { server: url, token, 'etcd-snapshot-retention': 9 });
+      await manual.configure('server-1', {
+        server: url,
+        token,
+        'tls-san': 'api.site',
+        'etcd-snapshot-retention': 9,
+      });
       await Promise.all([
         lab.sh('server-1', `${script} server`),
         lab.sh(
@@ -106,7 +114,7 @@ describe.skipIf(process.getuid?.() !== 0)(
       );
       const output = await adopt(0, reachable);
       expect(output).toMatch(/server-2 +server, initial/);
-      expect(output).toContain('F401 server-2, server-1, agent-1: it has no login');
+      expect(output).toContain('F501 server-2, server-1, agent-1: it has no login');
       expect(await cluster.muster('export')).toContain('max-pods=90');
       expect((await cluster.cli.run(['status', '--live'])).stdout).toMatch(/agent-1 .*Ready/);
       await cluster.muster('forget', 'edge');
@@ -135,7 +143,7 @@ describe.skipIf(process.getuid?.() !== 0)(
       expect(output).toContain(
         'etcd-snapshot-retention differs between the servers: 9 on server-1; not set on server-2',
       );
-      expect(output).toMatch(/F406 server-2: .*etcd-s3-secret-key/);
+      expect(output).toMatch(/F506 server-2: .*etcd-s3-secret-key/);
       const text = await cluster.muster('export');
       const { clusters, hosts: saved } = parseDocument(text).toJS();
       expect(clusters.edge).toMatchObject({
@@ -145,6 +153,7 @@ describe.skipIf(process.getuid?.() !== 0)(
         agents: ['agent-1'],
         registry: { configs: { 'registry.site:5000': { username: 'puller' } } },
       });
+      spareHost = saved['agent-2'];
       expect(saved['agent-1']).toMatchObject({
         labels: { zone: 'a' },
         variables: { 'kubelet-arg': 'max-pods=90' },
@@ -200,6 +209,20 @@ describe.skipIf(process.getuid?.() !== 0)(
       await cluster.muster('unmanage', 'edge', '--yes', 'edge');
       await expectOriginalHosts();
       expect(await cluster.exitsWith(2, 'restart')).toContain('read-only');
+    });
+
+    it('gets a node onboarded after a crash, and is as before once that is rolled back', async () => {
+      await cluster.muster('manage', 'edge', '--yes', 'edge');
+      const site = await exported((file) =>
+        file.setIn(['clusters', 'edge', 'agents'], ['agent-1', 'agent-2']),
+      );
+      await cluster.killAt('step-applied@join-first-agent', 'onboard', site);
+      await cluster.muster('resume', 'edge');
+      await cluster.expectMembers({ servers: ['server-1', 'server-2'], agents: ['agent-1', 'agent-2'] });
+      await cluster.rollBack();
+      expect(await leftoversOn(cluster.lab, 'agent-2')).toBe('');
+      await cluster.muster('unmanage', 'edge', '--yes', 'edge');
+      await expectOriginalHosts();
     });
 
     it('loses its initial server, gets a new one and a new setting, and keeps them when Muster leaves', async () => {

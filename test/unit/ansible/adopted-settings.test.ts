@@ -215,6 +215,12 @@ describe('full management', () => {
     ]);
   });
 
+  it('warns that a server without a TLS name of the others may be restarted', () => {
+    expect(adopt({ s1: config('tls-san: api.site'), s2: {} }).findings).toEqual([
+      'warn s2: its tls-san lacks api.site, which another server has',
+    ]);
+  });
+
   it('shows the effective value of a setting that a drop-in file overrides', () => {
     const files = {
       'config.yaml': 'etcd-snapshot-retention: 3',

@@ -9,7 +9,7 @@ import { checkSingleCluster } from '../preflight/membership.ts';
 import { block, findingOf, nodeSubject, type Violation, warn } from '../preflight/rule.ts';
 import { maskSetting } from '../text/mask-settings.ts';
 import { oneLine } from '../text/plain-text.ts';
-import { type FoundNode, roleOf } from './discover.ts';
+import { type FoundNode, roleOf, tlsNamesOf } from './discover.ts';
 import { type HostConfiguration, isSameValue, sourcesOf, valuesOf } from './node-settings.ts';
 
 /** What a login on a node's host showed. `error` is null if the node has no login. */
@@ -50,14 +50,14 @@ export interface AdoptionInput {
 }
 
 const rules = {
-  access: { number: 'F401', why: 'To manage a cluster, Muster must log in to every node as root.' },
-  outdated: { number: 'F402', why: 'Muster manages only the nodes and settings that it has saved.' },
-  unsupported: { number: 'F403', why: 'Muster cannot safely change this kind of cluster.' },
-  servers: { number: 'F404', why: 'A new server gets only the settings that all servers share.' },
-  source: { number: 'F405', why: 'Muster keeps all settings in config.yaml, and never edits drop-in files.' },
-  own: { number: 'F406', why: 'A new node gets only the settings in the site file.' },
-  otherTool: { number: 'F407', why: 'Two tools that change the same nodes overwrite each other.' },
-  unit: { number: 'F408', why: 'After a reboot, the host would start with the wrong role.' },
+  access: { number: 'F501', why: 'To manage a cluster, Muster must log in to every node as root.' },
+  outdated: { number: 'F502', why: 'Muster manages only the nodes and settings that it has saved.' },
+  unsupported: { number: 'F503', why: 'Muster cannot safely change this kind of cluster.' },
+  servers: { number: 'F504', why: 'A new server gets only the settings that all servers share.' },
+  source: { number: 'F505', why: 'Muster keeps all settings in config.yaml, and never edits drop-in files.' },
+  own: { number: 'F506', why: 'A new node gets only the settings in the site file.' },
+  otherTool: { number: 'F507', why: 'Two tools that change the same nodes overwrite each other.' },
+  unit: { number: 'F508', why: 'After a reboot, the host would start with the wrong role.' },
 } as const;
 
 type Problem = readonly [(typeof rules)[keyof typeof rules], Violation];
@@ -146,7 +146,7 @@ function checkNode(
       live === undefined ? 'it is not in the cluster' : 'its saved role differs from its role in the cluster';
     return [[rules.outdated, block(fact, readAgain(cluster))]];
   }
-  const problems = checkSupport(live, cluster);
+  const problems = [...checkSupport(live, cluster), ...checkTlsNames(live, cluster)];
   if (host.status === 'unread' || takeover === null)
     return [...problems, [rules.access, accessProblem(node, host)]];
   return [
@@ -154,6 +154,18 @@ function checkNode(
     ...checkHost(node, host, cluster),
     ...checkSources(host.configuration, cluster),
     ...checkTakeover(takeover, cluster),
+  ];
+}
+
+/** The saved names are those of all servers together. */
+function checkTlsNames(live: FoundNode, { apiAddress, tlsSans }: Cluster): readonly Problem[] {
+  const missing = [apiAddress ?? [], tlsSans]
+    .flat()
+    .filter((name) => !tlsNamesOf(live.settings).includes(name));
+  if (roleOf(live) !== 'server' || missing.length === 0) return [];
+  const fix = 'Muster adds the names. If its certificate lacks them, the next plan restarts this server.';
+  return [
+    [rules.servers, warn(`its tls-san lacks ${oneLine(missing.join(', '))}, which another server has`, fix)],
   ];
 }
 
