@@ -62,6 +62,8 @@ SHARED = ['/etc/cni/net.d', '/opt/cni/bin', '/var/lib/cni']
 INSTALLED = ['/etc/rancher/%s/config.yaml', '/usr/local/bin/%s', '/usr/bin/%s', '/opt/rke2/bin/%s', '/opt/bin/%s']
 IMAGES = os.path.join('agent', 'images')
 OURS = '# Written by Muster.'
+# Has the names of the cluster and the site that adopted the node.
+ADOPTED_OWNER = '/var/lib/muster/adopted/owner.json'
 # The same as in src/shared/rules/site/data-dir.ts, applied to the target of a symlink.
 SYSTEM = re.compile(
     r'^/[^/]*$'
@@ -150,7 +152,7 @@ def with_places(record, places, is_data):
 
 
 def earlier_install(module, distribution, paths):
-    """Builds a record for an install that predates install records, from the config.yaml that Muster wrote."""
+    """Builds a record for an adopted node, or an install that predates install records, from the config.yaml that Muster wrote."""
     try:
         with open('/etc/rancher/%s/config.yaml' % distribution) as handle:
             text = handle.read()
@@ -168,7 +170,8 @@ def earlier_install(module, distribution, paths):
         module.fail_json(msg=message % (others + [data])[0])
     real = [os.path.realpath(path) for path in paths if path not in SHARED]
     mounts = [point for point in mount_points() if point in real + [data]]
-    return dict(NOTHING, data=[data], paths=real, made=[data, '/var/lib/rancher', '/etc/rancher'], mounts=mounts)
+    owner = read_record(module, ADOPTED_OWNER) or {}
+    return dict(NOTHING, data=[data], paths=real, made=[data, '/var/lib/rancher', '/etc/rancher'], mounts=mounts, **owner)
 
 
 NOTHING = {'version': 1, 'data': [], 'paths': [], 'keep': [], 'stay': [], 'made': [], 'mounts': []}

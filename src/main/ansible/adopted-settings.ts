@@ -1,4 +1,4 @@
-import { isDeepStrictEqual, parseEnv } from 'node:util';
+import { isDeepStrictEqual } from 'node:util';
 import type { Cluster, Distribution } from '../../shared/model/cluster.ts';
 import type { Takeover } from '../../shared/rules/adopt/check-adoption.ts';
 import { discoverRegistries, isPlainVariable, tlsNamesOf } from '../../shared/rules/adopt/discover.ts';
@@ -21,7 +21,7 @@ import { buildRegistries, type Settings } from './variables.ts';
 /** @param output of `hostConfigurationCommand`. */
 export function readConfiguration(output: string, distribution: Distribution): HostConfiguration {
   const { configFile, registriesFile } = traitsOf(distribution);
-  const [unit = '', variables = '', variableFiles = '', token = '', fileList = '', ...files] =
+  const [unit = '', variables = '', variableFiles = '', token = '', fileList = '', entries = '', ...files] =
     output.split('\0');
   const problems: string[] = [];
   const parsed = new Map<string, Settings>();
@@ -30,6 +30,9 @@ export function readConfiguration(output: string, distribution: Distribution): H
     const settings = parseSettings(text);
     if (settings === null) problems.push(`${path} is not valid YAML`);
     else parsed.set(path, settings);
+    for (const [key, value] of Object.entries(settings ?? {}))
+      if (Number.isInteger(value) && !Number.isSafeInteger(value))
+        problems.push(`${key} in ${path} is a long number without quotes`);
   }
   const ownDropIn = `${configFile}.d/${ADOPTED_DROP_IN}`;
   const dropIns = [...parsed.keys()]
@@ -40,20 +43,48 @@ export function readConfiguration(output: string, distribution: Distribution): H
   const [binary = '', role = '', ...flags] = wordsOf(execStartOf(unit));
   if (!binary.endsWith(`/${distribution}`) || !/^(?:server|agent)$/.test(role))
     problems.push(`its unit is missing, or does not start ${distribution} directly`);
-  if (flags.some((word) => /[$%\\]/.test(word)))
-    problems.push('the flags in its unit contain variables or escapes');
-  const assignments = wordsOf(variables).map((word) => word.split(/=(.*)/s, 2));
+  const expanded = Object.entries(parseFlags(flags)).filter(([, value]) => isExpanded(value));
+  problems.push(...expanded.map(([key]) => `the flag --${key} in its unit contains a variable or an escape`));
+  if (expanded.length === 0 && isExpanded(flags)) problems.push('the flags in its unit contain a variable');
+  const environment = environmentOf(unit, variables, variableFiles);
+  const known = environmentSettings(distribution, environment).filter(
+    ({ value }) => !String(value).includes('\\'),
+  );
+  for (const [name, value] of Object.entries(environment))
+    if (
+      name.startsWith(`${distribution.toUpperCase()}_`) &&
+      value !== '' &&
+      !known.some((each) => each.name === name)
+    )
+      problems.push(`Muster cannot move the variable ${name} from its unit to config.yaml`);
   return {
     command: [binary, role],
     flags: parseFlags(flags),
-    environment: { ...Object.fromEntries(assignments), ...parseEnv(variableFiles) },
+    environment,
     main: { ...parsed.get(configFile), ...parsed.get(ownDropIn) },
     dropIns: dropIns.map((path) => ({ path, settings: parsed.get(path) ?? {} })),
     registries: parsed.get(registriesFile) ?? {},
     serverToken: /^K10\w*::server:(\S+)/.exec(token)?.[1] ?? null,
     hasManagedFiles: fileList.trim() !== '',
+    dataEntries: entries.split('\n').filter((name) => name !== ''),
     problems,
   };
+}
+
+/** Whether systemd replaces a part of a word before the service sees it. */
+function isExpanded(value: unknown): boolean {
+  return valuesOf(value).some((word) => /[$\\]|%[\w%]/.test(word));
+}
+
+/** An environment file has no comments at the end of a line (systemd.exec(5)). An earlier takeover may have unset some variables. */
+function environmentOf(unit: string, variables: string, files: string): HostConfiguration['environment'] {
+  const unset = [...unit.matchAll(/^UnsetEnvironment=(.*)/gm)].flatMap(([, names = '']) => wordsOf(names));
+  const lines = files.split('\n').map((line) => line.trim().replace(/^(\w+=)(['"])(.*)\2$/, '$1$3'));
+  const entries = [...wordsOf(variables), ...lines].flatMap((text) => {
+    const [, name, value = ''] = /^(\w+)=(.*)$/s.exec(text) ?? [];
+    return name === undefined || unset.includes(name) ? [] : [[name, value] as const];
+  });
+  return Object.fromEntries(entries);
 }
 
 /** The last assignment counts, because a drop-in must clear the earlier one (systemd.service(5)). */
@@ -110,7 +141,6 @@ export function planTakeover(configuration: HostConfiguration, desired: DesiredS
   const pick = (keys: readonly string[], from: Settings) =>
     Object.fromEntries(Object.entries(from).filter(([key]) => keys.includes(key)));
   const moved = pick(kept, effectiveSettings(cluster.distribution, { ...configuration, dropIns: [] }));
-  const registries = takeOverRegistries(configuration, desired);
   const lostNames =
     node.role === 'server' && tlsNamesOf(actual).some((name) => !tlsNamesOf(saved).includes(name));
   return {
@@ -120,7 +150,7 @@ export function planTakeover(configuration: HostConfiguration, desired: DesiredS
       token: configuration.serverToken,
       ...pick(joinKeys, actual),
     }),
-    registries: registries.text,
+    ...takeOverRegistries(configuration, desired),
     dropIn: Object.keys(moved).length === 0 ? null : `${yamlLines(moved, '').join('\n')}\n`,
     unitDropIn: unitDropInOf(configuration, cluster),
     // An agent ignores the keys of a server.
@@ -128,9 +158,7 @@ export function planTakeover(configuration: HostConfiguration, desired: DesiredS
     changed: [
       ...changed,
       ...(lostNames ? [{ key: 'tls-san', actual: actual['tls-san'], saved: saved['tls-san'] }] : []),
-      ...registries.changed,
     ],
-    hasOwnRegistries: registries.isOwn,
   };
 }
 
@@ -160,9 +188,8 @@ function takeOverRegistries(
   const [actualEntries, savedEntries] = [registries, saved].map(discoverRegistries);
   const isEmpty = Object.keys(saved).length === 0;
   if (isDeepStrictEqual(actualEntries, savedEntries))
-    return { text: isEmpty ? null : renderSettings(saved), changed: [], isOwn: false };
-  const changed = { key: 'registries.yaml', actual: 'one thing', saved: 'another' };
-  return { text: null, changed: isEmpty ? [] : [changed], isOwn: isEmpty };
+    return { registries: isEmpty ? null : renderSettings(saved), registriesStatus: 'saved' } as const;
+  return { registries: null, registriesStatus: isEmpty ? 'own' : 'changed' } as const;
 }
 
 /** Flags would override `config.yaml`. The original unit is not edited, so that giving up management can restore it. */

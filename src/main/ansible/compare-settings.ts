@@ -1,4 +1,4 @@
-import { parse } from 'yaml';
+import { parse, type Tags } from 'yaml';
 import type { Cluster } from '../../shared/model/cluster.ts';
 import { type Node, stayingNodes } from '../../shared/model/node.ts';
 import { isSameValue, joinAddressOf, valuesOf } from '../../shared/rules/adopt/node-settings.ts';
@@ -100,10 +100,19 @@ function readFiles(text: string, { distribution }: Cluster): Files | string {
   };
 }
 
+/** RKE2 and K3s read YAML 1.1, where `yes` is true and `0644` is octal. They have no use for its times. */
+const serviceYaml = {
+  version: '1.1',
+  customTags: (tags: Tags) =>
+    tags.filter(
+      (tag) => typeof tag === 'string' || !(tag.format === 'TIME' || tag.tag.endsWith('timestamp')),
+    ),
+} as const;
+
 export function parseSettings(text: string): Settings | null {
   try {
     // Checking for duplicate keys takes quadratic time, and the host chooses the text.
-    const value: unknown = parse(text, { logLevel: 'error', uniqueKeys: false });
+    const value: unknown = parse(text, { ...serviceYaml, logLevel: 'error', uniqueKeys: false });
     return value === null || value === undefined ? {} : asSettings(value);
   } catch {
     return null;

@@ -108,6 +108,7 @@ systemctl show --value --property Environment -- "$unit"; printf '\\0'
 systemctl show --value --property EnvironmentFiles -- "$unit" | while read -r file rest; do cat -- "$file"; echo; done; printf '\\0'
 cat -- "$token"; printf '\\0'
 cat -- "$list"; printf '\\0'
+ls -A -- "\${token%/server/token}"; printf '\\0'
 for file in "$config" "$config".d/*.yaml "$config".d/*.yml "$registries"; do
   [ -f "$file" ] && { printf '%s\\0' "$file"; cat -- "$file"; printf '\\0'; }
 done
@@ -116,7 +117,7 @@ exit 0
 
 /**
  * Prints everything that configures a node, separated by NUL: the unit with its drop-ins, its variables, its environment files, the
- * server token, the list of managed files, then the path and the content of each configuration file. The output contains secrets.
+ * server token, the list of managed files, the entries of the data directory, then the path and the content of each configuration file. The output contains secrets.
  */
 export function hostConfigurationCommand(paths: {
   readonly unit: string;

@@ -9,6 +9,7 @@ const fixCommandSchema = z.enum([
   'db verify',
   'down',
   'export',
+  'forget',
   'manage',
   'onboard',
   'plan',

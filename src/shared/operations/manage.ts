@@ -16,10 +16,10 @@ export const manage: OperationDeclaration<'manage'> = {
   confirmation: {
     warning: (cluster) =>
       `Muster may then change and remove the nodes of ${cluster}, although it did not install them.`,
-    heading: ({ name }, hosts) => `This lets Muster manage cluster ${name} on ${hosts}, and on no others:`,
+    heading: ({ name }, hosts) => `This lets Muster take over ${hosts} of cluster ${name}:`,
     details: ({ dataDir }) => [
       'Their settings move into one config.yaml. The original files are backed up, and no service restarts.',
-      `When you later remove one of these nodes, Muster uninstalls it and deletes its data in ${dataDir}.`,
+      `When you later remove one of these nodes, Muster uninstalls it, and deletes ${dataDir} and its files in /etc/rancher.`,
       'Stop using other tools that configure these nodes.',
     ],
   },
@@ -48,11 +48,13 @@ export const unmanage: OperationDeclaration<'unmanage'> = {
       `This makes cluster ${name} read-only, and removes Muster's files from ${hosts}:`,
     details: () => [
       'The cluster keeps running, and no service restarts.',
-      'A node gets its original configuration back, unless you have changed its settings since.',
+      'A node gets its original configuration back, unless its settings have changed since.',
+      'A changed node keeps its config.yaml, and the drop-in 90-adopted.conf, which overrides the flags of its unit.',
       'Nodes that Muster added keep their kernel settings and their names in /etc/hosts, because they need them.',
     ],
   },
   needsSecrets: false,
+  resultPhases: ['release-nodes'],
   isOffered: ({ isManaged }) => isManaged === true,
   words: {
     help: "make an adopted cluster read-only again, and remove Muster's files from its hosts",

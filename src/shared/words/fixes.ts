@@ -67,6 +67,7 @@ const commandsInApp: Readonly<Record<FixCommand, (step: CommandAction) => string
   'db verify': inTerminal,
   down: uninstallInApp,
   export: inTerminal,
+  forget: () => `select "${adoptText.readAgain}" on ${FLEET_SCREEN}, then "${adoptText.forget}"`,
   manage: (step) => planInApp('manage', step),
   onboard: (step) => planInApp('onboard', step),
   plan: () => `select "${siteFileText.button}" on ${FLEET_SCREEN}`,

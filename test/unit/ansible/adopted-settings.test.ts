@@ -16,6 +16,8 @@ interface Host {
   readonly labels?: Readonly<Record<string, string>>;
   readonly taints?: FoundNode['taints'];
   readonly version?: string;
+  readonly dataEntries?: string;
+  readonly serviceAddress?: string;
 }
 
 const VERSION = 'v1.34.1+k3s1';
@@ -35,12 +37,13 @@ function adopt(hosts: Readonly<Record<string, Host>>, edit: Partial<Cluster> = {
     ]);
     const token = role === 'server' ? 'K10abc::server:secret-on-disk\n' : '';
     const configuration = readConfiguration(
-      [unit, '', host.environment ?? '', token, '', ...files, ''].join('\0'),
+      [unit, '', host.environment ?? '', token, '', host.dataEntries ?? '', ...files, ''].join('\0'),
       'k3s',
     );
     const found: FoundNode = {
       name,
       internalIp: `10.0.0.${index + 1}`,
+      serviceAddresses: host.serviceAddress === undefined ? [] : [host.serviceAddress],
       version: host.version ?? VERSION,
       labels: host.labels ?? (role === 'server' ? roleLabels : {}),
       taints: host.taints ?? [],
@@ -96,6 +99,11 @@ describe('discovery', () => {
     expect(findings).toEqual([]);
   });
 
+  it('finds a load balancer whose name a drop-in file appends', () => {
+    const s1 = { files: { 'config.yaml.d/10-vip.yaml': 'tls-san+: [vip.site]' } };
+    expect(adopt({ s1, a1: config('server: https://vip.site:6443') }).settings.apiAddress).toBe('vip.site');
+  });
+
   it('does not take the address of a server that has left for a load balancer', () => {
     expect(adopt({ s1: config('server: https://10.9.9.9:6443') }).settings.apiAddress).toBeNull();
   });
@@ -141,6 +149,24 @@ describe('a takeover', () => {
       'ExecStart=\nExecStart=/usr/local/bin/k3s agent\nUnsetEnvironment=K3S_TOKEN K3S_URL\n',
     );
     expect(takeovers.s1?.unitDropIn).toBeNull();
+  });
+
+  it('reads values as the service and systemd do', () => {
+    const { takeovers, findings } = adopt({
+      s1: {
+        ...config('secrets-encryption: yes\nwrite-kubeconfig-mode: 0644\netcd-snapshot-name: 2026-01-01'),
+        flags: "--kubelet-arg --max-pods=200 --kubelet-arg 'eviction-hard=memory.available<5%'",
+        environment: 'K3S_TOKEN=ab#cd',
+      },
+    });
+    expect(findings).toEqual([]);
+    expect(parse(takeovers.s1?.config ?? '')).toMatchObject({
+      'secrets-encryption': true,
+      'write-kubeconfig-mode': 420,
+      'etcd-snapshot-name': '2026-01-01',
+      'kubelet-arg': ['--max-pods=200', 'eviction-hard=memory.available<5%'],
+      token: 'ab#cd',
+    });
   });
 
   it('gives a server that generated its own token that token, and an agent none', () => {
@@ -198,7 +224,33 @@ describe('full management', () => {
       { s1: { ...config('disable: traefik'), flags: '--disable servicelb' } },
       "disable is servicelb in the unit's flags, but traefik in config.yaml",
     ],
-    ['a variable in the flags', { s1: { flags: '$EXTRA' } }, 'contain variables'],
+    ['a variable in the flags', { s1: { flags: '$EXTRA' } }, 'contain a variable'],
+    ['an unknown variable', { s1: { environment: 'K3S_FUTURE=1' } }, 'cannot move the variable K3S_FUTURE'],
+    [
+      'an escape in a variable',
+      { s1: { environment: 'K3S_TOKEN="a\\$b"' } },
+      'cannot move the variable K3S_TOKEN',
+    ],
+    [
+      'a token that YAML would round',
+      { s1: config('token: 12345678901234567890123') },
+      'long number without quotes',
+    ],
+    [
+      'a load balancer on another port',
+      { s1: {}, a1: config('server: https://lb.site:8443') },
+      'is not port 6443',
+    ],
+    [
+      'a service on another address',
+      { s1: { serviceAddress: '203.0.113.7' } },
+      'its service uses 203.0.113.7',
+    ],
+    [
+      'a shared data directory',
+      { s1: { ...config('data-dir: /data/k3s'), dataEntries: 'agent\nphotos\n' } },
+      'also contains photos',
+    ],
     ['a broken file', { s1: config('a: [') }, 'is not valid YAML'],
     ['another host at the address', { s1: config('node-name: s9') }, 'node-name is s9 on the host, but s1'],
   ])('is blocked by %s', (_name, hosts, fact) => {

@@ -110,6 +110,18 @@ describe('adopting from a kubeconfig', () => {
       await expect(planRun(ctx, deps, { clusterId, operation })).rejects.toThrow('Cluster edge is read-only');
   });
 
+  it('does not replace the cluster with another one, and does not release hosts that it never managed', async () => {
+    const { deps } = test.app;
+    const { clusterId } = await adopt();
+    deps.vault.seal({ kind: 'cluster-kubeconfig', id: clusterId }, 'certificate-authority-data: b3RoZXI=');
+    nodes = [node('s7', '10.0.0.7')];
+    await expect(adopt()).rejects.toThrow('This is not cluster edge');
+    expect(savedNodes()).toEqual(['a1 agent active', 's1 server active']);
+    await expect(planRun(ctx, deps, { clusterId, operation: 'unmanage' })).rejects.toThrow(
+      'already read-only',
+    );
+  });
+
   it('forgets the cluster and its kubeconfig', async () => {
     const { clusterId } = await adopt();
     await test.app.handlers['clusters.forget']({ ctx, input: { clusterId } });

@@ -9,7 +9,7 @@ import {
   operationTitle,
 } from '../../../shared/operations/index.ts';
 import type { ConfirmationText, OperationOption } from '../../../shared/operations/operation.ts';
-import { requireApplicable } from '../../../shared/rules/adopt/management.ts';
+import { requireStartable } from '../../../shared/rules/adopt/management.ts';
 import { LAST_AGENT_RULE } from '../../../shared/rules/converge/check-capacity.ts';
 import { QUORUM_RULE } from '../../../shared/rules/converge/check-changes.ts';
 import { isBlocked } from '../../../shared/rules/preflight/preflight.ts';
@@ -136,7 +136,7 @@ async function runOperation(
       ? await clusterFromSiteFile(command, { ...siteArgument(argument, flags), ...(!isDryRun && { remove }) })
       : clusterNamed(command.app.deps, argument ?? null);
   // Before the confirmation, which would be typed in vain.
-  requireApplicable(cluster, operation);
+  requireStartable(cluster, operation);
   const request = requestFrom(cluster, operation.id, flags);
   // A dry run needs no confirmation, because it changes nothing.
   if (isDryRun) return showDryRun(command, request, cluster.name);

@@ -70,13 +70,17 @@ async function readKubeconfig(ctx: CallContext, server: Node, tools: KubeconfigT
   return tools.portableKubeconfig(text, desired.cluster, desired.cluster.apiAddress ?? server.internalIp);
 }
 
+/** The certificate authority in a portable kubeconfig, which identifies its cluster. */
+export function authorityIn(kubeconfig: string): string | undefined {
+  return /certificate-authority-data: *"?([\w+/=]+)/.exec(kubeconfig)?.[1];
+}
+
 /** Whether a server has another certificate authority than the saved kubeconfig. False if none is saved, or the vault is locked. */
 export async function hasOtherAuthority(
   ctx: CallContext,
   server: Node,
   tools: KubeconfigTools,
 ): Promise<boolean> {
-  const authorityIn = (text: string) => /certificate-authority-data: *"?([\w+/=]+)/.exec(text)?.[1];
   try {
     const saved = tools.vault.open({ kind: 'cluster-kubeconfig', id: tools.desired.cluster.id });
     return saved !== null && authorityIn(saved) !== authorityIn(await readKubeconfig(ctx, server, tools));

@@ -17,6 +17,7 @@ import { isOccupied } from '../../../shared/rules/cluster/lifecycle.ts';
 import { hasReference } from '../../../shared/rules/site/secret-references.ts';
 import { oneLine } from '../../../shared/rules/text/plain-text.ts';
 import { foundNodeOf, readHost, upgradePlans } from '../../orchestrator/operations/manage/inspect.ts';
+import { authorityIn } from '../../orchestrator/phases/fetch-kubeconfig.ts';
 import type { CallContext } from '../../platform/call-context.ts';
 import { mapLimited } from '../../platform/concurrency.ts';
 import type { ClusterNode } from '../../ports/cluster-api.ts';
@@ -63,7 +64,10 @@ export async function adoptCluster(
   const kubeconfig = entry.kubeconfigOf(description, name);
 
   requireRevision(deps, saved.site.id, revision);
-  if (existing !== undefined) requireAdoptable(deps, existing);
+  if (existing !== undefined) {
+    requireAdoptable(deps, existing);
+    requireSameCluster(deps, existing, kubeconfig);
+  }
   const adopted = save(deps, description, name);
   deps.vault.seal({ kind: 'cluster-kubeconfig', id: adopted.id }, kubeconfig);
   for (const [registry, password] of Object.entries(passwords))
@@ -99,10 +103,26 @@ function requireAdoptable(deps: AppDeps, { id }: Cluster): void {
     fix: [
       'To adopt another cluster, choose another name.',
       ...(cluster.isManaged
-        ? [commandStep('To read this one again, make it read-only first. For that', 'unmanage', name)]
+        ? [commandStep('To make it read-only, so that you can read it again', 'unmanage', name)]
         : []),
     ],
   });
+}
+
+/** The current context of a kubeconfig is easily that of another cluster. */
+function requireSameCluster({ vault }: AppDeps, { id, name }: Cluster, kubeconfig: string): void {
+  const saved = vault.open({ kind: 'cluster-kubeconfig', id });
+  if (saved === null || authorityIn(saved) === authorityIn(kubeconfig)) return;
+  throw new MusterError(
+    'bad-input',
+    `This is not cluster ${name}: it has another certificate authority. Nothing was saved.`,
+    {
+      fix: [
+        'Check the context or the server.',
+        commandStep('If you replaced the cluster or its certificate authority', 'forget', name),
+      ],
+    },
+  );
 }
 
 function distributionOf(members: readonly ClusterNode[]): Distribution {

@@ -20,7 +20,7 @@ import { type ClusterId, type NodeId, type RunId, runIdSchema } from '../../../s
 import type { Plan } from '../../../shared/model/plan.ts';
 import type { Run } from '../../../shared/model/run.ts';
 import type { OperationId } from '../../../shared/operations/index.ts';
-import { requireApplicable } from '../../../shared/rules/adopt/management.ts';
+import { requireStartable } from '../../../shared/rules/adopt/management.ts';
 import { MISSING_BUNDLE_RULE } from '../../../shared/rules/preflight/bundle.ts';
 import { checkLimit } from '../../../shared/rules/preflight/limit.ts';
 import { checkPreflight } from '../../../shared/rules/preflight/preflight.ts';
@@ -147,7 +147,7 @@ export async function planRun(
   request: StartRequest,
 ): Promise<PlannedReading> {
   const operation = operations[request.operation];
-  requireApplicable(clusterById(deps, request.clusterId), operation);
+  requireStartable(clusterById(deps, request.clusterId), operation);
   const returning = operation.deletesCluster ? await nodesToClean(ctx, deps, request.clusterId) : [];
   const read = await readDesired(ctx, deps, request.clusterId, { withoutBundle: true, returning });
   checkTimeouts(read.desired);

@@ -9,8 +9,8 @@ import { checkSingleCluster } from '../preflight/membership.ts';
 import { block, findingOf, nodeSubject, type Violation, warn } from '../preflight/rule.ts';
 import { maskSetting } from '../text/mask-settings.ts';
 import { oneLine } from '../text/plain-text.ts';
-import { type FoundNode, roleOf, tlsNamesOf } from './discover.ts';
-import { type HostConfiguration, isSameValue, sourcesOf, valuesOf } from './node-settings.ts';
+import { type FoundNode, namesOf, roleOf, tlsNamesOf } from './discover.ts';
+import { type HostConfiguration, isSameValue, joinAddressOf, sourcesOf, valuesOf } from './node-settings.ts';
 
 /** What a login on a node's host showed. `error` is null if the node has no login. */
 export type HostReading =
@@ -28,8 +28,8 @@ export interface Takeover {
   readonly keptKeys: readonly string[];
   /** The settings that these files would change. A takeover with any of them is refused. */
   readonly changed: readonly { readonly key: string; readonly actual: unknown; readonly saved: unknown }[];
-  /** Whether `registries.yaml` has entries that the saved settings lack. */
-  readonly hasOwnRegistries: boolean;
+  /** `own`: the node has a `registries.yaml`, but the cluster has no saved registries. `changed`: it has other ones. */
+  readonly registriesStatus: 'saved' | 'own' | 'changed';
 }
 
 export interface AdoptedNode {
@@ -146,7 +146,11 @@ function checkNode(
       live === undefined ? 'it is not in the cluster' : 'its saved role differs from its role in the cluster';
     return [[rules.outdated, block(fact, readAgain(cluster))]];
   }
-  const problems = [...checkSupport(live, cluster), ...checkTlsNames(live, cluster)];
+  const problems = [
+    ...checkSupport(live, cluster),
+    ...checkTlsNames(live, cluster),
+    ...checkAddresses(live, found, cluster),
+  ];
   if (host.status === 'unread' || takeover === null)
     return [...problems, [rules.access, accessProblem(node, host)]];
   return [
@@ -166,6 +170,50 @@ function checkTlsNames(live: FoundNode, { apiAddress, tlsSans }: Cluster): reado
   const fix = 'Muster adds the names. If its certificate lacks them, the next plan restarts this server.';
   return [
     [rules.servers, warn(`its tls-san lacks ${oneLine(missing.join(', '))}, which another server has`, fix)],
+  ];
+}
+
+const KEEP_READ_ONLY = 'Keep the cluster read-only, and change it with the tools that installed it.';
+
+/** Muster writes `node-ip`, and joins nodes through the default port. */
+function checkAddresses(live: FoundNode, found: readonly FoundNode[], cluster: Cluster): readonly Problem[] {
+  const other = live.serviceAddresses.find((addresses) => addresses.split(',')[0] !== live.internalIp);
+  if (other !== undefined)
+    return [
+      [
+        rules.unsupported,
+        block(`its service uses ${oneLine(other)}, but its node reports ${live.internalIp}`, KEEP_READ_ONLY),
+      ],
+    ];
+  const [url] = valuesOf(live.settings.server);
+  if (url === undefined) return [];
+  const { supervisorPort } = traitsOf(cluster.distribution);
+  const address = joinAddressOf(live.settings);
+  if (address === null || !url.replace(/\/$/, '').endsWith(`:${supervisorPort}`))
+    return [
+      [
+        rules.unsupported,
+        block(
+          `it joins through ${shown('server', url)}, which is not port ${supervisorPort}`,
+          KEEP_READ_ONLY,
+        ),
+      ],
+    ];
+  const isServer = found.some((node) => roleOf(node) === 'server' && namesOf(node).includes(address));
+  if (
+    address === cluster.apiAddress ||
+    (isServer && (cluster.apiAddress === null || roleOf(live) === 'server'))
+  )
+    return [];
+  const fact = `it joins through ${oneLine(address)}, but the cluster's join address is ${cluster.apiAddress ?? 'that of a server'}`;
+  return [
+    [
+      rules.outdated,
+      warn(
+        fact,
+        'The next plan changes it and restarts the node. To keep it, set "apiAddress" in the site file.',
+      ),
+    ],
   ];
 }
 
@@ -198,9 +246,12 @@ const unsupportedKeys = [
 ];
 
 function checkSupport(live: FoundNode, cluster: Cluster): readonly Problem[] {
-  const readOnly = 'Keep the cluster read-only, and change it with the tools that installed it.';
   const keys = unsupportedKeys.filter((key) => (live.settings[key] ?? false) !== false);
-  const violations = keys.map((key) => block(`it uses the setting ${key}`, readOnly));
+  const violations = keys.map((key) => block(`it uses the setting ${key}`, KEEP_READ_ONLY));
+  const hasSeveral = (key: string) => valuesOf(live.settings[key]).join().includes(',');
+  if (['cluster-cidr', 'service-cidr', 'node-ip'].some(hasSeveral))
+    violations.push(block('it has a dual-stack network', KEEP_READ_ONLY));
+  if (hasSeveral('cni')) violations.push(block('it has more than one network plugin', KEEP_READ_ONLY));
   const hasEtcd = Object.hasOwn(live.labels, 'node-role.kubernetes.io/etcd');
   if (roleOf(live) === 'server' && !hasEtcd && keys.length === 0) {
     const fix = `To move the data from SQLite to etcd, back up ${cluster.dataDir}/server, add "cluster-init: true" to its config.yaml, and restart the service.`;
@@ -224,7 +275,7 @@ function checkHost(
   const { units } = traitsOf(distribution);
   const problems: Problem[] = configuration.problems.map((problem) => [
     rules.source,
-    block(problem, 'Correct it on the host. Put all settings in config.yaml.'),
+    block(oneLine(problem), 'Put the setting in config.yaml as a quoted value, and delete it elsewhere.'),
   ]);
   const add = (isFound: boolean, ...problem: Problem) => isFound && problems.push(problem);
   add(
@@ -233,6 +284,18 @@ function checkHost(
     block(
       `it has no join token in ${dataPathsOf(distribution, dataDir).serverToken}`,
       `Start ${units.server} on it.`,
+    ),
+  );
+  // The same entries as in `install_record.py`, which refuses the uninstall otherwise.
+  const foreign = configuration.dataEntries.find(
+    (name) => !/^(?:agent|bin|data|server|storage|lost\+found)$/.test(name),
+  );
+  add(
+    foreign !== undefined && dataDir !== traitsOf(distribution).defaultDataDir,
+    rules.unsupported,
+    block(
+      `its data directory ${dataDir} also contains ${oneLine(foreign ?? '')}`,
+      'Move that elsewhere, so that the node can be uninstalled.',
     ),
   );
   const other = units[node.role === 'server' ? 'agent' : 'server'];
@@ -265,7 +328,7 @@ function checkHost(
     rules.otherTool,
     warn(
       `a package installed ${distribution} on it`,
-      'Before you remove this node, plan to remove the package by hand.',
+      'Removing this node leaves the package installed. Remove it by hand afterwards.',
     ),
   );
   add(
@@ -299,7 +362,7 @@ function checkSources(configuration: HostConfiguration, { distribution }: Cluste
 }
 
 function checkTakeover(
-  { changed, keptKeys, hasOwnRegistries }: Takeover,
+  { changed, keptKeys, registriesStatus }: Takeover,
   cluster: Cluster,
 ): readonly Problem[] {
   const problems = changed.map(({ key, actual, saved }): Problem => {
@@ -308,14 +371,21 @@ function checkTakeover(
     return [rules.outdated, block(fact, ...fix)];
   });
   if (keptKeys.length > 0) {
-    const fact = `these settings may contain secrets or have no place in a site file, so they stay on the host: ${oneLine(keptKeys.join(', '))}`;
-    problems.push([rules.own, warn(fact, 'If new nodes need them, set them in the site file.')]);
+    const fact = `Muster does not save these settings, which stay on the host: ${oneLine(keptKeys.join(', '))}`;
+    const fix =
+      'New and reinstalled nodes will lack them. If they need them, set them in the site file, with references for secrets.';
+    problems.push([rules.own, warn(fact, fix)]);
   }
-  if (hasOwnRegistries) {
-    const fact = 'its registries.yaml differs from that of other nodes, or a site file cannot express it';
+  if (registriesStatus === 'changed')
+    problems.push([
+      rules.outdated,
+      block('its registries.yaml differs from the saved settings', readAgain(cluster)),
+    ]);
+  if (registriesStatus === 'own') {
+    const fact = 'Muster does not save its registries.yaml, which stays on the host';
     problems.push([
       rules.own,
-      warn(fact, 'Muster leaves the file alone. Copy it to each new host before it joins.'),
+      warn(fact, 'New and reinstalled nodes will lack it. Keep a copy, and put it on each host that joins.'),
     ]);
   }
   return problems;

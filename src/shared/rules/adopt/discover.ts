@@ -12,6 +12,8 @@ import { isSameValue, joinAddressOf, valuesOf } from './node-settings.ts';
 export interface FoundNode extends Labelled {
   readonly name: string;
   readonly internalIp: string;
+  /** The addresses that the service and its etcd member use. A cloud controller may report another as `internalIp`. */
+  readonly serviceAddresses: readonly string[];
   readonly version: string;
   /** The effective settings: from its host if that was read, otherwise as the node reports them. */
   readonly settings: Variables;
@@ -143,7 +145,7 @@ function podNetworkOf(
     : { cni: defaultCni, impliedKeys: [] };
 }
 
-function namesOf({ name, internalIp, settings }: FoundNode): readonly string[] {
+export function namesOf({ name, internalIp, settings }: FoundNode): readonly string[] {
   return [name, internalIp, ...valuesOf(settings['node-external-ip'])];
 }
 

@@ -1,6 +1,7 @@
 import { type Cluster, isReadOnly } from '../../model/cluster.ts';
 import { MusterError } from '../../model/error.ts';
 import { commandStep } from '../../model/fix.ts';
+import type { OperationInfo } from '../../operations/index.ts';
 
 type Managed = Pick<Cluster, 'origin' | 'isManaged'>;
 type Scope = { readonly isForAdopted?: true };
@@ -33,5 +34,18 @@ export function requireApplicable(
     throw new MusterError('bad-input', `Cluster ${name} was not adopted, so Muster always manages it.`);
   throw new MusterError('bad-input', `Cluster ${name} is read-only. No host was changed.`, {
     fix: [commandStep('To let Muster change it', 'manage', name)],
+  });
+}
+
+/**
+ * Stricter than {@link requireApplicable}, which also lets a run resume after it has changed whether the cluster is managed.
+ * @throws MusterError `bad-input`.
+ */
+export function requireStartable(cluster: Cluster, operation: OperationInfo): void {
+  requireApplicable(cluster, operation);
+  if (operation.isForAdopted !== true || operation.isOffered(cluster)) return;
+  const status = isReadOnly(cluster) ? 'read-only' : 'managed by Muster';
+  throw new MusterError('bad-input', `Cluster ${cluster.name} is already ${status}.`, {
+    fix: [{ action: 'resume', target: cluster.name, purpose: 'If its last run did not finish' }],
   });
 }

@@ -18,6 +18,8 @@ export interface HostConfiguration {
   readonly serverToken: string | null;
   /** Whether Muster has delivered files from a site file to this host. */
   readonly hasManagedFiles: boolean;
+  /** Names in the data directory. */
+  readonly dataEntries: readonly string[];
   /** The parts that cannot be read, each as a clause. */
   readonly problems: readonly string[];
 }
@@ -46,14 +48,16 @@ function typed(text: string): string | boolean {
 /** A flag without a value is `true`, and a repeated one is a list. */
 export function parseFlags(words: readonly string[]): Variables {
   const values = new Map<string, (string | boolean)[]>();
-  words.forEach((word, index) => {
-    const [, name, inline] = /^--?([^=]+)(?:=(.*))?$/s.exec(word) ?? [];
-    if (name === undefined) return;
-    const next = words[index + 1];
-    const value = inline ?? (next === undefined || next.startsWith('-') ? 'true' : next);
+  const rest = [...words];
+  while (rest.length > 0) {
+    const [, name, inline] = /^--?([^=]+)(?:=(.*))?$/s.exec(rest.shift() ?? '') ?? [];
+    if (name === undefined) continue;
     const key = Object.hasOwn(shortFlags, name) ? (shortFlags[name] ?? name) : name;
+    // The value of an argument for another program, or of a secret, may start with a dash.
+    const hasValue = rest[0]?.startsWith('-') === false || /(?:-arg|token|-key|password)$/.test(key);
+    const value = inline ?? (hasValue ? rest.shift() : undefined) ?? 'true';
     values.set(key, [...(values.get(key) ?? []), typed(value)]);
-  });
+  }
   return Object.fromEntries([...values].map(([key, all]) => [key, all.length === 1 ? (all[0] ?? '') : all]));
 }
 
@@ -63,6 +67,7 @@ const environmentKeys: Readonly<Record<string, string>> = {
   AGENT_TOKEN_FILE: 'agent-token-file',
   CLUSTER_INIT: 'cluster-init',
   CLUSTER_RESET: 'cluster-reset',
+  CNI: 'cni',
   CONFIG_FILE: 'config',
   DATASTORE_ENDPOINT: 'datastore-endpoint',
   DATA_DIR: 'data-dir',
@@ -73,6 +78,7 @@ const environmentKeys: Readonly<Record<string, string>> = {
   NODE_NAME: 'node-name',
   RESOLV_CONF: 'resolv-conf',
   SELINUX: 'selinux',
+  SYSTEM_DEFAULT_REGISTRY: 'system-default-registry',
   TOKEN: 'token',
   TOKEN_FILE: 'token-file',
   URL: 'server',
@@ -109,13 +115,19 @@ export function sourcesOf(
   ];
 }
 
-/** The settings that the service starts with. What a drop-in file appends with `key+` is left out, because it stays in that file. */
+/**
+ * The settings that the service starts with. What a drop-in file appends with `key+` stays in that file and is left out, except for TLS
+ * names, which identify the cluster's API address.
+ */
 export function effectiveSettings(...args: Parameters<typeof sourcesOf>): Variables {
-  return Object.fromEntries(
-    sourcesOf(...args).flatMap(({ settings, isDropIn }) =>
-      Object.entries(settings).filter(([key, value]) => value !== null && !(isDropIn && key.endsWith('+'))),
-    ),
-  );
+  const effective: Variables = {};
+  for (const { settings, isDropIn } of sourcesOf(...args))
+    for (const [key, value] of Object.entries(settings)) {
+      if (key === 'tls-san+') effective['tls-san'] = [...valuesOf(effective['tls-san']), ...valuesOf(value)];
+      else if (value !== null && key !== '__proto__' && !(isDropIn && key.endsWith('+')))
+        effective[key] = value;
+    }
+  return effective;
 }
 
 /** The settings that a node reported when it last started. The service masks secrets there (k3s: pkg/nodeconfig). */

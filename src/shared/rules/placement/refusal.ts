@@ -25,7 +25,7 @@ export function clusterRefusal(cluster: PlacementCluster): Refusal | null {
   return {
     message: `${cluster.name} is read-only.`,
     why: 'Muster changes an adopted cluster only with your consent.',
-    fix: 'To give it, select "Manage" on the Plan screen.',
+    fix: 'To allow changes, select "Manage" on the Plan screen.',
   };
 }
 

@@ -1,12 +1,12 @@
 import type { Node } from '../../../../shared/model/node.ts';
 import type { Takeover } from '../../../../shared/rules/adopt/check-adoption.ts';
 import { ADOPTED_DROP_IN, ADOPTED_UNIT_DROP_IN } from '../../../../shared/rules/adopt/node-settings.ts';
-import { traitsOf } from '../../../../shared/rules/cluster/distributions.ts';
+import { installRecordFile, traitsOf } from '../../../../shared/rules/cluster/distributions.ts';
 import { fileListPath } from '../../../../shared/rules/cluster/managed-files.ts';
 import { ansibleDirectories } from '../../../../shared/rules/hosts/playbooks.ts';
 import type { CallContext } from '../../../platform/call-context.ts';
 import { type Command, existsCommand, presentCommand } from '../../../ports/commands.ts';
-import type { ReadTools, WriteTools } from '../../engine/phase.ts';
+import type { CheckResult, ReadTools, WriteTools } from '../../engine/phase.ts';
 import { targetOf } from '../../phases/steps.ts';
 
 /** The original files stay on the host, because they contain secrets. */
@@ -27,6 +27,7 @@ rm -rf -- "$backup.part"; mkdir -- "$backup.part"
 save() { [ ! -e "$2" ] || cp -a -- "$2" "$backup.part/$1"; sum "$2" >"$backup.part/$1.sums"; }
 save config "$config"; save registries "$registries"; save drop_in "$drop_in"; save unit_drop_in "$unit_drop_in"
 for file in "$drop_in" "$unit_drop_in" "$config"; do [ -d "\${file%/*}" ] || echo "\${file%/*}"; done >"$backup.part/directories"
+[ ! -e ${installRecordFile} ] || : >"$backup.part/was-installed-by-muster"
 sync -f -- "$backup.part"; mv -- "$backup.part" "$backup"`;
 
 /**
@@ -48,10 +49,11 @@ put drop_in "$drop_in"; put config "$config"; put registries "$registries"; put 
 
 /**
  * A file that was changed since the takeover stays, because the original would bring back old settings, such as the address of a
- * removed server. It only loses Muster's header. More arguments: other paths to delete.
+ * removed server. It only loses Muster's header. A node that another laptop installed keeps that, and its records.
+ * More arguments: `true` if this laptop installed the node, and other paths to delete.
  */
 const RELEASE = `
-shift 5
+is_own=$6; shift 6
 rm -f -- ${DONE} "$config.new" "$registries.new" "$drop_in.new" "$unit_drop_in.new"
 is_unchanged() { [ -d "$backup" ] && sum "$2" | grep -qxF -f "$backup/$1.sums"; }
 restore() {
@@ -59,32 +61,31 @@ restore() {
   if [ -e "$backup/$1" ] || [ -L "$backup/$1" ]; then cp -a -- "$backup/$1" "$2.new"; sync -f -- "$2.new"; mv -- "$2.new" "$2"; else rm -f -- "$2"; fi
 }
 if is_unchanged config "$config"; then
-  had_unit_drop_in=$(sum "$unit_drop_in")
-  restore unit_drop_in "$unit_drop_in"; restore config "$config"; restore drop_in "$drop_in"
-  [ "$had_unit_drop_in" = none ] || systemctl daemon-reload
+  restore unit_drop_in "$unit_drop_in"; systemctl daemon-reload
+  restore config "$config"; restore drop_in "$drop_in"
   while read -r directory; do rmdir -- "$directory" 2>/dev/null || :; done <"$backup/directories"
 fi
 restore registries "$registries"
-for file in "$config" "$registries"; do
-  [ -f "$file" ] && head -n 1 -- "$file" | grep -q '^# Written by Muster' && ! cmp -s -- "$file" "$backup/$([ "$file" = "$config" ] && echo config || echo registries)" || continue
-  (umask 077; tail -n +2 -- "$file" >"$file.new"); touch -r "$file" -- "$file.new"; sync -- "$file.new"; mv -- "$file.new" "$file"
-done
+if [ "$is_own" = true ] || { [ -d "$backup" ] && [ ! -e "$backup/was-installed-by-muster" ]; }; then
+  for file in "$config" "$registries"; do
+    [ -f "$file" ] && head -n 1 -- "$file" | grep -q '^# Written by Muster' || continue
+    (umask 077; tail -n +2 -- "$file" >"$file.new"); touch -r "$file" -- "$file.new"; sync -- "$file.new"; mv -- "$file.new" "$file"
+  done
+  rm -rf -- "$@"
+fi
 rm -rf -- "$backup.part"; [ ! -d "$backup" ] || mv -- "$backup" "$backup.part"
-rm -rf -- "$@" "$backup.part"
+rm -rf -- "$backup.part"
 rmdir -- "\${backup%/*}" 2>/dev/null || :`;
 
-function scriptCommand(
-  script: string,
-  node: Node,
-  { desired }: ReadTools,
-  more: readonly string[] = [],
-): Command {
-  const { units, configFile, registriesFile } = traitsOf(desired.cluster.distribution);
+function unitDropInOf(node: Node, { desired }: ReadTools): string {
+  const unit = traitsOf(desired.cluster.distribution).units[node.role ?? 'agent'];
+  return `/etc/systemd/system/${unit}.service.d/${ADOPTED_UNIT_DROP_IN}`;
+}
+
+function scriptCommand(script: string, node: Node, tools: ReadTools, more: readonly string[] = []): Command {
+  const { units, configFile, registriesFile } = traitsOf(tools.desired.cluster.distribution);
   const unit = `${units[node.role ?? 'agent']}.service`;
-  const dropIns = [
-    `${configFile}.d/${ADOPTED_DROP_IN}`,
-    `/etc/systemd/system/${unit}.d/${ADOPTED_UNIT_DROP_IN}`,
-  ];
+  const dropIns = [`${configFile}.d/${ADOPTED_DROP_IN}`, unitDropInOf(node, tools)];
   const argv = ['sh', '-s', '--', unit, configFile, registriesFile, ...dropIns, ...more];
   return { argv, stdin: `{\n${VARIABLES}${script}\n}\n`, sudo: true };
 }
@@ -98,6 +99,9 @@ export async function writeTakeover(
 ): Promise<void> {
   const writer = await tools.hosts.writer(ctx, targetOf(tools.desired, node));
   await writer.exec(ctx, scriptCommand(BACK_UP, node, tools));
+  // An uninstall reads this, and refuses a host that belongs to another cluster (`install_record.py`).
+  const owner = JSON.stringify({ cluster: tools.desired.cluster.name, site: tools.desired.site.name });
+  await writer.write(ctx, { remotePath: `${BACKUP}/owner.json`, content: owner, mode: 0o600 });
   const files = [
     ['config', takeover.config, 0o600],
     ['registries', takeover.registries, 0o600],
@@ -115,7 +119,7 @@ export async function isTakenOver(ctx: CallContext, node: Node, tools: ReadTools
 }
 
 /** Everything that runs leave on a host and that the node does not need. The lock is released when the run ends. */
-export function runFilesOf({ desired, bundles }: ReadTools): readonly string[] {
+function runFilesOf({ desired, bundles }: ReadTools): readonly string[] {
   const { distribution } = desired.cluster;
   const records = [
     'before.json',
@@ -135,25 +139,26 @@ export function runFilesOf({ desired, bundles }: ReadTools): readonly string[] {
   ];
 }
 
-/** Restores the original configuration, and deletes the backup and `paths`. The service is not restarted. */
-export async function release(
-  ctx: CallContext,
-  node: Node,
-  paths: readonly string[],
-  tools: WriteTools,
-): Promise<void> {
+/** Restores the original configuration, and deletes Muster's files. The service is not restarted. */
+export async function release(ctx: CallContext, node: Node, tools: WriteTools): Promise<void> {
   const writer = await tools.hosts.writer(ctx, targetOf(tools.desired, node));
-  await writer.exec(ctx, scriptCommand(RELEASE, node, tools, paths));
+  const isOwn = String(node.installationStartedAt !== null);
+  await writer.exec(ctx, scriptCommand(RELEASE, node, tools, [isOwn, ...runFilesOf(tools)]));
 }
 
-/** Which of the paths that {@link release} deletes still exist. */
-export async function leftovers(
-  ctx: CallContext,
-  node: Node,
-  paths: readonly string[],
-  tools: ReadTools,
-): Promise<readonly string[]> {
+/** The backup is deleted last. A node that this laptop installed has none. */
+export async function isReleased(ctx: CallContext, node: Node, tools: ReadTools): Promise<CheckResult> {
   const runner = await tools.hosts.reader(ctx, targetOf(tools.desired, node));
-  const { stdout } = await runner.read(ctx, presentCommand([BACKUP, `${BACKUP}.part`, ...paths]));
-  return stdout.split('\n').filter((path) => path !== '');
+  const dropIn = unitDropInOf(node, tools);
+  const paths = [BACKUP, `${BACKUP}.part`, ...(node.installationStartedAt === null ? [] : runFilesOf(tools))];
+  const found = (await runner.read(ctx, presentCommand([...paths, dropIn]))).stdout.split('\n');
+  const left = paths.filter((path) => found.includes(path));
+  if (left.length > 0)
+    return {
+      state: 'pending',
+      waitingFor: `${node.hostname} to be released`,
+      reason: `it has ${left.join(', ')}`,
+    };
+  const kept = `its settings have changed, so they stay in config.yaml, and ${dropIn} overrides the flags of its unit`;
+  return { state: 'met', evidence: found.includes(dropIn) ? kept : "Muster's files are removed" };
 }

@@ -24,7 +24,7 @@ import { lockCluster, lockRemainingCluster } from '../../phases/lock-cluster.ts'
 import { blockedError } from '../../phases/preflight.ts';
 import { report } from '../../phases/report.ts';
 import { allApplied, applyEach, clusterStep, inOneBatch, nodeOf, targetOf } from '../../phases/steps.ts';
-import { isTakenOver, leftovers, release, runFilesOf, writeTakeover } from './host-files.ts';
+import { isReleased, isTakenOver, release, writeTakeover } from './host-files.ts';
 import { foundNodeOf, readHost, upgradePlans } from './inspect.ts';
 
 const PARALLEL_HOSTS = 20;
@@ -89,6 +89,7 @@ async function takeOver(ctx: CallContext, node: Node, tools: WriteTools): Promis
   if (
     host.status === 'unread' ||
     takeover === null ||
+    takeover.registriesStatus === 'changed' ||
     takeover.changed.length + host.configuration.problems.length > 0
   ) {
     throw new MusterError(
@@ -100,23 +101,6 @@ async function takeOver(ctx: CallContext, node: Node, tools: WriteTools): Promis
     );
   }
   await writeTakeover(ctx, node, takeover, tools);
-}
-
-async function isReleased(
-  ctx: CallContext,
-  step: Step,
-  tools: ReadTools,
-  paths: readonly string[],
-): Promise<CheckResult> {
-  const node = nodeOf(step);
-  const left = await leftovers(ctx, node, paths, tools);
-  return left.length === 0
-    ? { state: 'met', evidence: "none of Muster's files are left" }
-    : {
-        state: 'pending',
-        waitingFor: `${node.hostname} to be released`,
-        reason: `it has ${left.join(', ')}`,
-      };
 }
 
 function previewAs(description: string): NonNullable<ChangingPhase['preview']> {
@@ -143,9 +127,9 @@ const takeOverNodes: ChangingPhase = {
   preview: previewAs('back up its configuration, and write the same settings to config.yaml'),
   run: (ctx, batch, tools) => applyEach(batch, PARALLEL_HOSTS, (step) => takeOver(ctx, nodeOf(step), tools)),
   rollback: {
-    isUndone: (ctx, step, tools) => isReleased(ctx, step, tools, []),
+    isUndone: (ctx, step, tools) => isReleased(ctx, nodeOf(step), tools),
     undo: (ctx, batch, tools) =>
-      applyEach(batch, PARALLEL_HOSTS, (step) => release(ctx, nodeOf(step), [], tools)),
+      applyEach(batch, PARALLEL_HOSTS, (step) => release(ctx, nodeOf(step), tools)),
   },
 };
 
@@ -156,10 +140,9 @@ const releaseNodes: ChangingPhase = {
   id: 'release-nodes',
   timeout: { seconds: 120, secondsPerStep: 10 },
   plan: (desired) => inOneBatch('release-nodes', membersOf(desired), ({ hostname }) => `Release ${hostname}`),
-  verify: (ctx, step, tools) => isReleased(ctx, step, tools, runFilesOf(tools)),
+  verify: (ctx, step, tools) => isReleased(ctx, nodeOf(step), tools),
   preview: previewAs("restore its original configuration if it is unchanged, and delete Muster's files"),
-  run: (ctx, batch, tools) =>
-    applyEach(batch, PARALLEL_HOSTS, (step) => release(ctx, nodeOf(step), runFilesOf(tools), tools)),
+  run: (ctx, batch, tools) => applyEach(batch, PARALLEL_HOSTS, (step) => release(ctx, nodeOf(step), tools)),
 };
 
 function savesManagement(isManaged: boolean) {

@@ -69,6 +69,10 @@ export function foundNodeOf(
   return {
     name,
     internalIp: internalIp ?? '',
+    serviceAddresses: [
+      `${distribution}.io/internal-ip`,
+      `${traitsOf(distribution).etcdAnnotationPrefix}/node-address`,
+    ].flatMap((key) => annotations[key] ?? []),
     version: kubeletVersion,
     labels,
     taints,
