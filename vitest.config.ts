@@ -14,6 +14,7 @@ const patient = { poll: { timeout: 120_000 } };
 
 /** Slow tests on hosts that `npm test` leaves to `npm run test:extended`. */
 const extended = [
+  'adopt-rke2',
   'ansible-by-hand',
   'ansible-playbooks',
   'ansible-pythons',

@@ -242,7 +242,7 @@ describe.skipIf(process.getuid?.() !== 0)(
         expect(
           await cluster.lab.sh(
             host,
-            'grep -rli muster /etc/rancher /etc/systemd/system; ls -d /var/lib/muster /run/muster 2>/dev/null; true',
+            'grep -rli muster /etc/rancher /etc/systemd/system || ls -d /var/lib/muster /run/muster 2>/dev/null || true',
           ),
         ).toBe('');
       await cluster.lab.sh('agent-1', 'systemctl restart k3s-agent');
