@@ -1,3 +1,5 @@
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { rootContext } from '../../src/main/platform/call-context.ts';
 import { installIscsi, installLonghorn, installMonitoring } from '../lab/addons/addons.ts';
@@ -65,8 +67,11 @@ describe.skipIf(process.getuid?.() !== 0)(
       await edge.lab.sh('agent-1', `iptables -t raw -D ${rule}`);
       const { code, stdout } = await command.ended;
       expect(code, stdout.slice(-2000)).toBe(0);
-      expect(stdout).toContain('schedulable in Longhorn; /var/lib/longhorn/ has 80 GiB free');
-      expect(stdout).toMatch(/Prometheus scrapes 10\.\S+:9100/);
+      const path = join(edge.cli.home, 'onboarding.md');
+      await edge.muster('report', '--format', 'markdown', '--out', path);
+      const report = await readFile(path, 'utf8');
+      expect(report).toContain('schedulable in Longhorn; /var/lib/longhorn/ has 80 GiB free');
+      expect(report).toMatch(/Prometheus scrapes 10\.\S+:9100/);
     });
 
     test('refuses to roll back a node with the last replica, although a missing node has another', async () => {

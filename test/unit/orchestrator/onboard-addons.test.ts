@@ -1,11 +1,15 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { ReadTools, Step } from '../../../src/main/orchestrator/engine/phase.ts';
 import {
   checkMonitoring,
   learnMonitoring,
 } from '../../../src/main/orchestrator/operations/onboard/monitoring.ts';
 import { checkStorage, learnStorage } from '../../../src/main/orchestrator/operations/onboard/storage.ts';
-import { longhornLosses, removeFromLonghorn } from '../../../src/main/orchestrator/phases/longhorn.ts';
+import {
+  longhornLosses,
+  removeFromLonghorn,
+  tryRemoveFromLonghorn,
+} from '../../../src/main/orchestrator/phases/longhorn.ts';
 import { rootContext } from '../../../src/main/platform/call-context.ts';
 import type { ClusterApi } from '../../../src/main/ports/cluster-api.ts';
 import { MusterError } from '../../../src/shared/model/error.ts';
@@ -252,6 +256,22 @@ describe('Longhorn replicas on a node that leaves', () => {
     ['the volume was never used', having(replica('a1', { healthyAt: '' }))],
   ])('names no loss if %s', async (_name, world) => {
     expect((await longhornLosses(ctx, [a1], harness(world).tools)).get('a1')).toEqual([]);
+  });
+
+  it("ends with Longhorn's reason if it refuses, which a removal only logs", async () => {
+    const answer = new MusterError('cluster-api', 'Denied.', { detail: 'HTTP 500: failed calling webhook' });
+    const { tools } = harness({ ...both, answer });
+    vi.useFakeTimers();
+    onTestFinished(() => void vi.useRealTimers());
+    const results = Promise.allSettled([
+      removeFromLonghorn(ctx, a1, tools),
+      tryRemoveFromLonghorn(ctx, a1, tools),
+    ]);
+    await vi.advanceTimersByTimeAsync(60_000);
+    expect(await results).toMatchObject([
+      { reason: { message: expect.stringContaining('failed calling webhook') } },
+      { status: 'fulfilled' },
+    ]);
   });
 
   it('never deletes a last replica or its Longhorn node', async () => {

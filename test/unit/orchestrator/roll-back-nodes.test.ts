@@ -185,7 +185,6 @@ function harness(start: LiveCluster, secrets: readonly string[] = [], strays: re
       connect: () =>
         Promise.resolve({
           deleteSecret: () => Promise.resolve(),
-          list: () => Promise.resolve(null),
           hasSecret: () => Promise.resolve(false),
           deleteNode: (_ctx: unknown, name: string) => {
             done.push(`delete ${name}`);

@@ -3,6 +3,7 @@ import { MusterError } from '../../../shared/model/error.ts';
 import type { Node } from '../../../shared/model/node.ts';
 import { lastReplicas, type Replica } from '../../../shared/rules/cluster/longhorn.ts';
 import { oneLine } from '../../../shared/rules/text/plain-text.ts';
+import { sentence } from '../../../shared/words/grammar.ts';
 import { longhornText } from '../../../shared/words/storage.ts';
 import { type CallContext, withDeadline } from '../../platform/call-context.ts';
 import type { ClusterApi } from '../../ports/cluster-api.ts';
@@ -167,6 +168,17 @@ export async function removeFromLonghorn(ctx: CallContext, node: Node, tools: Re
   await withDeadline(ctx, { ms: REMOVAL_MS, what: `Removing ${node.hostname} from Longhorn` }, (limited) =>
     waitUntilMet(limited, { check, pollMs: POLL_MS, isCancellable: true }),
   );
+}
+
+/** Only warns if Longhorn refuses. A broken Longhorn must not stop a run that is about to replace the node. */
+export async function tryRemoveFromLonghorn(ctx: CallContext, node: Node, tools: ReadTools): Promise<void> {
+  try {
+    await removeFromLonghorn(ctx, node, tools);
+  } catch (error) {
+    ctx.signal.throwIfAborted();
+    if (!(error instanceof MusterError) || error.code === 'cancelled') throw error;
+    ctx.log.warn(`${sentence(error.message)} ${longhornText.removeByHand(node.hostname)}`);
+  }
 }
 
 /** Longhorn accepts the deletion of a node only when it is down, unschedulable and empty. @returns why it refused. */

@@ -22,7 +22,7 @@ import { conditionOf, isServer } from '../waits/node-conditions.ts';
 import { playbookFinished } from '../waits/playbook-finished.ts';
 import { runPlaybook } from './distribution-node.ts';
 import { leaveAndStop, removedFromCluster, removeNode, removeUnreachableNode } from './leave-cluster.ts';
-import { removedFromLonghorn, removeFromLonghorn } from './longhorn.ts';
+import { removedFromLonghorn, removeFromLonghorn, tryRemoveFromLonghorn } from './longhorn.ts';
 import { applyEach, nodeOf, serversOf, targetOf } from './steps.ts';
 
 const PARALLEL_AGENTS = 10;
@@ -31,12 +31,22 @@ const nodeStatus = { during: 'draining', after: 'removed' } as const;
 
 const leaveCluster: NonNullable<PhaseRollback['removeFromCluster']> = async (ctx, step, tools) => {
   await removeUnreachableNode(ctx, nodeOf(step), tools);
-  await removeFromLonghorn(ctx, nodeOf(step), tools);
+  await leaveLonghorn(ctx, step, tools);
 };
+
+/** Without changes, the run created the cluster, and Longhorn ends with it. Force lets a rollback pass a broken Longhorn. */
+async function leaveLonghorn(ctx: CallContext, step: Step, tools: ReadTools): Promise<void> {
+  if (mustLeaveLonghorn(tools)) await removeFromLonghorn(ctx, nodeOf(step), tools);
+  else if (tools.desired.changes !== undefined) await tryRemoveFromLonghorn(ctx, nodeOf(step), tools);
+}
+
+function mustLeaveLonghorn({ desired }: ReadTools): boolean {
+  return desired.changes !== undefined && desired.drain?.force !== true;
+}
 
 async function removeObjects(ctx: CallContext, step: Step, tools: WriteTools): Promise<void> {
   await removeNode(ctx, nodeOf(step), tools);
-  await removeFromLonghorn(ctx, nodeOf(step), tools);
+  await leaveLonghorn(ctx, step, tools);
 }
 
 async function objectsAreRemoved(
@@ -47,7 +57,7 @@ async function objectsAreRemoved(
 ): Promise<CheckResult> {
   return firstUnmet([
     () => removedFromCluster(ctx, nodeOf(step), tools, live),
-    () => removedFromLonghorn(ctx, nodeOf(step), tools),
+    ...(mustLeaveLonghorn(tools) ? [() => removedFromLonghorn(ctx, nodeOf(step), tools)] : []),
   ]);
 }
 

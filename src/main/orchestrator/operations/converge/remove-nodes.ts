@@ -7,9 +7,7 @@ import { factsScopeOf } from '../../../../shared/rules/cluster/host-needs.ts';
 import { customLabels } from '../../../../shared/rules/cluster/labels.ts';
 import { isOccupied } from '../../../../shared/rules/cluster/lifecycle.ts';
 import { type Stage, stageOf } from '../../../../shared/rules/converge/plan-changes.ts';
-import { sentence } from '../../../../shared/words/grammar.ts';
 import { phaseText } from '../../../../shared/words/phases.ts';
-import { longhornText } from '../../../../shared/words/storage.ts';
 import { type CallContext, withFields } from '../../../platform/call-context.ts';
 import { type Check, waitUntilMet } from '../../engine/checks.ts';
 import type {
@@ -30,7 +28,7 @@ import {
   removeNode,
   removeUnreachableNode,
 } from '../../phases/leave-cluster.ts';
-import { removeFromLonghorn } from '../../phases/longhorn.ts';
+import { tryRemoveFromLonghorn } from '../../phases/longhorn.ts';
 import { hostIsClean } from '../../phases/roll-back-nodes.ts';
 import { uploadBundle } from '../../phases/stage-bundle.ts';
 import {
@@ -157,7 +155,7 @@ async function remove(ctx: CallContext, step: Step, tools: WriteTools): Promise<
   if (isSkipped(desired, node.id)) {
     await requireDown(ctx, node, tools);
     await removeUnreachableNode(ctx, node, tools);
-    await leaveLonghorn(ctx, node, tools);
+    await tryRemoveFromLonghorn(ctx, node, tools);
     return nodeStatuses.abandon(node.id);
   }
   nodeStatuses.start(node.id, 'draining');
@@ -181,20 +179,9 @@ async function remove(ctx: CallContext, step: Step, tools: WriteTools): Promise<
     tools,
   );
   // A node that only changes its role keeps its disks and replicas.
-  if (nextRole === undefined) await leaveLonghorn(ctx, node, tools);
+  if (nextRole === undefined) await tryRemoveFromLonghorn(ctx, node, tools);
   if (nextRole === undefined) nodeStatuses.finish(node.id, 'removed');
   else nodeStatuses.place(node.id, { clusterId: desired.cluster.id, role: nextRole, status: 'pending' });
-}
-
-/** A broken Longhorn must not stop the run, which may be about to replace this node. */
-async function leaveLonghorn(ctx: CallContext, node: Node, tools: ReadTools): Promise<void> {
-  try {
-    await removeFromLonghorn(ctx, node, tools);
-  } catch (error) {
-    ctx.signal.throwIfAborted();
-    if (!(error instanceof MusterError) || error.code === 'cancelled') throw error;
-    ctx.log.warn(`${sentence(error.message)} ${longhornText.removeByHand(node.hostname)}`);
-  }
 }
 
 /** A resume can fail before it is back at the drain that was killed, for example in preflight. */
