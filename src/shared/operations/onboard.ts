@@ -11,6 +11,7 @@ export const onboard: OperationDeclaration<'onboard'> = {
   needsBundle: true,
   needsSecrets: true,
   resultPhases: [
+    'activate-gitops',
     'check-storage',
     'check-network',
     'check-monitoring',
