@@ -17,7 +17,7 @@ const toolchains: Partial<Record<NodeJS.Architecture, { name: string; sha256: st
   arm64: { name: 'arm64', sha256: '02b36b6787b3ac767668f630e2998df45a3b1f9ffee08d1bf3ef6487cd658d99' },
 };
 const packages = ['./cmd/kubernetes', './cmd/workload', 'sigs.k8s.io/cri-tools/cmd/crictl'];
-const flags = ['-trimpath', '-buildvcs=false', '-gcflags=all=-dwarf=false', '-ldflags=-s -w'];
+export const flags = ['-trimpath', '-buildvcs=false', '-gcflags=all=-dwarf=false', '-ldflags=-s -w'];
 const PROGRESS_MS = 10_000;
 
 /** The directory with the programs `kubernetes`, `crictl` and `workload`. It exists only when they are complete. */
@@ -52,7 +52,8 @@ export async function ensureKubernetes(ctx: CallContext): Promise<string> {
   return path;
 }
 
-async function build(ctx: CallContext, path: string, scratch: string): Promise<void> {
+/** Returns a function that runs `go` in a module, with the lab's toolchain and caches. */
+export async function goIn(ctx: CallContext, module: string, scratch: string) {
   const home = join(cacheRoot(), 'go');
   const program = await ensureGo(ctx, home);
   const env = {
@@ -69,14 +70,17 @@ async function build(ctx: CallContext, path: string, scratch: string): Promise<v
     // Makes the compiler faster, at the cost of memory.
     GOGC: '400',
   };
-  const go = (args: readonly string[], onLine: (line: string) => void) =>
+  return (args: readonly string[], onLine: (line: string) => void) =>
     // Tests or the app may be running meanwhile.
-    run('nice', ['-n', '19', program, '-C', import.meta.dirname, ...args], {
+    run('nice', ['-n', '19', program, '-C', module, ...args], {
       env,
       signal: ctx.signal,
       onLine,
     });
+}
 
+async function build(ctx: CallContext, path: string, scratch: string): Promise<void> {
+  const go = await goIn(ctx, import.meta.dirname, scratch);
   let modules = 0;
   const report = throttleProgress(ctx, PROGRESS_MS);
   const stale = await go(
