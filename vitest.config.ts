@@ -21,6 +21,8 @@ const extended = [
   'data-directory',
   'distribution-*',
   'limit',
+  'onboard',
+  'onboard-addons',
   'onboard-gitops',
   'quorum-gate',
   'rollback-continue',
