@@ -21,14 +21,17 @@ function setUp(agents = 1, files: Record<string, string> = { 'nodes/a2.yaml': ''
   const repo = createRepository({ [FILE]: ORIGINAL, 'nodes/a1.yaml': '', ...files });
   const harness = engineHarness({ servers: 1, agents });
   onTestFinished(harness.close);
-  const argo = { isInstalled: true, isAutomated: true, isStuck: false, revision: repo.tip() };
+  const argo = { isInstalled: true, isAutomated: true, isStuck: false, failed: '', revision: repo.tip() };
   const application = () => ({
     metadata: { namespace: 'argocd', name: 'nodes' },
     spec: {
       source: { repoURL: 'https://git-1/fleet.git' },
       syncPolicy: argo.isAutomated ? { automated: { prune: true } } : {},
     },
-    status: { sync: { status: 'Synced', revision: argo.revision } },
+    status: {
+      sync: { status: 'Synced', revision: argo.revision },
+      operationState: { phase: 'Failed', syncResult: { revision: argo.failed } },
+    },
   });
   const api = {
     list: async (_: unknown, path: string, item: z.ZodType) =>
@@ -118,6 +121,21 @@ describe('GitOps activation', () => {
     const { argo, run } = setUp();
     argo.isStuck = true;
     expect((await run({ deadlineMs: 4000 })).error?.message).toContain('argocd/nodes to apply commit');
+  });
+
+  test('fails at a commit that cannot be applied, and waits again once Git has a correction', async () => {
+    const { repo, harness, argo, operation, run } = setUp();
+    argo.isStuck = true;
+    const failing = (point: string) => {
+      if (point === 'pushed') argo.failed = repo.tip();
+    };
+    const { error, run: failed } = await run({ crash: failing });
+    expect(error?.message).toContain('argocd/nodes cannot apply commit');
+    repo.push({ 'nodes/a1.yaml': '# Corrected\n' });
+    const resumed = harness.resume(failed.id, operation);
+    await expect.poll(() => harness.journal.steps(failed.id)[0]?.status).toBe('waiting');
+    argo.revision = repo.tip();
+    expect((await resumed).status).toBe('done');
   });
 
   test.each([

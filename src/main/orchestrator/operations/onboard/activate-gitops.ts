@@ -134,7 +134,7 @@ async function isActivated(ctx: CallContext, step: Step, tools: ReadTools): Prom
   }
   const own = change.ownCommit(branch);
   const commitId = own?.action === 'enable' ? own.commit.id : null;
-  const result = reconciliation?.check(commitId ?? branch.tip, (revision) =>
+  const result = reconciliation?.check(branch, commitId ?? branch.tip, (revision) =>
     commitId === null ? change.isEnabledAt(branch, revision) : contains(branch.history, revision, commitId),
   );
   const fact = commitId === null ? 'already enabled' : `commit ${shortId(commitId)} is`;
@@ -166,6 +166,7 @@ async function isReverted(ctx: CallContext, step: UndoStep, tools: ReadTools): P
   if (own === null) return { state: 'met', evidence: `${change.where} has no commit of this run` };
   const { commit, action } = own;
   const result = reconciliation?.check(
+    branch,
     action === 'revert' ? commit.id : branch.tip,
     (revision) =>
       contains(branch.history, revision, commit.id) &&

@@ -96,7 +96,7 @@ export class Reconciliation {
   }
 
   /** Met when each has applied a revision that `hasChange` accepts. A Ready condition alone could be about an older one. */
-  check(commitId: string, hasChange: (revision: string) => boolean): CheckResult {
+  check({ tip }: Branch, commitId: string, hasChange: (revision: string) => boolean): CheckResult {
     const state = this.#states.find(({ applied }) => !applied.some(hasChange));
     if (state === undefined)
       return { state: 'met', evidence: `applied by ${this.#states.map(reconcilerName).join(' and ')}` };
@@ -104,7 +104,8 @@ export class Reconciliation {
     if (obstacle !== null) return { state: 'failed', error: gitError(obstacle) };
     const name = reconcilerName(state);
     const status = maskLogLine(oneLine(state.status).slice(0, MAX_STATUS_LENGTH)) || 'no status yet';
-    if (state.failed.some(hasChange)) {
+    // A failure at an older commit may have been corrected since.
+    if (state.failed.includes(tip)) {
       const message = `${name} cannot apply commit ${shortId(commitId)}: ${status}`;
       return { state: 'failed', error: gitError({ message, fix: 'Correct the manifests in Git.' }) };
     }
