@@ -2,11 +2,15 @@ import { z } from 'zod';
 
 /** Commands that a fix can name besides `resume` and `rollback`. They are saved with errors, so renaming one needs a migration. */
 const fixCommandSchema = z.enum([
+  'adopt',
   'bundle trust',
   'bundle verify',
   'db backup',
   'db verify',
   'down',
+  'export',
+  'forget',
+  'manage',
   'onboard',
   'plan',
   'remove',
@@ -18,6 +22,7 @@ const fixCommandSchema = z.enum([
   'show',
   'status',
   'unlock',
+  'unmanage',
   'up',
   'vault passphrase set',
 ]);

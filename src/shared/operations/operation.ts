@@ -19,10 +19,12 @@ export interface OperationDeclaration<Id extends string = string> {
   readonly needsBundle: boolean;
   /** Whether it reads or saves the cluster's secrets, so that it cannot start while they are locked. */
   readonly needsSecrets: boolean;
+  /** It applies only to adopted clusters. No other operation runs on a read-only cluster. */
+  readonly isForAdopted?: true;
   /** Ids of the phases whose evidence the CLI prints at the end, because "done" alone would hide what was not checked. */
   readonly resultPhases?: readonly string[];
   /** Whether the command palette offers it for this cluster. */
-  isOffered(cluster: Pick<Cluster, 'installStage' | 'origin'>): boolean;
+  isOffered(cluster: Pick<Cluster, 'installStage' | 'origin' | 'isManaged'>): boolean;
   readonly words: {
     /** The description in `--help`. */
     readonly help: string;

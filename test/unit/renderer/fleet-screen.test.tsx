@@ -116,6 +116,8 @@ describe('fleet screen', () => {
         onVerifyKeys={noop}
         onTerminal={noop}
         onNewCluster={noop}
+        onAdopt={noop}
+        onManage={noop}
       />,
     );
 

@@ -13,6 +13,7 @@ import { clusterFiles } from './0011-cluster-files.ts';
 import { clusterSettings } from './0012-cluster-settings.ts';
 import { loginKey } from './0013-login-key.ts';
 import { onboardingProfile } from './0014-onboarding-profile.ts';
+import { management } from './0015-management.ts';
 
 export const migrations: readonly Migration[] = [
   initial,
@@ -29,4 +30,5 @@ export const migrations: readonly Migration[] = [
   clusterSettings,
   loginKey,
   onboardingProfile,
+  management,
 ];
