@@ -1,6 +1,7 @@
 import { type Fix, type FixAction, type FixCommand, type FixStep, RUN_PLACEHOLDER } from '../model/fix.ts';
 import type { RunId } from '../model/ids.ts';
 import { type OperationId, operationInfo } from '../operations/index.ts';
+import { adoptText } from './adopt.ts';
 import { fleetText } from './fleet.ts';
 import { historyText } from './history.ts';
 import { planText } from './plan.ts';
@@ -59,11 +60,15 @@ const inTerminal = (step: CommandAction) => `run \`${commandLine(step)}\` in a t
 const afterClosing = (step: CommandAction) => `close Muster and ${inTerminal(step)}`;
 
 const commandsInApp: Readonly<Record<FixCommand, (step: CommandAction) => string>> = {
+  adopt: () => `select "${adoptText.readAgain}" on ${FLEET_SCREEN}`,
   'bundle trust': afterClosing,
   'bundle verify': afterClosing,
   'db backup': inTerminal,
   'db verify': inTerminal,
   down: uninstallInApp,
+  export: inTerminal,
+  forget: () => `select "${adoptText.readAgain}" on ${FLEET_SCREEN}, then "${adoptText.forget}"`,
+  manage: (step) => planInApp('manage', step),
   onboard: (step) => planInApp('onboard', step),
   plan: () => `select "${siteFileText.button}" on ${FLEET_SCREEN}`,
   remove: removeInApp,
@@ -75,6 +80,7 @@ const commandsInApp: Readonly<Record<FixCommand, (step: CommandAction) => string
   show: inTerminal,
   status: inTerminal,
   unlock: afterClosing,
+  unmanage: (step) => planInApp('unmanage', step),
   up: (step) => planInApp('install', step),
   'vault passphrase set': () => `select ${SECRETS_BUTTON}`,
 };

@@ -19,6 +19,8 @@ import type { RunSnapshot } from '../../../src/shared/contract/runs.ts';
 import type { Terminal } from '../../../src/shared/contract/terminals.ts';
 import { nodeIdSchema, type TerminalId, terminalIdSchema } from '../../../src/shared/model/ids.ts';
 import type { OperationId } from '../../../src/shared/operations/index.ts';
+import { install } from '../../../src/shared/operations/install.ts';
+import { uninstall } from '../../../src/shared/operations/uninstall.ts';
 import { endedRun, freshRun } from './samples.ts';
 
 /**
@@ -38,11 +40,13 @@ const declaredActions = [
   'topology',
   'run',
   'install',
+  'manage',
   'uninstall',
   'host',
   'terminal',
   'square',
   'fleet.hosts',
+  'fleet.adopt',
   'fleet.cluster',
   'fleet.file',
   'fleet.secrets',
@@ -138,6 +142,7 @@ const plan = (
   planActions({
     clusterName: 'km7',
     operation,
+    operations: [install, uninstall],
     hasPlan: isMade,
     blockedReason: null,
     isDryRunning: isLooking,

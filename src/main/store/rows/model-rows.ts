@@ -41,6 +41,7 @@ export const credentialReader = rowReader({
 });
 
 const optionalClusterColumns = [
+  'isManaged',
   'files',
   'proxy',
   'secrets',
@@ -162,6 +163,7 @@ export function clusterRow(cluster: Cluster, position: number): typeof clusters.
     imageOverrides: JSON.stringify(row.imageOverrides),
     variables: JSON.stringify(row.variables),
     bundleChecksums: JSON.stringify(row.bundleChecksums),
+    isManaged: optional(row.isManaged),
     files: optional(row.files),
     proxy: optional(row.proxy),
     secrets: optional(row.secrets),

@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto';
-import type { Cluster } from '../../../shared/model/cluster.ts';
+import { type Cluster, isReadOnly } from '../../../shared/model/cluster.ts';
 import { MusterError } from '../../../shared/model/error.ts';
 import type { ClusterId } from '../../../shared/model/ids.ts';
 import {
@@ -123,13 +123,33 @@ async function reachApi(ctx: CallContext, { deps, cluster, servers }: Sources): 
   return Promise.race(attempts.map(async (one) => ((await one).status === 'read' ? one : all)).concat(all));
 }
 
+/** A cluster that was adopted from a kubeconfig may have no logins. */
+async function reachDirectly(
+  ctx: CallContext,
+  { deps, cluster }: Sources,
+  overSsh: Reading<never>,
+): Promise<Reading<ClusterApi>> {
+  const ms = ctx.isUnattended === true ? LOGIN_MS : PROMPTING_LOGIN_MS;
+  const api = await tryReading(ctx, { ms, what: 'Connecting with the saved kubeconfig' }, async (limited) => {
+    await deps.vault.requireKey(limited);
+    const kubeconfig = deps.vault.open({ kind: 'cluster-kubeconfig', id: cluster.id });
+    if (kubeconfig === null) throw new MusterError('not-found', 'No kubeconfig is saved.');
+    return deps.clusterAccess.connectDirectly(limited, kubeconfig);
+  });
+  return api.status === 'read' ? api : noAnswer([api, overSsh]);
+}
+
 function noAnswer(results: readonly Reading<unknown>[]): Reading<never> {
   const reasons = new Set(results.flatMap((result) => (result.status === 'unknown' ? [result.reason] : [])));
   return { status: 'unknown', reason: reasons.size === 0 ? liveText.noServer : [...reasons].join(' ') };
 }
 
 async function readApi(ctx: CallContext, sources: Sources): Promise<ClusterState> {
-  const api = await reachApi(ctx, sources);
+  const overSsh = await reachApi(ctx, sources);
+  const api =
+    overSsh.status === 'unknown' && isReadOnly(sources.cluster)
+      ? await reachDirectly(ctx, sources, overSsh)
+      : overSsh;
   if (api.status === 'read') return readClusterState(ctx, api.value);
   return { nodes: api, capacity: api, workloads: api };
 }
