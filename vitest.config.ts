@@ -33,6 +33,7 @@ const extended = [
 /** Unit tests that spend seconds on databases, key derivation, fonts, fuzzing or processes. `npm test` runs them; `npm run check` does not. */
 const slow = [
   'ansible/hostile-facts',
+  'api/adopt',
   'bench/timed-program',
   'bundles/verify',
   'cli/*',

@@ -110,7 +110,8 @@ describe.skipIf(process.getuid?.() !== 0)('onboarding (skipped without root: hos
       '--skip',
       'check-network=tested',
     ];
-    expect(await cluster.exitsWith(4, ...words)).toContain('requires podSecurity, but Pod Security is not');
+    expect(await cluster.exitsWith(4, ...words)).toContain('"podSecurity" of the onboarding profile failed');
+    await cluster.muster('resume', 'edge', '--skip', 'check-security=known');
     await cluster.site({ ...both, edit: setting(['onboarding'], { security: { podSecurity: false } }) });
     await cluster.muster(...words);
   });

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Cluster, Distribution } from '../../shared/model/cluster.ts';
-import type { Takeover } from '../../shared/rules/adopt/check-adoption.ts';
 import { discoverRegistries, isPlainVariable, tlsNamesOf } from '../../shared/rules/adopt/discover.ts';
+import type { Takeover } from '../../shared/rules/adopt/node-settings.ts';
 import {
   ADOPTED_DROP_IN,
   effectiveSettings,
@@ -20,13 +20,27 @@ import { buildRegistries, type Settings } from './variables.ts';
 
 /** @param output of `hostConfigurationCommand`. */
 export function readConfiguration(output: string, distribution: Distribution): HostConfiguration {
-  const { configFile, registriesFile } = traitsOf(distribution);
   const [unit = '', variables = '', variableFiles = '', token = '', fileList = '', entries = '', ...files] =
     output.split('\0');
+  const service = readService(unit, environmentOf(unit, variables, variableFiles), distribution);
+  const settings = readFiles(files, distribution);
+  return {
+    ...service,
+    ...settings,
+    serverToken: /^K10\w*::server:(\S+)/.exec(token)?.[1] ?? null,
+    hasManagedFiles: fileList.trim() !== '',
+    dataEntries: entries.split('\n').filter((name) => name !== ''),
+    problems: [...settings.problems, ...service.problems],
+  };
+}
+
+/** @param sections the path and the content of each file. */
+function readFiles(sections: readonly string[], distribution: Distribution) {
+  const { configFile, registriesFile } = traitsOf(distribution);
   const problems: string[] = [];
   const parsed = new Map<string, Settings>();
-  for (let index = 0; index + 1 < files.length; index += 2) {
-    const [path = '', text = ''] = files.slice(index, index + 2);
+  for (let index = 0; index + 1 < sections.length; index += 2) {
+    const [path = '', text = ''] = sections.slice(index, index + 2);
     const settings = parseSettings(text);
     if (settings === null) problems.push(`${path} is not valid YAML`);
     else parsed.set(path, settings);
@@ -40,35 +54,36 @@ export function readConfiguration(output: string, distribution: Distribution): H
       (path) => path.startsWith(`${configFile}.d/`) && path !== ownDropIn && !path.endsWith(SECRETS_DROP_IN),
     )
     .toSorted();
-  const [binary = '', role = '', ...flags] = wordsOf(execStartOf(unit));
-  if (!binary.endsWith(`/${distribution}`) || !/^(?:server|agent)$/.test(role))
-    problems.push(`its unit is missing, or does not start ${distribution} directly`);
-  const expanded = Object.entries(parseFlags(flags)).filter(([, value]) => isExpanded(value));
-  problems.push(...expanded.map(([key]) => `the flag --${key} in its unit contains a variable or an escape`));
-  if (expanded.length === 0 && isExpanded(flags)) problems.push('the flags in its unit contain a variable');
-  const environment = environmentOf(unit, variables, variableFiles);
-  const known = environmentSettings(distribution, environment).filter(
-    ({ value }) => !String(value).includes('\\'),
-  );
-  for (const [name, value] of Object.entries(environment))
-    if (
-      name.startsWith(`${distribution.toUpperCase()}_`) &&
-      value !== '' &&
-      !known.some((each) => each.name === name)
-    )
-      problems.push(`Muster cannot move the variable ${name} from its unit to config.yaml`);
   return {
-    command: [binary, role],
-    flags: parseFlags(flags),
-    environment,
     main: { ...parsed.get(configFile), ...parsed.get(ownDropIn) },
     dropIns: dropIns.map((path) => ({ path, settings: parsed.get(path) ?? {} })),
     registries: parsed.get(registriesFile) ?? {},
-    serverToken: /^K10\w*::server:(\S+)/.exec(token)?.[1] ?? null,
-    hasManagedFiles: fileList.trim() !== '',
-    dataEntries: entries.split('\n').filter((name) => name !== ''),
     problems,
   };
+}
+
+function readService(
+  unit: string,
+  environment: HostConfiguration['environment'],
+  distribution: Distribution,
+) {
+  const [binary = '', role = '', ...words] = wordsOf(execStartOf(unit));
+  const flags = parseFlags(words);
+  const expanded = Object.keys(flags).filter((key) => isExpanded(flags[key]));
+  const movable = environmentSettings(distribution, environment).filter(
+    ({ value }) => !String(value).includes('\\'),
+  );
+  const unmovable = Object.keys(environment)
+    .filter((name) => name.startsWith(`${distribution.toUpperCase()}_`) && environment[name] !== '')
+    .filter((name) => !movable.some((each) => each.name === name));
+  const problems = [
+    ...expanded.map((key) => `the flag --${key} in its unit contains a variable or an escape`),
+    ...unmovable.map((name) => `Muster cannot move the variable ${name} from its unit to config.yaml`),
+  ];
+  if (!binary.endsWith(`/${distribution}`) || !/^(?:server|agent)$/.test(role))
+    problems.push(`its unit is missing, or does not start ${distribution} directly`);
+  if (expanded.length === 0 && isExpanded(words)) problems.push('the flags in its unit contain a variable');
+  return { command: [binary, role], flags, environment, problems };
 }
 
 /** Whether systemd replaces a part of a word before the service sees it. */

@@ -72,44 +72,53 @@ export function createClusterAccess({ hosts }: ClusterAccessOptions): ClusterAcc
     },
     readUserKubeconfig,
     connectDirectly: async (ctx, kubeconfig) => {
-      const credentials = parseKubeconfig(kubeconfig, 'The kubeconfig');
-      const { host, port, token } = credentials;
-      const agent = new TunnelAgent(async () => createConnection({ host, port }), credentials);
-      const client = createApiClient({ agent, endpoint: { server: host, port }, host, token });
-      try {
-        const limit = { ms: FIRST_RESPONSE_MS, what: `Connecting to the API at ${host}` };
-        await withDeadline(ctx, limit, (limited) =>
-          client.get(limited, '/api/v1/nodes?limit=1', z.unknown()),
-        );
-      } catch (error) {
-        agent.destroy();
-        throw explainDirectFailure(error, credentials, ctx.clock.now());
-      }
-      // Its idle connections close after a few seconds, so an earlier one need not be destroyed.
-      const session = { api: createClusterApi(client), agent };
-      sessions.set(`${host}:${port}`, session);
+      const session = await openDirectly(ctx, kubeconfig);
+      // The idle connections of an earlier session close by themselves.
+      sessions.set('direct', session);
       return session.api;
     },
     ...createEtcdAccess(hosts),
     adminKubeconfig: (ctx, server, cluster) => readKubeconfig(ctx, hosts, { server, cluster }),
-    namesMissingFromCertificate: async (ctx, { server, cluster, names }) => {
-      const credentials = await readCredentials(ctx, hosts, { server, cluster });
-      const tunnel = () => hosts.tunnel(ctx, server, credentials.port);
-      const socket = await secureTunnel(tunnel, credentials, ctx).catch((error: unknown) => {
-        throw explainNoResponse(error, { server: server.name, port: credentials.port });
-      });
-      const certificate = socket.getPeerCertificate();
-      socket.destroy();
-      // Node matches no host name against a wildcard such as `*.lab`, so the names are also compared as text.
-      const listed = certificate.subjectaltname?.split(', ') ?? [];
-      return names.filter(
-        (name) => !listed.includes(`DNS:${name}`) && checkServerIdentity(name, certificate) !== undefined,
-      );
-    },
+    namesMissingFromCertificate: (ctx, request) => findMissingNames(ctx, hosts, request),
     close: async () => {
       for (const key of [...sessions.keys()]) forget(key);
     },
   };
+}
+
+async function findMissingNames(
+  ctx: CallContext,
+  hosts: ClusterAccessOptions['hosts'],
+  { server, cluster, names }: Parameters<ClusterAccess['namesMissingFromCertificate']>[1],
+): Promise<readonly string[]> {
+  const credentials = await readCredentials(ctx, hosts, { server, cluster });
+  const tunnel = () => hosts.tunnel(ctx, server, credentials.port);
+  const socket = await secureTunnel(tunnel, credentials, ctx).catch((error: unknown) => {
+    throw explainNoResponse(error, { server: server.name, port: credentials.port });
+  });
+  const certificate = socket.getPeerCertificate();
+  socket.destroy();
+  // Node matches no host name against a wildcard such as `*.lab`, so the names are also compared as text.
+  const listed = certificate.subjectaltname?.split(', ') ?? [];
+  return names.filter(
+    (name) => !listed.includes(`DNS:${name}`) && checkServerIdentity(name, certificate) !== undefined,
+  );
+}
+
+async function openDirectly(ctx: CallContext, kubeconfig: string): Promise<Session> {
+  const credentials = parseKubeconfig(kubeconfig, 'The kubeconfig');
+  const { host, port, token } = credentials;
+  const agent = new TunnelAgent(async () => createConnection({ host, port }), credentials);
+  const client = createApiClient({ agent, endpoint: { server: host, port }, host, token });
+  try {
+    const limit = { ms: FIRST_RESPONSE_MS, what: `Connecting to the API at ${host}` };
+    await withDeadline(ctx, limit, (limited) => client.get(limited, '/api/v1/nodes?limit=1', z.unknown()));
+  } catch (error) {
+    agent.destroy();
+    ctx.signal.throwIfAborted();
+    throw error instanceof MusterError ? explainDirectFailure(error, credentials, ctx.clock.now()) : error;
+  }
+  return { api: createClusterApi(client), agent };
 }
 
 function keyOf(server: HostTarget, cluster: Cluster): string {

@@ -111,11 +111,10 @@ function parseQuietly(text: string): unknown {
 
 /** The usual errors assume a tunnel, and a kubeconfig that was just read from the server. */
 export function explainDirectFailure(
-  error: unknown,
+  error: MusterError,
   { host, port, clientCertificate }: ApiCredentials,
   now: number,
-): unknown {
-  if (!(error instanceof MusterError) || error.code === 'cancelled') return error;
+): MusterError {
   const api = `${host}:${port}`;
   const failure = (message: string, fix = ADMIN_KUBECONFIG) =>
     new MusterError('cluster-api', message, { fix, cause: error });

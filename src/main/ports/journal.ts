@@ -71,10 +71,10 @@ export interface Journal {
   begin(run: Run): void;
   /**
    * Makes this process the owner of a run, to resume it (`running`) or to roll it back.
-   * @param mayCreateCluster whether the user has typed the cluster's name to create it; saved in the plan.
+   * @param plan replaces the saved one, if the user has changed its options for a resume. It must have the same steps.
    * @throws MusterError `run-mismatch` if there is nothing left to do; `run-locked` while another run has the cluster.
    */
-  claim(runId: RunId, status: BusyRunStatus, owner: Run['owner'], mayCreateCluster?: boolean): void;
+  claim(runId: RunId, status: BusyRunStatus, owner: Run['owner'], plan?: Run['plan']): void;
   /** `running` counts an attempt. */
   setStep(runId: RunId, stepId: StepId, change: StepChange): void;
   setPhase(runId: RunId, phaseId: string, status: PhaseStatus): void;

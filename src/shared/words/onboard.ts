@@ -18,7 +18,7 @@ export const onboardPhaseText = {
   network: {
     title: 'Check network',
     purpose:
-      'Start a test pod on every node. Test pods, a Service, DNS and a NodePort from each new node, then delete the pods.',
+      'Start a test pod on every node. Check that each new node reaches them, a Service and DNS, and that its NodePort answers.',
     undo: 'Deletes any test pods that are left.',
     skipWarning: 'If you skip this phase, pods may be scheduled on a node whose network does not work.',
   },
@@ -58,7 +58,7 @@ export const podNetworkText = {
     timeout: 'no answer',
     unreachable: 'unreachable',
     stalled: 'it connects, but large packets are lost',
-    'no-name': 'it does not resolve the Service',
+    'no-name': 'the Service name does not resolve',
     unexpected: 'the test printed unexpected output',
   },
   fixes: {

@@ -106,7 +106,16 @@ describe('the state before a run', () => {
     await ran(phases);
     const plan = rollbackPlanOf(harness, await ran(phases), operationOf(phases));
     expect(undone(plan)).toEqual([]);
-    expect(hasChanges(plan)).toBe(false);
+    expect(hasChanges(plan, operationOf(phases))).toBe(false);
+  });
+
+  it.each([
+    ['hosts', true],
+    ['laptop', false],
+  ] as const)('of a reversible change to the %s blocks older rollbacks: %s', async (changes, blocks) => {
+    const phases = [{ ...withRollback(toyPhase(toys, { id: 'test' }), toys), changes }];
+    const plan = rollbackPlanOf(harness, await ran(phases), operationOf(phases));
+    expect(hasChanges(plan, operationOf(phases))).toBe(blocks);
   });
 
   it('is saved before the first change, and kept across a crash and a retry', async () => {

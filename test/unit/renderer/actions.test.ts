@@ -20,6 +20,7 @@ import type { Terminal } from '../../../src/shared/contract/terminals.ts';
 import { nodeIdSchema, type TerminalId, terminalIdSchema } from '../../../src/shared/model/ids.ts';
 import type { OperationId } from '../../../src/shared/operations/index.ts';
 import { install } from '../../../src/shared/operations/install.ts';
+import { onboard } from '../../../src/shared/operations/onboard.ts';
 import { uninstall } from '../../../src/shared/operations/uninstall.ts';
 import { endedRun, freshRun } from './samples.ts';
 
@@ -142,7 +143,7 @@ const plan = (
   planActions({
     clusterName: 'km7',
     operation,
-    operations: [install, uninstall],
+    operations: [install, onboard, uninstall],
     hasPlan: isMade,
     blockedReason: null,
     isDryRunning: isLooking,

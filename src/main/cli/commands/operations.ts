@@ -55,6 +55,9 @@ export interface Flags extends SiteOptions {
 export const withoutOption = () =>
   new Option('--without <host>', help.options.without).argParser(collect).default([]);
 
+export const skipOption = () =>
+  new Option('--skip <phase=reason>', help.options.skip).argParser(parseSkip).default(new Map());
+
 export const operationOptions: Readonly<Record<OperationOption, () => Option>> = {
   limit: () => new Option('--limit <hosts>', help.options.limit).argParser(parseNames),
   'new-cluster': () => new Option('--new-cluster <name>', help.options.newCluster),
@@ -87,7 +90,7 @@ export function addRunOptions(command: Command, options: readonly OperationOptio
     .addOption(withoutOption())
     .option('--pause-before <phase>', help.options.pauseBefore, collect, [])
     .option('--pause-between', help.options.pauseBetween, false)
-    .option('--skip <phase=reason>', help.options.skip, parseSkip, new Map());
+    .addOption(skipOption());
   for (const option of options) command.addOption(operationOptions[option]());
   return command;
 }

@@ -9,11 +9,12 @@ import type { CommandContext, CommandRunner } from '../command-context.ts';
 import { confirmName } from '../confirm-name.ts';
 import { type ExitCode, exitCodes } from '../exit-codes.ts';
 import { follow, offerNewCluster, printRunEnd, withoutLines } from '../follow-run.ts';
-import { operationOptions, withoutOption } from './operations.ts';
+import { operationOptions, skipOption, withoutOption } from './operations.ts';
 
 interface ResumeOptions {
   readonly accept: readonly ResumeChangeName[];
   readonly without: readonly string[];
+  readonly skip: ReadonlyMap<string, string>;
   readonly newCluster?: string;
   readonly yes?: string;
 }
@@ -29,10 +30,13 @@ export function addResumeCommand(program: Command, run: CommandRunner): void {
     )
     .option('--yes <name>', help.resume.yes)
     .addOption(withoutOption())
+    .addOption(skipOption())
     .addOption(operationOptions['new-cluster']())
     .action((target: string | undefined, options: ResumeOptions) => {
-      const { accept, without, newCluster = null, yes = null } = options;
-      return run((command) => resume(command, { target: target ?? null, accept, without, newCluster, yes }));
+      const { accept, without, skip, newCluster = null, yes = null } = options;
+      return run((command) =>
+        resume(command, { target: target ?? null, accept, without, skip, newCluster, yes }),
+      );
     });
 }
 
@@ -49,6 +53,7 @@ interface ResumeArguments {
   /** The value of `--yes`. */
   readonly yes: string | null;
   readonly without: readonly string[];
+  readonly skip: ReadonlyMap<string, string>;
   /** The value of `--new-cluster`: creates the cluster even though a skipped host may already run it. */
   readonly newCluster: string | null;
 }
@@ -56,9 +61,9 @@ interface ResumeArguments {
 /** An uninstall is confirmed again, because the user may not remember which operation the run was. */
 async function resume(command: CommandContext, args: ResumeArguments): Promise<ExitCode> {
   const { app, ctx } = command;
-  const { target, accept, without } = args;
+  const { target, accept, without, skip } = args;
   const newCluster = args.newCluster ?? undefined;
-  const offer = await readResume(ctx, app.deps, { target, accept, without, newCluster, shown: null });
+  const offer = await readResume(ctx, app.deps, { target, accept, without, skip, newCluster, shown: null });
   const { skippedHosts, nodes } = offer.reading.desired;
   const skipped = nodes.filter(({ id }) => skippedHosts?.has(id)).map(({ hostname }) => hostname);
   command.print(...resumeLines(offer), ...withoutLines(skipped), '');

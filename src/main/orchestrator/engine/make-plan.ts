@@ -84,7 +84,11 @@ function reversalOf(phase: Phase): PlannedPhase['reversal'] {
   return rollbackOf(phase) === undefined ? 'irreversible' : 'reversible';
 }
 
-function checkOptions({ id: operationId, phases }: Operation, { pauseBefore, skip }: RunOptions): void {
+/** @throws MusterError `bad-input`, as {@link makePlan}. */
+export function checkOptions(
+  { id: operationId, phases }: Operation,
+  { pauseBefore, skip }: RunOptions,
+): void {
   const ids = phases.map(({ id }) => id);
   const unknown = [...pauseBefore, ...skip.keys()].find((id) => !ids.includes(id));
   if (unknown !== undefined) {

@@ -10,7 +10,7 @@ import {
   rollbackItems,
 } from '../../../shared/model/rollback.ts';
 import type { Run, SavedStep, StepStatus } from '../../../shared/model/run.ts';
-import { type ChangingPhase, type Operation, phaseOf } from './phase.ts';
+import { type ChangingPhase, changesHosts, type Operation, phaseOf } from './phase.ts';
 
 /** A run with its readable steps. */
 export interface PastRun {
@@ -47,9 +47,12 @@ export function planRollback(request: RollbackRequest): RollbackPlan {
   return { runId, clusterId, clusterName: plan.clusterName, limit, removesCluster, phases };
 }
 
-/** Whether changes from the run are still in place. If so, older runs cannot be rolled back. */
-export function hasChanges(plan: RollbackPlan): boolean {
-  return rollbackItems(plan).some(({ action }) => action !== 'nothing');
+/** Whether changes from the run are still in place. If so, older runs cannot be rolled back. A reversible one outside the hosts does not count. */
+export function hasChanges(plan: RollbackPlan, operation: Operation): boolean {
+  return rollbackItems(plan).some(
+    ({ action, phaseId }) =>
+      action !== 'nothing' && (action !== 'undo' || changesHosts(phaseOf(operation, phaseId))),
+  );
 }
 
 function createsCluster({ phases }: Operation, phaseId: string): boolean {

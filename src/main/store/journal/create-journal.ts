@@ -35,11 +35,9 @@ export function createJournal(db: MusterDatabase, clock: Clock, options: Journal
   };
   return {
     begin: (run) => change('begin', run.id, (deps) => beginRun(deps, run)),
-    claim: (runId, status, owner, mayCreateCluster = false) =>
+    claim: (runId, status, owner, plan) =>
       change('claim', runId, (deps) =>
-        status === 'running'
-          ? resumeRun(deps, { runId, owner, mayCreateCluster })
-          : beginRollback(deps, runId, owner),
+        status === 'running' ? resumeRun(deps, { runId, owner, plan }) : beginRollback(deps, runId, owner),
       ),
     setStep: (runId, stepId, next) =>
       change('setStep', runId, (deps) => [setStep(deps, runId, stepId, next)]),

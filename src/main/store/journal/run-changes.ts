@@ -75,14 +75,10 @@ const finalStatuses: readonly RunStatus[] = ['done', 'unchanged', 'needs-attenti
 interface ResumeRequest {
   readonly runId: RunId;
   readonly owner: Run['owner'];
-  /** Whether the user typed the cluster's name to create it. */
-  readonly mayCreateCluster: boolean;
+  readonly plan: Run['plan'] | undefined;
 }
 
-export function resumeRun(
-  deps: ChangeDeps,
-  { runId, owner, mayCreateCluster }: ResumeRequest,
-): readonly RunEventBody[] {
+export function resumeRun(deps: ChangeDeps, { runId, owner, plan }: ResumeRequest): readonly RunEventBody[] {
   const run = runById(deps.db, runId);
   if (finalStatuses.includes(run.status)) {
     throw new MusterError(
@@ -100,10 +96,12 @@ export function resumeRun(
     );
   }
   const events = claimRun(deps, run, { status: 'running', owner });
-  if (mayCreateCluster) {
-    const plan = JSON.stringify({ ...run.plan, mayCreateCluster });
-    deps.db.orm.update(runs).set({ plan }).where(eq(runs.id, runId)).run();
-  }
+  if (plan !== undefined)
+    deps.db.orm
+      .update(runs)
+      .set({ plan: JSON.stringify(plan) })
+      .where(eq(runs.id, runId))
+      .run();
   return events;
 }
 

@@ -5,7 +5,7 @@ import { MusterError } from '../../../shared/model/error.ts';
 import { commandStep } from '../../../shared/model/fix.ts';
 import { type ClusterId, type CredentialId, nodeIdSchema } from '../../../shared/model/ids.ts';
 import type { Node } from '../../../shared/model/node.ts';
-import { checkAdoption, type HostReading } from '../../../shared/rules/adopt/check-adoption.ts';
+import { checkAdoption } from '../../../shared/rules/adopt/check-adoption.ts';
 import {
   discoverCluster,
   discoverRegistries,
@@ -13,6 +13,7 @@ import {
   type FoundNode,
   roleOf,
 } from '../../../shared/rules/adopt/discover.ts';
+import type { HostReading } from '../../../shared/rules/adopt/node-settings.ts';
 import { isOccupied } from '../../../shared/rules/cluster/lifecycle.ts';
 import { hasReference } from '../../../shared/rules/site/secret-references.ts';
 import { oneLine } from '../../../shared/rules/text/plain-text.ts';
@@ -47,14 +48,17 @@ export async function adoptCluster(
   const existing = saved.clusters.find((cluster) => cluster.name === name);
   if (existing !== undefined) requireAdoptable(deps, existing);
   await deps.vault.requireKey(ctx);
-  const login = request.login === null ? null : withLogin(saved.credentials, request.login);
-  const site = { ...saved, credentials: login?.all ?? saved.credentials };
-  const entry = await enterCluster(ctx, deps, { request, site, existing, login: login?.chosen ?? null });
+  const { all: credentials, chosen: login } =
+    request.login === null
+      ? { all: saved.credentials, chosen: null }
+      : withLogin(saved.credentials, request.login);
+  const site = { ...saved, credentials };
+  const entry = await enterCluster(ctx, deps, { request, site, existing, login });
   const members = await entry.api.nodes(ctx);
   const distribution = distributionOf(members);
   const base =
     existing ?? newCluster({ name, distribution, version: '', bundle: null, credential: null }, site);
-  const credentialId = login?.chosen ?? base.credentialId ?? entry.server?.credentialId ?? null;
+  const credentialId = login ?? base.credentialId ?? entry.server?.credentialId ?? null;
   const cluster = { ...base, distribution, origin: 'registered', credentialId } as const;
   const placed = withMembers(site, { cluster, members, entry });
   const hosts = await readHosts(ctx, deps, placed, cluster);

@@ -100,7 +100,11 @@ function newerChange(deps: ChooseDeps, run: Run): Run | undefined {
   );
   return newer
     .map((header) => requireReadable(deps, header))
-    .find((one) => one.status !== 'rolled-back' && hasChanges(rollbackPlan(deps, one, { kind: 'all' })));
+    .find(
+      (one) =>
+        one.status !== 'rolled-back' &&
+        hasChanges(rollbackPlan(deps, one, { kind: 'all' }), operations[one.operation]),
+    );
 }
 
 function requireNoNewerChange(deps: ChooseDeps, run: Run): void {

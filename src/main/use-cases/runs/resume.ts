@@ -11,7 +11,8 @@ import { requireApplicable } from '../../../shared/rules/adopt/management.ts';
 import { restartStep } from '../../../shared/words/limit.ts';
 import { describeRunStatus } from '../../../shared/words/status.ts';
 import { statusBeforeRollback } from '../../orchestrator/engine/execute.ts';
-import { repeats } from '../../orchestrator/engine/phase.ts';
+import { checkOptions, defaultRunOptions } from '../../orchestrator/engine/make-plan.ts';
+import { phaseOf, repeats } from '../../orchestrator/engine/phase.ts';
 import {
   checkAccepted,
   type ResumeChange,
@@ -54,6 +55,8 @@ export interface ResumeRequest {
   readonly accept: readonly ResumeChangeName[];
   /** Names of unreachable hosts to skip from now on. */
   readonly without?: readonly string[];
+  /** More phases to skip: the reason, by phase id. */
+  readonly skip?: ReadonlyMap<string, string>;
   /** The cluster name, typed to confirm creating the cluster although a skipped host may already run it. */
   readonly newCluster?: string | undefined;
   /** The preview that the user confirmed; null if none was shown. */
@@ -86,7 +89,7 @@ export interface ResumeOffer {
 export async function readResume(
   ctx: CallContext,
   deps: AppDeps,
-  { target, accept, without = [], newCluster, shown }: ResumeRequest,
+  { target, accept, without = [], skip = new Map(), newCluster, shown }: ResumeRequest,
 ): Promise<ResumeOffer> {
   const offer = await inspectResume(ctx, deps, target);
   if (shown !== null) requireShownOffer(offer, shown);
@@ -102,7 +105,28 @@ export async function readResume(
   });
   if (newCluster !== undefined) checkTypedName(run.plan.clusterName, newCluster);
   const mayCreateCluster = newCluster !== undefined || run.plan.mayCreateCluster;
-  return { ...offer, reading: { ...reading, desired: { ...desired, mayCreateCluster } } };
+  const plan = { ...withSkippedPhases(run, skip, state), mayCreateCluster };
+  return {
+    ...offer,
+    run: { ...run, plan },
+    reading: { ...reading, desired: { ...desired, mayCreateCluster } },
+  };
+}
+
+/** A phase that is done stays done, unless it runs again at every resume. */
+function withSkippedPhases(
+  { plan, operation }: Run,
+  skip: ReadonlyMap<string, string>,
+  state: RunState,
+): Run['plan'] {
+  checkOptions(operations[operation], { ...defaultRunOptions, skip });
+  const isOpen = (id: string) =>
+    state.phases.get(id)?.status !== 'done' || repeats(phaseOf(operations[operation], id));
+  const phases = plan.phases.map((phase) => ({
+    ...phase,
+    skip: (isOpen(phase.id) && skip.get(phase.id)) || phase.skip,
+  }));
+  return { ...plan, phases };
 }
 
 /**
@@ -211,7 +235,7 @@ export async function resumeRun(ctx: CallContext, deps: AppDeps, offer: ResumeOf
   const { run, state, returning, changes } = offer;
   await deps.playbooks.check();
   await requireSecrets(ctx, deps, run.operation);
-  deps.journal.claim(run.id, 'running', deps.owner, offer.reading.desired.mayCreateCluster);
+  deps.journal.claim(run.id, 'running', deps.owner, run.plan);
   try {
     logResume(deps, run, changes);
     reopenNodes(deps, run, returning);

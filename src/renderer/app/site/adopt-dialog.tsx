@@ -40,6 +40,13 @@ interface Draft {
   readonly login: string;
 }
 
+function firstDraft(cluster: FleetCluster | null, [site]: FleetSnapshot['sites']): Draft {
+  const empty = { host: '', path: '', context: '', login: '' };
+  return cluster === null
+    ? { ...empty, siteId: site?.id ?? null, name: '', from: 'kubeconfig' }
+    : { ...empty, siteId: cluster.siteId, name: cluster.name, from: 'saved' };
+}
+
 function requestOf({ siteId, name, from, host, path, context, login }: Draft): AdoptRequest {
   const kubeconfig = { from: 'kubeconfig', path: path.trim(), context: context.trim() || null } as const;
   const overSsh = from === 'server' ? ({ from, host } as const) : ({ from: 'saved' } as const);
@@ -62,21 +69,16 @@ function problemOf({ name, source }: AdoptRequest): string | null {
 export function AdoptDialog(props: AdoptDialogProps) {
   const { connection, fleet, cluster, onClose } = props;
   const sites = fleet?.sites ?? [];
-  const [draft, setDraft] = useState<Draft>({
-    siteId: cluster?.siteId ?? sites[0]?.id ?? null,
-    name: cluster?.name ?? '',
-    from: cluster === null ? 'kubeconfig' : 'saved',
-    host: '',
-    path: '',
-    context: '',
-    login: '',
-  });
+  const [draft, setDraft] = useState(() => firstDraft(cluster, sites));
   const { adoption, error, isReading, adopt, forget } = useAdoption(connection, onClose);
   const loginsOf = useLogins(connection, sites);
   if (adoption !== null) return <AdoptionResult {...props} adoption={adoption} />;
   const request = requestOf(draft);
   const problem = problemOf(request);
-  const title = cluster === null ? labels.title : labels.titleAgain(cluster.name);
+  const [title, intro, submit] =
+    cluster === null
+      ? [labels.title, labels.intro, labels.submit]
+      : [labels.titleAgain(cluster.name), labels.introAgain, labels.submitAgain];
   return (
     <Dialog
       label={title}
@@ -87,7 +89,7 @@ export function AdoptDialog(props: AdoptDialogProps) {
           message={isReading ? labels.reading : (problem ?? labels.safetyNote)}
           cancelLabel={text.addHosts.cancel}
           onCancel={onClose}
-          submitLabel={cluster === null ? labels.submit : labels.submitAgain}
+          submitLabel={submit}
           disabled={problem !== null || isReading}
           onSubmit={() => adopt(request)}
         >
@@ -100,7 +102,7 @@ export function AdoptDialog(props: AdoptDialogProps) {
       }
     >
       <ErrorNote error={error} />
-      <p className="prose">{cluster === null ? labels.intro : labels.introAgain}</p>
+      <p className="prose">{intro}</p>
       <Fields
         {...props}
         draft={draft}

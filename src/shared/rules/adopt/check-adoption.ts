@@ -1,6 +1,4 @@
 import type { Cluster } from '../../model/cluster.ts';
-import type { WireError } from '../../model/error.ts';
-import type { HostFacts } from '../../model/facts.ts';
 import type { Finding } from '../../model/finding.ts';
 import { commandStep, withCliHint } from '../../model/fix.ts';
 import type { Node, Variables } from '../../model/node.ts';
@@ -10,27 +8,15 @@ import { block, findingOf, nodeSubject, type Violation, warn } from '../prefligh
 import { maskSetting } from '../text/mask-settings.ts';
 import { oneLine } from '../text/plain-text.ts';
 import { type FoundNode, namesOf, roleOf, tlsNamesOf } from './discover.ts';
-import { type HostConfiguration, isSameValue, joinAddressOf, sourcesOf, valuesOf } from './node-settings.ts';
-
-/** What a login on a node's host showed. `error` is null if the node has no login. */
-export type HostReading =
-  | { readonly status: 'read'; readonly facts: HostFacts; readonly configuration: HostConfiguration }
-  | { readonly status: 'unread'; readonly error: WireError | null };
-
-/** The files that make a node's configuration Muster's, without changing what the service starts with. They contain secrets. */
-export interface Takeover {
-  readonly config: string;
-  /** Null if the file stays as it is, or is not needed. */
-  readonly registries: string | null;
-  readonly dropIn: string | null;
-  readonly unitDropIn: string | null;
-  /** The keys that only this node has, because a site file cannot express them. */
-  readonly keptKeys: readonly string[];
-  /** The settings that these files would change. A takeover with any of them is refused. */
-  readonly changed: readonly { readonly key: string; readonly actual: unknown; readonly saved: unknown }[];
-  /** `own`: the node has a `registries.yaml`, but the cluster has no saved registries. `changed`: it has other ones. */
-  readonly registriesStatus: 'saved' | 'own' | 'changed';
-}
+import {
+  type HostConfiguration,
+  type HostReading,
+  isSameValue,
+  joinAddressOf,
+  sourcesOf,
+  type Takeover,
+  valuesOf,
+} from './node-settings.ts';
 
 export interface AdoptedNode {
   readonly node: Node;
@@ -156,6 +142,7 @@ function checkNode(
   return [
     ...problems,
     ...checkHost(node, host, cluster),
+    ...checkOtherTools(host.configuration, cluster),
     ...checkSources(host.configuration, cluster),
     ...checkTakeover(takeover, cluster),
   ];
@@ -308,6 +295,12 @@ function checkHost(
       `Run \`sudo systemctl disable --now ${other}\` on it.`,
     ),
   );
+  return problems;
+}
+
+function checkOtherTools(configuration: HostConfiguration, cluster: Cluster): readonly Problem[] {
+  const problems: Problem[] = [];
+  const add = (isFound: boolean, ...problem: Problem) => isFound && problems.push(problem);
   add(
     configuration.dropIns.some(({ path }) => path.endsWith('/50-rancher.yaml')),
     rules.otherTool,
@@ -327,7 +320,7 @@ function checkHost(
     configuration.command[0]?.startsWith('/usr/bin/') === true,
     rules.otherTool,
     warn(
-      `a package installed ${distribution} on it`,
+      `a package installed ${cluster.distribution} on it`,
       'Removing this node leaves the package installed. Remove it by hand afterwards.',
     ),
   );

@@ -1,4 +1,6 @@
 import type { Distribution } from '../../model/cluster.ts';
+import type { WireError } from '../../model/error.ts';
+import type { HostFacts } from '../../model/facts.ts';
 import type { Variables } from '../../model/node.ts';
 
 /** Everything that configures the service on a host. It contains secrets. */
@@ -24,6 +26,26 @@ export interface HostConfiguration {
   readonly problems: readonly string[];
 }
 
+/** What a login on a node's host showed. `error` is null if the node has no login. */
+export type HostReading =
+  | { readonly status: 'read'; readonly facts: HostFacts; readonly configuration: HostConfiguration }
+  | { readonly status: 'unread'; readonly error: WireError | null };
+
+/** The files that make a node's configuration Muster's, without changing what the service starts with. They contain secrets. */
+export interface Takeover {
+  readonly config: string;
+  /** Null if the file stays as it is, or is not needed. */
+  readonly registries: string | null;
+  readonly dropIn: string | null;
+  readonly unitDropIn: string | null;
+  /** The keys that only this node has, because a site file cannot express them. */
+  readonly keptKeys: readonly string[];
+  /** The settings that these files would change. A takeover with any of them is refused. */
+  readonly changed: readonly { readonly key: string; readonly actual: unknown; readonly saved: unknown }[];
+  /** `own`: the node has a `registries.yaml`, but the cluster has no saved registries. `changed`: it has other ones. */
+  readonly registriesStatus: 'saved' | 'own' | 'changed';
+}
+
 /** Has the settings that a site file cannot express. Muster never edits drop-in files, so they survive every change. */
 export const ADOPTED_DROP_IN = '00-adopted.yaml';
 
@@ -45,6 +67,11 @@ function typed(text: string): string | boolean {
   return text === 'true' || text === 'false' ? text === 'true' : text;
 }
 
+/** The value of an argument for another program, or of a secret, may start with a dash. */
+function isValueOf(key: string, next = '-'): boolean {
+  return !next.startsWith('-') || /(?:-arg|token|-key|password)$/.test(key);
+}
+
 /** A flag without a value is `true`, and a repeated one is a list. */
 export function parseFlags(words: readonly string[]): Variables {
   const values = new Map<string, (string | boolean)[]>();
@@ -52,10 +79,8 @@ export function parseFlags(words: readonly string[]): Variables {
   while (rest.length > 0) {
     const [, name, inline] = /^--?([^=]+)(?:=(.*))?$/s.exec(rest.shift() ?? '') ?? [];
     if (name === undefined) continue;
-    const key = Object.hasOwn(shortFlags, name) ? (shortFlags[name] ?? name) : name;
-    // The value of an argument for another program, or of a secret, may start with a dash.
-    const hasValue = rest[0]?.startsWith('-') === false || /(?:-arg|token|-key|password)$/.test(key);
-    const value = inline ?? (hasValue ? rest.shift() : undefined) ?? 'true';
+    const key = (name.length === 1 && shortFlags[name]) || name;
+    const value = inline ?? (isValueOf(key, rest[0]) ? rest.shift() : undefined) ?? 'true';
     values.set(key, [...(values.get(key) ?? []), typed(value)]);
   }
   return Object.fromEntries([...values].map(([key, all]) => [key, all.length === 1 ? (all[0] ?? '') : all]));
@@ -151,7 +176,7 @@ export function reportedSettings(
 /** The values of a setting as text. A single value is a list of one. */
 export function valuesOf(value: unknown): readonly string[] {
   if (value === undefined || value === null) return [];
-  return [value].flat().map((item) => (typeof item === 'object' ? JSON.stringify(item) : String(item)));
+  return [value].flat().map((item) => (typeof item === 'string' ? item : JSON.stringify(item)));
 }
 
 /** Ignores the order of a list. */

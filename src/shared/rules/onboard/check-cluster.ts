@@ -38,9 +38,7 @@ export function checkCluster(
     ...faulty
       .filter((part) => !isCoreDown(part))
       .slice(0, SHOWN_PARTS)
-      .map((part) =>
-        warn(describePart(part), 'Onboarding continues, and does not expect it to work afterwards.'),
-      ),
+      .map((part) => warn(describePart(part), 'Onboarding continues, and stops only if this gets worse.')),
   ];
   return [
     ...checkMembers(input, health, skipped),

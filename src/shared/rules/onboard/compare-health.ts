@@ -11,21 +11,29 @@ export function isHealthy({ ready, desired }: HealthPart): boolean {
 }
 
 /**
- * The parts that worked before and have less ready now, as they are now. Scaling a workload down or deleting it is not a fault, but
- * a node that is gone is one.
+ * The parts that have less ready than before, as they are now. Scaling a workload down or deleting it is not a fault, but a node that
+ * is gone is one.
  */
 export function stoppedParts(before: Parts, after: Parts): readonly HealthPart[] {
   const current = new Map(after.parts.map((part) => [keyOf(part), part]));
-  return before.parts.filter(isHealthy).flatMap((was) => {
+  return before.parts.flatMap((was) => {
     const is = current.get(keyOf(was)) ?? (was.kind === NODE_KIND ? { ...was, ready: 0 } : undefined);
-    return is !== undefined && is.ready < Math.min(was.desired, is.desired) ? [is] : [];
+    return is !== undefined && is.ready < Math.min(was.ready, was.desired, is.desired) ? [is] : [];
   });
 }
 
-/** The DaemonSets that ran on all their nodes before, and are missing on one now. */
+/** The kinds and names of the parts that no longer exist, for example because Flux has pruned them. */
+export function deletedParts(before: Parts, after: Parts): readonly string[] {
+  const current = new Set(after.parts.map(keyOf));
+  return before.parts.map(keyOf).filter((key) => !current.has(key));
+}
+
+/** The DaemonSets that are missing on more nodes than before. */
 export function incompleteDaemonSets(before: Parts, after: Parts): readonly HealthPart[] {
-  const complete = new Set(before.parts.filter(isHealthy).map(keyOf));
+  const missingOf = ({ ready, desired }: HealthPart) => Math.max(desired - ready, 0);
+  const missing = new Map(before.parts.map((part) => [keyOf(part), missingOf(part)]));
   return after.parts.filter(
-    (part) => part.kind === 'DaemonSet' && complete.has(keyOf(part)) && !isHealthy(part),
+    (part) =>
+      part.kind === 'DaemonSet' && missingOf(part) > (missing.get(keyOf(part)) ?? Number.POSITIVE_INFINITY),
   );
 }

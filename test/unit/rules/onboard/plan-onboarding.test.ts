@@ -86,7 +86,8 @@ describe('comparing health', () => {
   it.each<[string, HealthPart, HealthPart[], number]>([
     ['a workload that lost a pod has stopped', web(2, 2), [web(1, 2)], 1],
     ['a node that is gone has stopped', part('Node', 'a1'), [], 1],
-    ['a workload that was broken before has not', web(1, 2), [web(0, 2)], 0],
+    ['a workload that lost its last working pod has stopped', web(1, 2), [web(0, 2)], 1],
+    ['a workload that is as broken as before has not', web(1, 2), [web(1, 2)], 0],
     ['a workload that was scaled down has not', web(2, 2), [web(1, 1)], 0],
     ['a workload that was deleted has not', web(2, 2), [], 0],
     ['a DaemonSet that is starting on the new node has not', agent(2, 2), [agent(2, 3)], 0],
@@ -94,7 +95,8 @@ describe('comparing health', () => {
     expect(stoppedParts({ parts: [before] }, { parts })).toHaveLength(stopped),
   );
 
-  it('waits only for DaemonSets that were complete', () => {
+  it('waits for DaemonSets that are missing on more nodes than before', () => {
+    expect(incompleteDaemonSets({ parts: [agent(1, 2)] }, { parts: [agent(1, 3)] })).toHaveLength(1);
     expect(incompleteDaemonSets({ parts: [agent(2, 2)] }, { parts: [agent(2, 3)] })).toHaveLength(1);
     expect(incompleteDaemonSets({ parts: [agent(1, 2)] }, { parts: [agent(2, 3)] })).toEqual([]);
   });

@@ -1,5 +1,5 @@
 import type { Node } from '../../../../shared/model/node.ts';
-import type { Takeover } from '../../../../shared/rules/adopt/check-adoption.ts';
+import type { Takeover } from '../../../../shared/rules/adopt/node-settings.ts';
 import { ADOPTED_DROP_IN, ADOPTED_UNIT_DROP_IN } from '../../../../shared/rules/adopt/node-settings.ts';
 import { installRecordFile, traitsOf } from '../../../../shared/rules/cluster/distributions.ts';
 import { fileListPath } from '../../../../shared/rules/cluster/managed-files.ts';

@@ -2,8 +2,8 @@ import { z } from 'zod';
 import type { Cluster } from '../../../../shared/model/cluster.ts';
 import { MusterError, toWireError } from '../../../../shared/model/error.ts';
 import type { NodeRole } from '../../../../shared/model/node.ts';
-import type { HostReading } from '../../../../shared/rules/adopt/check-adoption.ts';
 import type { FoundNode } from '../../../../shared/rules/adopt/discover.ts';
+import type { HostReading } from '../../../../shared/rules/adopt/node-settings.ts';
 import {
   effectiveSettings,
   reportedSettings,

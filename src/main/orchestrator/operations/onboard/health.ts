@@ -8,6 +8,7 @@ import {
 import { MusterError } from '../../../../shared/model/error.ts';
 import type { Fix } from '../../../../shared/model/fix.ts';
 import {
+  deletedParts,
   incompleteDaemonSets,
   isHealthy,
   NODE_KIND,
@@ -153,7 +154,12 @@ export const postValidate: ReadOnlyPhase = {
   verify: async (ctx, _step, tools) => {
     const [before, after] = await readBeforeAndAfter(ctx, tools);
     const stopped = stoppedParts(before, after);
-    if (stopped.length === 0) return { state: 'met', evidence: 'nothing that worked before has stopped' };
+    const deleted = deletedParts(before, after);
+    const evidence =
+      deleted.length === 0
+        ? 'nothing that worked before has stopped'
+        : `nothing has stopped, but these were deleted: ${onboardText.list(deleted, SHOWN_PARTS)}`;
+    if (stopped.length === 0) return { state: 'met', evidence };
     return waitFor(stopped, 'everything that worked before to work again', [
       'Read the events and logs of these objects.',
       { action: 'rollback', target: tools.runId, purpose: 'If the new nodes are the cause' },

@@ -37,6 +37,7 @@ import {
 const PARALLEL_HOSTS = 20;
 const POLL_MS = 500;
 const CLEANUP_MS = 20_000;
+const MEMBER_POD_MS = 60_000;
 const DNS_PORT = 53;
 const SHOWN_FAILURES = 5;
 
@@ -92,7 +93,11 @@ export const checkNetwork: ChangingPhase = {
     }
   },
   rollback: {
-    isUndone: testPodsAreGone,
+    // This is the first phase of a rollback, and a forced one must get past it without the API.
+    isUndone: async (ctx, step, tools) =>
+      (await tools.liveCluster(ctx)).isReachable || tools.desired.drain?.force !== true
+        ? testPodsAreGone(ctx, step, tools)
+        : { state: 'met', evidence: 'the API is unreachable; any test pods end within 15 minutes' },
     undo: async (ctx, batch, tools) => {
       await deleteTestPods(ctx, await connectApi(ctx, tools));
       return allApplied(batch);
@@ -152,34 +157,36 @@ async function startTest(ctx: CallContext, batch: readonly Step[], tools: WriteT
     const isReady = found !== undefined && conditionOf(found, 'Ready')?.status === 'True';
     return isNew(node.hostname) || (isReady && !isSkipped(tools.desired, node.id));
   });
-  const images = await mapLimited(
-    nodes,
-    PARALLEL_HOSTS,
-    async (node) => [node.hostname, network.image ?? (await pauseImageOf(ctx, node, tools))] as const,
+  // A member that cannot take part is listed as not tested. It must not fail the new nodes.
+  const onEach = async <T extends { node: Node }, U>(items: readonly T[], work: (item: T) => Promise<U>) => {
+    const results = await mapLimited(items, PARALLEL_HOSTS, async (item) => {
+      try {
+        return [{ ...item, result: await work(item) }];
+      } catch (error) {
+        ctx.signal.throwIfAborted();
+        if (!(error instanceof MusterError) || isNew(item.node.hostname)) throw error;
+        ctx.log.warn(error.message);
+        return [];
+      }
+    });
+    return results.flat();
+  };
+  const images = await onEach(
+    nodes.map((node) => ({ node })),
+    async ({ node }) => network.image ?? pauseImageOf(ctx, node, tools),
   );
   const api = await connectApi(ctx, tools);
   const service = await createTestPods(ctx, api, {
-    images: new Map(images),
+    images: new Map(images.map(({ node, result }) => [node.hostname, result])),
     withNodePort: network.nodePort !== false,
   });
-  let pods: readonly TestPod[] = [];
-  await waitUntilMet(ctx, {
-    check: async (checking) => {
-      pods = await listTestPods(checking, await connectApi(checking, tools), service.namespace);
-      return podsStarted(pods, isNew);
-    },
-    pollMs: POLL_MS,
-    isCancellable: true,
-    onWait: (wait) => {
-      for (const { id } of batch) tools.reportWait(id, wait);
-    },
-  });
-  const endpoints = nodes.flatMap((node) => {
+  const pods = await waitForPods(ctx, batch, service, tools);
+  const running = nodes.flatMap((node) => {
     const { metadata, status } = pods.find((pod) => pod.metadata.name === node.hostname) ?? {};
     if (metadata === undefined || status?.phase !== 'Running' || status.podIP === undefined) return [];
     return [{ node, podUid: metadata.uid, address: status.podIP }];
   });
-  await mapLimited(endpoints, PARALLEL_HOSTS, ({ node, podUid }) =>
+  const endpoints = await onEach(running, ({ node, podUid }) =>
     runOnHost(ctx, node, { podUid, listen: TEST_PORT }, tools),
   );
   return {
@@ -192,12 +199,34 @@ async function startTest(ctx: CallContext, batch: readonly Step[], tools: WriteT
   };
 }
 
-/** A member may refuse its pod, for example because it is full. It is then listed as not tested. */
-function podsStarted(pods: readonly TestPod[], isNew: (name: string) => boolean): CheckResult {
-  const waiting = pods.find(
-    ({ metadata, status }) =>
-      status.phase !== 'Running' && (status.phase !== 'Failed' || isNew(metadata.name)),
-  );
+async function waitForPods(
+  ctx: CallContext,
+  batch: readonly Step[],
+  { namespace }: TestService,
+  tools: WriteTools,
+): Promise<readonly TestPod[]> {
+  const startedAt = ctx.clock.now();
+  // A member may refuse its pod, for example because it is full, or never start it.
+  const isAwaited = ({ metadata, status }: TestPod) =>
+    batch.some((step) => nodeOf(step).hostname === metadata.name) ||
+    (status.phase === 'Pending' && ctx.clock.now() - startedAt < MEMBER_POD_MS);
+  let pods: readonly TestPod[] = [];
+  await waitUntilMet(ctx, {
+    check: async (checking) => {
+      pods = await listTestPods(checking, await connectApi(checking, tools), namespace);
+      return podsStarted(pods.filter(isAwaited));
+    },
+    pollMs: POLL_MS,
+    isCancellable: true,
+    onWait: (wait) => {
+      for (const { id } of batch) tools.reportWait(id, wait);
+    },
+  });
+  return pods;
+}
+
+function podsStarted(pods: readonly TestPod[]): CheckResult {
+  const waiting = pods.find(({ status }) => status.phase !== 'Running');
   if (waiting === undefined) return { state: 'met', evidence: 'the test pods are running' };
   const { phase, message, containerStatuses } = waiting.status;
   const { name } = waiting.metadata;

@@ -11,7 +11,7 @@ import { connectApi, requireReachable } from '../../phases/leave-cluster.ts';
 import { inOneBatch, nodeOf, targetOf } from '../../phases/steps.ts';
 import { checkedNodes } from './component-check.ts';
 import { type Learner, profileOf } from './profile.ts';
-import { refusalOf, testPod } from './test-pods.ts';
+import { LABEL, refusalOf, testPod } from './test-pods.ts';
 
 /** `text` is a clause. */
 interface Verdict {
@@ -59,7 +59,10 @@ const checkPodSecurity: Check = async (ctx, api) => {
 };
 
 const checkPolicies: Check = async (ctx, api) => {
-  const policies = (await api.list(ctx, '/apis/networking.k8s.io/v1/networkpolicies', z.object({}))) ?? [];
+  const policies =
+    (await api.list(ctx, '/apis/networking.k8s.io/v1/networkpolicies', z.object({}), {
+      labelSelector: `!${LABEL}`,
+    })) ?? [];
   const holds = policies.length > 0;
   return {
     holds,
@@ -112,7 +115,16 @@ function runChecks(ctx: CallContext, api: ObjectApi, node: Pick<Node, 'hostname'
 
 export const learnSecurity: Learner<'security'> = async (ctx, api, tools) => {
   const { via } = requireReachable(await tools.liveCluster(ctx));
-  return Object.fromEntries((await runChecks(ctx, api, via)).map(({ field, holds }) => [field, holds]));
+  // A check that fails, for example on a broken admission webhook, leaves its field out.
+  const results = await Promise.allSettled(
+    Object.entries(checks).map(
+      async ([field, check]) => [field, (await check(ctx, api, via)).holds] as const,
+    ),
+  );
+  ctx.signal.throwIfAborted();
+  return Object.fromEntries(
+    results.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : [])),
+  );
 };
 
 /** @param required the security section of the profile. */
@@ -127,7 +139,7 @@ export async function checkNodeSecurity(
   if (unmet === undefined) return { state: 'met', evidence: verdicts.map(({ text }) => text).join('; ') };
   const error = new MusterError(
     'node-failed',
-    `The onboarding profile requires ${unmet.field}, but ${unmet.text}.`,
+    `The check "${unmet.field}" of the onboarding profile failed: ${unmet.text}.`,
     {
       fix: `Correct this in the cluster, or set "onboarding.security.${unmet.field}" of the cluster to false in the site file.`,
     },

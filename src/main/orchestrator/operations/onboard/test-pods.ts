@@ -7,7 +7,7 @@ import type { ObjectApi } from '../../../ports/cluster-api.ts';
 
 const NAMESPACES = '/api/v1/namespaces';
 const PREFIX = 'muster-test';
-const LABEL = 'muster/network-test';
+export const LABEL = 'muster/network-test';
 const labels = { [LABEL]: 'true' };
 export const TEST_PORT = 8080;
 export const SERVICE_NAME = 'test';
@@ -71,6 +71,11 @@ export async function createTestPods(
   await create(NAMESPACES, { metadata: { name: namespace, labels: { ...labels, ...restricted } } });
   // Pods are refused until it exists, and its controller may be slower than the next request.
   await create(`${root}/serviceaccounts`, { metadata: { name: 'default' } });
+  // Some clusters give every new namespace a policy that denies all traffic.
+  await create(`/apis/networking.k8s.io/v1/namespaces/${namespace}/networkpolicies`, {
+    metadata: { name: 'allow-all', labels },
+    spec: { podSelector: {}, policyTypes: ['Ingress', 'Egress'], ingress: [{}], egress: [{}] },
+  });
   await create(`${root}/services`, {
     metadata: { name: SERVICE_NAME },
     spec: { type: withNodePort ? 'NodePort' : 'ClusterIP', selector: labels, ports: [{ port: TEST_PORT }] },
