@@ -45,6 +45,7 @@ function depsWith(given: Partial<AppDeps> = {}): AppDeps {
     logSink: () => undefined,
     crash: () => undefined,
     vault: { redact: (text: string) => text },
+    createGit: () => ({}),
     ...given,
   };
   const trap = new Proxy(

@@ -54,6 +54,7 @@ function depsWith(given: Partial<AppDeps> = {}): AppDeps {
     logSink: () => undefined,
     crash: () => undefined,
     vault: { redact: (text: string) => text.replaceAll('K10known', '***') },
+    createGit: () => ({}),
     ...given,
   };
   const trap = new Proxy(

@@ -40,6 +40,7 @@ function depsWith(given: Partial<AppDeps>): AppDeps {
     crash: () => undefined,
     locks: createClusterLocks({ hosts: { writer: () => Promise.reject(new Error('reached for a host')) } }),
     vault: { redact: (text: string) => text, requireKey: async () => undefined },
+    createGit: () => ({}),
     ...given,
   };
   const trap = new Proxy(
