@@ -84,5 +84,6 @@ export const adoptText = {
   notes: 'Before you let Muster manage it:',
   fixFirst: (name: string) => `Fix the blockers, then run \`muster adopt ${name}\` again.`,
   next: (name: string) => `To let Muster change it, run \`muster manage ${name}\`.`,
+  historyStays: 'It stays listed without nodes, because its run history is saved with it.',
   forgotten: (name: string) => `Muster has forgotten cluster ${name}. Its hosts were not changed.`,
 } as const;

@@ -50,7 +50,8 @@ export function addAdoptCommands(program: Command, run: CommandRunner): void {
       run(async (command) => {
         const cluster = clusterNamed(command.app.deps, name);
         forgetCluster(command.app.deps, cluster.id);
-        command.print(text.forgotten(cluster.name));
+        const isListed = command.app.deps.stores.clusters.byId(cluster.id) !== null;
+        command.print(text.forgotten(cluster.name), ...(isListed ? [text.historyStays] : []));
         command.json({ type: 'forgotten', cluster: cluster.name });
         return exitCodes.ok;
       }),
