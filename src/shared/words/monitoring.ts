@@ -12,6 +12,8 @@ export const monitoringText = {
     `Check that no firewall blocks ${address} for the other nodes and their pods.`,
   checkPrometheus: (service: string) =>
     `Check that the pods behind service ${service} are running, and that no network policy blocks the API server.`,
+  notChecked: (node: string, policy: string) =>
+    `node-exporter is ready; its Prometheus target was not checked, because NetworkPolicy ${policy} restricts access to Prometheus and the API server cannot connect. Look for ${node} among the targets in Prometheus`,
   notPrometheus: (service: string) => `Service ${service} does not answer like Prometheus.`,
   needsLogin: (service: string) =>
     `Prometheus (${service}) requires a login, which the API server cannot pass on.`,

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { MusterError } from '../../../../shared/model/error.ts';
-import { nameOf } from '../../../../shared/rules/cluster/drain.ts';
+import { matchesTerm, nameOf } from '../../../../shared/rules/cluster/drain.ts';
 import { oneLine } from '../../../../shared/rules/text/plain-text.ts';
 import { monitoringText } from '../../../../shared/words/monitoring.ts';
 import { type CallContext, withDeadline } from '../../../platform/call-context.ts';
@@ -50,10 +50,13 @@ async function findExporter(ctx: CallContext, api: ClusterApi, name: string | un
   );
 }
 
+const labelsSchema = z.record(z.string(), z.string()).default({});
+
 const serviceSchema = z.object({
   metadata: z.object({ namespace: z.string(), name: z.string() }),
   spec: z.object({
     clusterIP: z.string().optional(),
+    selector: labelsSchema,
     ports: z.array(z.object({ port: z.number(), targetPort: z.unknown().optional() })).default([]),
   }),
 });
@@ -100,7 +103,8 @@ async function checkTarget(
   const { service, hostname } = request;
   const [namespace, nameAndPort = '', ...prefix] = service.split('/');
   const services = `/api/v1/namespaces/${namespace}/services`;
-  if ((await api.find(ctx, `${services}/${nameAndPort.split(':')[0]}`, serviceSchema)) === null) return null;
+  const found = await api.find(ctx, `${services}/${nameAndPort.split(':')[0]}`, serviceSchema);
+  if (found === null) return null;
   const path = [services, nameAndPort, 'proxy', ...prefix, 'api/v1/targets?state=active'].join('/');
   const failed = (message: string): CheckResult => ({
     state: 'failed',
@@ -117,6 +121,8 @@ async function checkTarget(
     // The status is that of Prometheus, so the message about the Kubernetes API would mislead.
     const answer = oneLine(error.detail ?? error.message);
     if (/^HTTP 40[13]/.test(answer)) return failed(monitoringText.needsLogin(service));
+    const policy = await findBlockingPolicy(ctx, api, found, error);
+    if (policy !== undefined) return { state: 'met', evidence: monitoringText.notChecked(hostname, policy) };
     return {
       state: 'pending',
       waitingFor: `Prometheus to scrape ${hostname}`,
@@ -124,6 +130,51 @@ async function checkTarget(
       fix: monitoringText.checkPrometheus(service),
     };
   }
+}
+
+const termSchema = z.object({
+  key: z.string(),
+  operator: z.string(),
+  values: z.array(z.string()).default([]),
+});
+const policySchema = z.object({
+  metadata: z.object({ namespace: z.string(), name: z.string() }),
+  spec: z.object({
+    podSelector: z
+      .object({ matchLabels: labelsSchema, matchExpressions: z.array(termSchema).default([]) })
+      .prefault({}),
+    policyTypes: z.array(z.string()).default(['Ingress']),
+  }),
+});
+
+/**
+ * The NetworkPolicy that explains why the API server cannot connect to a Prometheus that is ready. The one of kube-prometheus admits only
+ * a few pods, so waiting cannot help. Depending on the CNI, the connection is dropped or refused.
+ */
+async function findBlockingPolicy(
+  ctx: CallContext,
+  api: ClusterApi,
+  service: z.infer<typeof serviceSchema>,
+  error: MusterError,
+): Promise<string | undefined> {
+  if (error.code !== 'deadline' && !error.detail?.includes('error trying to reach service')) return undefined;
+  const { namespace } = service.metadata;
+  const has = (labels: Readonly<Record<string, string>>, wanted: Readonly<Record<string, string>>) =>
+    Object.entries(wanted).every(([key, value]) => labels[key] === value);
+  const pods = (await api.pods(ctx, { namespace })).filter(
+    ({ isReady, labels }) => isReady && has(labels, service.spec.selector),
+  );
+  const path = `/apis/networking.k8s.io/v1/namespaces/${namespace}/networkpolicies`;
+  const policy = (await api.list(ctx, path, policySchema))?.find(
+    ({ spec: { policyTypes, podSelector } }) =>
+      policyTypes.includes('Ingress') &&
+      pods.some(
+        ({ labels }) =>
+          has(labels, podSelector.matchLabels) &&
+          podSelector.matchExpressions.every((term) => matchesTerm(term, labels)),
+      ),
+  );
+  return policy && nameOf(policy.metadata);
 }
 
 function parseTargets(body: string): readonly Target[] | null {
