@@ -77,7 +77,7 @@ describe.skipIf(process.getuid?.() !== 0)(
     test('refuses to roll back a node with the last replica, although a missing node has another', async () => {
       await edge.apply(`${replicaOn('agent-1')}\n---${replicaOn('gone')}`);
       expect(await edge.exitsWith(4, 'rollback', 'edge', '--yes', 'edge')).toContain(
-        'Removing agent-1 would lose data: Longhorn volume pvc-db has no healthy replica on a node that stays.',
+        'Removing agent-1 would lose data: Longhorn volume pvc-db has its last healthy replica on agent-1.',
       );
       await edge.expectMembers(grown);
       await longhorn('delete lhr db-gone');
@@ -85,7 +85,9 @@ describe.skipIf(process.getuid?.() !== 0)(
 
     test('leaves no Longhorn node and no replica of the node after a rollback', async () => {
       await edge.apply(replicaOn('server-1'));
-      await edge.rollBack();
+      expect(await edge.exitsWith(0, 'rollback', 'edge', '--yes', 'edge')).toContain(
+        'replica data stays in /var/lib/longhorn/ on agent-1',
+      );
       await edge.expectMembers(installed);
       expect(await longhornObjects()).toBe('server-1 db-server-1');
     });
@@ -95,11 +97,9 @@ describe.skipIf(process.getuid?.() !== 0)(
       await edge.apply(replicaOn('agent-1'));
       await longhorn('delete lhr db-server-1');
       const words = ['remove', 'agent-1', '--yes', 'edge'];
-      expect(await edge.exitsWith(3, ...words)).toContain(
-        'pvc-db has no healthy replica on a node that stays',
-      );
+      expect(await edge.exitsWith(3, ...words)).toContain('pvc-db has its last healthy replica on agent-1');
       await edge.apply(replicaOn('server-1'));
-      await edge.muster(...words);
+      expect(await edge.exitsWith(0, ...words)).toContain('pvc-db drops to 1 replica');
       expect(await longhornObjects()).toBe('server-1 db-server-1');
     });
   },

@@ -1,3 +1,5 @@
+import { count } from './grammar.ts';
+
 /** Text about Longhorn. */
 export const longhornText = {
   phase: {
@@ -6,8 +8,21 @@ export const longhornText = {
     undo: 'Nothing was changed.',
     skipWarning: 'Pods on the new nodes may be unable to use Longhorn volumes.',
   },
-  lastReplica: (volume: string, claim: string | null) =>
-    `Longhorn volume ${volume}${claim === null ? '' : ` (claim ${claim})`} has no healthy replica on a node that stays`,
+  volume: (name: string, claim: string | null) =>
+    `Longhorn volume ${name}${claim === null ? '' : ` (claim ${claim})`}`,
+  lastReplica: (volume: string, node: string) => `${volume} has its last healthy replica on ${node}`,
+  fewerReplicas: (volume: string, left: number) => `${volume} drops to ${count(left, 'replica', 'replicas')}`,
+  unknownReplicas: (node: string, reason: string) =>
+    `the Longhorn replicas are unknown (${reason.replace(/\.$/, '')}), so ${node} may have the last replica of a volume`,
+  notDisabled: (node: string, reason: string) =>
+    `Cannot disable scheduling on ${node} in Longhorn: ${reason}`,
+  notRestored: (node: string, reason: string) =>
+    `Scheduling on ${node} may still be disabled in Longhorn: ${reason} Enable it there.`,
+  notAdded: (node: string) =>
+    `${node} and its replicas stay in Longhorn, because they may be older than this run. If the host will not rejoin, delete them in Longhorn.`,
+  stillListed: 'it is still in Longhorn: delete it there',
+  dataStays: (node: string, paths: readonly string[]) =>
+    `Longhorn's replica data stays in ${paths.join(', ')} on ${node}. Delete it when you no longer need it.`,
   moveReplicas:
     'In Longhorn, disable scheduling on the node and request eviction. Wait until its replicas have moved.',
   deletingReplica: (volume: string, node: string) =>

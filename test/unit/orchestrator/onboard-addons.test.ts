@@ -1,15 +1,11 @@
-import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import type { ReadTools, Step } from '../../../src/main/orchestrator/engine/phase.ts';
 import {
   checkMonitoring,
   learnMonitoring,
 } from '../../../src/main/orchestrator/operations/onboard/monitoring.ts';
 import { checkStorage, learnStorage } from '../../../src/main/orchestrator/operations/onboard/storage.ts';
-import {
-  longhornLosses,
-  removeFromLonghorn,
-  tryRemoveFromLonghorn,
-} from '../../../src/main/orchestrator/phases/longhorn.ts';
+import { previewReplicas, removeFromLonghorn } from '../../../src/main/orchestrator/phases/longhorn.ts';
 import { rootContext } from '../../../src/main/platform/call-context.ts';
 import type { ClusterApi } from '../../../src/main/ports/cluster-api.ts';
 import { MusterError } from '../../../src/shared/model/error.ts';
@@ -32,6 +28,7 @@ interface World {
   /** The output of the host's check. */
   readonly host?: string;
   readonly answer?: string | Error;
+  readonly isPrometheusDown?: boolean;
 }
 
 /** A cluster with the agents a1, which is new, and a2. */
@@ -47,7 +44,11 @@ function harness(world: World) {
   const api = {
     ...fakeLists(world.lists ?? {}),
     nodes: async () => nodes,
-    find: async () => (world.answer === undefined ? null : {}),
+    find: async () =>
+      world.answer === undefined
+        ? null
+        : { metadata: { namespace: 'ns' }, spec: { selector: { app: 'prometheus' } } },
+    pods: async () => [{ isReady: world.isPrometheusDown !== true, labels: { app: 'prometheus' } }],
     send: async (_ctx: unknown, method: string, path: string) => {
       sent.push(`${method} ${path}`);
       if (world.answer instanceof Error) throw world.answer;
@@ -166,6 +167,22 @@ describe('the monitoring check with a fake API', () => {
       JSON.stringify({ data: { activeTargets: [{ scrapeUrl: `http://${address}/metrics`, health }] } }),
     );
   const status = (detail: string) => answering(new MusterError('cluster-api', 'The API failed.', { detail }));
+  const dropped = answering(new MusterError('deadline', 'No answer.'));
+  const refused = status('HTTP 503: error trying to reach service: connection refused');
+  const withPolicy = (
+    world: World,
+    spec: object = { podSelector: { matchLabels: { app: 'prometheus' } } },
+  ) => ({
+    ...world,
+    lists: {
+      ...lists,
+      '/apis/networking.k8s.io/v1/namespaces/ns/networkpolicies': [
+        { metadata: { namespace: 'ns', name: 'np' }, spec },
+      ],
+    },
+  });
+  const notChecked =
+    'met: node-exporter is ready; its Prometheus target was not checked, because NetworkPolicy ns/np';
   const pulling = { containerStatuses: [{ state: { waiting: { reason: 'ImagePullBackOff' } } }] };
   const taints = [{ key: 'gpu', value: '', effect: 'NoSchedule' }];
   const tainted = (spec: object) => ({
@@ -189,6 +206,13 @@ describe('the monitoring check with a fake API', () => {
       [answering('<html>'), 'failed: Service ns/prometheus:9090 does not answer like Prometheus.'],
       [status('HTTP 401'), 'failed: Prometheus (ns/prometheus:9090) requires a login'],
       [status('HTTP 503: no endpoints'), 'pending: Prometheus does not answer: HTTP 503: no endpoints'],
+      [withPolicy(dropped), notChecked],
+      [withPolicy(refused, { podSelector: {} }), notChecked],
+      [dropped, 'pending: Prometheus does not answer'],
+      [withPolicy({ ...dropped, isPrometheusDown: true }), 'pending: Prometheus does not answer'],
+      [withPolicy(dropped, { podSelector: { matchLabels: { app: 'grafana' } } }), 'pending: '],
+      [withPolicy(dropped, { policyTypes: ['Egress'] }), 'pending: '],
+      [withPolicy(status('HTTP 503: starting')), 'pending: '],
     ]),
   )('reports %s', async (expected, world) => {
     expect(await resultOf(checkMonitoring, world)).toContain(expected);
@@ -230,7 +254,10 @@ describe('Longhorn replicas on a node that leaves', () => {
     },
   });
   const both = having(replica('a1'), replica('a2'));
-  const loss = 'Longhorn volume pvc-1 (claim shop/db) has no healthy replica on a node that stays';
+  const lossOn = (node: string) => ({
+    losses: [`Longhorn volume pvc-1 (claim shop/db) has its last healthy replica on ${node}`],
+    degraded: [],
+  });
 
   it.each<[string, World]>([
     ['it is the only one', having(replica('a1'))],
@@ -241,13 +268,13 @@ describe('Longhorn replicas on a node that leaves', () => {
     ['the other node is not Ready', { ...both, nodes: { a2: { conditions: [] } } }],
     ['the other node is being removed', { ...both, draining: 'a2' }],
   ])('names a loss if %s', async (_name, world) => {
-    expect((await longhornLosses(ctx, [a1], harness(world).tools)).get('a1')).toEqual([loss]);
+    expect((await previewReplicas(ctx, [a1], harness(world).tools)).get('a1')).toEqual(lossOn('a1'));
   });
 
   it('names a loss on both nodes if they leave together', async () => {
-    expect([...(await longhornLosses(ctx, [a1, a2], harness(both).tools)).values()]).toEqual([
-      [loss],
-      [loss],
+    expect([...(await previewReplicas(ctx, [a1, a2], harness(both).tools)).values()]).toEqual([
+      lossOn('a1'),
+      lossOn('a2'),
     ]);
   });
 
@@ -255,23 +282,7 @@ describe('Longhorn replicas on a node that leaves', () => {
     ['another node has a healthy replica', both],
     ['the volume was never used', having(replica('a1', { healthyAt: '' }))],
   ])('names no loss if %s', async (_name, world) => {
-    expect((await longhornLosses(ctx, [a1], harness(world).tools)).get('a1')).toEqual([]);
-  });
-
-  it("ends with Longhorn's reason if it refuses, which a removal only logs", async () => {
-    const answer = new MusterError('cluster-api', 'Denied.', { detail: 'HTTP 500: failed calling webhook' });
-    const { tools } = harness({ ...both, answer });
-    vi.useFakeTimers();
-    onTestFinished(() => void vi.useRealTimers());
-    const results = Promise.allSettled([
-      removeFromLonghorn(ctx, a1, tools),
-      tryRemoveFromLonghorn(ctx, a1, tools),
-    ]);
-    await vi.advanceTimersByTimeAsync(60_000);
-    expect(await results).toMatchObject([
-      { reason: { message: expect.stringContaining('failed calling webhook') } },
-      { status: 'fulfilled' },
-    ]);
+    expect((await previewReplicas(ctx, [a1], harness(world).tools)).get('a1')?.losses).toEqual([]);
   });
 
   it('never deletes a last replica or its Longhorn node', async () => {

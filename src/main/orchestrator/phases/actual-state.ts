@@ -33,7 +33,7 @@ import { conditionOf, findNode, isCordonedByMuster, isServer } from '../waits/no
 import { registryPasswords } from './distribution-node.ts';
 import { hasOtherAuthority } from './fetch-kubeconfig.ts';
 import { connectApi } from './leave-cluster.ts';
-import { longhornLosses } from './longhorn.ts';
+import { tryPreviewReplicas } from './longhorn.ts';
 import { resolveApiAddress } from './resolve-api-address.ts';
 import { currentNodes, targetOf } from './steps.ts';
 
@@ -348,15 +348,13 @@ export async function previewDrains(
     const [budgets, volumes, longhorn] = await Promise.all([
       api.budgets(limited),
       api.localVolumes(limited),
-      longhornLosses(limited, nodes, tools),
+      tryPreviewReplicas(limited, nodes, tools),
     ]);
     const previews = await mapLimited(nodes, PARALLEL_HOSTS, async ({ hostname: nodeName }) => {
       const pods = await api.pods(limited, { nodeName });
       const preview = previewDrain(nodeName, { pods, budgets, volumes });
-      return [
-        nodeName,
-        { ...preview, losses: [...preview.losses, ...(longhorn.get(nodeName) ?? [])] },
-      ] as const;
+      const { losses = [], degraded = [] } = longhorn.get(nodeName) ?? {};
+      return [nodeName, { ...preview, losses: [...preview.losses, ...losses], degraded }] as const;
     });
     return new Map(previews);
   });

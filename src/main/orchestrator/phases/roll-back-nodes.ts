@@ -2,6 +2,7 @@ import type { StepId } from '../../../shared/model/ids.ts';
 import type { StepBefore } from '../../../shared/model/run.ts';
 import { dataPathsOf, traitsOf } from '../../../shared/rules/cluster/distributions.ts';
 import type { Member } from '../../../shared/rules/cluster/quorum.ts';
+import { longhornText } from '../../../shared/words/storage.ts';
 import type { CallContext } from '../../platform/call-context.ts';
 import { existsCommand, unitsCommand } from '../../ports/commands.ts';
 import type {
@@ -22,43 +23,47 @@ import { conditionOf, isServer } from '../waits/node-conditions.ts';
 import { playbookFinished } from '../waits/playbook-finished.ts';
 import { runPlaybook } from './distribution-node.ts';
 import { leaveAndStop, removedFromCluster, removeNode, removeUnreachableNode } from './leave-cluster.ts';
-import { removedFromLonghorn, removeFromLonghorn, tryRemoveFromLonghorn } from './longhorn.ts';
+import { disableScheduling, isInLonghorn, removeFromLonghorn, warnStillInLonghorn } from './longhorn.ts';
 import { applyEach, nodeOf, serversOf, targetOf } from './steps.ts';
 
 const PARALLEL_AGENTS = 10;
 
 const nodeStatus = { during: 'draining', after: 'removed' } as const;
 
-const leaveCluster: NonNullable<PhaseRollback['removeFromCluster']> = async (ctx, step, tools) => {
-  await removeUnreachableNode(ctx, nodeOf(step), tools);
-  await leaveLonghorn(ctx, step, tools);
-};
+const leaveCluster: NonNullable<PhaseRollback['removeFromCluster']> = (ctx, step, tools) =>
+  removeObjects(ctx, step, tools, removeUnreachableNode);
 
-/** Without changes, the run created the cluster, and Longhorn ends with it. Force lets a rollback pass a broken Longhorn. */
-async function leaveLonghorn(ctx: CallContext, step: Step, tools: ReadTools): Promise<void> {
-  if (mustLeaveLonghorn(tools)) await removeFromLonghorn(ctx, nodeOf(step), tools);
-  else if (tools.desired.changes !== undefined) await tryRemoveFromLonghorn(ctx, nodeOf(step), tools);
+/** Whether the run added the node to Longhorn. A rebuilt host, or one that changes its role, was there before. */
+export function addedToLonghorn({ before }: UndoStep): boolean {
+  return before.inLonghorn === false;
 }
 
-function mustLeaveLonghorn({ desired }: ReadTools): boolean {
-  return desired.changes !== undefined && desired.drain?.force !== true;
+async function removeObjects(
+  ctx: CallContext,
+  step: UndoStep,
+  tools: WriteTools,
+  remove = removeNode,
+): Promise<void> {
+  const node = nodeOf(step);
+  // A node that was not Ready was not drained.
+  if (addedToLonghorn(step)) await disableScheduling(ctx, node, tools);
+  await remove(ctx, node, tools);
+  if (addedToLonghorn(step)) await removeFromLonghorn(ctx, node, tools);
+  // Without changes, the run created the cluster, and Longhorn ends with it.
+  else if (tools.desired.changes !== undefined) await warnStillInLonghorn(ctx, node, tools);
 }
 
-async function removeObjects(ctx: CallContext, step: Step, tools: WriteTools): Promise<void> {
-  await removeNode(ctx, nodeOf(step), tools);
-  await leaveLonghorn(ctx, step, tools);
-}
-
+/** A Longhorn node that is left after a refusal or an interruption is reported, but does not stop the rollback. */
 async function objectsAreRemoved(
   ctx: CallContext,
-  step: Step,
+  step: UndoStep,
   tools: ReadTools,
   live: LiveCluster,
 ): Promise<CheckResult> {
-  return firstUnmet([
-    () => removedFromCluster(ctx, nodeOf(step), tools, live),
-    ...(mustLeaveLonghorn(tools) ? [() => removedFromLonghorn(ctx, nodeOf(step), tools)] : []),
-  ]);
+  const result = await removedFromCluster(ctx, nodeOf(step), tools, live);
+  if (result.state !== 'met' || !addedToLonghorn(step)) return result;
+  if ((await isInLonghorn(ctx, nodeOf(step), tools)) !== true) return result;
+  return { state: 'met', evidence: `${result.evidence}; ${longhornText.stillListed}` };
 }
 
 /** Uninstalls agents, then removes them from the cluster if it still exists. */
@@ -175,7 +180,7 @@ export async function hostIsClean(ctx: CallContext, step: Step, tools: ReadTools
 }
 
 /** An unreachable cluster counts as having no agents. */
-async function agentIsRemoved(ctx: CallContext, step: Step, tools: ReadTools): Promise<CheckResult> {
+async function agentIsRemoved(ctx: CallContext, step: UndoStep, tools: ReadTools): Promise<CheckResult> {
   const live = await tools.liveCluster(ctx);
   if (live.isReachable) return objectsAreRemoved(ctx, step, tools, live);
   return { state: 'met', evidence: `uninstalled; the cluster is unreachable: ${live.reason}` };
@@ -193,10 +198,10 @@ function tokenIsDeleted(tools: ReadTools): CheckResult {
 
 /** Runs `work` for the steps that have succeeded so far. A failure affects only its own step. */
 async function applyToSucceeded(
-  batch: readonly Step[],
+  batch: readonly UndoStep[],
   results: ReadonlyMap<StepId, ApplyResult>,
   parallel: number,
-  work: (step: Step) => Promise<void>,
+  work: (step: UndoStep) => Promise<void>,
 ): Promise<ReadonlyMap<StepId, ApplyResult>> {
   const succeeded = batch.filter(({ id }) => results.get(id)?.ok === true);
   return new Map([...results, ...(await applyEach(succeeded, parallel, work))]);
@@ -213,7 +218,9 @@ export async function installedBefore(ctx: CallContext, step: Step, tools: ReadT
   const { stdout } = await runner.read(ctx, unitsCommand(units));
   if (/^LoadState=loaded$/m.test(stdout)) return { installed: true };
   const { etcd } = dataPathsOf(cluster.distribution, cluster.dataDir);
-  return { installed: (await runner.read(ctx, existsCommand(etcd))).exitCode === 0 };
+  const installed = (await runner.read(ctx, existsCommand(etcd))).exitCode === 0;
+  if (installed || tools.desired.changes === undefined) return { installed };
+  return { installed, inLonghorn: await isInLonghorn(ctx, nodeOf(step), tools) };
 }
 
 /** Only a node that this run installed is uninstalled. */

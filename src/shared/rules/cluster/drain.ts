@@ -49,6 +49,8 @@ export interface DrainPreview {
   readonly workloads: readonly string[];
   /** Data and pods that would not come back, one line each. They need force. */
   readonly losses: readonly string[];
+  /** Volumes that lose a replica but keep their data, one line each. */
+  readonly degraded?: readonly string[];
   /** `namespace/name` of the budgets that allow no eviction now. */
   readonly blockingBudgets: readonly string[];
 }

@@ -21,14 +21,29 @@ export function lastReplicas(
   replicas: readonly Replica[],
   staying: ReadonlySet<string>,
 ): readonly Replica[] {
-  const safe = new Set(
-    replicas
-      .filter(
-        (replica) => replica.isHealthy && replica.nodeName !== nodeName && staying.has(replica.nodeName),
-      )
-      .map(({ volume }) => volume),
-  );
+  const safe = new Set(healthyElsewhere(nodeName, replicas, staying).map(({ volume }) => volume));
   return replicas.filter(
     (replica) => replica.nodeName === nodeName && replica.hasData && !safe.has(replica.volume),
+  );
+}
+
+/** For each volume that loses a healthy replica with a node and keeps others, how many it keeps. */
+export function remainingReplicas(
+  nodeName: string,
+  replicas: readonly Replica[],
+  staying: ReadonlySet<string>,
+): ReadonlyMap<string, number> {
+  const others = Map.groupBy(healthyElsewhere(nodeName, replicas, staying), ({ volume }) => volume);
+  const own = replicas.filter((replica) => replica.isHealthy && replica.nodeName === nodeName);
+  return new Map(
+    own
+      .map(({ volume }) => [volume, others.get(volume)?.length ?? 0] as const)
+      .filter(([, left]) => left > 0),
+  );
+}
+
+function healthyElsewhere(nodeName: string, replicas: readonly Replica[], staying: ReadonlySet<string>) {
+  return replicas.filter(
+    (replica) => replica.isHealthy && replica.nodeName !== nodeName && staying.has(replica.nodeName),
   );
 }

@@ -2,6 +2,7 @@ import { isRemoval, type NodeChange } from '../../model/change.ts';
 import type { Finding } from '../../model/finding.ts';
 import { commandStep, withCliHint } from '../../model/fix.ts';
 import { desiredRoleOf, type Node } from '../../model/node.ts';
+import { longhornText } from '../../words/storage.ts';
 import { clusterDataOf } from '../cluster/existing-cluster.ts';
 import { isBootstrapped } from '../cluster/lifecycle.ts';
 import {
@@ -208,7 +209,11 @@ function checkRemoval(removal: NodeChange, state: NodeState, input: ChangeCheckI
     const fix = 'Add replicas to its workload, or relax the budget.';
     return about(removal, rules.budget, warn(`PodDisruptionBudget ${name} allows no eviction now`, fix));
   });
-  return [...losses, ...budgets];
+  // A node that only changes its role keeps its replicas.
+  const degraded = (removal.nextRole === undefined ? (drain?.degraded ?? []) : []).map((line) =>
+    about(removal, rules.data, warn(line, longhornText.moveReplicas)),
+  );
+  return [...losses, ...degraded, ...budgets];
 }
 
 function checkDeadRemoval(removal: NodeChange, { api, drain }: NodeState): Finding[] {

@@ -219,6 +219,11 @@ describe('a plan has a warning', () => {
       { nodes: { a1: { ...leaving, drain: { blockingBudgets: ['shop/web'] } } } },
       'F223 warn a1',
     ],
+    [
+      'when a volume loses a replica',
+      { nodes: { a1: { ...leaving, drain: { degraded: ['volume db drops to 1 replica'] } } } },
+      'F222 warn a1',
+    ],
     ['when the last agent leaves', { nodes: { a1: leaving, a2: leaving } }, 'F225 warn a2'],
     [
       'when the last agent becomes a server',

@@ -22,7 +22,7 @@ import type { CheckResult, Desired, Step, WriteTools } from '../../engine/phase.
 import { previewDrains } from '../../phases/actual-state.ts';
 import { tryReading } from '../../phases/cluster-state.ts';
 import { connectApi, readNode } from '../../phases/leave-cluster.ts';
-import { longhornLosses } from '../../phases/longhorn.ts';
+import { disableScheduling, previewReplicas, restoreScheduling } from '../../phases/longhorn.ts';
 import { nodeOf } from '../../phases/steps.ts';
 import { CORDON_ANNOTATION, conditionOf, isCordonedByMuster } from '../../waits/node-conditions.ts';
 
@@ -53,7 +53,7 @@ export async function drain(
   ctx: CallContext,
   step: Step,
   tools: WriteTools,
-  forceFix = forceInRun,
+  { forceFix = forceInRun, leavesLonghorn = false } = {},
 ): Promise<void> {
   const node = nodeOf(step);
   const { timeoutSeconds, force } = tools.desired.drain ?? defaultDrain;
@@ -66,6 +66,7 @@ export async function drain(
       annotations: { [CORDON_ANNOTATION]: tools.runId },
     });
   await requireNoLoss(ctx, node, tools, forceFix);
+  if (leavesLonghorn) await disableScheduling(ctx, node, tools);
   const evicted = podsToEvict(node.hostname, await api.pods(ctx, { nodeName: node.hostname }));
   // Only a running kubelet confirms that a pod has stopped, and it may go silent during the drain.
   const waitsForExit = async (checking: CallContext) => {
@@ -103,7 +104,8 @@ export async function requireNoLoss(
   tools: WriteTools,
   forceFix: ForceFix,
 ): Promise<void> {
-  const losses = (await previewDrains(ctx, [node], tools)).get(node.hostname)?.losses ?? [];
+  const { losses = [], degraded = [] } = (await previewDrains(ctx, [node], tools)).get(node.hostname) ?? {};
+  for (const line of degraded) ctx.log.warn(`Without ${node.hostname}, ${line}.`);
   if (tools.desired.drain?.force === true) {
     for (const loss of losses) ctx.log.warn(`Forced on ${node.hostname}: ${loss}.`);
     return;
@@ -132,11 +134,11 @@ export async function requireNoLastReplica(
     .map(({ nodeId }) => tools.nodeById(nodeId));
   if (leaving.length === 0 || options?.force === true) return;
   const limit = { ms: LONGHORN_MS, what: 'Listing the Longhorn replicas' };
-  const reading = await tryReading(ctx, limit, (limited) => longhornLosses(limited, leaving, tools));
-  const losses = [...(knownValue(reading) ?? [])].filter(([, lines]) => lines.length > 0);
-  if (losses.length === 0) return;
-  const names = losses.map(([name]) => name).join(', ');
-  const volumes = [...new Set(losses.flatMap(([, lines]) => lines))].join('; ');
+  const reading = await tryReading(ctx, limit, (limited) => previewReplicas(limited, leaving, tools));
+  const losing = [...(knownValue(reading) ?? [])].filter(([, { losses }]) => losses.length > 0);
+  if (losing.length === 0) return;
+  const names = losing.map(([name]) => name).join(', ');
+  const volumes = losing.flatMap(([, { losses }]) => losses).join('; ');
   throw new MusterError(
     'node-failed',
     `Removing ${names} would lose data: ${volumes}. Nothing was rolled back.`,
@@ -229,9 +231,10 @@ async function deletePods(ctx: CallContext, api: ClusterApi, state: Drain): Prom
   return { state: 'pending', waitingFor, reason: `pod ${nameOf(first)} is stopping` };
 }
 
-/** Does nothing unless Muster cordoned the node. */
+/** Reverts only what a drain changed: its cordon, and scheduling in Longhorn. */
 export async function uncordon(ctx: CallContext, node: Node, tools: WriteTools): Promise<void> {
   const found = await readNode(ctx, node, tools);
+  if (found?.unschedulable) await restoreScheduling(ctx, node, tools);
   if (found === undefined || !isCordonedByMuster(found)) return;
   const patch = { unschedulable: false, annotations: { [CORDON_ANNOTATION]: null } };
   await (await connectApi(ctx, tools)).patchNode(ctx, node.hostname, patch);
@@ -244,9 +247,9 @@ const UNCORDON_MS = 30_000;
 export async function uncordonAfterFailure(ctx: CallContext, node: Node, tools: WriteTools): Promise<void> {
   const limit = { ms: UNCORDON_MS, what: `Uncordoning ${node.hostname}` };
   const check = async (checking: CallContext): Promise<CheckResult> => {
-    // Another run may be draining the node by now.
-    if ((await readNode(checking, node, tools))?.annotations[CORDON_ANNOTATION] === tools.runId)
-      await uncordon(checking, node, tools);
+    const owner = (await readNode(checking, node, tools))?.annotations[CORDON_ANNOTATION];
+    // Another run may be draining the node by now. A node that the user cordoned has no owner.
+    if (owner === undefined || owner === tools.runId) await uncordon(checking, node, tools);
     return { state: 'met', evidence: 'uncordoned' };
   };
   try {

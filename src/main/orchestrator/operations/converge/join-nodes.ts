@@ -33,6 +33,7 @@ import {
 } from '../../phases/join-cluster.ts';
 import { previewPlaybook, TOKEN_PLACEHOLDER } from '../../phases/preview-playbook.ts';
 import {
+  addedToLonghorn,
   agentsRollback,
   initialServerRollback,
   installedBefore,
@@ -167,7 +168,7 @@ function withDrain(rollback: PhaseRollback): PhaseRollback {
       );
       const vacate = (step: UndoStep) =>
         ready.includes(step)
-          ? drain(ctx, step, tools, forceInRollback)
+          ? drain(ctx, step, tools, { forceFix: forceInRollback, leavesLonghorn: addedToLonghorn(step) })
           : requireNoData(ctx, nodeOf(step), tools, live);
       const results = new Map<StepId, ApplyResult>();
       try {

@@ -28,7 +28,7 @@ import {
   removeNode,
   removeUnreachableNode,
 } from '../../phases/leave-cluster.ts';
-import { tryRemoveFromLonghorn } from '../../phases/longhorn.ts';
+import { disableScheduling, removeFromLonghorn, restoreScheduling } from '../../phases/longhorn.ts';
 import { hostIsClean } from '../../phases/roll-back-nodes.ts';
 import { uploadBundle } from '../../phases/stage-bundle.ts';
 import {
@@ -154,13 +154,14 @@ async function remove(ctx: CallContext, step: Step, tools: WriteTools): Promise<
   const { nodeStatuses, desired } = tools;
   if (isSkipped(desired, node.id)) {
     await requireDown(ctx, node, tools);
+    await disableScheduling(ctx, node, tools);
     await removeUnreachableNode(ctx, node, tools);
-    await tryRemoveFromLonghorn(ctx, node, tools);
+    await removeFromLonghorn(ctx, node, tools);
     return nodeStatuses.abandon(node.id);
   }
   nodeStatuses.start(node.id, 'draining');
   try {
-    await drain(ctx, step, tools);
+    await drain(ctx, step, tools, { leavesLonghorn: nextRole === undefined });
     // A drain can take minutes, and another server may have failed since the gate.
     if (role === 'server')
       await waitFor(ctx, step, tools, (checking) => serverMayLeave(checking, node, tools));
@@ -179,7 +180,7 @@ async function remove(ctx: CallContext, step: Step, tools: WriteTools): Promise<
     tools,
   );
   // A node that only changes its role keeps its disks and replicas.
-  if (nextRole === undefined) await tryRemoveFromLonghorn(ctx, node, tools);
+  if (nextRole === undefined) await removeFromLonghorn(ctx, node, tools);
   if (nextRole === undefined) nodeStatuses.finish(node.id, 'removed');
   else nodeStatuses.place(node.id, { clusterId: desired.cluster.id, role: nextRole, status: 'pending' });
 }
@@ -286,6 +287,7 @@ async function bringBack(ctx: CallContext, step: UndoStep, tools: WriteTools): P
   }
   await reinstall(ctx, { ...step, node: tools.nodeById(node.id) }, tools);
   await applyPatch(ctx, step, labelPatchSchema.parse(step.before.patch), tools);
+  await restoreScheduling(ctx, node, tools);
   nodeStatuses.finish(node.id, 'active');
 }
 

@@ -1,0 +1,181 @@
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import type { z } from 'zod';
+import type { UndoStep, WriteTools } from '../../../src/main/orchestrator/engine/phase.ts';
+import { drain, uncordonAfterFailure } from '../../../src/main/orchestrator/operations/converge/drain.ts';
+import { joinAgents } from '../../../src/main/orchestrator/operations/converge/join-nodes.ts';
+import { installedBefore } from '../../../src/main/orchestrator/phases/roll-back-nodes.ts';
+import { type CallContext, rootContext } from '../../../src/main/platform/call-context.ts';
+import type { NodePatch } from '../../../src/main/ports/cluster-api.ts';
+import { defaultDrain } from '../../../src/shared/model/change.ts';
+import { MusterError } from '../../../src/shared/model/error.ts';
+import { clusterRow, nodeRow } from '../../support/descriptions.ts';
+import { fakeLists } from '../../support/fake-objects.ts';
+
+const LONGHORN = '/apis/longhorn.io/v1beta2';
+const cluster = clusterRow();
+const s1 = nodeRow('s1', 'server');
+const a1 = nodeRow('a1', 'agent');
+const stepOf = (before: object) => ({ id: 'step', nodeId: a1.id, node: a1, before }) as UndoStep;
+const added = stepOf({ installed: false, inLonghorn: false });
+const refusal = new MusterError('cluster-api', 'HTTP 500.', { detail: 'webhook denied', retryable: true });
+
+interface World {
+  readonly force?: boolean;
+  readonly fault?: 'refuses' | 'fails' | 'hangs';
+  /** The user has done this before the run. */
+  readonly isCordoned?: boolean;
+  readonly isDisabled?: boolean;
+  readonly isAbsent?: boolean;
+}
+
+/** s1 and a1 each have a replica of volume db. `done` lists the changes in order. */
+function harness(world: World = {}) {
+  const done: string[] = [];
+  const warnings: string[] = [];
+  const ctx = rootContext({ log: { ...rootContext().log, warn: (line) => void warnings.push(line) } });
+  let nodes = [s1, a1].map(({ hostname: name }) => ({
+    name,
+    labels: {},
+    annotations: {},
+    unschedulable: world.isCordoned === true,
+    conditions: [{ type: 'Ready', status: 'True' }],
+    kubeletVersion: cluster.version,
+  }));
+  const own = {
+    metadata: { namespace: 'ns', name: 'a1', annotations: {} },
+    spec: { allowScheduling: world.isDisabled !== true, disks: { d: { path: '/var/lib/longhorn/' } } },
+  };
+  const replicas = ['s1', 'a1'].map((nodeID) => ({
+    metadata: { namespace: 'ns', name: nodeID },
+    spec: { volumeName: 'db', nodeID, healthyAt: 'then' },
+  }));
+  const longhornNodes = world.isAbsent ? [] : [own];
+  const { list } = fakeLists({ [`${LONGHORN}/nodes`]: longhornNodes, [`${LONGHORN}/replicas`]: replicas });
+  const api = {
+    list: async (listing: CallContext, path: string, item: z.ZodType) => {
+      if (world.fault === 'fails') throw refusal;
+      const { signal } = listing;
+      if (world.fault === 'hangs')
+        await new Promise((_, reject) => signal.addEventListener('abort', () => reject(signal.reason)));
+      return list(listing, path, item);
+    },
+    send: async (_ctx: unknown, method: string, path: string, body: typeof own) => {
+      if (world.fault === 'refuses') throw refusal;
+      if (method === 'DELETE') {
+        done.push(`delete ${path.split('/').slice(-2).join('/')}`);
+        return (path.includes('replicas') ? replicas : longhornNodes).pop();
+      }
+      const entries = Object.entries(body.metadata.annotations);
+      own.metadata.annotations = Object.fromEntries(entries.filter(([, value]) => value !== null));
+      own.spec.allowScheduling = body.spec.allowScheduling;
+      return done.push(body.spec.allowScheduling ? 'enable' : 'disable');
+    },
+    nodes: async () => nodes,
+    pods: async () => [],
+    budgets: async () => [],
+    localVolumes: async () => [],
+    patchNode: async (_ctx: unknown, name: string, patch: NodePatch) => {
+      done.push(patch.unschedulable ? 'cordon' : 'uncordon');
+      Object.assign(nodes.find((node) => node.name === name) ?? {}, patch);
+    },
+    deleteNode: async (_ctx: unknown, name: string) => {
+      done.push('delete Node');
+      nodes = nodes.filter((node) => node.name !== name);
+    },
+    deleteSecret: async () => undefined,
+    hasSecret: async () => false,
+  };
+  const tools = {
+    runId: 'run',
+    desired: {
+      site: { name: 'Mill' },
+      cluster,
+      nodes: [s1, a1],
+      targets: new Map([s1, a1].map(({ id, hostname }) => [id, { name: hostname }])),
+      changes: [],
+      drain: { ...defaultDrain, force: world.force === true },
+    },
+    nodeById: (id: string) => [s1, a1].find((node) => node.id === id),
+    liveCluster: async () => ({ isReachable: true, via: s1, nodes }),
+    clusterAccess: { connect: async () => api },
+    hosts: { reader: async () => ({ read: async () => ({ exitCode: 1, stdout: '' }) }) },
+    bundles: { stagingDirectory: '/staged' },
+    playbooks: {
+      run: async () => {
+        done.push('uninstall');
+        return { hosts: new Map([[a1.id, { ok: true, changed: 1, error: null }]]) };
+      },
+    },
+    reportWait: () => undefined,
+  } as unknown as WriteTools;
+  return { ctx, tools, done, warnings };
+}
+
+async function rollBack(world: World, step = added) {
+  const { ctx, tools, done, warnings } = harness(world);
+  const results = joinAgents.rollback?.undo(ctx, [step], tools);
+  await vi.advanceTimersByTimeAsync(180_000);
+  return { result: (await results)?.get(step.id), done, warnings: warnings.join('\n') };
+}
+
+beforeEach(() => void vi.useFakeTimers());
+afterEach(() => void vi.useRealTimers());
+
+describe('a rollback of a node in Longhorn', () => {
+  it('disables scheduling before the node leaves, and names the lost replica and the data that stays', async () => {
+    const { done, warnings } = await rollBack({});
+    expect(done).toEqual([
+      'cordon',
+      'disable',
+      'uninstall',
+      'delete Node',
+      'delete replicas/a1',
+      'delete nodes/a1',
+    ]);
+    expect(warnings).toContain('Longhorn volume db drops to 1 replica');
+    expect(warnings).toContain('replica data stays in /var/lib/longhorn/ on a1');
+  });
+
+  it('only warns if Longhorn refuses', async () => {
+    const { result, warnings } = await rollBack({ fault: 'refuses' });
+    expect(result).toEqual({ ok: true });
+    expect(warnings).toContain('webhook denied');
+  });
+
+  it.each([true, null])(
+    'changes nothing in Longhorn if inLonghorn was %s before the run',
+    async (inLonghorn) => {
+      const { done, warnings } = await rollBack({}, stepOf({ installed: false, inLonghorn }));
+      expect(done).toEqual(['cordon', 'uninstall', 'delete Node']);
+      expect(warnings).toContain('a1 and its replicas stay in Longhorn');
+    },
+  );
+
+  it.each<[World, boolean | null]>([
+    [{}, true],
+    [{ isAbsent: true }, false],
+    [{ fault: 'fails' }, null],
+  ])('saves whether the Longhorn node existed: %j', async (world, inLonghorn) => {
+    const { ctx, tools } = harness(world);
+    expect(await installedBefore(ctx, added, tools)).toEqual({ installed: false, inLonghorn });
+  });
+
+  it.each(['fails', 'hangs'] as const)('needs force if Longhorn %s', async (fault) => {
+    expect(await rollBack({ fault })).toMatchObject({
+      result: { error: { message: expect.stringContaining('the Longhorn replicas are unknown') } },
+      done: ['cordon', 'uncordon'],
+    });
+    expect((await rollBack({ fault, force: true })).result).toEqual({ ok: true });
+  });
+});
+
+it.each<[string, World, string[]]>([
+  ['restores scheduling in Longhorn', {}, ['cordon', 'disable', 'enable', 'uncordon']],
+  ['restores it on a node that the user cordoned', { isCordoned: true }, ['disable', 'enable']],
+  ['does not enable scheduling that the user disabled', { isDisabled: true }, ['cordon', 'uncordon']],
+])('a removal that fails after the drain %s', async (_name, world, expected) => {
+  const { ctx, tools, done } = harness(world);
+  await drain(ctx, added, tools, { leavesLonghorn: true });
+  await uncordonAfterFailure(ctx, a1, tools);
+  expect(done).toEqual(expected);
+});
