@@ -12,6 +12,7 @@ const name = `test-gitops-${process.pid}`;
 const ctx = rootContext();
 const FILE = 'nodes/kustomization.yaml';
 const ORIGINAL = 'resources:\n  - base.yaml\n  # - agent-1.yaml\n';
+const repository = { host: 'agent-2', path: '/srv/git/fleet.git', branch: 'main' };
 const configMap = (of: string) =>
   `{apiVersion: v1, kind: ConfigMap, metadata: {name: ${of}, namespace: default}}\n`;
 
@@ -57,11 +58,17 @@ describe.skipIf(process.getuid?.() !== 0)(
       });
       await startFlux(ctx, cluster.lab, 'server-1', git);
       await until(() => cluster.kubectl('get configmap base'));
-      site = await siteWith({});
     });
     afterAll(() => RunningCluster.remove(name, cluster));
 
-    test('learns the repository from Flux, and shows the diff in a dry run', async () => {
+    test('only suggests the repository that Flux reads', async () => {
+      expect(await cluster.exitsWith(4, 'onboard', await siteWith({}), '--dry-run')).toContain(
+        'repository: {host: "agent-2", path: "/srv/git/fleet.git", branch: "main"}',
+      );
+    });
+
+    test('shows the diff in a dry run', async () => {
+      site = await siteWith({ repository });
       const output = await cluster.muster('onboard', site, '--dry-run');
       expect(output).toContain('commit to branch main of agent-2:/srv/git/fleet.git');
       expect(output).toMatch(/- {2}# - agent-1\.yaml\n +\+ {2}- agent-1\.yaml/);
@@ -107,7 +114,7 @@ describe.skipIf(process.getuid?.() !== 0)(
 
     test('reports a commit that Flux cannot build, and rolls it back', async () => {
       await git.push({ 'nodes/agent-1.yaml': 'not: a manifest\n' });
-      const output = await cluster.exitsWith(4, 'onboard', await siteWith({}));
+      const output = await cluster.exitsWith(4, 'onboard', await siteWith({ repository }));
       expect(output).toContain('Flux Kustomization flux-system/nodes cannot apply commit');
       await cluster.rollBack();
       expect(await git.git(`show main:${FILE}`)).toBe(ORIGINAL);
@@ -118,7 +125,11 @@ describe.skipIf(process.getuid?.() !== 0)(
       await git.push({ 'nodes/agent-1.yaml': configMap('from-argo') });
       onTestFinished(await startArgoCdStandIn(cluster.lab, 'server-1', { git, path: 'nodes' }));
       const reconciler = { tool: 'argocd', namespace: 'argocd', name: 'nodes' };
-      await cluster.killAt('phase-finished@activate-gitops', 'onboard', await siteWith({ reconciler }));
+      await cluster.killAt(
+        'phase-finished@activate-gitops',
+        'onboard',
+        await siteWith({ repository, reconciler }),
+      );
       expect(await configMaps()).toContain('from-argo');
       await cluster.rollBack();
       expect(await git.git(`show main:${FILE}`)).toBe(ORIGINAL);

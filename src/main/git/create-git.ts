@@ -33,7 +33,7 @@ export interface GitDeps {
 /** Keeps the last state of each branch in memory, and fetches again only if the branch has moved. */
 export function createGit({ hosts, targetOf }: GitDeps): Git {
   const snapshots = new Map<string, Snapshot>();
-  const firstFetches = new Map<string, Promise<Snapshot>>();
+  const inFlight = new Map<string, Promise<unknown>>();
   const keyOf = ({ host, path, branch }: GitRepository) => JSON.stringify([host, path, branch]);
 
   async function use<T>(
@@ -64,12 +64,14 @@ export function createGit({ hosts, targetOf }: GitDeps): Git {
 
   return {
     readBranch: async (ctx, repository) => {
-      // Steps read at the same time. Only the first should download the objects.
+      // Steps read at the same time. Only the first should download the objects. The others still ask for the tip
+      // afterwards, because a fetch that started earlier can lack a commit that they have pushed or seen in the cluster.
       const key = keyOf(repository);
-      const first = firstFetches.get(key);
-      if (first !== undefined) await first.catch(() => undefined);
+      const first = inFlight.get(key);
+      if (first !== undefined) await first;
       const snapshot = fetch(ctx, repository);
-      if (first === undefined) firstFetches.set(key, snapshot);
+      const forget = () => inFlight.delete(key);
+      if (!inFlight.has(key)) inFlight.set(key, snapshot.then(forget, forget));
       return toBranch(await snapshot, repository);
     },
     checkWritable: (ctx, repository) => use(ctx, repository, (transport) => transport.checkWritable(ctx)),

@@ -16,7 +16,7 @@ export const gitProblems = {
   }),
   rejected: (repository: GitRepository, reason: string) => ({
     message: `The Git server rejected the push to ${branchName(repository)}: ${reason}.`,
-    fix: `Allow the login of ${repository.host} to push to this branch, or make the change through a merge request.`,
+    fix: `Allow the login of ${repository.host} to push to this branch, or make the change through a merge request. A rollback will not revert a merge request.`,
   }),
   noBranch: (repository: GitRepository) => ({
     message: `The Git repository ${repositoryName(repository)} has no branch ${repository.branch}.`,
@@ -43,7 +43,7 @@ export const gitProblems = {
     fix: 'Connect the drive, or correct "onboarding.gitops.repository.path" in the site file. `git clone --bare` creates a bare repository.',
   }),
   link: ({ path }: GitRepository, file: string) => ({
-    message: `${file} in the Git repository ${path} is behind a symbolic link, which Muster does not follow.`,
+    message: `${file} in the Git repository ${path} is a symbolic link or is inside a linked directory.`,
     fix: 'Make a plain copy with `git clone --bare --no-local`.',
   }),
   locked: (repository: GitRepository, lock: string) => ({

@@ -18,6 +18,8 @@ export const MAX_BYTES = 512 * 1024 * 1024;
 const ID_BYTES = 20;
 const OFFSET_DELTA = 6;
 const REFERENCE_DELTA = 7;
+/** Git needs few passes, and its chains have at most 50 deltas by default. A hostile pack could need a pass for each object. */
+const MAX_PASSES = 64;
 
 export class TooLargeError extends Error {}
 
@@ -138,7 +140,8 @@ export function readPack(pack: Buffer, spend = createBudget()): Objects {
     return source && { type: source.type, data: applyDelta(source.data, data, spend) };
   };
   // A base that is named by its id can come after its delta.
-  while (pending.length > 0) {
+  for (let pass = 0; pending.length > 0; pass += 1) {
+    if (pass === MAX_PASSES) throw new Error('a pack has too many deltas before their bases');
     const left = pending.filter((entry) => {
       const object = resolve(entry);
       if (object === undefined) return true;

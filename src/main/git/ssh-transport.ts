@@ -15,6 +15,8 @@ import type { Transport } from './transport.ts';
 const DEPTH = 1000;
 const FLUSH = Buffer.from('0000');
 const MAX_REASON_LENGTH = 300;
+/** An empty packet takes memory too. */
+const PACKET_OVERHEAD_BYTES = 1024;
 
 interface Advertisement {
   readonly tip: string | null;
@@ -138,6 +140,7 @@ class Peer {
       const payload = await this.#read(Number.parseInt(header, 16) - 4);
       if (payload[0] === 3) throw new Refusal(payload.toString('utf8', 1));
       if (payload.toString('latin1', 0, 4) === 'ERR ') throw new Refusal(payload.toString('utf8', 4));
+      this.#spend(PACKET_OVERHEAD_BYTES);
       packets.push(payload);
     }
   }

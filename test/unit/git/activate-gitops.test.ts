@@ -21,11 +21,18 @@ function setUp(agents = 1, files: Record<string, string> = { 'nodes/a2.yaml': ''
   const repo = createRepository({ [FILE]: ORIGINAL, 'nodes/a1.yaml': '', ...files });
   const harness = engineHarness({ servers: 1, agents });
   onTestFinished(harness.close);
-  const argo = { isInstalled: true, isAutomated: true, isStuck: false, failed: '', revision: repo.tip() };
+  const argo = {
+    isInstalled: true,
+    isAutomated: true,
+    isStuck: false,
+    failed: '',
+    path: '',
+    revision: repo.tip(),
+  };
   const application = () => ({
     metadata: { namespace: 'argocd', name: 'nodes' },
     spec: {
-      source: { repoURL: 'https://git-1/fleet.git' },
+      source: { repoURL: 'https://git-1/fleet.git', path: argo.path },
       syncPolicy: argo.isAutomated ? { automated: { prune: true } } : {},
     },
     status: {
@@ -149,6 +156,31 @@ describe('GitOps activation', () => {
     expect(repo.subjects()).toEqual([COLLEAGUE]);
   });
 
+  test('pushes nothing to a learned repository, and suggests it for the site file', async () => {
+    const { repo, harness, gitops, run } = setUp();
+    const profile = { gitops: { repository: gitops.repository } };
+    Object.assign(harness.desired, { learnedProfile: { clusterUid: 'a', profile } });
+    delete gitops.repository;
+    expect((await run()).error?.fix?.[0]).toContain(
+      `repository: {host: "git-1", path: "${repo.path}", branch: "main"}`,
+    );
+    expect(repo.subjects()).toEqual([COLLEAGUE]);
+  });
+
+  test('needs a reconciler in the site file if no path contains the file', async () => {
+    const { repo, argo, gitops, run } = setUp();
+    argo.path = 'overlays/edge';
+    expect((await run()).error?.fix?.[0]).toContain('onboarding.gitops.reconciler');
+    expect(repo.subjects()).toEqual([COLLEAGUE]);
+    gitops.reconciler = { tool: 'argocd', namespace: 'argocd', name: 'nodes' };
+    expect((await run()).status).toBe('done');
+  });
+
+  test('does not take a match in another list for the edit', async () => {
+    const { run } = setUp(1, { [FILE]: `monitored:\n  - a1.yaml\n${ORIGINAL}` });
+    expect((await run()).error?.message).toContain('is ambiguous');
+  });
+
   test('fails without GitOps only if the profile requires it', async () => {
     const { argo, gitops, run } = setUp();
     argo.isInstalled = false;
@@ -182,6 +214,34 @@ describe('the rollback of a GitOps activation', () => {
     repo.push({ [FILE]: ORIGINAL });
     expect((await rollback(harness, id, operation)).status).toBe('rolled-back');
     expect(repo.subjects()).toHaveLength(4);
+  });
+
+  test('stops if the line was quoted', async () => {
+    const { repo, harness, operation, content, run } = setUp();
+    const { id } = (await run()).run;
+    repo.push({ [FILE]: content().replace('a1.yaml', '"a1.yaml"') });
+    expect((await rollback(harness, id, operation)).error?.message).toContain('changed how it names a1');
+  });
+
+  test('stops if the file was moved, and continues after the commit that it suggests', async () => {
+    const { repo, harness, operation, run } = setUp();
+    const { id } = (await run()).run;
+    repo.inClone('pull', repo.path, 'main');
+    repo.inClone('mv', FILE, 'moved.yaml');
+    repo.push({});
+    const { error } = await rollback(harness, id, operation);
+    expect(error?.message).toContain('moved or deleted the file');
+    const trailers = [...String(error?.fix).matchAll(/--trailer "(.+?)"/g)].map(([, line]) => line);
+    const commit = repo.git(
+      'commit-tree',
+      '-p',
+      'main',
+      '-m',
+      `Disable\n\n${trailers.join('\n')}`,
+      'main^{tree}',
+    );
+    repo.git('update-ref', 'refs/heads/main', commit.trim());
+    expect((await rollback(harness, id, operation)).status).toBe('rolled-back');
   });
 
   test('does not report success if a rewritten history hides the commit', async () => {

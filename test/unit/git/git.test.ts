@@ -1,10 +1,12 @@
-import { randomBytes } from 'node:crypto';
+import { createHash, randomBytes } from 'node:crypto';
 import { chmodSync, existsSync, mkdirSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { deflateSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
 import { createGit } from '../../../src/main/git/create-git.ts';
 import {
   createBudget,
+  idOf,
   MAX_BYTES,
   readPack,
   TooLargeError,
@@ -107,9 +109,12 @@ describe('a Git server', () => {
       };
       return { ...session, send };
     };
-    const { git, at } = setUp('git-1', undefined, { openGit });
+    const { repo, git, at } = setUp('git-1', undefined, { openGit });
     await Promise.all([1, 2, 3].map(() => git.readBranch(ctx, at)));
     expect(wants).toBe(1);
+    repo.push({ 'README.md': 'Changed\n' });
+    await Promise.all([1, 2, 3].map(() => git.readBranch(ctx, at)));
+    expect(wants).toBe(2);
   });
 
   test('has its reason for a rejection shown, without terminal escapes', async () => {
@@ -139,6 +144,34 @@ describe('a Git server', () => {
     await expect(git.checkWritable(ctx, at)).rejects.toThrow(
       `Cannot push to the Git repository git-1:${at.path}: ${reason}.`,
     );
+  });
+
+  test('cannot fill the memory with empty packets', async () => {
+    const chunks = [Buffer.from('0004'.repeat(600_000))];
+    const session = {
+      read: async () => chunks.shift() ?? null,
+      send: () => undefined,
+      close: () => undefined,
+      stderr: () => '',
+    };
+    const { git, at } = setUp('git-1', undefined, { openGit: async () => session });
+    await expect(git.readBranch(ctx, at)).rejects.toThrow('is too large');
+  });
+
+  test('cannot send a pack that needs a pass for each delta', () => {
+    const blob = (byte: number) => ({ type: 'blob' as const, data: Buffer.from([byte]) });
+    const packOf = (count: number) => {
+      const base = writePack([blob(count)]);
+      base.writeUInt32BE(count + 1, 8);
+      const deltas = Array.from({ length: count }, (_, byte) => [
+        Buffer.from(`74${idOf(blob(byte + 1))}`, 'hex'),
+        deflateSync(Buffer.from([1, 1, 1, byte])),
+      ]);
+      const body = Buffer.concat([base.subarray(0, 12), ...deltas.flat(), base.subarray(12, -20)]);
+      return Buffer.concat([body, createHash('sha1').update(body).digest()]);
+    };
+    expect(readPack(packOf(50)).size).toBe(51);
+    expect(() => readPack(packOf(200))).toThrow('too many deltas');
   });
 
   test('cannot send a damaged pack, or one that fills the memory', () => {

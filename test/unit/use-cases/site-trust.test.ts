@@ -110,6 +110,13 @@ describe('a new site file', () => {
     expect(actions).toContain('accept from site file: host s1: 10.0.0.11:22, server of mill, login field');
   });
 
+  it('asks before Muster pushes to a Git repository', () => {
+    importSite(deps(), fileOf(site), acceptedIn(site));
+    const line = 'onboarding: {gitops: {repository: {host: "gate", path: "fleet.git", branch: "main"}}}';
+    const error = thrownBy(() => importSite(deps(), fileOf(`${site}    ${line}\n`), []));
+    expect(error).toMatchObject({ detail: expect.stringContaining('"host":"gate","path":"fleet.git"') });
+  });
+
   it('asks nothing after its hosts were removed, until one is deleted from the file and put back', () => {
     importSite(deps(), fileOf(site), acceptedIn(site));
     for (const { id } of database.stores.clusters

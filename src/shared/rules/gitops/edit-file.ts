@@ -1,4 +1,5 @@
 import { type Document, isMap, isScalar, isSeq, parseAllDocuments, visit, type YAMLSeq } from 'yaml';
+import { MusterError } from '../../model/error.ts';
 import { type EditRule, gitError, NODE_PLACEHOLDER } from '../../model/gitops.ts';
 import { maskLogLine } from '../text/mask-log.ts';
 import { visible } from '../text/plain-text.ts';
@@ -25,6 +26,10 @@ const editText = {
     message: `${file} has the line "# ${line}" ${count} times, but the edit rule must match once.`,
     fix: CORRECT,
   }),
+  ambiguous: ({ file, line }: UncommentRule) => ({
+    message: `${file} has both "${line}" and "# ${line}", so the edit rule is ambiguous.`,
+    fix: CORRECT,
+  }),
   noSingleList: ({ file, list }: AddRule, count: number) => ({
     message: `${file} has ${count === 0 ? 'no list' : 'more than one list'} "${list}".`,
     fix: CORRECT,
@@ -46,6 +51,11 @@ export function ruleFor(rule: EditRule, node: string): EditRule {
 
 /** @throws MusterError `git` if the file is not valid YAML, or lacks the rule's list. */
 export function isEnabled(text: string, rule: EditRule): boolean {
+  // If a commented line is left, the active one can belong to another list.
+  return hasActiveMatch(text, rule) && (rule.action === 'add' || commentedMatches(text, rule).length === 0);
+}
+
+function hasActiveMatch(text: string, rule: EditRule): boolean {
   if (rule.action === 'add') return indexIn(requireList(text, rule), rule) >= 0;
   return linesOf(text).some((line) => isRuleLine(line, rule));
 }
@@ -70,11 +80,28 @@ export function revert(
   { before, after }: { readonly before: string; readonly after: string },
   rule: EditRule,
 ): string {
-  if (current === after) return before;
-  const { removed, added } = hunkOf(before, after);
+  // After an amend or a squash, `after` has edits by others too.
+  const own = enableIfPossible(before, rule);
+  if (current === after && after === own) return before;
+  const { removed, added } = hunkOf(before, own);
   const reverted = rule.action === 'add' ? removeEntry(current, rule) : comment(current, removed, added);
-  if (reverted !== null && documentsOf(reverted) !== null && !isEnabled(reverted, rule)) return reverted;
+  if (reverted !== null && documentsOf(reverted) !== null && !hasActiveMatch(reverted, rule)) return reverted;
   throw gitError(editText.revertConflict(rule));
+}
+
+function enableIfPossible(text: string, rule: EditRule): string {
+  try {
+    return enable(text, rule);
+  } catch (error) {
+    if (error instanceof MusterError) return text;
+    throw error;
+  }
+}
+
+/** How often a file names a node outside of comments, in any notation. */
+export function countMentions(text: string, node: string): number {
+  const name = new RegExp(`(?<![a-z0-9])${node.replace(/\W/g, '\\$&')}(?![a-z0-9])`, 'g');
+  return text.replace(/(^|\s)#.*/g, '').match(name)?.length ?? 0;
 }
 
 /** A unified diff of one edit, with secrets masked. */
@@ -89,8 +116,19 @@ export function diffOf(file: string, before: string, after: string): string {
     part.map((line) => `${mark}${visible(maskLogLine(line.trimEnd()))}`);
   return [
     ...[`--- a/${file}`, `+++ b/${file}`, `@@ -${range(removed)} +${range(added)} @@`],
-    ...[...marked(' ', above), ...marked('-', removed), ...marked('+', added), ...marked(' ', below)],
+    ...[
+      ...marked(' ', above.map(hideValue)),
+      ...marked('-', removed),
+      ...marked('+', added),
+      ...marked(' ', below.map(hideValue)),
+    ],
   ].join('\n');
+}
+
+/** Any value can be a secret. A line that is no key, list entry or comment continues a value. */
+function hideValue(line: string): string {
+  if (!/^\s*(#|- |---\s*$|\S+:(\s|$)|$)/.test(line)) return line.replace(/\S.*/s, '(hidden)');
+  return line.replace(/([:=] ?)\s*\S.*/s, '$1(hidden)');
 }
 
 /** The paths in the repository that an edit adds to a kustomization. If one is missing, the whole kustomization stops building. */
@@ -114,18 +152,26 @@ export function addedPaths(file: string, before: string, after: string): readonl
     });
 }
 
-function uncomment(text: string, rule: UncommentRule): string {
-  const lines = linesOf(text);
-  const matches = lines.flatMap((line, index) =>
+function commentedMatches(text: string, rule: UncommentRule): readonly number[] {
+  return linesOf(text).flatMap((line, index) =>
     /^\s*#/.test(line) && isRuleLine(line.replace(/^\s*#+/, ''), rule) ? [index] : [],
   );
+}
+
+function isCode(line: string): boolean {
+  return /^\s*[^\s#]/.test(line);
+}
+
+function uncomment(text: string, rule: UncommentRule): string {
+  if (hasActiveMatch(text, rule)) throw gitError(editText.ambiguous(rule));
+  const lines = linesOf(text);
+  const matches = commentedMatches(text, rule);
   const [index] = matches;
   if (index === undefined) throw gitError(editText.noLine(rule));
   if (matches.length > 1) throw gitError(editText.severalLines(rule, matches.length));
   const line = lines[index] ?? '';
   const content = line.replace(/^\s*#+\s*/, '');
   const [above, below] = [lines.slice(0, index), lines.slice(index + 1)];
-  const isCode = (other: string) => /^\s*[^\s#]/.test(other);
   // A "#" may stand before or after the indentation, with or without a space. Only the parser can tell which one was meant.
   const candidates = [
     ...[line.replace(/#+ ?/, ''), line.replace(/#+/, ''), line.replace(/#+/, ' ')],
@@ -158,8 +204,15 @@ function comment(current: string, removed: readonly string[], added: readonly st
   const [commented = '', enabled = ''] = [removed[0], added[0]].map((line) => line?.replace(/\r?\n$/, ''));
   const lines = linesOf(current);
   const index = lines.findIndex((line) => line.replace(/\r?\n$/, '') === enabled);
-  if (index < 0) return null;
+  if (added.length === 0 || index < 0) return null;
+  // Lines that belong to this one would become part of the entry above it.
+  if (depthOf(lines.slice(index + 1).find(isCode) ?? '') > depthOf(enabled)) return null;
   return lines.with(index, `${commented}${lines[index]?.slice(enabled.length)}`).join('');
+}
+
+/** A list can have the same indentation as its key. */
+function depthOf(line: string): number {
+  return line.search(/\S/) + (/^\s*-(\s|$)/.test(line) ? 0.5 : 0);
 }
 
 /** The line may end with a comment of its own. */

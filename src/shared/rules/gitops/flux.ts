@@ -62,8 +62,8 @@ export function fluxState(kustomization: Kustomization, sources: readonly Source
     needs: [...parentOf(metadata), ...spec.dependsOn.map(keyFor)],
     suspension: spec.suspend ? suspended('Kustomization', 'kustomization', metadata) : null,
     obstacle: source?.spec.suspend ? suspended('GitRepository', 'source git', source.metadata) : null,
-    applied: commitIn(status.lastAppliedRevision),
-    // Flux retries other failures, such as a health check, and they can pass later.
+    applied: commitIn(appliedRevision(kustomization)),
+    // Flux retries other failures, and they can pass later.
     failed: ready?.reason === 'BuildFailed' ? commitIn(status.lastAttemptedRevision) : [],
     status: messageOf(kustomization, source),
     prunes: spec.prune,
@@ -78,6 +78,19 @@ type Metadata = z.infer<typeof metadataSchema>;
 
 function readyOf({ status }: Kustomization | Source) {
   return status.conditions.find(({ type }) => type === 'Ready');
+}
+
+/**
+ * Flux sets `lastAppliedRevision` only after the health checks, which a workload on the new node cannot pass before the join.
+ * The Healthy condition can be left from an older revision, but Ready is reset at the start of each attempt.
+ */
+function appliedRevision(kustomization: Kustomization): string {
+  const { conditions, lastAppliedRevision, lastAttemptedRevision: attempted } = kustomization.status;
+  const isChecking = conditions.some(
+    ({ type, status, message }) => type === 'Healthy' && status === 'Unknown' && message.includes(attempted),
+  );
+  const hasFailed = readyOf(kustomization)?.reason === 'HealthCheckFailed';
+  return attempted !== '' && (isChecking || hasFailed) ? attempted : lastAppliedRevision;
 }
 
 /** A source that cannot be fetched is the cause, although the Kustomization is still Ready. */

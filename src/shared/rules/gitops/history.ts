@@ -43,11 +43,16 @@ export function contains(history: History, revision: string, commitId: string): 
   return ancestorsOf(history, revision).some(({ id }) => id === commitId);
 }
 
+/** Whether the branch has commits that were not fetched. */
+export function isShallow(history: History): boolean {
+  return [...history.values()].some(({ parents }) => parents.some((id) => !history.has(id)));
+}
+
 export function shortId(commitId: string): string {
   return commitId.slice(0, 8);
 }
 
-function trailersOf({ runId, node }: CommitOwner, action: 'enable' | 'revert'): string {
+export function trailersOf({ runId, node }: CommitOwner, action: 'enable' | 'revert'): string {
   return `Muster-Run: ${runId}\nMuster-Action: ${action} ${node}\n`;
 }
 

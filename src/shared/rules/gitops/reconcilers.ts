@@ -32,7 +32,7 @@ export function reconcilerName(reconciler: Reconciler): string {
 }
 
 /**
- * The objects that must apply a commit: the one that the profile names, and the one whose path is closest to the edited file.
+ * The objects that must apply a commit: the one that the profile names, and those whose path is closest to the edited file.
  * A root object reports a commit as applied before its children have seen it.
  * @returns none if the named object does not exist.
  */
@@ -42,15 +42,23 @@ export function responsibleFor(
   all: readonly ReconcilerState[],
 ): readonly ReconcilerState[] {
   const first = all.find((each) => keyOf(each) === keyOf(named));
-  if (first === undefined) return [];
+  return first === undefined ? [] : [...new Set([first, ...closestTo(file, first, all)])];
+}
+
+/** Of the objects with the same source as `first`, those with the longest path that contains the file. None for a base of overlays. */
+export function closestTo(
+  file: string,
+  first: ReconcilerState,
+  all: readonly ReconcilerState[],
+): readonly ReconcilerState[] {
   const depthOf = ({ source }: ReconcilerState) => {
     if (source === null || source.url !== first.source?.url || source.branch !== first.source.branch)
       return -1;
     const parts = source.path.split('/').filter((part) => part !== '' && part !== '.');
     return parts.every((part, index) => file.split('/')[index] === part) ? parts.length : -1;
   };
-  const closest = all.reduce((best, each) => (depthOf(each) > depthOf(best) ? each : best), first);
-  return closest === first ? [first] : [first, closest];
+  const deepest = Math.max(0, ...all.map(depthOf));
+  return all.filter((each) => depthOf(each) === deepest);
 }
 
 /** Why a commit on `branch` would never be applied; null if nothing is in the way. */
@@ -74,7 +82,8 @@ export function findObstacle(
 
 /**
  * The GitOps part of a new profile: the root object, and its repository if that is on a host of the site.
- * The edit rule cannot be learned. Null if nothing in the cluster reads from Git.
+ * The repository is only a suggestion for the site file. The edit rule cannot be learned.
+ * Null if nothing in the cluster reads from Git.
  */
 export function learnGitOps(
   all: readonly ReconcilerState[],

@@ -55,6 +55,7 @@ describe('an edit rule', () => {
     [uncomment, 'a:\n  # - n1\nb:\n  # - n1\n', '2 times'],
     [uncomment, 'a: 1\n# - n1\nb: 2\n', 'would make nodes/kustomization.yaml invalid'],
     [uncomment, 'a: [\n# - n1\n', 'is not valid YAML'],
+    [uncomment, 'monitored:\n  - n1\nnodes:\n  # - n1\n', 'is ambiguous'],
     [add, 'resources: text\n', 'has no list "resources"'],
     [add, '', 'has no list "resources"'],
     [add, 'resources: []\n---\nresources: []\n', 'more than one list'],
@@ -81,11 +82,34 @@ describe('an edit rule', () => {
     );
   });
 
+  test.each([
+    ['- name: n1', 'a:\n  - name: n0\n  # - name: n1\n', '\n    # Theirs\n    disk: sdb\n'],
+    ['n1:', 'n0:\n- a\n# n1:\n', '- b\n'],
+  ])('is not reverted if a later line belongs to %j', (line, before, later) => {
+    const rule: EditRule = { action: 'uncomment', file, line };
+    const after = enable(before, rule);
+    expect(() => revert(`${after}${later}`, { before, after }, rule)).toThrow('conflicts');
+  });
+
+  test.each([uncomment, add])('keeps lines that were squashed into its commit: %j', (rule) => {
+    const before = 'resources:\n  - a\n  # - n1\n';
+    const after = `x: 1\n${enable(before, rule)}z: 1\n`;
+    expect(revert(after, { before, after }, rule)).toBe(`x: 1\n${before}z: 1\n`);
+  });
+
+  test.each(['dsn: s3cret', 'l:\n- tls.key=s3cret', 'pem: |\n  s3cret==', '# old: s3cret'])(
+    'hides the value in the context line %j',
+    (context) => {
+      const before = `${context}\nresources:\n  # - n1\n`;
+      expect(diffOf(file, before, enable(before, uncomment))).not.toContain('s3cret');
+    },
+  );
+
   test('is shown as a unified diff without secrets', () => {
     const before = 'a: 1\npassword: hunter22\nresources:\n  # - n1\nz: 1\n';
     expect(diffOf(file, before, enable(before, uncomment)).split('\n')).toEqual([
       ...[`--- a/${file}`, `+++ b/${file}`, '@@ -2,4 +2,4 @@'],
-      ...[' password: (hidden)', ' resources:', '-  # - n1', '+  - n1', ' z: 1'],
+      ...[' password: (hidden)', ' resources:', '-  # - n1', '+  - n1', ' z: (hidden)'],
     ]);
   });
 

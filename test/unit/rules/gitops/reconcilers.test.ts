@@ -92,6 +92,31 @@ test('the object whose path has the edited file must apply the commit too', () =
   const namesFor = (file: string) => responsibleFor(file, root, all).map(({ name }) => name);
   expect(namesFor('infra/storage/kustomization.yaml')).toEqual(['root', 'k1']);
   expect(namesFor('base/kustomization.yaml')).toEqual(['root']);
+  all.push(flux('twin', 'root', { path: './infra/storage' }));
+  expect(namesFor('infra/storage/kustomization.yaml')).toEqual(['root', 'k1', 'twin']);
+});
+
+test('Flux has applied a revision once its health check has started', () => {
+  const old = 'b'.repeat(40);
+  const applied = (type: string, status: string, reason: string, message = '') =>
+    fluxState(
+      kustomizationSchema.parse({
+        metadata: { namespace: 'f', name: 'a' },
+        spec: { sourceRef: { kind: 'GitRepository', name: 'git' } },
+        status: {
+          lastAppliedRevision: `main@sha1:${old}`,
+          lastAttemptedRevision: `main@sha1:${sha}`,
+          conditions: [{ type, status, reason, message }],
+        },
+      }),
+      [],
+    ).applied;
+  const running = (id: string) => `Running health checks for revision main@sha1:${id} with a timeout of 5m0s`;
+  expect(applied('Healthy', 'Unknown', 'Progressing', running(sha))).toEqual([sha]);
+  expect(applied('Ready', 'False', 'HealthCheckFailed')).toEqual([sha]);
+  expect(applied('Healthy', 'Unknown', 'Progressing', running(old))).toEqual([old]);
+  expect(applied('Healthy', 'False', 'HealthCheckFailed')).toEqual([old]);
+  expect(applied('Ready', 'False', 'ReconciliationFailed')).toEqual([old]);
 });
 
 describe('learning from the cluster', () => {

@@ -1,15 +1,16 @@
 import { z } from 'zod';
 import { MusterError } from '../../../../shared/model/error.ts';
-import { gitError } from '../../../../shared/model/gitops.ts';
+import { type GitRepository, gitError } from '../../../../shared/model/gitops.ts';
 import type { StepId } from '../../../../shared/model/ids.ts';
 import { diffOf } from '../../../../shared/rules/gitops/edit-file.ts';
 import { contains, shortId } from '../../../../shared/rules/gitops/history.ts';
 import { learnGitOps } from '../../../../shared/rules/gitops/reconcilers.ts';
-import { gitOpsPhaseText } from '../../../../shared/words/gitops.ts';
+import { branchName, gitOpsPhaseText } from '../../../../shared/words/gitops.ts';
 import type { CallContext } from '../../../platform/call-context.ts';
 import {
   type ChangingPhase,
   type CheckResult,
+  type Desired,
   type Preview,
   type ReadTools,
   type Step,
@@ -74,7 +75,7 @@ async function readActivation(ctx: CallContext, tools: ReadTools): Promise<Activ
   const { desired } = tools;
   const {
     edit,
-    repository,
+    repository: suggested,
     reconciler,
     reconcile = true,
     author = DEFAULT_AUTHOR,
@@ -86,16 +87,38 @@ async function readActivation(ctx: CallContext, tools: ReadTools): Promise<Activ
     const evidence = 'nothing to commit: the site file has no "onboarding.gitops.edit"';
     return (await findRoot()) === null ? absent : { state: 'met', evidence };
   }
-  if (repository === undefined)
-    throw gitError({
-      message: `The Git repository of ${desired.cluster.name} is unknown: the cluster names no branch on a host of the site.`,
-      fix: 'Add the Git server under "hosts" in the site file, and set "onboarding.gitops.repository".',
-    });
+  const { repository } = acceptedSettings(desired);
+  if (repository === undefined) throw noRepository(desired.cluster.name, suggested);
   if (!reconcile) return { edit, repository, reconciler: null, author };
   const found = reconciler ?? (await findRoot());
   return found === null && absent.state === 'failed'
     ? absent
     : { edit, repository, reconciler: found, author };
+}
+
+/** Only what the site file says. Any tenant of the cluster can influence the learned profile. */
+function acceptedSettings({ cluster }: Desired) {
+  return cluster.onboarding?.gitops ?? {};
+}
+
+function noRepository(cluster: string, suggested: GitRepository | undefined): MusterError {
+  if (suggested === undefined)
+    return gitError({
+      message: `The Git repository of ${cluster} is unknown. Flux or Argo CD does not read a named branch over SSH from a host in the site file.`,
+      fix: 'Add the Git server under "hosts" in the site file, and set "onboarding.gitops.repository".',
+    });
+  const fields = Object.entries(suggested).map(([key, value]) => `${key}: ${JSON.stringify(value)}`);
+  return gitError({
+    message: `The site file names no Git repository for ${cluster}. The cluster reads ${branchName(suggested)}.`,
+    fix: `If Muster should push there, add this line under "onboarding.gitops" in the site file: repository: {${fields.join(', ')}}`,
+  });
+}
+
+/** A learned reconciler is only the root, which says nothing about the object that applies the file. */
+async function readForActivation(ctx: CallContext, change: NodeEdit, { desired }: ReadTools) {
+  const state = await change.read(ctx);
+  if (acceptedSettings(desired).reconciler === undefined) state.reconciliation?.requireOwner();
+  return state;
 }
 
 /** Checks everything that can be known before a push. Changes nothing. */
@@ -104,7 +127,7 @@ async function prepare(ctx: CallContext, step: Step, tools: ReadTools) {
   if ('state' in activation)
     throw activation.state === 'failed' ? activation.error : new Error('there is nothing to commit');
   const change = new NodeEdit(activation, step, tools);
-  const { branch, reconciliation } = await change.read(ctx);
+  const { branch, reconciliation } = await readForActivation(ctx, change, tools);
   reconciliation?.requireWorking(branch);
   const edit = change.enabling(branch);
   if (edit !== null) await tools.git.checkWritable(ctx, activation.repository);
@@ -125,11 +148,11 @@ async function isActivated(ctx: CallContext, step: Step, tools: ReadTools): Prom
   const activation = await readActivation(ctx, tools);
   if ('state' in activation) return activation;
   const change = new NodeEdit(activation, step, tools);
-  const { branch, reconciliation } = await change.read(ctx);
+  const { branch, reconciliation } = await readForActivation(ctx, change, tools);
   if (!change.isEnabledAt(branch, branch.tip)) {
     const reason = `${change.rule.file} does not enable ${nodeOf(step).hostname}`;
     if (step.appliedAt === null) return { state: 'pending', waitingFor: 'the commit', reason };
-    const message = `A later commit conflicts with this run: ${reason} any more.`;
+    const message = `A later commit disabled ${nodeOf(step).hostname} in ${change.rule.file}.`;
     throw gitError({ message, fix: `Check the latest commits in ${change.where}.` });
   }
   const own = change.ownCommit(branch);
@@ -144,11 +167,7 @@ async function isActivated(ctx: CallContext, step: Step, tools: ReadTools): Prom
 /** A run can be resumed with an edited profile, so its commit can also be where the profile points now. */
 async function editToRevert(ctx: CallContext, step: UndoStep, tools: ReadTools) {
   const { tip, ...before } = beforeSchema.parse(step.before);
-  const {
-    edit = before.edit,
-    repository = before.repository,
-    reconcile,
-  } = profileOf(tools.desired).gitops ?? {};
+  const { edit = before.edit, repository = before.repository, reconcile } = acceptedSettings(tools.desired);
   const saved = { ...before, reconciler: reconcile === false ? null : before.reconciler };
   const change = new NodeEdit(saved, step, tools);
   const isEdited = JSON.stringify([edit, repository]) !== JSON.stringify([saved.edit, saved.repository]);
@@ -163,7 +182,8 @@ async function isReverted(ctx: CallContext, step: UndoStep, tools: ReadTools): P
   if (change.reverting(branch, tip) !== null)
     return { state: 'pending', waitingFor: 'the revert', reason: `${change.where} still has the edit` };
   const own = change.ownCommit(branch);
-  if (own === null) return { state: 'met', evidence: `${change.where} has no commit of this run` };
+  if (own === null)
+    return { state: 'met', evidence: `Nothing to revert: this run did not commit to ${change.where}` };
   const { commit, action } = own;
   const result = reconciliation?.check(
     branch,

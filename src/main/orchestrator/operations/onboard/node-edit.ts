@@ -7,6 +7,7 @@ import {
 } from '../../../../shared/model/gitops.ts';
 import {
   addedPaths,
+  countMentions,
   diffOf,
   enable,
   isEnabled,
@@ -15,11 +16,13 @@ import {
 } from '../../../../shared/rules/gitops/edit-file.ts';
 import {
   activationMessage,
+  type Commit,
   type CommitOwner,
   contains,
   latestCommitOf,
   revertMessage,
   shortId,
+  trailersOf,
 } from '../../../../shared/rules/gitops/history.ts';
 import { branchName } from '../../../../shared/words/gitops.ts';
 import type { CallContext } from '../../../platform/call-context.ts';
@@ -121,7 +124,11 @@ export class NodeEdit {
   /** Null if this run's edit is not in the branch: it was never pushed, or has been reverted. */
   reverting(branch: Branch, tipBefore: string): Edit | null {
     const own = this.ownCommit(branch);
-    if (own?.action === 'revert' || !this.isEnabledAt(branch, branch.tip)) return null;
+    if (own?.action === 'revert') return null;
+    if (!this.isEnabledAt(branch, branch.tip)) {
+      if (own !== null) this.#requireRemoved(branch, own.commit);
+      return null;
+    }
     if (own === null && branch.history.has(tipBefore)) return null;
     const { file } = this.rule;
     const [current, after, before] = [branch.tip, own?.commit.id, own?.commit.parents[0]].map((id = '') =>
@@ -134,6 +141,21 @@ export class NodeEdit {
       });
     const message = revertMessage(this.#owner, own.commit.id);
     return { before: current, after: revert(current, { before, after }, this.rule), message };
+  }
+
+  /** The rule also stops matching if the file is moved or the line is rewritten, although the node is still enabled. */
+  #requireRemoved(branch: Branch, { parents: [parent = ''] }: Commit): void {
+    const { file } = this.rule;
+    const { node } = this.#owner;
+    const current = branch.readFile(branch.tip, file);
+    const before = branch.history.has(parent) ? branch.readFile(parent, file) : null;
+    if (current !== null && countMentions(current, node) <= countMentions(before ?? '', node)) return;
+    const reason = current === null ? 'moved or deleted the file' : `changed how it names ${node}`;
+    const trailers = trailersOf(this.#owner, 'revert').replace(/(.+)\n/g, ' --trailer "$1"');
+    throw gitError({
+      message: `Cannot revert the edit of ${file}: a later commit ${reason}.`,
+      fix: `Disable ${node} in Git by hand, commit with \`git commit -a --allow-empty${trailers}\`, and push.`,
+    });
   }
 
   /** Commits and pushes until the branch, read back from the repository, needs no edit. Then asks for a reconciliation. */
@@ -153,7 +175,7 @@ export class NodeEdit {
       if (edit === null) break;
       if (attempt === PUSH_ATTEMPTS)
         throw gitError({
-          message: `Cannot push to ${this.where}: another commit came first ${PUSH_ATTEMPTS} times.`,
+          message: `Cannot push to ${this.where}: the branch changed during each of ${PUSH_ATTEMPTS} attempts.`,
           fix: 'Wait until the other pushes have finished.',
         });
       ctx.log.info(`Committing to ${this.where}:\n${diffOf(path, edit.before, edit.after)}`);

@@ -7,8 +7,9 @@ import {
   kustomizationSchema,
   SOURCE_API,
 } from '../../../../shared/rules/gitops/flux.ts';
-import { shortId } from '../../../../shared/rules/gitops/history.ts';
+import { isShallow, shortId } from '../../../../shared/rules/gitops/history.ts';
 import {
+  closestTo,
   findObstacle,
   learnGitOps,
   type ReconcilerState,
@@ -48,6 +49,7 @@ export const learnGitOpsProfile: Learner<'gitops'> = async (ctx, api, { siteHost
 /** The objects that must apply an edit of one file, as they are now. */
 export class Reconciliation {
   readonly #repository: GitRepository;
+  readonly #file: string;
   readonly #all: readonly ReconcilerState[];
   readonly #states: readonly ReconcilerState[];
 
@@ -57,6 +59,7 @@ export class Reconciliation {
     all: readonly ReconcilerState[],
   ) {
     this.#repository = repository;
+    this.#file = file;
     this.#all = all.filter(({ tool }) => tool === named.tool);
     this.#states = responsibleFor(file, named, this.#all);
     if (this.#states.length === 0)
@@ -70,15 +73,25 @@ export class Reconciliation {
     return this.#states.at(-1)?.prunes === true;
   }
 
+  /** @throws MusterError `git` if the paths do not show which object applies the file. */
+  requireOwner(): void {
+    if (this.#states.some((state) => closestTo(this.#file, state, this.#all).length > 0)) return;
+    throw gitError({
+      message: `No Flux Kustomization or Argo CD Application has a path that contains ${this.#file}.`,
+      fix: 'Name the one that applies this file under "onboarding.gitops.reconciler" in the site file.',
+    });
+  }
+
   /** @throws MusterError `git` if a new commit on the branch would not be applied. */
   requireWorking(branch: Branch): void {
+    const older = isShallow(branch.history) ? ', or is older than the fetched history' : '';
     for (const state of this.#states) {
       const obstacle = findObstacle(state, this.#repository.branch, this.#all);
       if (obstacle !== null) throw gitError(obstacle);
       const [applied] = state.applied;
       if (applied !== undefined && !state.applied.some((id) => branch.history.has(id)))
         throw gitError({
-          message: `${reconcilerName(state)} has applied commit ${shortId(applied)}, which is not in ${branchName(this.#repository)}.`,
+          message: `${reconcilerName(state)} has applied commit ${shortId(applied)}, which is not in ${branchName(this.#repository)}${older}.`,
           fix: 'If this repository is a copy, update it. Otherwise correct the repository or the reconciler under "onboarding.gitops" in the site file.',
         });
     }
