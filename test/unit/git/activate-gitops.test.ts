@@ -231,7 +231,9 @@ describe('the rollback of a GitOps activation', () => {
     repo.push({});
     const { error } = await rollback(harness, id, operation);
     expect(error?.message).toContain('moved or deleted the file');
-    const trailers = [...String(error?.fix).matchAll(/--trailer "(.+?)"/g)].map(([, line]) => line);
+    const trailers = [...JSON.stringify(error?.fix).matchAll(/--trailer \\"(.+?)\\"/g)].map(
+      ([, line]) => line,
+    );
     const commit = repo.git(
       'commit-tree',
       '-p',

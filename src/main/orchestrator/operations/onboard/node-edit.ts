@@ -16,7 +16,6 @@ import {
 } from '../../../../shared/rules/gitops/edit-file.ts';
 import {
   activationMessage,
-  type Commit,
   type CommitOwner,
   contains,
   latestCommitOf,
@@ -126,7 +125,7 @@ export class NodeEdit {
     const own = this.ownCommit(branch);
     if (own?.action === 'revert') return null;
     if (!this.isEnabledAt(branch, branch.tip)) {
-      if (own !== null) this.#requireRemoved(branch, own.commit);
+      this.#requireRemoved(branch);
       return null;
     }
     if (own === null && branch.history.has(tipBefore)) return null;
@@ -144,7 +143,10 @@ export class NodeEdit {
   }
 
   /** The rule also stops matching if the file is moved or the line is rewritten, although the node is still enabled. */
-  #requireRemoved(branch: Branch, { parents: [parent = ''] }: Commit): void {
+  #requireRemoved(branch: Branch): void {
+    const own = this.ownCommit(branch);
+    if (own === null) return;
+    const [parent = ''] = own.commit.parents;
     const { file } = this.rule;
     const { node } = this.#owner;
     const current = branch.readFile(branch.tip, file);
