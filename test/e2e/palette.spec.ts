@@ -126,11 +126,11 @@ test.describe('palette commands', () => {
     await expect(removal).toHaveCount(0);
     await act('apply km7');
     await expect(page.locator('.plan > li')).toHaveCount(13);
-    await act('switch plan');
+    await act('switch plan uninstall');
     await expect(page.locator('.first-irreversible')).toBeVisible();
     await act('start button');
     await expect(page.getByRole('textbox')).toBeFocused();
-    await act('switch plan');
+    await act('switch plan apply');
     await expect(page.locator('.first-irreversible')).toHaveCount(0);
     await act('start button');
     await expect(page.getByRole('button', { name: 'Start', exact: true })).toBeFocused();

@@ -53,7 +53,7 @@ export const adoptText = {
   intro:
     'Muster reads the nodes and settings of a running RKE2 or K3s cluster. It stays read-only until you let Muster manage it.',
   introAgain: "The cluster's saved nodes and settings are replaced with its actual ones.",
-  emptyTitle: 'Running cluster',
+  emptyTitle: 'Or adopt a running cluster',
   emptyHint: 'Read a cluster that was installed with other tools.',
   newSite: 'New site, named after the cluster',
   source: 'Read it through',
