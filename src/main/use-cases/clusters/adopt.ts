@@ -9,12 +9,12 @@ import { checkAdoption } from '../../../shared/rules/adopt/check-adoption.ts';
 import {
   discoverCluster,
   discoverRegistries,
-  distributionOfVersion,
   type FoundNode,
   roleOf,
 } from '../../../shared/rules/adopt/discover.ts';
 import type { HostReading } from '../../../shared/rules/adopt/node-settings.ts';
 import { isOccupied } from '../../../shared/rules/cluster/lifecycle.ts';
+import { distributionOf } from '../../../shared/rules/import/settings.ts';
 import { hasReference } from '../../../shared/rules/site/secret-references.ts';
 import { oneLine } from '../../../shared/rules/text/plain-text.ts';
 import { foundNodeOf, readHost, upgradePlans } from '../../orchestrator/operations/manage/inspect.ts';
@@ -55,7 +55,7 @@ export async function adoptCluster(
   const site = { ...saved, credentials };
   const entry = await enterCluster(ctx, deps, { request, site, existing, login });
   const members = await entry.api.nodes(ctx);
-  const distribution = distributionOf(members);
+  const distribution = requireDistribution(members);
   const base =
     existing ?? newCluster({ name, distribution, version: '', bundle: null, credential: null }, site);
   const credentialId = login ?? base.credentialId ?? entry.server?.credentialId ?? null;
@@ -129,9 +129,9 @@ function requireSameCluster({ vault }: AppDeps, { id, name }: Cluster, kubeconfi
   );
 }
 
-function distributionOf(members: readonly ClusterNode[]): Distribution {
+function requireDistribution(members: readonly ClusterNode[]): Distribution {
   const server = members.find((node) => roleOf(node) === 'server');
-  const distribution = distributionOfVersion(server?.kubeletVersion ?? '');
+  const distribution = distributionOf(server?.kubeletVersion ?? '');
   if (distribution !== null) return distribution;
   const found =
     server === undefined

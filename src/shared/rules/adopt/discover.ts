@@ -38,11 +38,6 @@ export type DiscoveredNode = Pick<
   'hostname' | 'internalIp' | 'externalIp' | 'isInitial' | 'labels' | 'taints' | 'variables'
 > & { readonly role: NodeRole };
 
-/** Null for any other Kubernetes. */
-export function distributionOfVersion(version: string): Distribution | null {
-  return (['rke2', 'k3s'] as const).find((each) => traitsOf(each).versionPattern.test(version)) ?? null;
-}
-
 /** Releases before 1.34 also set `master`, and a server without the control plane has only `etcd`. */
 export function roleOf({ labels }: Pick<Labelled, 'labels'>): NodeRole {
   const has = (role: string) => Object.hasOwn(labels, `node-role.kubernetes.io/${role}`);

@@ -141,8 +141,8 @@ export function sourcesOf(
 }
 
 /**
- * The settings that the service starts with. What a drop-in file appends with `key+` stays in that file and is left out, except for TLS
- * names, which identify the cluster's API address.
+ * The settings that the service starts with. Values that a drop-in file appends with `key+` are omitted, because they stay in that
+ * file. TLS names are included, because they identify the cluster's API address.
  */
 export function effectiveSettings(...args: Parameters<typeof sourcesOf>): Variables {
   const effective: Variables = {};

@@ -32,6 +32,12 @@ import { backUpSettings, restartAgents, restartServers } from './restart-nodes.t
 import { saveSnapshot, saveSnapshotBeforeRollback } from './save-snapshot.ts';
 import { verifyCluster } from './verify-cluster.ts';
 
+/** For every operation whose rollback removes nodes. */
+export const beforeRollback: NonNullable<Operation['beforeRollback']> = async (ctx, nodes, tools) => {
+  await requireNoLastReplica(ctx, nodes, tools);
+  await saveSnapshotBeforeRollback(ctx, nodes, tools);
+};
+
 /** Brings a cluster to its desired state. Installing is the case where nothing exists yet. The order is that of `plan-changes.ts`. */
 export const install: Operation = {
   ...declaration,
@@ -44,10 +50,7 @@ export const install: Operation = {
     );
     return compareWithActual(ctx, actual, tools);
   },
-  beforeRollback: async (ctx, nodes, tools) => {
-    await requireNoLastReplica(ctx, nodes, tools);
-    await saveSnapshotBeforeRollback(ctx, nodes, tools);
-  },
+  beforeRollback,
   afterFailure: uncordonInterruptedDrains,
   phases: [
     connect,

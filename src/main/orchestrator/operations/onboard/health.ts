@@ -54,7 +54,7 @@ const condition =
   ({ status }) =>
     worksIf(status.conditions?.some((one) => one.type === type && one.status === 'True') === true);
 
-/** A kind that the cluster does not have is left out. */
+/** Kinds that the cluster does not have are ignored. */
 const kinds: readonly (readonly [kind: string, path: string, counter: Counter])[] = [
   ['Deployment', 'apps/v1/deployments', replicas],
   ['StatefulSet', 'apps/v1/statefulsets', replicas],

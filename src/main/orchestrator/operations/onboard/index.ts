@@ -11,10 +11,10 @@ import { lockCluster } from '../../phases/lock-cluster.ts';
 import { report } from '../../phases/report.ts';
 import { stageBundle } from '../../phases/stage-bundle.ts';
 import { targetOf } from '../../phases/steps.ts';
-import { requireNoLastReplica } from '../converge/drain.ts';
+import { beforeRollback } from '../converge/index.ts';
 import { joinFirstAgent, joinServers } from '../converge/join-nodes.ts';
 import { prepareHosts } from '../converge/prepare-hosts.ts';
-import { saveSnapshot, saveSnapshotBeforeRollback } from '../converge/save-snapshot.ts';
+import { saveSnapshot } from '../converge/save-snapshot.ts';
 import { activateGitOps } from './activate-gitops.ts';
 import { compareHealth, postValidate, saveHealth } from './health.ts';
 import { joinAgentsAfterCanary, nodesReady } from './join.ts';
@@ -38,10 +38,7 @@ const learners: Learners = {
 export const onboard: Operation = {
   ...declaration,
   observe,
-  beforeRollback: async (ctx, nodes, tools) => {
-    await requireNoLastReplica(ctx, nodes, tools);
-    await saveSnapshotBeforeRollback(ctx, nodes, tools);
-  },
+  beforeRollback,
   phases: [
     // 1. Pre-validation
     connect,
