@@ -5,6 +5,7 @@ import { operationInfo } from '../../shared/operations/index.ts';
 import { mayDiffer } from '../../shared/rules/converge/check-changes.ts';
 import { NEW_CLUSTER_RULE } from '../../shared/rules/preflight/membership.ts';
 import { cleanupText } from '../../shared/rules/runs/cleanup.ts';
+import { summarizeGroups } from '../../shared/rules/runs/summarize-groups.ts';
 import { oneLine } from '../../shared/rules/text/plain-text.ts';
 import { changeText } from '../../shared/words/changes.ts';
 import { confirmText, preflightText, runEndText } from '../../shared/words/cli.ts';
@@ -112,6 +113,12 @@ export function printRunEnd(command: CommandContext, run: FollowedRun): ExitCode
   const { runId, plan } = run.started;
   const resumeCommand = `muster resume ${plan.clusterName}`;
   const isComplete = run.status === 'done' || run.status === 'unchanged';
+  const { groups } = operationInfo(plan.operation);
+  if (groups !== undefined)
+    command.json({
+      type: 'summary',
+      phases: summarizeGroups(groups, plan.phases, app.deps.journal.phases(runId)),
+    });
   command.json({
     type: 'end',
     status: run.status,

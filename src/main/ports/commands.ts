@@ -144,6 +144,11 @@ export function networkCommand(
   return markReadOnly({ argv, stdin: input(), onStdout, sudo: true });
 }
 
+/** Prints `status: running`, `done`, `error`, `disabled` or `not started` (cloud-init(1)). Prints nothing without cloud-init. */
+export function cloudInitCommand(): ReadCommand {
+  return markReadOnly({ argv: ['sh', '-c', 'timeout 10 cloud-init status 2>/dev/null; exit 0'], sudo: true });
+}
+
 /** Properties of a unit, as `Name=value` lines (systemctl(1), `show`). */
 export function unitCommand(unit: string): ReadCommand {
   const properties =

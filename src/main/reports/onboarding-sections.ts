@@ -1,13 +1,17 @@
+import { operationInfo } from '../../shared/operations/index.ts';
 import { isHealthy } from '../../shared/rules/onboard/compare-health.ts';
+import { summarizeGroups } from '../../shared/rules/runs/summarize-groups.ts';
 import { describePart, healthRows, onboardReportText as text } from '../../shared/words/onboard.ts';
+import { phaseStatusText } from '../../shared/words/status.ts';
+import { preciseDuration } from '../../shared/words/units.ts';
 import type { RunReportInput } from '../ports/reports.ts';
 import { formatTime } from './format.ts';
 import { type Block, heading } from './page.ts';
 
 const SHOWN_PARTS = 20;
 
-/** The cluster before and after, and recommendations. Empty for a run that saved no health. */
-export function healthSections({ health, run }: RunReportInput): readonly Block[] {
+/** The status of each group of phases, the cluster before and after, and recommendations. Empty for a run that saved no health. */
+export function healthSections({ health, run, phases }: RunReportInput): readonly Block[] {
   if (health === undefined) return [];
   const { before, after } = health;
   const faulty = (after ?? before).parts.filter((part) => !isHealthy(part));
@@ -16,7 +20,18 @@ export function healthSections({ health, run }: RunReportInput): readonly Block[
     ...(faulty.length > SHOWN_PARTS ? [text.moreParts(faulty.length - SHOWN_PARTS)] : []),
     ...run.plan.phases.flatMap(({ title, skip }) => (skip === null ? [] : [text.skipped(title, skip)])),
   ];
+  const { groups = [] } = operationInfo(run.operation);
+  const rows = summarizeGroups(groups, run.plan.phases, phases).map(
+    ({ title, status, durationMs }, index) => [
+      String(index + 1),
+      title,
+      phaseStatusText[status],
+      status === 'done' ? preciseDuration(durationMs) : '',
+    ],
+  );
   return [
+    heading(text.summary),
+    { kind: 'table', columns: text.summaryColumns, rows },
     heading(text.health),
     { kind: 'paragraph', text: text.readAt(formatTime(before.readAt), after && formatTime(after.readAt)) },
     { kind: 'table', columns: text.columns, rows: healthRows(before, after) },

@@ -114,6 +114,8 @@ export const runOptionsInputSchema = z.object({
   /** Restart the nodes although no setting requires it. */
   restart: z.boolean().optional(),
   drain: drainOptionsSchema.optional(),
+  /** Other tooling joins the new nodes. */
+  watchJoin: z.boolean().optional(),
   /** The reason for restarting servers although etcd loses quorum meanwhile. */
   quorumOverride: z.string().trim().min(1).max(500).optional(),
   skip: z

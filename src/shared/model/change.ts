@@ -46,6 +46,8 @@ export const nodeChangeSchema = z.object({
   nextRole: nodeRoleSchema.optional(),
   /** For the changes that bring a removed server back as an agent. They come last. */
   wasServer: z.boolean().optional(),
+  /** For a join that other tooling does: whether the node was already a member when the plan was made. */
+  watch: z.enum(['new', 'member']).optional(),
   /** For `relabel`. */
   patch: labelPatchSchema.optional(),
   /** For a restart that no setting requires: systemd's id of the start that must end. */
@@ -71,7 +73,10 @@ export function removedMembers(changes: readonly NodeChange[] = []): readonly st
 
 /** Whether a plan installs on any host, and so needs the bundle. Without changes there was no cluster, and every node is installed. */
 export function installsNodes(changes: readonly NodeChange[] | undefined): boolean {
-  return changes?.some(({ action }) => action === 'join' || action === 'repair') ?? true;
+  return (
+    changes?.some(({ action, watch }) => (action === 'join' && watch === undefined) || action === 'repair') ??
+    true
+  );
 }
 
 /** The reason for overriding the quorum gate, if any change does. */

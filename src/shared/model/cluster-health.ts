@@ -11,6 +11,9 @@ const partSchema = z.object({
 });
 export type HealthPart = z.infer<typeof partSchema>;
 
+/** The kind of the part that says whether a node has enough memory, disk space and process ids. */
+export const PRESSURE_KIND = 'Pressure';
+
 /** A cluster before or after an onboarding. It is saved with the run. */
 export const clusterHealthSchema = z.object({
   readAt: z.string(),

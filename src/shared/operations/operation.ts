@@ -23,6 +23,8 @@ export interface OperationDeclaration<Id extends string = string> {
   readonly isForAdopted?: true;
   /** Ids of the phases whose evidence the CLI prints at the end, because "done" alone would hide what was not checked. */
   readonly resultPhases?: readonly string[];
+  /** The phases as the user thinks of them, for the summary in the report and in `--json`. */
+  readonly groups?: readonly PhaseGroup[];
   /** Whether the command palette offers it for this cluster. */
   isOffered(cluster: Pick<Cluster, 'installStage' | 'origin' | 'isManaged'>): boolean;
   readonly words: {
@@ -38,10 +40,11 @@ export interface OperationDeclaration<Id extends string = string> {
 
 /**
  * `limit`: change only some hosts. `new-cluster`: create the cluster although a skipped host may already run it. `remove`: the nodes
- * that may be removed. `force` and `drain-timeout`: how they are drained.
+ * that may be removed. `force` and `drain-timeout`: how they are drained. `watch-join`: other tooling joins the new nodes.
  */
 export type OperationOption =
   | 'limit'
+  | 'watch-join'
   | 'new-cluster'
   | 'remove'
   | 'force'
@@ -55,4 +58,11 @@ export interface ConfirmationText {
   heading(cluster: { readonly name: string; readonly distribution: string }, hosts: string): string;
   /** Printed after the list of hosts. */
   details(cluster: { readonly name: string; readonly dataDir: string }): readonly string[];
+}
+
+export interface PhaseGroup {
+  /** Stable, because scripts read it. */
+  readonly id: string;
+  readonly title: string;
+  readonly phaseIds: readonly string[];
 }

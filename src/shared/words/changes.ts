@@ -2,7 +2,10 @@ import type { ChangeAction, NodeChange } from '../model/change.ts';
 import { count } from './grammar.ts';
 
 const actions: Readonly<Record<ChangeAction, (change: NodeChange) => string>> = {
-  join: ({ role }) => `join as ${role}`,
+  join: ({ role, watch }) => {
+    if (watch === undefined) return `join as ${role}`;
+    return watch === 'new' ? `wait until it joins as ${role}, then take it over` : `take over ${role}`;
+  },
   repair: () => 'check the service, and start it if necessary',
   prepare: () => 'prepare host',
   relabel: () => 'update labels and taints',

@@ -44,6 +44,7 @@ For the options of a command, run \`muster COMMAND --help\`.`,
     drainTimeout: 'time limit for draining one node (default: 600)',
     etcdMember: 'remove the named etcd members; they must have no node and must not be in the site file',
     overrideQuorum: 'restart servers even if etcd would lose quorum; your reason is saved in the report',
+    watchJoin: 'wait while cloud-init or other tooling joins the new agents, then take them over',
     savedCluster: 'cluster to use, if there is more than one',
   },
 

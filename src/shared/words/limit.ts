@@ -16,15 +16,22 @@ export const AFTER_LIMIT = 'To include all hosts, run `muster up site.yaml`.';
 
 /** The fix step that starts a new run with the same operation and limit. */
 export function restartStep(
-  plan: Pick<Plan, 'operation' | 'clusterName' | 'limit'>,
+  plan: Pick<Plan, 'operation' | 'clusterName' | 'limit' | 'changes'>,
   purpose = 'To start a new run',
 ) {
   const { command, argument, deletesCluster } = operationInfo(plan.operation);
   const warned = deletesCluster ? `${purpose} (it deletes the cluster and its data)` : purpose;
   const limit = plan.limit === undefined ? [] : ['--limit', plan.limit.join(',')];
-  return commandStep(warned, command, argument === 'site-file' ? 'site.yaml' : plan.clusterName, ...limit);
+  const watch = plan.changes?.some((change) => change.watch !== undefined) ? ['--watch-join'] : [];
+  return commandStep(
+    warned,
+    command,
+    argument === 'site-file' ? 'site.yaml' : plan.clusterName,
+    ...limit,
+    ...watch,
+  );
 }
 
-export function restartCommand(plan: Pick<Plan, 'operation' | 'clusterName' | 'limit'>): string {
+export function restartCommand(plan: Pick<Plan, 'operation' | 'clusterName' | 'limit' | 'changes'>): string {
   return commandLine(restartStep(plan));
 }

@@ -1,4 +1,4 @@
-import type { ClusterHealth, HealthPart } from '../model/cluster-health.ts';
+import { type ClusterHealth, type HealthPart, PRESSURE_KIND } from '../model/cluster-health.ts';
 import { knownValue, type Resources } from '../model/live-state.ts';
 import { gib } from './units.ts';
 
@@ -40,10 +40,40 @@ export const onboardPhaseText = {
     undo: NO_CHANGE,
     skipWarning: 'If you skip this phase, Muster does not wait for the DaemonSets on the new nodes.',
   },
+  onCanary: (title: string) => ({
+    title: `${title} on canary`,
+    purpose: `Run "${title}" on the first agent, before the other nodes join.`,
+  }),
+  watchJoin: {
+    title: 'Watch join',
+    purpose: 'Wait until cloud-init or other tooling has joined the new agents, and they are Ready.',
+    undo: 'Drains the agents that joined, stops their service and removes them from the cluster. Nothing is uninstalled.',
+  },
   nodesReady: {
     title: 'Wait for Ready',
     purpose: 'Wait until every new node is Ready.',
     undo: NO_CHANGE,
+  },
+} as const;
+
+export const watchJoinText = {
+  option: 'Other tooling joins the nodes',
+  optionHint:
+    'Muster waits for cloud-init or a similar tool, then takes over the configuration of the agents.',
+  preview: 'wait until other tooling has joined it',
+  kept: 'It was in the cluster before this run.',
+  removed: 'it is not in the cluster; make sure that the other tooling does not join it again',
+  leftAlone: 'the node with this name is a server or another machine, so it stays in the cluster',
+  fixes: {
+    host: (host: string) =>
+      `Check that ${host} is switched on, has its address, and accepts the login in the site file.`,
+    start: (host: string) => `Start the tooling that joins ${host}, or read its log.`,
+    cloudInit: (host: string) => `Read /var/log/cloud-init-output.log on ${host}.`,
+    register: (host: string, unit: string) =>
+      `Check the join address and the token that ${unit} uses on ${host}. It may have joined another cluster.`,
+    tooling: 'Correct this in the tooling that joins the host, and join it again.',
+    settings:
+      "Give the host the same labels, taints and variables in the site file, or correct the host's configuration.",
   },
 } as const;
 
@@ -82,6 +112,8 @@ export const profileText = {
 } as const;
 
 export const onboardReportText = {
+  summary: 'Summary',
+  summaryColumns: ['#', 'Phase', 'Status', 'Duration'],
   health: 'Cluster before and after',
   columns: ['Measure', 'Before', 'After'],
   readAt: (before: string, after: string | null) =>
@@ -95,6 +127,7 @@ export const onboardReportText = {
 
 /** A clause about a part that is not healthy. */
 export function describePart({ kind, name, ready, desired }: HealthPart): string {
+  if (kind === PRESSURE_KIND) return `Node ${name} reports memory, disk or PID pressure`;
   return `${kind} ${name} ${/^Deployment$|Set$/.test(kind) ? `has ${ready} of ${desired} pods ready` : 'is not healthy'}`;
 }
 
@@ -106,7 +139,7 @@ export function healthRows(
   const row = (name: string, cell: (health: ClusterHealth) => string) =>
     [name, cell(before), after === null ? 'unknown' : cell(after)] as const;
   const healthy = (kind: string) =>
-    row(`Healthy ${kind}s`, ({ parts }) => {
+    row(kind === PRESSURE_KIND ? 'Nodes without pressure' : `Healthy ${kind}s`, ({ parts }) => {
       const all = parts.filter((part) => part.kind === kind);
       return `${all.filter(({ ready, desired }) => ready >= desired).length} of ${all.length}`;
     });

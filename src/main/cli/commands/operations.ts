@@ -44,6 +44,7 @@ export interface Flags extends SiteOptions {
   readonly without: readonly string[];
   readonly dryRun: boolean;
   readonly limit?: readonly string[];
+  readonly watchJoin?: boolean;
   readonly newCluster?: string;
   readonly yes?: string;
   readonly remove?: readonly string[];
@@ -60,6 +61,7 @@ export const skipOption = () =>
 
 export const operationOptions: Readonly<Record<OperationOption, () => Option>> = {
   limit: () => new Option('--limit <hosts>', help.options.limit).argParser(parseNames),
+  'watch-join': () => new Option('--watch-join', help.options.watchJoin),
   'new-cluster': () => new Option('--new-cluster <name>', help.options.newCluster),
   remove: () => new Option('--remove <nodes>', help.options.remove).argParser(parseNames),
   force: () => new Option('--force', help.options.force),
@@ -161,6 +163,7 @@ export function requestFrom(cluster: Cluster, operation: OperationId, flags: Fla
     operation,
     options: { pauseBefore, pauseBetween, skip },
     limit,
+    watchJoin: flags.watchJoin,
     without,
     drain: drainOptionsSchema.parse({ force, timeoutSeconds: drainTimeout }),
     quorumOverride: flags.overrideQuorum,

@@ -5,7 +5,15 @@ import { PLAN_VERSION, type Plan, type PlannedPhase } from '../../../shared/mode
 import { appVersion } from '../../platform/version.ts';
 import { desiredSettings } from './desired-settings.ts';
 import { limitedBatches } from './limit.ts';
-import { type Desired, type Operation, type Phase, repeats, rollbackOf, timeoutMsOf } from './phase.ts';
+import {
+  type Desired,
+  type Operation,
+  type Phase,
+  repeats,
+  rollbackOf,
+  skipReasonOf,
+  timeoutMsOf,
+} from './phase.ts';
 
 /** Options that every operation has. They are saved in the plan. */
 export interface RunOptions {
@@ -50,7 +58,7 @@ export function makePlan(request: PlanRequest): Plan {
         purpose,
         undo,
         reversal: reversalOf(phase),
-        skip: options.skip.get(id) ?? null,
+        skip: skipReasonOf(phase, options.skip),
         pauseBefore: options.pauseBefore.includes(id),
         deadlineMs:
           timeoutMsOf(id, desired) ??

@@ -60,6 +60,8 @@ export interface Desired {
   readonly quorumOverride?: string | undefined;
   /** Names of etcd members without a node that the user wants removed. */
   readonly removeMembers?: readonly string[] | undefined;
+  /** Other tooling joins the new nodes. Only for planning: a run reads it from `changes`. */
+  readonly watchJoin?: boolean | undefined;
   /** Names of the hosts that were removed while they were down, and have not been wiped. */
   readonly unwiped?: readonly string[];
   /** Absent before the cluster's first onboarding. */
@@ -264,6 +266,8 @@ interface PhaseBase {
   readonly installStage?: InstallStage;
   /** Shown to a user who wants to skip the phase. Without it, the phase cannot be skipped. */
   readonly skipWarning?: string;
+  /** The id of a phase with the same purpose. Skipping that one skips this one too. */
+  readonly skippedWith?: string;
 }
 
 export interface ReadOnlyPhase extends PhaseBase {
@@ -313,6 +317,14 @@ export function timeoutMsOf(phaseId: string, { cluster }: Pick<Desired, 'cluster
 export function deadlineMsOf(planned: PlannedPhase, desired: Desired, rollback?: PhaseRollback): number {
   const extraMs = (rollback?.extraMsPerStep?.(desired) ?? 0) * planned.batches.flat().length;
   return (timeoutMsOf(planned.id, desired) ?? planned.deadlineMs) + extraMs;
+}
+
+/** @param skip the user's reasons, by phase id. */
+export function skipReasonOf(
+  { id, skippedWith = id }: Phase,
+  skip: ReadonlyMap<string, string>,
+): string | null {
+  return skip.get(id) ?? skip.get(skippedWith) ?? null;
 }
 
 export function worksWithoutHost(phase: Phase): boolean {

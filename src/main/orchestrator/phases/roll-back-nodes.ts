@@ -38,7 +38,7 @@ export function addedToLonghorn({ before }: UndoStep): boolean {
   return before.inLonghorn === false;
 }
 
-async function removeObjects(
+export async function removeObjects(
   ctx: CallContext,
   step: UndoStep,
   tools: WriteTools,
@@ -54,7 +54,7 @@ async function removeObjects(
 }
 
 /** A Longhorn node that is left after a refusal or an interruption is reported, but does not stop the rollback. */
-async function objectsAreRemoved(
+export async function objectsAreRemoved(
   ctx: CallContext,
   step: UndoStep,
   tools: ReadTools,

@@ -12,7 +12,7 @@ import { restartStep } from '../../../shared/words/limit.ts';
 import { describeRunStatus } from '../../../shared/words/status.ts';
 import { statusBeforeRollback } from '../../orchestrator/engine/execute.ts';
 import { checkOptions, defaultRunOptions } from '../../orchestrator/engine/make-plan.ts';
-import { phaseOf, repeats } from '../../orchestrator/engine/phase.ts';
+import { phaseOf, repeats, skipReasonOf } from '../../orchestrator/engine/phase.ts';
 import {
   checkAccepted,
   type ResumeChange,
@@ -124,7 +124,7 @@ function withSkippedPhases(
     state.phases.get(id)?.status !== 'done' || repeats(phaseOf(operations[operation], id));
   const phases = plan.phases.map((phase) => ({
     ...phase,
-    skip: (isOpen(phase.id) && skip.get(phase.id)) || phase.skip,
+    skip: (isOpen(phase.id) && skipReasonOf(phaseOf(operations[operation], phase.id), skip)) || phase.skip,
   }));
   return { ...plan, phases };
 }

@@ -67,6 +67,8 @@ export interface StartRequest {
   readonly restart?: boolean | undefined;
   /** The user's reason for restarting servers although etcd loses quorum meanwhile. */
   readonly quorumOverride?: string | undefined;
+  /** Other tooling joins the new nodes. */
+  readonly watchJoin?: boolean | undefined;
   /** The plan that the user confirmed. If absent, the current plan is started without a comparison. */
   readonly shown?: PlanOutline;
   /** The cluster's name, typed to confirm the removals or the quorum override in `shown`. */
@@ -83,6 +85,7 @@ export function startRequest({ clusterId, operation, options }: PlanRequest): St
     drain,
     restart,
     quorumOverride,
+    watchJoin: options.watchJoin,
     options: { pauseBefore, pauseBetween, skip: reasons },
   };
 }
@@ -167,6 +170,7 @@ export async function planRun(
     restart,
     quorumOverride,
     removeMembers,
+    watchJoin: request.watchJoin,
     mayCreateCluster: newCluster !== undefined,
   };
   const found = await operation.observe?.(ctx, previewTools(deps, { ...read, desired: requested }).tools);

@@ -89,6 +89,7 @@ const stages = [
   'prepare',
   'join-servers',
   'join-agents',
+  'watch-join',
   'relabel',
   'restart-servers',
   'restart-agents',
@@ -99,7 +100,8 @@ const stages = [
 ] as const;
 export type Stage = (typeof stages)[number];
 
-export function stageOf({ action, role, nextRole, wasServer }: NodeChange): Stage {
+export function stageOf({ action, role, nextRole, wasServer, watch }: NodeChange): Stage {
+  if (watch !== undefined) return 'watch-join';
   switch (action) {
     case 'remove-member':
     case 'remove-dead':

@@ -5,24 +5,36 @@ import { commandStep } from '../../model/fix.ts';
 import type { Node } from '../../model/node.ts';
 import { isOccupied } from '../cluster/lifecycle.ts';
 import { type ConvergeInput, planChanges } from '../converge/plan-changes.ts';
+import { normalizeAddress } from '../hosts/addresses.ts';
 import { findingOf, nodeSubject, warn } from '../preflight/rule.ts';
 
 const otherChangesRule = { number: 'F401', why: 'Onboarding changes only the new nodes.' } as const;
 
 /**
  * The names of the nodes to onboard: the new ones within the limit. If the limit names only members, those are checked again.
+ * @param watchesJoin other tooling joins them, and may have done so already.
  * @throws MusterError `bad-input` if there is none, or joining one would replace a member.
  */
-export function selectNodes({ cluster, nodes, actual, limit }: ConvergeInput): readonly string[] {
+export function selectNodes(
+  { cluster, nodes, actual, limit }: ConvergeInput,
+  watchesJoin = false,
+): readonly string[] {
   const selected = nodes.filter(({ hostname }) => limit?.includes(hostname) ?? true);
   const isRegistered = ({ hostname }: Node) => actual.registered.includes(hostname);
   const added = selected.filter(({ status }) => !isOccupied(status));
+  const server = added.find(({ role }) => role === 'server');
+  if (watchesJoin && server !== undefined)
+    throw new MusterError(
+      'bad-input',
+      `Other tooling cannot join the server ${server.hostname}, because Muster must check the quorum of etcd first.`,
+      { fix: [commandStep('To let Muster join it', 'onboard', 'site.yaml', '--limit', server.hostname)] },
+    );
   const taken = added.find(isRegistered);
-  if (taken !== undefined)
+  if (!watchesJoin && taken !== undefined)
     throw new MusterError('bad-input', `Cluster ${cluster.name} already has a node ${taken.hostname}.`, {
       fix: [
         'If this is another machine, give it another name.',
-        commandStep('If it is the same machine, to compare it with the site file', 'up', 'site.yaml'),
+        commandStep('If other tooling has joined this host', 'onboard', 'site.yaml', '--watch-join'),
       ],
     });
   const initial = nodes.find(({ isInitial, status }) => isInitial && !isOccupied(status));
@@ -44,6 +56,15 @@ export function selectNodes({ cluster, nodes, actual, limit }: ConvergeInput): r
 /** Only a host that was never installed joins. A member with a new disk would lose its Node object. */
 export function isNewJoin({ action, nodeId }: NodeChange, { actual }: ConvergeInput): boolean {
   return action === 'join' && !actual.nodes.has(nodeId);
+}
+
+/** Marks a join as one that other tooling does. */
+export function asWatched(change: NodeChange, { actual }: ConvergeInput): NodeChange {
+  return { ...change, watch: actual.registered.includes(change.hostname) ? 'member' : 'new' };
+}
+
+export function isSameAddress(one: string | null, other: string): boolean {
+  return one !== null && (normalizeAddress(one) ?? one) === (normalizeAddress(other) ?? other);
 }
 
 const leftOut: Readonly<Partial<Record<NodeChange['action'], string>>> = {

@@ -156,7 +156,7 @@ async function startStoppedServers(
 }
 
 /** A node that joined a running cluster may have workloads by now, so its rollback starts with a drain. */
-function withDrain(rollback: PhaseRollback): PhaseRollback {
+export function withDrain(rollback: PhaseRollback): PhaseRollback {
   return {
     ...rollback,
     extraMsPerStep: (desired) => (desired.changes === undefined ? 0 : longestDrainMs(desired)),

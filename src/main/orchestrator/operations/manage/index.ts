@@ -34,7 +34,7 @@ function membersOf({ nodes }: Desired): readonly Node[] {
   return nodes.filter(({ status }) => isOccupied(status));
 }
 
-async function inspect(ctx: CallContext, node: Node, tools: ReadTools): Promise<AdoptedNode> {
+export async function inspect(ctx: CallContext, node: Node, tools: ReadTools): Promise<AdoptedNode> {
   const { distribution } = tools.desired.cluster;
   const target = targetOf(tools.desired, node);
   const host = await readHost(ctx, tools, { target, distribution, role: node.role ?? 'agent' });
@@ -108,7 +108,7 @@ function previewAs(description: string): NonNullable<ChangingPhase['preview']> {
     batch.map(({ nodeId }) => ({ nodeId, would: 'change', text: description, diff: null }));
 }
 
-const takeOverNodes: ChangingPhase = {
+export const takeOverNodes = {
   kind: 'change',
   changes: 'hosts',
   ...text.takeOver,
@@ -131,7 +131,7 @@ const takeOverNodes: ChangingPhase = {
     undo: (ctx, batch, tools) =>
       applyEach(batch, PARALLEL_HOSTS, (step) => release(ctx, nodeOf(step), tools)),
   },
-};
+} satisfies ChangingPhase;
 
 const releaseNodes: ChangingPhase = {
   kind: 'change',

@@ -9,9 +9,9 @@ import { connectApi } from '../../phases/leave-cluster.ts';
 import { changedNodes, inOneBatch, type Named, nodeOf } from '../../phases/steps.ts';
 import { profileOf } from './profile.ts';
 
-/** The nodes that this run joins, in order. Only these may be changed. */
+/** The nodes that join in this run, in order. Only these may be changed. */
 export function joiningNodes(desired: Desired): readonly Named[] {
-  return changedNodes(desired, 'join-servers', 'join-agents');
+  return changedNodes(desired, 'join-servers', 'join-agents', 'watch-join');
 }
 
 /** The nodes that this run checks: those that it joins, or else the members that the user named. */

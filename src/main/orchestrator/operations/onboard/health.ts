@@ -3,6 +3,7 @@ import {
   type ClusterHealth,
   type HealthPart,
   healthNames,
+  PRESSURE_KIND,
   parseHealth,
 } from '../../../../shared/model/cluster-health.ts';
 import { MusterError } from '../../../../shared/model/error.ts';
@@ -24,6 +25,7 @@ import type { CheckResult, ReadOnlyPhase, ReadTools } from '../../engine/phase.t
 import { readClusterState } from '../../phases/cluster-state.ts';
 import { connectApi } from '../../phases/leave-cluster.ts';
 import { clusterStep } from '../../phases/steps.ts';
+import { checkedNodes } from './component-check.ts';
 
 const SHOWN_PARTS = 5;
 
@@ -96,7 +98,12 @@ export async function readHealth(ctx: CallContext, api: Pick<ObjectApi, 'list'>)
   ]);
   if (nodes.status === 'unknown') throw new MusterError('cluster-api', nodes.reason, { retryable: true });
   const ofNodes = nodes.value.map(({ name, isReady }) => ({ kind: NODE_KIND, name, ...worksIf(isReady) }));
-  return { readAt: isoNow(ctx.clock), capacity, parts: [...ofNodes, ...lists.flat()] };
+  const pressures = nodes.value.map(({ name, conditions }) => ({
+    kind: PRESSURE_KIND,
+    name,
+    ...worksIf(!conditions.some(({ type, status }) => type.endsWith('Pressure') && status === 'True')),
+  }));
+  return { readAt: isoNow(ctx.clock), capacity, parts: [...ofNodes, ...pressures, ...lists.flat()] };
 }
 
 /** @throws MusterError `database-corrupt`, because reading it again now would compare the cluster with itself. */
@@ -179,6 +186,12 @@ export const compareHealth: ReadOnlyPhase = {
     if (incomplete.length > 0)
       return waitFor(incomplete, 'the DaemonSets to run on the new nodes', [
         'Read the events of their pods on the new nodes, and check that these nodes can get the images.',
+      ]);
+    const names = checkedNodes(tools.desired).map(({ hostname }) => hostname);
+    const unhealthy = after.parts.filter((part) => names.includes(part.name) && !isHealthy(part));
+    if (unhealthy.length > 0)
+      return waitFor(unhealthy, 'the new nodes to be healthy', [
+        'Check the free memory and disk space on these nodes.',
       ]);
     const changed = healthRows(before, after).filter(([, was, is]) => was !== is);
     const evidence = changed.map(([name, was, is]) => `${name}: ${was} → ${is}`).join('; ');

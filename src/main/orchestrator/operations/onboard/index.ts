@@ -2,7 +2,7 @@ import { MusterError } from '../../../../shared/model/error.ts';
 import { commandStep } from '../../../../shared/model/fix.ts';
 import { onboard as declaration } from '../../../../shared/operations/onboard.ts';
 import { factsScopeOf } from '../../../../shared/rules/cluster/host-needs.ts';
-import { isNewJoin, selectNodes } from '../../../../shared/rules/onboard/plan-onboarding.ts';
+import { asWatched, isNewJoin, selectNodes } from '../../../../shared/rules/onboard/plan-onboarding.ts';
 import type { CallContext } from '../../../platform/call-context.ts';
 import type { Observation, Operation, ReadTools } from '../../engine/phase.ts';
 import { compareWithActual, readActualState } from '../../phases/actual-state.ts';
@@ -17,7 +17,7 @@ import { prepareHosts } from '../converge/prepare-hosts.ts';
 import { saveSnapshot } from '../converge/save-snapshot.ts';
 import { activateGitOps } from './activate-gitops.ts';
 import { compareHealth, postValidate, saveHealth } from './health.ts';
-import { joinAgentsAfterCanary, nodesReady } from './join.ts';
+import { canaryIsReady, joinAgentsAfterCanary, joinsOnce, nodesReady, onCanary } from './join.ts';
 import { checkMonitoring, learnMonitoring } from './monitoring.ts';
 import { checkNetwork, learnNetwork } from './network.ts';
 import { checkRunningCluster, preValidate } from './pre-validate.ts';
@@ -25,6 +25,7 @@ import { type Learners, learnProfile } from './profile.ts';
 import { learnGitOpsProfile } from './reconcile.ts';
 import { checkSecurity, learnSecurity } from './security.ts';
 import { checkStorage, learnStorage } from './storage.ts';
+import { takeOverWatched, watchJoin, withoutWatched } from './watch-join.ts';
 
 const learners: Learners = {
   gitops: learnGitOpsProfile,
@@ -41,8 +42,8 @@ export const onboard: Operation = {
   beforeRollback,
   phases: [
     // 1. Pre-validation
-    connect,
-    gatherFacts,
+    withoutWatched(connect),
+    withoutWatched(gatherFacts),
     preValidate,
     lockCluster,
     saveHealth,
@@ -52,14 +53,19 @@ export const onboard: Operation = {
     // 3. Join
     stageBundle,
     prepareHosts,
-    joinServers,
-    joinFirstAgent,
-    joinAgentsAfterCanary,
+    joinsOnce(joinFirstAgent),
+    onCanary({ ...checkNetwork, gate: canaryIsReady }),
+    onCanary(checkStorage),
+    onCanary(checkMonitoring),
+    joinsOnce(joinServers),
+    joinsOnce(joinAgentsAfterCanary),
+    watchJoin,
+    takeOverWatched,
     nodesReady,
+    // 5. Network comes first: Longhorn needs it, so a network fault would look like a storage fault.
+    checkNetwork,
     // 4. Storage
     checkStorage,
-    // 5. Network
-    checkNetwork,
     // 6. Monitoring
     checkMonitoring,
     // 7. Security
@@ -89,13 +95,15 @@ async function observe(ctx: CallContext, tools: ReadTools): Promise<Observation>
       fix: 'Start a majority of the servers. Nothing was changed.',
     });
   const input = { cluster, nodes: desired.nodes, actual, limit: desired.limit };
-  const limit = selectNodes(input);
+  const limit = selectNodes(input, desired.watchJoin);
   const limited = { ...tools, desired: { ...desired, limit } };
   const { changes, findings } = await compareWithActual(ctx, actual, limited);
   return {
     actual,
     limit,
-    changes: changes.filter((change) => isNewJoin(change, input)),
+    changes: changes
+      .filter((change) => isNewJoin(change, input))
+      .map((change) => (desired.watchJoin === true ? asWatched(change, input) : change)),
     findings: [...findings, ...(await checkRunningCluster(ctx, actual, limited))],
     learnedProfile: await learnProfile(ctx, tools, learners),
   };

@@ -44,7 +44,7 @@ const SHOWN_FAILURES = 5;
 /** A node that was rolled back and joined again has another uid, and is tested again. */
 async function resultName(ctx: CallContext, step: Step, tools: ReadTools): Promise<string> {
   const { nodes } = requireReachable(await tools.liveCluster(ctx));
-  return `network/${findNode(nodes, nodeOf(step))?.uid ?? ''}`;
+  return `${step.id}/${findNode(nodes, nodeOf(step))?.uid ?? ''}`;
 }
 
 async function testPodsAreGone(ctx: CallContext, _step: Step, tools: ReadTools): Promise<CheckResult> {

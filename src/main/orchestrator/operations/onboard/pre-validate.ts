@@ -13,6 +13,7 @@ import { readActualState } from '../../phases/actual-state.ts';
 import { connectApi } from '../../phases/leave-cluster.ts';
 import { preflight, runPreflight } from '../../phases/preflight.ts';
 import { readHealth } from './health.ts';
+import { isWatched } from './watch-join.ts';
 
 /** The findings about the running cluster, for the plan and again for the run. */
 export async function checkRunningCluster(
@@ -31,7 +32,10 @@ export async function checkRunningCluster(
 export const preValidate: ReadOnlyPhase = {
   ...preflight,
   ...onboardPhaseText.preValidate,
-  verify: async (ctx, _step, tools) => {
+  verify: async (ctx, _step, allTools) => {
+    // A watched host may not exist yet, or be half installed.
+    const nodes = allTools.desired.nodes.filter((node) => !isWatched(allTools.desired, node));
+    const tools = { ...allTools, desired: { ...allTools.desired, nodes } };
     const { desired } = tools;
     const factsOf = async ({ id }: Node) => {
       const { facts } = tools.nodeById(id);
