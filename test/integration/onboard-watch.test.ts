@@ -8,7 +8,8 @@ import { RunningCluster } from '../support/running-cluster.ts';
 const name = `test-watch-${process.pid}`;
 const small = { servers: ['server-1'], agents: [] };
 const grown = { ...small, agents: ['agent-1'] };
-const labelled = (file: Document) => file.setIn(['hosts', 'agent-1', 'labels'], { zone: 'a' });
+const withSetting = (file: Document) =>
+  file.setIn(['hosts', 'agent-1', 'variables'], { 'kubelet-arg': 'max-pods=90' });
 
 /** Each test continues where the last one ended. */
 describe.skipIf(process.getuid?.() !== 0)(
@@ -19,7 +20,11 @@ describe.skipIf(process.getuid?.() !== 0)(
 
     const onAgent = (line: string) => cluster.lab.sh('agent-1', line);
     const configure = async (token: string) =>
-      manual.configure('agent-1', { server: manual.joinSettings().server, token, 'node-label': ['zone=a'] });
+      manual.configure('agent-1', {
+        server: manual.joinSettings().server,
+        token,
+        'kubelet-arg': 'max-pods=90',
+      });
     const realToken = async () =>
       (await cluster.lab.sh('server-1', 'cat /var/lib/rancher/k3s/server/agent-token')).trim();
     const isRunning = async () => (await manual.show('agent-1', 'agent')).ActiveState !== 'inactive';
@@ -27,6 +32,7 @@ describe.skipIf(process.getuid?.() !== 0)(
     beforeAll(async () => {
       const hosts = { servers: 1, agents: 1 };
       cluster = await RunningCluster.install({ name, distribution: 'k3s', hosts, anchor: 'server-1' }, small);
+      await cluster.kubectl('-n kube-system rollout status deployment/coredns --timeout 180s');
       manual = new ManualCluster(cluster.lab, 'k3s');
     });
     afterAll(() => RunningCluster.remove(name, cluster));
@@ -44,6 +50,7 @@ describe.skipIf(process.getuid?.() !== 0)(
       await onAgent(
         `printf '#!/bin/sh\\necho "status: running"\\n' >/usr/bin/cloud-init; chmod +x /usr/bin/cloud-init`,
       );
+      await cluster.muster('onboard', await cluster.site(grown), '--watch-join', '--dry-run');
       const command = cluster.cli.start(['--json', 'onboard', await cluster.site(grown), '--watch-join']);
       const reported = (pattern: RegExp) => command.event((event) => pattern.test(JSON.stringify(event)));
       await reported(/a login on agent-1/);
@@ -51,9 +58,8 @@ describe.skipIf(process.getuid?.() !== 0)(
       await reported(/k3s-agent on agent-1.*the status of cloud-init is \\"running/);
       await configure('not-the-token');
       await onAgent('systemctl enable --now --no-block k3s-agent');
-      await reported(/token/i);
-      command.signal('SIGKILL');
-      await command.ended;
+      const { code, stdout, stderr } = await command.ended;
+      expect([code, stdout.slice(-3000) + stderr]).toEqual([4, expect.stringMatching(/agent-1: [^"]*token/)]);
     });
 
     test('is not stopped by a rollback while the cluster does not list it', async () => {
@@ -62,18 +68,21 @@ describe.skipIf(process.getuid?.() !== 0)(
     });
 
     test('is not taken over while the site file lacks one of its settings', async () => {
+      await manual.stop('agent-1', 'agent');
+      await onAgent('sleep 3');
       const command = cluster.cli.start(['--json', 'onboard', await cluster.site(grown), '--watch-join']);
       await command.event((event) => JSON.stringify(event).includes('k3s-agent on agent-1'));
       await configure(await realToken());
       await onAgent('systemctl restart --no-block k3s-agent');
       const { code, stdout } = await command.ended;
-      expect([code, stdout]).toEqual([4, expect.stringContaining('node-label is zone=a on the host')]);
+      expect(code, stdout.slice(-2000)).toBe(4);
+      expect(stdout).toContain('kubelet-arg is max-pods=90 on the host');
     });
 
     test('passes all checks, and needs no change afterwards', async () => {
       const started = await cluster.startOf('agent-1');
-      const site = await cluster.site({ ...grown, edit: labelled });
-      await cluster.muster('plan', site);
+      const site = await cluster.site({ ...grown, edit: withSetting });
+      expect(await cluster.exitsWith(3, 'plan', site)).toContain('an earlier installation exists');
       expect(await cluster.muster('resume', 'edge', '--accept', 'site-file')).toContain(
         'reaches pods on 1 node',
       );
@@ -89,14 +98,14 @@ describe.skipIf(process.getuid?.() !== 0)(
       expect(await isRunning()).toBe(false);
       expect(await cluster.configOf('agent-1')).not.toContain('Muster');
       expect(
-        await onAgent('pgrep containerd; ls -d /var/lib/muster /usr/local/bin/k3s 2>/dev/null; true'),
+        await onAgent('pgrep containerd || :; ls -d /var/lib/muster /usr/local/bin/k3s 2>/dev/null || :'),
       ).toBe('/usr/local/bin/k3s\n');
     });
 
     test('stays in the cluster after a rollback if it had joined before the run', async () => {
       await onAgent('systemctl enable --now k3s-agent');
       await until(() => cluster.kubectl('wait --for condition=Ready --timeout 60s node agent-1'));
-      const site = await cluster.site({ ...grown, edit: labelled });
+      const site = await cluster.site({ ...grown, edit: withSetting });
       expect(await cluster.exitsWith(2, 'onboard', site)).toContain('--watch-join');
       await cluster.muster('onboard', site, '--watch-join', '--skip', 'check-network=tested');
       await cluster.rollBack();
@@ -107,7 +116,7 @@ describe.skipIf(process.getuid?.() !== 0)(
     test('can be removed like any other node', async () => {
       await cluster.muster(
         'onboard',
-        await cluster.site({ ...grown, edit: labelled }),
+        await cluster.site({ ...grown, edit: withSetting }),
         '--watch-join',
         '--skip',
         'check-network=tested',

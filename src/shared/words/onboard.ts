@@ -73,7 +73,7 @@ export const watchJoinText = {
       `Check the join address and the token that ${unit} uses on ${host}. It may have joined another cluster.`,
     tooling: 'Correct this in the tooling that joins the host, and join it again.',
     settings:
-      "Give the host the same labels, taints and variables in the site file, or correct the host's configuration.",
+      'Give the host the same settings in the site file, usually under "variables", or correct the host\'s configuration.',
   },
 } as const;
 

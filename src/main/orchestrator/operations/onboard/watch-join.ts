@@ -232,12 +232,14 @@ async function findMissingSignal(
   return { fix, ...service, reason: `${service.reason}; the status of cloud-init is "${status}"` };
 }
 
-async function takeOver(ctx: CallContext, node: Node, tools: WriteTools): Promise<void> {
+/** @throws MusterError `node-failed` if the site file does not describe the node's settings. */
+async function planTakeover(ctx: CallContext, node: Node, tools: ReadTools) {
   const { cluster } = tools.desired;
   const adopted = await inspect(ctx, node, tools);
   const { host, takeover } = adopted;
-  const live = await readNode(ctx, node, tools);
-  const found = live === undefined ? [] : [foundNodeOf(live, cluster.distribution, host)];
+  const found = requireReachable(await tools.liveCluster(ctx)).nodes.map((each) =>
+    foundNodeOf(each, cluster.distribution, each.name === node.hostname ? host : undefined),
+  );
   const problems = checkAdoption({ cluster, nodes: [adopted], found, upgradePlans: [] }).filter(
     ({ subject }) => subject.kind === 'node',
   );
@@ -251,12 +253,20 @@ async function takeOver(ctx: CallContext, node: Node, tools: WriteTools): Promis
         fix:
           host.status === 'unread'
             ? blockers[0]?.fix
-            : [watchJoinText.fixes.settings, commandStep('To import the site file', 'plan', 'site.yaml')],
+            : [
+                watchJoinText.fixes.settings,
+                commandStep('To continue with an edited site file', 'onboard', 'site.yaml', '--watch-join'),
+              ],
       },
     );
   }
-  for (const { fact } of problems) ctx.log.warn(`${node.hostname}: ${fact}.`);
-  tools.saveFacts(node.id, host.facts);
+  return { takeover, facts: host.facts, warnings: problems };
+}
+
+async function takeOver(ctx: CallContext, node: Node, tools: WriteTools): Promise<void> {
+  const { takeover, facts, warnings } = await planTakeover(ctx, node, tools);
+  for (const { fact } of warnings) ctx.log.warn(`${node.hostname}: ${fact}.`);
+  tools.saveFacts(node.id, facts);
   await writeTakeover(ctx, node, takeover, tools);
 }
 
@@ -266,6 +276,16 @@ export const takeOverWatched: ChangingPhase = {
   nodeStatus: { during: 'installing', after: 'active' },
   plan: (desired) =>
     inOneBatch(takeOverNodes.id, watchedNodes(desired), ({ hostname }) => `Take over ${hostname}`),
+  verify: async (ctx, step, tools) => {
+    const node = nodeOf(step);
+    // In a dry run, the host may not exist yet.
+    if ((await readNode(ctx, node, tools)) === undefined)
+      return { state: 'pending', waitingFor: `${node.hostname} to join`, reason: 'it is not in the cluster' };
+    const result = await takeOverNodes.verify(ctx, step, tools);
+    // A refusal comes before the step starts. A node that counts as failed would be overwritten by the next repair.
+    if (result.state !== 'met' && step.appliedAt === null) await planTakeover(ctx, node, tools);
+    return result;
+  },
   run: (ctx, batch, tools) => applyEach(batch, PARALLEL_HOSTS, (step) => takeOver(ctx, nodeOf(step), tools)),
   rollback: { ...takeOverNodes.rollback, nodeStatus: { during: 'draining', after: 'removed' } },
 };
