@@ -5,6 +5,7 @@ import { exportInventory } from './ansible/inventory.ts';
 import { createPlaybookRunner } from './ansible/playbook-runner.ts';
 import { installedSettings } from './ansible/rewrite-settings.ts';
 import { createHandlers } from './api/handlers.ts';
+import { withoutChanges } from './api/read-only-mode.ts';
 import type { Handlers } from './api/router.ts';
 import { createBundleLibrary } from './bundles/bundle-library.ts';
 import { createGit } from './git/create-git.ts';
@@ -54,6 +55,8 @@ export interface AppOptions {
   readonly readOnly: boolean;
   /** Works on an in-memory copy of the database, so that nothing is saved. For dry runs. */
   readonly copy?: boolean;
+  /** Read-only mode: the app refuses every request that could change something, and works on a copy of the database. */
+  readonly refusesChanges?: boolean;
   /** Null if there is no user to ask. */
   readonly prompt: SecretPrompt | null;
   readonly decider: HostKeyDecider;
@@ -83,7 +86,8 @@ export interface App {
 }
 
 /** @throws MusterError from opening the database. Nothing is left open then. */
-export async function createApp(options: AppOptions): Promise<App> {
+export async function createApp(requested: AppOptions): Promise<App> {
+  const options = requested.refusesChanges === true ? { ...requested, copy: true } : requested;
   const home = options.home ?? defaultDataDirectory(process.env);
   const database = openDatabase({
     directory: home,
@@ -143,9 +147,10 @@ function assemble(options: AppOptions, home: string, database: MusterDatabase): 
   const vaultKey = auditedVaultKey(deps, key);
   const hostVerifier = createHostVerifier(deps);
   const about = { version: appVersion, databasePath: database.path, user: userInfo().username };
+  const handlers = createHandlers({ deps, about, activeRuns, hostVerifier, offered, terminals, vaultKey });
   return {
     deps,
-    handlers: createHandlers({ deps, about, activeRuns, hostVerifier, offered, terminals, vaultKey }),
+    handlers: options.refusesChanges === true ? withoutChanges(handlers) : handlers,
     terminals,
     vaultKey,
     offerSiteFile: offered.offer,

@@ -39,7 +39,7 @@ export type OpenApp = (options: AppOptions) => Promise<App>;
 /** Runs the action of a command. See `CommandRequest` for the kinds of database access; the default is `write`. */
 export type CommandRunner = (
   work: (command: CommandContext) => Promise<ExitCode>,
-  access?: 'write' | 'read-only' | 'copy',
+  access?: 'write' | 'read-only' | 'copy' | 'refuse-changes',
 ) => Promise<void>;
 
 export interface CommandRequest {
@@ -50,6 +50,8 @@ export interface CommandRequest {
   readonly readOnly?: boolean;
   /** Uses an in-memory copy of the database. Nothing is saved. */
   readonly copy?: boolean;
+  /** Starts the app in read-only mode. */
+  readonly refusesChanges?: boolean;
 }
 
 /**
@@ -67,6 +69,7 @@ export async function runCommand(
       home: options.home,
       readOnly: request.readOnly ?? false,
       copy: request.copy ?? false,
+      refusesChanges: request.refusesChanges ?? false,
       prompt: terminal.interactive
         ? (ctx, question) => terminal.askSecret(question, { signal: ctx.signal })
         : null,

@@ -54,7 +54,11 @@ export async function runProgram(argv: readonly string[], deps: ProgramDeps): Pr
       writeErr: (text) => deps.terminal.err(text),
     });
   const run: CommandRunner = async (work, access = 'write') => {
-    const database = { readOnly: access === 'read-only', copy: access === 'copy' };
+    const database = {
+      readOnly: access === 'read-only',
+      copy: access === 'copy',
+      refusesChanges: access === 'refuse-changes',
+    };
     exit = await runCommand({ ...deps, ...database, options: commonOptions(program) }, work);
   };
   const setExitCode = (code: ExitCode) => {

@@ -17,6 +17,8 @@ import { menuTemplate } from './menu.ts';
 import { lockDown, lockSession } from './security.ts';
 import { pageSchemePrivileges } from './window-options.ts';
 
+const READ_ONLY = '--read-only';
+
 let window: MainWindow | null = null;
 let redact = (text: string) => text;
 
@@ -87,7 +89,9 @@ function handleLaunch(args: readonly string[], directory: string): void {
 }
 
 if (app.requestSingleInstanceLock()) {
-  app.on('second-instance', (_event, argv, directory) => handleLaunch(argv.slice(1), directory));
+  app.on('second-instance', (_event, argv, directory) => {
+    if (!argv.includes(READ_ONLY)) handleLaunch(argv.slice(1), directory);
+  });
   app.on('open-url', (event, url) => {
     event.preventDefault();
     handleLaunch([url], process.cwd());
@@ -99,6 +103,10 @@ if (app.requestSingleInstanceLock()) {
   app.on('activate', () => handleLaunch([], process.cwd()));
   handleLaunch(process.argv.slice(1), process.cwd());
   app.whenReady().then(start).catch(fail);
+} else if (process.argv.includes(READ_ONLY)) {
+  // The window of the other process may allow changes, so it must not appear as the answer.
+  dialog.showErrorBox(desktopText.fatalError, desktopText.alreadyOpen);
+  app.exit(1);
 } else {
   app.quit();
 }
@@ -107,6 +115,7 @@ async function start(): Promise<void> {
   const muster = await createApp({
     home: null,
     readOnly: false,
+    refusesChanges: process.argv.includes(READ_ONLY),
     prompt: null,
     keychain: systemKeychain(safeStorage, process.platform),
     // Reject unknown host keys: clicking through a dialog does not verify a key. The error explains how to verify it.

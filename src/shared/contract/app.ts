@@ -7,6 +7,8 @@ export const aboutSchema = z.object({
   databasePath: z.string(),
   /** The user who is logged in on this laptop, for titles and reports. */
   user: z.string(),
+  /** Set in read-only mode, in which the app refuses every change. */
+  refusesChanges: z.literal(true).optional(),
 });
 export type About = z.infer<typeof aboutSchema>;
 

@@ -166,6 +166,7 @@ For the options of a command, run \`muster COMMAND --help\`.`,
   serve: {
     command: 'serve the app to a browser on this laptop',
     port: 'loopback port; 0 picks a free port',
+    readOnly: 'refuse every change to the database and the hosts, and open no terminals',
   },
 } as const;
 

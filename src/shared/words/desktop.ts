@@ -18,6 +18,7 @@ export const desktopText = {
     keepOpen: 'Keep open',
     quit: 'Quit',
   },
+  alreadyOpen: 'Muster is already open. Quit it, then start it in read-only mode.',
   internalError: {
     title: 'Internal error',
     message: 'This is a bug in Muster. Check the status of your runs, and report this error.',

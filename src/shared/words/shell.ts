@@ -111,6 +111,8 @@ export const shellText = {
   },
   statusBar: {
     title: 'Status bar',
+    mode: 'Mode',
+    readOnly: 'read-only',
     checked: 'Hosts checked',
     of: (n: number | string, all: number | string) => `${n} of ${all}`,
     voters: 'etcd',

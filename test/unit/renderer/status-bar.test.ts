@@ -1,7 +1,10 @@
+import { createElement } from 'react';
+import { renderToStaticMarkup } from 'react-dom/server';
 import { describe, expect, it } from 'vitest';
+import { createStore } from 'zustand/vanilla';
 import { fleetSnapshot } from '../../../src/main/api/fleet-snapshot.ts';
-import { statusCells } from '../../../src/renderer/app/shell/status-bar.tsx';
-import type { Transfer } from '../../../src/renderer/features/terminals/transfers.ts';
+import { StatusBar, statusCells } from '../../../src/renderer/app/shell/status-bar.tsx';
+import type { Transfer, Transfers } from '../../../src/renderer/features/terminals/transfers.ts';
 import type { FleetSnapshot } from '../../../src/shared/contract/fleet.ts';
 import { clusterIdSchema, terminalIdSchema } from '../../../src/shared/model/ids.ts';
 import type { NodeStatus } from '../../../src/shared/model/node.ts';
@@ -36,6 +39,16 @@ describe('the status bar', () => {
     expect(Object.keys(cells(empty, { clusterId: null, vault: null }))).toEqual(names);
     expect(Object.keys(cells(fleet))).toEqual(names);
     expect(Object.values(cells(empty, { clusterId: null })).every(([, mark]) => mark === null)).toBe(true);
+  });
+
+  it('shows the mode only in read-only mode, even before the fleet is loaded', () => {
+    const live = { known: null, updatedAtMs: null, connected: true, error: null, clockOffsetMs: 0 };
+    const files = { state: createStore(() => []) } as unknown as Transfers;
+    const props = { vault: null, onVault: () => undefined, live, clusterId: null, files };
+    const render = (refusesChanges: boolean) =>
+      renderToStaticMarkup(createElement(StatusBar, { ...props, refusesChanges }));
+    expect(render(true)).toContain('read-only');
+    expect(render(false)).not.toContain('read-only');
   });
 
   it('shows no marks when all is well', () => {

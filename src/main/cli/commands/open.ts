@@ -29,18 +29,23 @@ export function addOpenCommand(program: Command, run: CommandRunner, deps: OpenD
   program
     .command('open [site.yaml]')
     .description(help.open)
-    .action(async (file: string | undefined) => {
+    .option('--read-only', help.serve.readOnly, false)
+    .action(async (file: string | undefined, { readOnly }: { readOnly: boolean }) => {
       // The app would ignore the file without a message.
       if (file !== undefined && !isSiteFilePath(file)) {
         deps.terminal.err(`${openText.notSiteFile(file, siteFileExtensions)}\n`);
         return deps.setExitCode(exitCodes.badInput);
       }
       // The desktop app opens the database itself, so this process must not.
-      const result = await runDesktopApp(deps.terminal, deps.options().home, file);
+      const args = [...(readOnly ? ['--read-only'] : []), ...(file === undefined ? [] : [resolve(file)])];
+      const result = await runDesktopApp(deps.terminal, deps.options().home, args);
       if ('exitCode' in result) return deps.setExitCode(result.exitCode === 0 ? 0 : 1);
       deps.terminal.err(`${openText.inBrowser(result.reason)}\n`);
       if (file !== undefined) deps.terminal.err(`${openText.dropFile(file)}\n`);
-      await run((command) => serve(command, { port: 0, opensBrowser: hasDisplay() }));
+      await run(
+        (command) => serve(command, { port: 0, opensBrowser: hasDisplay() }),
+        readOnly ? 'refuse-changes' : 'write',
+      );
     });
 }
 
@@ -53,7 +58,7 @@ function hasDisplay(): boolean {
 async function runDesktopApp(
   terminal: Terminal,
   home: string | null,
-  file: string | undefined,
+  args: readonly string[],
 ): Promise<{ readonly exitCode: number } | { readonly reason: string }> {
   if (!hasDisplay()) return { reason: openText.reasons.noDisplay };
   if (process.getuid?.() === 0) return { reason: openText.reasons.root };
@@ -66,7 +71,7 @@ async function runDesktopApp(
   if ('reason' in electron) return electron;
   // Terminals of Electron-based editors set this variable, which would start a plain Node.js.
   const { ELECTRON_RUN_AS_NODE: _, ...env } = process.env;
-  const child = spawn(electron.path, [root, ...(file === undefined ? [] : [resolve(file)])], {
+  const child = spawn(electron.path, [root, ...args], {
     env: { ...env, ...(home !== null && { MUSTER_HOME: resolve(home) }) },
     stdio: 'inherit',
   });

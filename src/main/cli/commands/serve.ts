@@ -13,7 +13,10 @@ export function addServeCommand(program: Command, run: CommandRunner): void {
     .command('serve')
     .description(help.serve.command)
     .option('--port <number>', help.serve.port, portNumber, 0)
-    .action(({ port }: { port: number }) => run((command) => serve(command, { port })));
+    .option('--read-only', help.serve.readOnly, false)
+    .action(({ port, readOnly }: { port: number; readOnly: boolean }) =>
+      run((command) => serve(command, { port }), readOnly ? 'refuse-changes' : 'write'),
+    );
 }
 
 function portNumber(text: string): number {

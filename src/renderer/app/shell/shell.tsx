@@ -15,6 +15,7 @@ import { navigate, type Route } from '../route.ts';
 import { showHost } from '../show-host.ts';
 import { type SiteDialog, SiteDialogs } from '../site/site-dialogs.tsx';
 import { useVaultStatus } from '../site/vault-flow.tsx';
+import { useAbout } from '../use-connection.ts';
 import { LegendDialog } from './legend-dialog.tsx';
 import { requireLongPress } from './long-press.ts';
 import { Palette } from './palette.tsx';
@@ -48,6 +49,7 @@ export function Shell(props: ShellProps) {
   const screens = screensOf({ route, fleet, selectedClusterId, shownRun });
   const close = () => setOpen(null);
   const vault = useVaultStatus(props.connection, props.dialog);
+  const about = useAbout(props.connection);
   useVaultPrompt(vault, props.onOpenDialog);
   useKeys({ view, screens, onOpen: setOpen });
   return (
@@ -68,6 +70,7 @@ export function Shell(props: ShellProps) {
         live={live}
         clusterId={clusterOf({ route, fleet, shownRun }) ?? null}
         files={props.files}
+        refusesChanges={about?.refusesChanges === true}
       />
       <SiteDialogs
         connection={props.connection}

@@ -24,10 +24,11 @@ export interface StatusBarProps {
   readonly live: Live<FleetSnapshot>;
   readonly clusterId: ClusterId | null;
   readonly files: Transfers;
+  readonly refusesChanges: boolean;
 }
 
 /** The bar at the bottom of every screen. */
-export function StatusBar({ vault, onVault, live, clusterId, files }: StatusBarProps) {
+export function StatusBar({ vault, onVault, live, clusterId, files, refusesChanges }: StatusBarProps) {
   const transfers = useStore(files.state);
   const cells =
     live.known === null
@@ -42,21 +43,23 @@ export function StatusBar({ vault, onVault, live, clusterId, files }: StatusBarP
   return (
     <aside className="status-bar" aria-label={text.statusBar.title}>
       <dl>
-        {cells.map(({ name, value, mark, isLong = false, opensVault = false }) => (
-          <div key={name} className={`${mark === null ? 'ok' : ''} ${isLong ? 'long' : ''}`.trim()}>
-            <dt>{name}</dt>
-            <dd title={isLong ? value : undefined}>
-              {mark === null ? null : <Mark name={mark} size={16} label="" />}{' '}
-              {opensVault ? (
-                <button type="button" onClick={onVault}>
-                  {value}
-                </button>
-              ) : (
-                <span>{value}</span>
-              )}
-            </dd>
-          </div>
-        ))}
+        {[...(refusesChanges ? [readOnlyCell] : []), ...cells].map(
+          ({ name, value, mark, isLong = false, opensVault = false }) => (
+            <div key={name} className={`${mark === null ? 'ok' : ''} ${isLong ? 'long' : ''}`.trim()}>
+              <dt>{name}</dt>
+              <dd title={isLong ? value : undefined}>
+                {mark === null ? null : <Mark name={mark} size={16} label="" />}{' '}
+                {opensVault ? (
+                  <button type="button" onClick={onVault}>
+                    {value}
+                  </button>
+                ) : (
+                  <span>{value}</span>
+                )}
+              </dd>
+            </div>
+          ),
+        )}
       </dl>
     </aside>
   );
@@ -102,6 +105,8 @@ export function statusCells(request: StatusBarInput): readonly StatusCell[] {
 }
 
 const labels = text.statusBar;
+
+const readOnlyCell: StatusCell = { name: labels.mode, value: labels.readOnly, mark: 'warns' };
 
 function seenCell(nodes: readonly FleetNode[]): StatusCell {
   const checked = nodes.filter(({ facts }) => facts !== null).length;
