@@ -67,3 +67,12 @@ export const auditText = {
     cancelled: 'cancelled',
   },
 } as const;
+
+export const statisticsText = {
+  help: 'show success rates, and the failures and durations of each phase',
+  none: 'No run has finished or failed yet.',
+  headers: ['PHASE', 'FAILURES', 'MEDIAN', 'LONGEST', 'TIMEOUT', 'LAST ERROR'],
+  summary: (operation: string, runs: { runs: number; succeeded: number; succeededFirstTime: number }) =>
+    `${operation}: ${runs.succeeded} of ${runs.runs} succeeded (${Math.round((runs.succeeded / runs.runs) * 100)}%), ${runs.succeededFirstTime} without a failure.`,
+  next: 'To change a timeout, add `timeouts: { PHASE: MINUTES }` to the cluster in the site file.',
+} as const;

@@ -309,3 +309,29 @@ describe('the process of a run', () => {
     expect(result.clusters[0].run.status).toBe(words.split(/[ ,]/)[0]);
   });
 });
+
+describe('muster runs --stats', () => {
+  it('counts a failure that was resumed, and compares durations with the timeout', async () => {
+    const { journal, clock } = database;
+    const complete = (id: typeof runId, ms: number) => {
+      journal.setPhase(id, 'prepare', 'running');
+      clock.advance(ms);
+      journal.setStep(id, two, { status: 'done', output: null });
+      journal.setPhase(id, 'prepare', 'done');
+      journal.finishRun(id, 'done', null);
+    };
+    stoppedRun();
+    expect((await muster('runs', '--stats')).out).toContain('0 of 1 succeeded (0%)');
+    journal.claim(runId, 'running', currentHolder());
+    complete(runId, 20_000);
+    journal.begin(sampleRun('run-2'));
+    complete(sampleRunId('run-2'), 40_000);
+    journal.begin(sampleRun('run-3'));
+    journal.setPhase(sampleRunId('run-3'), 'prepare', 'running');
+    journal.setPhase(sampleRunId('run-3'), 'prepare', 'failed');
+    journal.finishRun(sampleRunId('run-3'), 'cancelled', null);
+    const { out } = await muster('runs', '--stats');
+    expect(out).toContain('2 of 2 succeeded (100%), 1 without a failure.');
+    expect(out).toMatch(/prepare +1 +30 s +40 s +1 min +server-2 broke \[U\+001B\]/);
+  });
+});

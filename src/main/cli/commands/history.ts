@@ -5,6 +5,7 @@ import { MusterError } from '../../../shared/model/error.ts';
 import type { LogLevel, RunEvent } from '../../../shared/model/event.ts';
 import type { RunId } from '../../../shared/model/ids.ts';
 import { type ReportFormat, reportFormatSchema } from '../../../shared/model/report.ts';
+import { operationTitle } from '../../../shared/operations/index.ts';
 import {
   type EventLine,
   eventLine,
@@ -13,10 +14,13 @@ import {
 } from '../../../shared/rules/runs/event-line.ts';
 import { oneLine } from '../../../shared/rules/text/plain-text.ts';
 import { help, historyText } from '../../../shared/words/cli.ts';
+import { statisticsText } from '../../../shared/words/history.ts';
+import { formatDuration, preciseDuration } from '../../../shared/words/units.ts';
 import type { AuditFilter } from '../../ports/stores.ts';
 import { followLog, readLog } from '../../use-cases/runs/read-log.ts';
 import { reportOfRun, writeReportFile } from '../../use-cases/runs/reports.ts';
 import { hostnameOf, runHistory, runNamed, runTimeline } from '../../use-cases/runs/run-history.ts';
+import { runStatistics } from '../../use-cases/runs/run-statistics.ts';
 import { clusterNamed } from '../../use-cases/sites/sites.ts';
 import type { CommandContext, CommandRunner } from '../command-context.ts';
 import { type ExitCode, exitCodes } from '../exit-codes.ts';
@@ -30,15 +34,23 @@ import {
   requireHostArgument,
 } from './host-logs.ts';
 
-/** These commands only read the database, so they work while another process runs an operation. */
-export function addHistoryCommands(program: Command, run: CommandRunner): void {
+function addRunsCommand(program: Command, run: CommandRunner): void {
   program
     .command('runs [cluster]')
     .description(help.runs.command)
     .option('--limit <number>', help.runs.limit, wholeNumber, 20)
-    .action((cluster: string | undefined, { limit }: { limit: number }) =>
-      run((command) => runs(command, { cluster: cluster ?? null, limit }), 'read-only'),
+    .addOption(new Option('--stats', statisticsText.help).conflicts('limit'))
+    .action((cluster: string | undefined, { limit, stats }: { limit: number; stats?: true }) =>
+      run(
+        (command) => (stats ? statistics : runs)(command, { cluster: cluster ?? null, limit }),
+        'read-only',
+      ),
     );
+}
+
+/** These commands only read the database, so they work while another process runs an operation. */
+export function addHistoryCommands(program: Command, run: CommandRunner): void {
+  addRunsCommand(program, run);
   program
     .command('show [run|cluster]')
     .description(help.show)
@@ -138,6 +150,34 @@ async function runs(command: CommandContext, args: RunsArguments): Promise<ExitC
   for (const run of found) command.json({ type: 'run', run });
   if (found.length === 0) command.print(historyText.noRuns);
   command.print(...runLines(found));
+  return exitCodes.ok;
+}
+
+async function statistics(
+  command: CommandContext,
+  args: { readonly cluster: string | null },
+): Promise<ExitCode> {
+  const { deps } = command.app;
+  const all = runStatistics(deps, args.cluster === null ? null : clusterNamed(deps, args.cluster).id);
+  if (all.length === 0) command.print(statisticsText.none);
+  for (const one of all) {
+    command.json({ type: 'statistics', ...one });
+    const duration = (ms: number | null) => (ms === null ? 'unknown' : preciseDuration(ms));
+    const rows = one.phases.map((phase) => [
+      phase.phaseId,
+      String(phase.failures),
+      duration(phase.medianMs),
+      duration(phase.longestMs),
+      formatDuration(phase.timeoutMs),
+      oneLine(phase.lastError ?? ''),
+    ]);
+    command.print(
+      statisticsText.summary(operationTitle(one.operation), one),
+      ...table(statisticsText.headers, rows).map((line) => `  ${line}`),
+      '',
+    );
+  }
+  if (all.length > 0) command.print(statisticsText.next);
   return exitCodes.ok;
 }
 
