@@ -24,6 +24,9 @@ const liveNodeSchema = z.object({
   name: z.string(),
   role: z.enum(['server', 'agent']),
   internalIp: z.string().nullable(),
+  externalIp: z.string().nullable(),
+  /** ISO 8601, by the cluster's clock. Empty if unknown. */
+  createdAt: z.string(),
   isReady: z.boolean(),
   isCordoned: z.boolean(),
   conditions: z.array(
@@ -34,6 +37,8 @@ const liveNodeSchema = z.object({
   osImage: z.string(),
   kernelVersion: z.string(),
   labels: z.record(z.string(), z.string()),
+  /** Secrets are masked. */
+  annotations: z.record(z.string(), z.string()),
   allocatable: resourcesSchema,
   /** Null if the pods cannot be read. `capacity` has the reason. */
   requested: resourcesSchema.nullable(),
@@ -75,11 +80,32 @@ export const RENEWAL_DAYS = 90;
 const certificateSchema = z.object({ file: z.string(), expiresAt: z.string() });
 export type LiveCertificate = z.infer<typeof certificateSchema>;
 
+/** `registering`: it is joining. `unavailable`: it is not Ready. `missing`: it is saved as installed, but the cluster does not have it. */
+const runtimeStateSchema = z.enum(['active', 'registering', 'unavailable', 'missing']);
+export type RuntimeState = z.infer<typeof runtimeStateSchema>;
+
+/** The resources that a node uses now. Null is unknown. */
+const nodeUsageSchema = z.object({
+  node: z.string(),
+  cpuMillis: z.number().nullable(),
+  /** The working set, as in `kubectl top`. */
+  memoryBytes: z.number().nullable(),
+  /** The file system of the kubelet's directory. */
+  storage: z.object({ usedBytes: z.number(), capacityBytes: z.number() }).nullable(),
+  /** Why its kubelet gave no statistics, or null if it did. */
+  problem: z.string().nullable(),
+});
+export type NodeUsage = z.infer<typeof nodeUsageSchema>;
+
 /** A cluster as it was at `readAt`. It is never saved. */
 export const liveStateSchema = clusterStateSchema.extend({
   readAt: z.string(),
   /** Installed nodes that the cluster does not have. Empty if `nodes` is unknown. */
   missingNodes: z.array(z.string()),
+  /** By node name, including the missing nodes. Empty if `nodes` is unknown. */
+  runtimeStates: z.record(z.string(), runtimeStateSchema),
+  /** One entry for each of `nodes`. */
+  usage: z.array(nodeUsageSchema),
   /** Nodes of the cluster that are not saved. */
   unsavedNodes: z.array(z.string()),
   /** Empty for a cluster with another datastore, such as K3s with SQLite. */

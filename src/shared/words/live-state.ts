@@ -25,7 +25,10 @@ export const liveText = {
   age: (time: string, ageMs: number) => `Read at ${time}, ${formatDuration(ageMs)} ago.`,
   attention: 'Needs attention',
   noProblems: 'Nothing needs attention.',
-  labels: 'Labels',
+  labels: 'Labels and annotations',
+  notReady: 'Nodes that are not Ready report no usage.',
+  noSummary: 'The kubelet has no statistics.',
+  usageTimeout: 'The other nodes took too long.',
   noServer: 'The cluster has no installed server.',
   noServerForMember: 'No saved server answers as this member.',
 } as const;
@@ -37,6 +40,9 @@ export interface LiveSection {
   readonly rows: readonly (readonly string[])[];
   readonly note: string | null;
 }
+
+/** Muster never removes a node on its own, because that could cost quorum. */
+const IF_GONE = 'If its host is gone for good, remove the node.';
 
 const DAY_MS = 86_400_000;
 
@@ -50,21 +56,7 @@ export function liveSections(state: LiveState): readonly LiveSection[] {
   const totals = knownValue(state.capacity);
   const members = knownValue(state.etcd);
   const sections: LiveSection[] = [
-    {
-      title: 'Nodes',
-      headers: ['Node', 'Role', 'Status', 'Address', 'Version', 'Container runtime'],
-      rows: nodes.map((node) => [
-        node.name,
-        node.role,
-        [node.isReady ? 'Ready' : 'NotReady', ...pressuresOf(node).map(({ type }) => type)]
-          .concat(node.isCordoned ? ['cordoned'] : [])
-          .join(', '),
-        node.internalIp ?? '',
-        node.kubeletVersion,
-        node.containerRuntime,
-      ]),
-      note: noteOf(state.nodes),
-    },
+    nodeSection(state),
     {
       title: 'Requested / allocatable',
       headers: ['Node', 'CPU', 'Memory', 'Pods'],
@@ -95,11 +87,64 @@ export function liveSections(state: LiveState): readonly LiveSection[] {
       note: members?.length === 0 ? 'This cluster has no embedded etcd.' : noteOf(state.etcd),
     },
     certificateSection(state),
+    usageSection(state),
   ];
   return sections.map((section, index) => {
     const earlier = sections.slice(0, index).find(({ note }) => note !== null && note === section.note);
     return earlier === undefined ? section : { ...section, note: `Unknown. See "${earlier.title}".` };
   });
+}
+
+function nodeSection(state: LiveState): LiveSection {
+  const nodes = knownValue(state.nodes) ?? [];
+  const absent = Object.entries(state.runtimeStates).filter(
+    ([name]) => !nodes.some((node) => node.name === name),
+  );
+  return {
+    title: 'Nodes',
+    headers: ['Node', 'Role', 'Status', 'Address', 'Version', 'Container runtime', 'State'],
+    rows: [
+      ...nodes.map((node) => [
+        node.name,
+        node.role,
+        [node.isReady ? 'Ready' : 'NotReady', ...pressuresOf(node).map(({ type }) => type)]
+          .concat(node.isCordoned ? ['cordoned'] : [])
+          .join(', '),
+        `${node.internalIp ?? ''}${node.externalIp === null ? '' : ` (external: ${node.externalIp})`}`,
+        node.kubeletVersion,
+        node.containerRuntime,
+        state.runtimeStates[node.name] ?? '',
+      ]),
+      ...absent.map(([name, runtimeState]) => [name, '', '', '', '', '', runtimeState]),
+    ],
+    note: noteOf(state.nodes),
+  };
+}
+
+const cores = (millis: number) => String(millis / 1000);
+const size = (bytes: number) => (bytes < 2 ** 30 ? mebibytes(bytes) : gib(bytes));
+
+/** CPU and memory are shown as a share of the allocatable resources, as in `kubectl top`. */
+function usageSection({ nodes, usage }: LiveState): LiveSection {
+  const cell = (used: number | null, total: number | undefined, format: (value: number) => string) => {
+    if (used === null) return 'unknown';
+    return total ? `${format(used)} (${Math.round((used / total) * 100)}%)` : format(used);
+  };
+  const [problem] = usage.flatMap((one) => (one.problem === null ? [] : [`${one.node}: ${one.problem}`]));
+  return {
+    title: 'Usage',
+    headers: ['Node', 'CPU', 'Memory', 'Storage'],
+    rows: usage.map(({ node, cpuMillis, memoryBytes, storage }) => {
+      const allocatable = knownValue(nodes)?.find(({ name }) => name === node)?.allocatable;
+      return [
+        node,
+        cell(cpuMillis, allocatable?.cpuMillis, cores),
+        cell(memoryBytes, allocatable?.memoryBytes, size),
+        cell(storage?.usedBytes ?? null, storage?.capacityBytes, size),
+      ];
+    }),
+    note: noteOf(nodes) ?? problem ?? null,
+  };
 }
 
 function certificateSection(state: LiveState): LiveSection {
@@ -124,11 +169,7 @@ function roleOf({ isLeader, isLearner }: LiveMember): string {
 function usageCells({ requested, allocatable }: { requested: Resources | null; allocatable: Resources }) {
   const cell = (name: keyof Resources, format: (value: number) => string) =>
     `${requested === null ? 'unknown' : format(requested[name])} / ${format(allocatable[name])}`;
-  return [
-    cell('cpuMillis', (millis) => String(millis / 1000)),
-    cell('memoryBytes', (bytes) => (bytes < 2 ** 30 ? mebibytes(bytes) : gib(bytes))),
-    cell('pods', String),
-  ];
+  return [cell('cpuMillis', cores), cell('memoryBytes', size), cell('pods', String)];
 }
 
 /** Other conditions, such as EtcdIsVoter, are good when they are `True`. */
@@ -148,7 +189,7 @@ export function liveProblems(state: LiveState): readonly string[] {
   };
   return [
     ...(knownValue(state.nodes) ?? []).flatMap(nodeProblems),
-    ...state.missingNodes.map((name) => `${name} is saved as a node, but is not in the cluster.`),
+    ...state.missingNodes.map((name) => `${name} is saved as a node, but is not in the cluster. ${IF_GONE}`),
     ...state.unsavedNodes.map((name) => `${name} is in the cluster, but is not saved as one of its nodes.`),
     ...(knownValue(state.workloads) ?? [])
       .filter(({ ready, desired }) => ready < desired)
@@ -168,10 +209,11 @@ export function liveProblems(state: LiveState): readonly string[] {
 
 function nodeProblems(node: LiveNode): readonly string[] {
   const ready = node.conditions.find(({ type }) => type === 'Ready');
+  const hint = ready?.status === 'Unknown' ? ` ${IF_GONE}` : '';
   return [
     ...(node.isReady
       ? []
-      : [`${node.name} is not Ready: ${ready?.message || 'it has not reported its status.'}`]),
+      : [`${node.name} is not Ready: ${ready?.message || 'it has not reported its status.'}${hint}`]),
     ...pressuresOf(node).map(({ type, message }) => `${node.name} has the condition ${type}: ${message}`),
   ];
 }
@@ -189,4 +231,14 @@ function certificateProblems(
     ? 'A restart does not renew a CA: rotate it.'
     : 'To renew it, restart the node.';
   return [`The certificate ${first.file} on ${node} ${verb} on ${first.expiresAt.slice(0, 10)}. ${fix}`];
+}
+
+/** In the notation of `kubectl describe`. */
+export function metadataText(labels: LiveNode['labels'], annotations: LiveNode['annotations']): string {
+  return [
+    'Labels:',
+    ...Object.entries(labels).map(([key, value]) => `  ${key}=${value}`),
+    'Annotations:',
+    ...Object.entries(annotations).map(([key, value]) => `  ${key}: ${value}`),
+  ].join('\n');
 }

@@ -11,6 +11,8 @@ function sampleNode(name: string, index: number): LiveNode {
     name,
     role: 'server',
     internalIp: `10.7.0.${index + 11}`,
+    externalIp: null,
+    createdAt: '2026-03-01T08:00:00Z',
     isReady,
     isCordoned: false,
     conditions: [{ type: 'Ready', status: isReady ? 'True' : 'Unknown', reason: '', message }],
@@ -19,6 +21,7 @@ function sampleNode(name: string, index: number): LiveNode {
     osImage: 'Debian GNU/Linux 12 (bookworm)',
     kernelVersion: '6.1.0',
     labels: { 'kubernetes.io/hostname': name },
+    annotations: { 'rke2.io/hostname': name },
     allocatable,
     requested,
   };
@@ -36,6 +39,16 @@ export function sampleLiveState(): LiveState {
     capacity: { status: 'read', value: { requested: total(requested), allocatable: total(allocatable) } },
     workloads: { status: 'read', value: [{ kind: 'DaemonSet', name: 'rke2-canal', desired: 3, ready: 2 }] },
     missingNodes: [],
+    runtimeStates: Object.fromEntries(
+      nodes.map(({ name, isReady }) => [name, isReady ? 'active' : 'unavailable']),
+    ),
+    usage: nodes.slice(0, 2).map(({ name }) => ({
+      node: name,
+      cpuMillis: 600,
+      memoryBytes: 3 * 2 ** 30,
+      storage: { usedBytes: 20 * 2 ** 30, capacityBytes: 80 * 2 ** 30 },
+      problem: null,
+    })),
     unsavedNodes: [],
     etcd: {
       status: 'read',

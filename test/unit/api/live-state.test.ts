@@ -32,6 +32,7 @@ function node(name: string, roles: readonly string[] = [], conditions: readonly 
 let opened: TestApp;
 let clusterId: ClusterId;
 let lists: Record<string, readonly unknown[] | Error>;
+let objects: Record<string, unknown>;
 let logins: CallContext[];
 
 beforeEach(async () => {
@@ -62,7 +63,10 @@ beforeEach(async () => {
     logins.push(ctx);
     return { target, read: async () => ({ exitCode: 0, stdout, stderr: '' }) };
   };
-  const api = { ...fakeLists(lists), send: async () => ({ status: 200, body: '' }) };
+  objects = {};
+  const find: ClusterApi['find'] = async (_ctx, path, schema) =>
+    path in objects ? schema.parse(objects[path]) : null;
+  const api = { ...fakeLists(lists), find, send: async () => ({ status: 200, body: '' }) };
   Object.assign(deps.clusterAccess, etcdAnswers({ s1: 'up', s2: 'up' }), {
     connect: async (): Promise<Partial<ClusterApi>> => api,
     etcdLeader: async () => 's2',
@@ -110,8 +114,72 @@ describe('the live state of a cluster', () => {
     lists['/api/v1/nodes'] = [node('s1', [], [pressure]), node('s2'), node('stranger')];
     expect(liveProblems(await read()).slice(0, 3)).toEqual([
       's1 has the condition DiskPressure: full [U+001B][2J',
-      'a1 is saved as a node, but is not in the cluster.',
+      'a1 is saved as a node, but is not in the cluster. If its host is gone for good, remove the node.',
       'stranger is in the cluster, but is not saved as one of its nodes.',
+    ]);
+  });
+
+  it('tells active, registering, unavailable and missing nodes apart', async () => {
+    const notReady = (name: string, status: string, ageMs: number) => ({
+      metadata: { name, creationTimestamp: new Date(Date.now() - ageMs).toISOString() },
+      status: { conditions: [{ type: 'Ready', status }] },
+    });
+    lists['/api/v1/nodes'] = [
+      node('s1'),
+      notReady('s2', 'False', 3_600_000),
+      notReady('new', 'False', 5000),
+      notReady('dead', 'Unknown', 5000),
+    ];
+    const state = await read();
+    expect(state.runtimeStates).toEqual({
+      s1: 'active',
+      s2: 'unavailable',
+      new: 'registering',
+      dead: 'unavailable',
+      a1: 'missing',
+    });
+    expect(liveSections(state)[0]?.rows.at(-1)?.filter(Boolean)).toEqual(['a1', 'missing']);
+  });
+
+  it('shows the external address, the runtime and the annotations without their secrets', async () => {
+    const annotations = {
+      'k3s.io/node-args': '["agent","--token","hunter2","--node-label","zone=a"]',
+      'k3s.io/node-env': '{"HTTP_PROXY":"http://field:hunter2@proxy"}',
+      'site/rack': '7',
+    };
+    const status = {
+      addresses: [{ type: 'ExternalIP', address: '192.0.2.7' }],
+      nodeInfo: { containerRuntimeVersion: 'containerd://2.1' },
+    };
+    lists['/api/v1/nodes'] = [{ metadata: { name: 'a1', annotations }, status }];
+    const state = await read();
+    expect(state.nodes).toMatchObject({
+      value: [
+        {
+          externalIp: '192.0.2.7',
+          containerRuntime: 'containerd://2.1',
+          annotations: { 'site/rack': '7', 'k3s.io/node-args': expect.stringContaining('zone=a') },
+        },
+      ],
+    });
+    expect(JSON.stringify(state)).not.toContain('hunter2');
+  });
+
+  it('takes the usage from the metrics API or the kubelet, and otherwise calls it unknown', async () => {
+    objects['/apis/metrics.k8s.io/v1beta1/nodes'] = {
+      items: [{ metadata: { name: 's1' }, usage: { cpu: '2000000000n', memory: '4Gi' } }],
+    };
+    objects['/api/v1/nodes/s2/proxy/stats/summary'] = {
+      node: {
+        cpu: { usageNanoCores: 1e9 },
+        memory: { workingSetBytes: 2 ** 31 },
+        fs: { usedBytes: 2 ** 30, capacityBytes: 10 * 2 ** 30 },
+      },
+    };
+    expect(liveSections(await read()).find(({ title }) => title === 'Usage')?.rows).toEqual([
+      ['s1', '2 (50%)', '4 GiB (50%)', 'unknown'],
+      ['s2', '1 (25%)', '2 GiB (25%)', '1 GiB (10%)'],
+      ['a1', 'unknown', 'unknown', 'unknown'],
     ]);
   });
 

@@ -9,6 +9,7 @@ import {
   type Resources,
 } from '../../../shared/model/live-state.ts';
 import { parseQuantity, requestedBy, sumResources } from '../../../shared/rules/cluster/resources.ts';
+import { maskSetting } from '../../../shared/rules/text/mask-settings.ts';
 import { oneLine } from '../../../shared/rules/text/plain-text.ts';
 import { type CallContext, withDeadline } from '../../platform/call-context.ts';
 import type { ObjectApi } from '../../ports/cluster-api.ts';
@@ -79,7 +80,12 @@ const quantity = z.string().transform(parseQuantity).pipe(z.number()).optional()
 const requestsSchema = z.object({ cpu: quantity, memory: quantity });
 
 const nodeSchema = z.object({
-  metadata: z.object({ name: text, labels: z.record(z.string(), text).default({}) }),
+  metadata: z.object({
+    name: text,
+    creationTimestamp: text,
+    labels: z.record(z.string(), text).default({}),
+    annotations: z.record(z.string(), z.string()).default({}),
+  }),
   spec: z.object({ unschedulable: z.boolean().default(false) }).prefault({}),
   status: z
     .object({
@@ -97,22 +103,39 @@ const serverLabels = ['control-plane', 'master', 'etcd'].map((role) => `node-rol
 
 async function listNodes(ctx: CallContext, api: Lister): Promise<readonly Omit<LiveNode, 'requested'>[]> {
   const nodes = await listBuiltIn(ctx, api, { path: '/api/v1/nodes', item: nodeSchema });
-  return nodes.map(({ metadata: { name, labels }, spec, status }) => {
+  return nodes.map(({ metadata: { name, labels, annotations, creationTimestamp }, spec, status }) => {
+    const addressOf = (kind: string) => status.addresses.find(({ type }) => type === kind)?.address ?? null;
     const { containerRuntimeVersion, ...versions } = status.nodeInfo;
     const { cpu = 0, memory = 0, pods = 0 } = status.allocatable;
     return {
       name,
       role: serverLabels.some((label) => label in labels) ? 'server' : 'agent',
-      internalIp: status.addresses.find(({ type }) => type === 'InternalIP')?.address ?? null,
+      internalIp: addressOf('InternalIP'),
+      externalIp: addressOf('ExternalIP'),
+      createdAt: creationTimestamp,
       isReady: status.conditions.some((one) => one.type === 'Ready' && one.status === 'True'),
       isCordoned: spec.unschedulable,
       conditions: status.conditions,
       ...versions,
       containerRuntime: containerRuntimeVersion,
       labels,
+      annotations: Object.fromEntries(Object.entries(annotations).map(maskAnnotation)),
       allocatable: { cpuMillis: Math.round(cpu * 1000), memoryBytes: Math.round(memory), pods },
     };
   });
+}
+
+/** RKE2 and K3s publish a node's flags and variables as JSON, and mask only the secrets that they know. */
+function maskAnnotation([key, value]: readonly [string, string]): readonly [string, string] {
+  const parse = (): unknown => {
+    try {
+      return /^[[{]/.test(value) ? JSON.parse(value) : value;
+    } catch {
+      return value;
+    }
+  };
+  const masked = maskSetting(key, parse());
+  return [oneLine(key), oneLine(typeof masked === 'string' ? masked : JSON.stringify(masked))];
 }
 
 const resourcesSchema = z.object({ requests: requestsSchema.default({}) }).prefault({});

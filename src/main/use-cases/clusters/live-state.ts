@@ -6,14 +6,17 @@ import {
   type ClusterState,
   knownValue,
   type LiveCertificate,
+  type LiveNode,
   type LiveState,
   type Reading,
+  type RuntimeState,
 } from '../../../shared/model/live-state.ts';
 import type { Node } from '../../../shared/model/node.ts';
 import { isOccupied } from '../../../shared/rules/cluster/lifecycle.ts';
 import { oneLine } from '../../../shared/rules/text/plain-text.ts';
 import { liveText } from '../../../shared/words/live-state.ts';
 import { readClusterState, tryReading } from '../../orchestrator/phases/cluster-state.ts';
+import { readUsage } from '../../orchestrator/phases/node-usage.ts';
 import { memberNameOf, membersOf } from '../../orchestrator/waits/etcd.ts';
 import type { CallContext } from '../../platform/call-context.ts';
 import { isoNow } from '../../platform/clock.ts';
@@ -72,14 +75,35 @@ export async function readLiveState(
     Promise.all(hosts.map((host) => readCertificates(ctx, sources, host))),
   ]);
   const names = knownValue(state.nodes)?.map(({ name }) => name);
+  const absent = saved.filter(
+    ({ hostname, status }) => isOccupied(status) && names?.includes(hostname) === false,
+  );
+  const states: readonly (readonly [string, RuntimeState])[] = [
+    ...(knownValue(state.nodes) ?? []).map(
+      (node) => [node.name, runtimeStateOf(node, deps.clock.now())] as const,
+    ),
+    ...absent.map(
+      ({ hostname, status }) => [hostname, status === 'installing' ? 'registering' : 'missing'] as const,
+    ),
+  ];
   return {
     readAt: isoNow(deps.clock),
     ...state,
-    missingNodes: hosts.map(({ node }) => node.hostname).filter((name) => names?.includes(name) === false),
+    runtimeStates: Object.fromEntries(states),
+    missingNodes: states.flatMap(([name, runtimeState]) => (runtimeState === 'missing' ? [name] : [])),
     unsavedNodes: names?.filter((name) => !saved.some(({ hostname }) => hostname === name)) ?? [],
     etcd: etcd.status === 'unknown' && hasOtherDatastore(state) ? { status: 'read', value: [] } : etcd,
     certificates,
   };
+}
+
+/** A new node is NotReady until its pod network is up. */
+const REGISTERING_MS = 10 * 60_000;
+
+function runtimeStateOf({ isReady, conditions, createdAt }: LiveNode, now: number): RuntimeState {
+  if (isReady) return 'active';
+  const isSilent = conditions.some(({ type, status }) => type === 'Ready' && status === 'Unknown');
+  return !isSilent && Math.abs(now - Date.parse(createdAt)) < REGISTERING_MS ? 'registering' : 'unavailable';
 }
 
 /** All prompts appear here, so that they do not count towards the time limit of a request. */
@@ -144,14 +168,15 @@ function noAnswer(results: readonly Reading<unknown>[]): Reading<never> {
   return { status: 'unknown', reason: reasons.size === 0 ? liveText.noServer : [...reasons].join(' ') };
 }
 
-async function readApi(ctx: CallContext, sources: Sources): Promise<ClusterState> {
+async function readApi(ctx: CallContext, sources: Sources): Promise<ClusterState & Pick<LiveState, 'usage'>> {
   const overSsh = await reachApi(ctx, sources);
   const api =
     overSsh.status === 'unknown' && isReadOnly(sources.cluster)
       ? await reachDirectly(ctx, sources, overSsh)
       : overSsh;
-  if (api.status === 'read') return readClusterState(ctx, api.value);
-  return { nodes: api, capacity: api, workloads: api };
+  if (api.status === 'unknown') return { nodes: api, capacity: api, workloads: api, usage: [] };
+  const state = await readClusterState(ctx, api.value);
+  return { ...state, usage: await readUsage(ctx, api.value, knownValue(state.nodes) ?? []) };
 }
 
 /** Servers with embedded etcd have this label (K3s docs: embedded etcd). Without a listed server, the labels prove nothing. */

@@ -2,7 +2,13 @@ import { useEffect, useState } from 'react';
 import { toWireError, type WireError } from '../../../shared/model/error.ts';
 import type { ClusterId } from '../../../shared/model/ids.ts';
 import { knownValue, type LiveState } from '../../../shared/model/live-state.ts';
-import { type LiveSection, liveProblems, liveSections, liveText } from '../../../shared/words/live-state.ts';
+import {
+  type LiveSection,
+  liveProblems,
+  liveSections,
+  liveText,
+  metadataText,
+} from '../../../shared/words/live-state.ts';
 import { text } from '../../../shared/words/text.ts';
 import type { Client } from '../../api/client.ts';
 import type { Connection } from '../../api/connection.ts';
@@ -79,14 +85,10 @@ function Sections({ state }: { readonly state: LiveState }) {
       {nodes.length === 0 ? null : (
         <div>
           <h2 className="caption">{liveText.labels}</h2>
-          {nodes.map(({ name, labels }) => (
+          {nodes.map(({ name, labels, annotations }) => (
             <details key={name}>
               <summary>{name}</summary>
-              <pre className="mono small">
-                {Object.entries(labels)
-                  .map(([key, value]) => `${key}=${value}`)
-                  .join('\n')}
-              </pre>
+              <pre className="mono small">{metadataText(labels, annotations)}</pre>
             </details>
           ))}
         </div>
