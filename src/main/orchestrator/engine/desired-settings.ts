@@ -13,6 +13,7 @@ const ignoredFields: ReadonlySet<string> = new Set([
   'installationFinishedAt',
   'installationError',
   'installStage',
+  'isManaged',
   'timeouts',
 ]);
 
