@@ -5,7 +5,8 @@ import { createListeners, type Listeners } from '../platform/listeners.ts';
 import { readLicenses } from '../platform/resource-paths.ts';
 import type { VaultKeyControl } from '../ports/secrets.ts';
 import type { TerminalServices } from '../ports/terminals.ts';
-import { adoptCluster, forgetCluster } from '../use-cases/clusters/adopt.ts';
+import { adoptCluster } from '../use-cases/clusters/adopt.ts';
+import { forgetCluster } from '../use-cases/clusters/forget.ts';
 import { readLiveState } from '../use-cases/clusters/live-state.ts';
 import type { AppDeps } from '../use-cases/deps.ts';
 import { addCluster, addHosts, loginChoices } from '../use-cases/hosts/add-hosts.ts';
@@ -111,8 +112,8 @@ function siteHandlers({ deps, offered }: HandlerDeps, notify: () => void) {
       notify();
       yield adoption;
     },
-    'clusters.forget': ({ input }) =>
-      notifyAfter(notify, () => noOutput(() => forgetCluster(deps, input.clusterId))),
+    'clusters.forget': ({ input: { clusterId, force = false } }) =>
+      notifyAfter(notify, () => noOutput(() => void forgetCluster(deps, clusterId, { force }))),
     'clusters.edit': ({ input }) => notifyAfter(notify, () => noOutput(() => editCluster(deps, input))),
     'clusters.remove': ({ input }) =>
       notifyAfter(notify, () => noOutput(() => removeCluster(deps, input.clusterId))),

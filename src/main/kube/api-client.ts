@@ -1,9 +1,11 @@
 import type { IncomingMessage } from 'node:http';
 import { z } from 'zod';
 import { MusterError } from '../../shared/model/error.ts';
+import { oneLine } from '../../shared/rules/text/plain-text.ts';
 import type { CallContext } from '../platform/call-context.ts';
 import { http } from '../platform/node-http.ts';
 import type { TunnelAgent, TunnelRequest } from './tunnel-agent.ts';
+import { ADMIN_KUBECONFIG } from './user-kubeconfig.ts';
 
 /** Larger than any response that Muster requests. */
 const MAX_BODY_BYTES = 64 * 1024 * 1024;
@@ -144,6 +146,8 @@ function statusMessageOf(body: string): string {
 interface ApiEndpoint {
   readonly server: string;
   readonly port: number;
+  /** The credentials come from the user's kubeconfig, and may not be those of the admin. */
+  readonly isDirect?: boolean;
 }
 
 const certificateCodes: Readonly<Record<string, readonly [what: string, fix: string]>> = {
@@ -224,6 +228,8 @@ export function explainNoResponse(error: unknown, endpoint: ApiEndpoint): Muster
 function explainStatus(status: number, text: string, endpoint: ApiEndpoint): MusterError {
   const api = `The Kubernetes API on ${endpoint.server}`;
   const detail = `HTTP ${status}${text === '' ? '' : `: ${text}`}`;
+  if (endpoint.isDirect === true && [401, 403].includes(status))
+    return new MusterError('cluster-api', userRefusal(status, text, api), { fix: ADMIN_KUBECONFIG, detail });
   if (status === 401) {
     return new MusterError('cluster-api', `${api} rejected the certificate from its own admin kubeconfig.`, {
       fix: 'The cluster was reinstalled, or its certificates were replaced. Try again to reload the kubeconfig.',
@@ -242,4 +248,10 @@ function explainStatus(status: number, text: string, endpoint: ApiEndpoint): Mus
     detail,
     retryable: busy,
   });
+}
+
+function userRefusal(status: number, text: string, api: string): string {
+  return status === 401
+    ? `${api} rejected the user of the kubeconfig: its credentials have expired or were revoked.`
+    : `The user of the kubeconfig lacks a permission: ${oneLine(text).replace(/\.$/, '') || 'the request is forbidden'}.`;
 }

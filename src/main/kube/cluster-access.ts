@@ -109,7 +109,7 @@ async function openDirectly(ctx: CallContext, kubeconfig: string): Promise<Sessi
   const credentials = parseKubeconfig(kubeconfig, 'The kubeconfig');
   const { host, port, token } = credentials;
   const agent = new TunnelAgent(async () => createConnection({ host, port }), credentials);
-  const client = createApiClient({ agent, endpoint: { server: host, port }, host, token });
+  const client = createApiClient({ agent, endpoint: { server: host, port, isDirect: true }, host, token });
   try {
     const limit = { ms: FIRST_RESPONSE_MS, what: `Connecting to the API at ${host}` };
     await withDeadline(ctx, limit, (limited) => client.get(limited, '/api/v1/nodes?limit=1', z.unknown()));

@@ -17,8 +17,10 @@ const fileSchema = z.object({
   ),
 });
 
-const ADMIN_KUBECONFIG =
+export const ADMIN_KUBECONFIG =
   'Use the admin kubeconfig from /etc/rancher on a server, with the address of that server. Or adopt the cluster over SSH.';
+
+const START_SERVERS = 'Check that a majority of the servers is running.';
 
 /** Muster never runs a program that a kubeconfig names, never skips verification, and uses no proxy. */
 const refusedKeys = [
@@ -45,7 +47,8 @@ export async function readUserKubeconfig(path: string, context: string | null): 
   const cluster = file.clusters.find((each) => each.name === chosen?.cluster)?.cluster;
   const user = file.users.find((each) => each.name === chosen?.user)?.user;
   if (cluster === undefined || user === undefined) {
-    throw new MusterError('bad-input', `${path} has no complete context "${oneLine(name)}".`, {
+    const missing = name === '' ? 'current context' : `complete context "${oneLine(name)}"`;
+    throw new MusterError('bad-input', `${path} has no ${missing}.`, {
       fix: `Choose one of: ${oneLine(file.contexts.map((each) => each.name).join(', '))}.`,
     });
   }
@@ -112,18 +115,18 @@ function parseQuietly(text: string): unknown {
 /** The usual errors assume a tunnel, and a kubeconfig that was just read from the server. */
 export function explainDirectFailure(
   error: MusterError,
-  { host, port, clientCertificate }: ApiCredentials,
+  credentials: ApiCredentials,
   now: number,
 ): MusterError {
+  const { host, port } = credentials;
   const api = `${host}:${port}`;
   const failure = (message: string, fix = ADMIN_KUBECONFIG) =>
     new MusterError('cluster-api', message, { fix, cause: error });
-  const expiry = clientCertificate === null ? null : expiryOf(clientCertificate);
-  if (expiry !== null && expiry.getTime() < now)
-    return failure(`The certificate in the kubeconfig expired on ${expiry.toISOString().slice(0, 10)}.`);
   const { detail = '' } = error;
-  if (/^HTTP 40[13]/.test(detail))
-    return failure(`The Kubernetes API at ${api} rejected the user of the kubeconfig.`);
+  // A 403 shows that the credentials are valid, whatever the laptop's clock says.
+  if (detail.startsWith('HTTP 403')) return error;
+  const expired = describeExpiry(credentials, now);
+  if (expired !== null) return failure(expired);
   if (/SELF_SIGNED|UNABLE_TO_|SIGNATURE_FAILURE/.test(detail))
     return failure(
       `The kubeconfig belongs to another cluster: its certificate authority did not sign the certificate of ${api}.`,
@@ -131,6 +134,11 @@ export function explainDirectFailure(
   if (detail === 'ERR_TLS_CERT_ALTNAME_INVALID')
     return failure(`The certificate of the Kubernetes API at ${api} is not valid for that address.`);
   if (!error.retryable && error.code !== 'deadline') return error;
+  if (detail.startsWith('HTTP 5'))
+    return failure(
+      `The Kubernetes API at ${api} does not list the nodes: etcd may have lost quorum.`,
+      START_SERVERS,
+    );
   return /^(?:127\.|localhost$|::1$)/.test(host)
     ? failure(
         `The kubeconfig names ${api}, which is this laptop.`,
@@ -138,13 +146,34 @@ export function explainDirectFailure(
       )
     : failure(
         `The Kubernetes API at ${api} does not respond.`,
-        'If a firewall blocks that port, adopt the cluster over SSH.',
+        `${START_SERVERS} If a firewall blocks that port, adopt the cluster over SSH.`,
       );
+}
+
+/** Null if the credentials have not expired, or do not say when they do. */
+function describeExpiry({ clientCertificate, token }: ApiCredentials, now: number): string | null {
+  const [what, expiry] =
+    clientCertificate === null
+      ? ['token', tokenExpiryOf(token ?? '')]
+      : ['certificate', expiryOf(clientCertificate)];
+  return expiry !== null && expiry.getTime() < now
+    ? `The ${what} in the kubeconfig expired on ${expiry.toISOString().slice(0, 10)}.`
+    : null;
 }
 
 function expiryOf(pem: string): Date | null {
   try {
     return new X509Certificate(pem).validToDate;
+  } catch {
+    return null;
+  }
+}
+
+/** Service account and OIDC tokens are JWTs (RFC 7519). Other tokens do not state their expiry. */
+function tokenExpiryOf(token: string): Date | null {
+  try {
+    const claims: unknown = JSON.parse(Buffer.from(token.split('.')[1] ?? '', 'base64url').toString());
+    return new Date(z.object({ exp: z.number().positive() }).parse(claims).exp * 1000);
   } catch {
     return null;
   }

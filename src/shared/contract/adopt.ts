@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { adoptionChangeSchema } from '../model/adoption.ts';
 import { findingSchema } from '../model/finding.ts';
 import { clusterIdSchema } from '../model/ids.ts';
 import { command, stream } from './entry.ts';
@@ -35,12 +36,17 @@ export const adoptionSchema = z.object({
   clusterId: clusterIdSchema,
   /** What full management still needs. */
   findings: z.array(findingSchema).readonly(),
+  /** Absent if the cluster was read for the first time. */
+  changes: z.array(adoptionChangeSchema).readonly().optional(),
 });
 export type Adoption = z.infer<typeof adoptionSchema>;
 
 export const adoptEntries = {
   /** Reads a running cluster and saves it as read-only. No host is changed. It has one item; closing the stream cancels it. */
   'clusters.adopt': stream(adoptRequestSchema, adoptionSchema),
-  /** Removes a read-only cluster from the database. No host is contacted. */
-  'clusters.forget': command(z.object({ clusterId: clusterIdSchema }), z.object({})),
+  /** Removes a read-only cluster from the database. No host is contacted. Without `force`, it fails with `run-mismatch` if hosts may still have Muster's files. */
+  'clusters.forget': command(
+    z.object({ clusterId: clusterIdSchema, force: z.boolean().optional() }),
+    z.object({}),
+  ),
 } as const;

@@ -1,3 +1,5 @@
+import type { AdoptionChange } from '../model/adoption.ts';
+
 const NO_CHANGE = 'Nothing was changed.';
 
 export const managePhaseText = {
@@ -41,6 +43,7 @@ export const adoptHelp = {
   user: 'the SSH user for a new login',
   key: 'the private key for a new login (default: ssh-agent)',
   forget: 'remove a read-only cluster from Muster; no host is contacted',
+  force: "forget it even if an unfinished run has left Muster's files on its hosts",
 } as const;
 
 export const adoptText = {
@@ -76,6 +79,11 @@ export const adoptText = {
   submit: 'Adopt',
   submitAgain: 'Read again',
   forget: 'Forget cluster',
+  forgetAnyway: 'Forget anyway',
+  leftovers: (hosts: readonly string[]) =>
+    `An unfinished run may have left Muster's config.yaml on ${hosts.join(', ')}, with the original files in /var/lib/muster/adopted.`,
+  notReady: (node: string, reason: string) =>
+    `${node} was not Ready when the cluster was read: ${reason || 'it has not reported its status.'}`,
   blocked: 'To manage it, fix the blockers and read it again.',
   ready: 'Muster can manage it.',
   adopted: (name: string, version: string, nodes: string) =>
@@ -87,3 +95,16 @@ export const adoptText = {
   historyStays: 'It stays listed without nodes, because its run history is saved with it.',
   forgotten: (name: string) => `Muster has forgotten cluster ${name}. Its hosts were not changed.`,
 } as const;
+
+/** One line for each difference from the previous reading. Empty for the first reading. */
+export function adoptionChangeLines(changes: readonly AdoptionChange[] | undefined): readonly string[] {
+  if (changes === undefined) return [];
+  if (changes.length === 0) return ['No change since the last reading.'];
+  const lineOf = ({ kind, name, details }: AdoptionChange) =>
+    ({
+      added: `Added: ${name}.`,
+      changed: `Changed: ${name} (${details.join('; ')}).`,
+      missing: `Missing: ${name}. It has left the cluster, and is no longer saved as a node.`,
+    })[kind];
+  return changes.map(lineOf);
+}

@@ -43,6 +43,7 @@ function adopt(hosts: Readonly<Record<string, Host>>, edit: Partial<Cluster> = {
     const found: FoundNode = {
       name,
       internalIp: `10.0.0.${index + 1}`,
+      isReady: true,
       serviceAddresses: host.serviceAddress === undefined ? [] : [host.serviceAddress],
       version: host.version ?? VERSION,
       labels: host.labels ?? (role === 'server' ? roleLabels : {}),

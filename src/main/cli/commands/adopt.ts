@@ -5,9 +5,11 @@ import type { LoginMethod } from '../../../shared/contract/hosts.ts';
 import { MusterError } from '../../../shared/model/error.ts';
 import { unusedName } from '../../../shared/rules/import/to-request.ts';
 import { isBlocked } from '../../../shared/rules/preflight/preflight.ts';
-import { adoptHelp as help, adoptText as text } from '../../../shared/words/adopt.ts';
+import { adoptionChangeLines, adoptHelp as help, adoptText as text } from '../../../shared/words/adopt.ts';
 import { count } from '../../../shared/words/grammar.ts';
-import { adoptCluster, forgetCluster } from '../../use-cases/clusters/adopt.ts';
+import { nodeStatusText } from '../../../shared/words/status.ts';
+import { adoptCluster } from '../../use-cases/clusters/adopt.ts';
+import { forgetCluster } from '../../use-cases/clusters/forget.ts';
 import { pathsRelativeTo } from '../../use-cases/sites/site-paths.ts';
 import { clusterById, clusterNamed } from '../../use-cases/sites/sites.ts';
 import type { CommandContext, CommandRunner } from '../command-context.ts';
@@ -46,13 +48,15 @@ export function addAdoptCommands(program: Command, run: CommandRunner): void {
   program
     .command('forget <cluster>')
     .description(help.forget)
-    .action((name: string) =>
+    .option('--force', help.force, false)
+    .action((name: string, { force }: { force: boolean }) =>
       run(async (command) => {
         const cluster = clusterNamed(command.app.deps, name);
-        forgetCluster(command.app.deps, cluster.id);
+        const leftovers = forgetCluster(command.app.deps, cluster.id, { force });
         const isListed = command.app.deps.stores.clusters.byId(cluster.id) !== null;
         command.print(text.forgotten(cluster.name), ...(isListed ? [text.historyStays] : []));
-        command.json({ type: 'forgotten', cluster: cluster.name });
+        if (leftovers.length > 0) command.print(text.leftovers(leftovers));
+        command.json({ type: 'forgotten', cluster: cluster.name, leftovers });
         return exitCodes.ok;
       }),
     );
@@ -67,7 +71,7 @@ async function adopt(command: CommandContext, name: string, flags: AdoptFlags): 
   const { deps } = command.app;
   const source = sourceOf(flags);
   const site = await siteOf(command, name, flags);
-  const { clusterId, findings } = await adoptCluster(command.ctx, deps, {
+  const { clusterId, findings, changes } = await adoptCluster(command.ctx, deps, {
     site,
     name,
     source,
@@ -76,17 +80,26 @@ async function adopt(command: CommandContext, name: string, flags: AdoptFlags): 
   const { version } = clusterById(deps, clusterId);
   const nodes = deps.stores.nodes
     .ofCluster(clusterId)
-    .map(({ hostname, role, isInitial, internalIp }) => ({ hostname, role, isInitial, internalIp }));
-  command.json({ type: 'adopted', cluster: name, version, nodes, findings });
+    .map(({ hostname, role, isInitial, internalIp, externalIp, status }) => ({
+      hostname,
+      role,
+      isInitial,
+      internalIp,
+      externalIp,
+      status,
+    }));
+  command.json({ type: 'adopted', cluster: name, version, nodes, findings, changes });
   const rows = nodes.map((node) => [
     node.hostname,
     node.isInitial ? 'server, initial' : (node.role ?? ''),
     node.internalIp,
+    nodeStatusText[node.status],
   ]);
   const isReady = !isBlocked(findings);
   command.print(
     text.adopted(name, version, count(nodes.length, 'node', 'nodes')),
-    ...table(['NODE', 'ROLE', 'ADDRESS'], rows).map((line) => `  ${line}`),
+    ...table(['NODE', 'ROLE', 'ADDRESS', 'STATUS'], rows).map((line) => `  ${line}`),
+    ...adoptionChangeLines(changes),
     ...(findings.length === 0 ? [] : ['', isReady ? text.notes : text.needs, ...findingLines(findings)]),
     '',
     isReady ? text.next(name) : text.fixFirst(name),

@@ -57,7 +57,11 @@ export function createDescriptionStore(db: MusterDatabase): SiteDescriptionStore
             .returning()
             .get();
           const members = and(eq(nodes.clusterId, cluster?.id ?? ''), ne(nodes.status, 'removed'));
-          db.orm.update(nodes).set({ status, reassignment: null }).where(members).run();
+          db.orm
+            .update(nodes)
+            .set({ status, reassignment: null, installationError: null })
+            .where(members)
+            .run();
         };
         // The roles of pending nodes can change without a run.
         setStatus('none', 'pending');

@@ -3,9 +3,10 @@ import type { Adoption, AdoptRequest } from '../../../shared/contract/adopt.ts';
 import { type Cluster, type Distribution, isReadOnly } from '../../../shared/model/cluster.ts';
 import { MusterError } from '../../../shared/model/error.ts';
 import { commandStep } from '../../../shared/model/fix.ts';
-import { type ClusterId, type CredentialId, nodeIdSchema } from '../../../shared/model/ids.ts';
+import { type CredentialId, nodeIdSchema } from '../../../shared/model/ids.ts';
 import type { Node } from '../../../shared/model/node.ts';
-import { checkAdoption } from '../../../shared/rules/adopt/check-adoption.ts';
+import { type AdoptedNode, checkAdoption } from '../../../shared/rules/adopt/check-adoption.ts';
+import { compareReadings } from '../../../shared/rules/adopt/compare-readings.ts';
 import {
   discoverCluster,
   discoverRegistries,
@@ -17,8 +18,10 @@ import { isOccupied } from '../../../shared/rules/cluster/lifecycle.ts';
 import { distributionOf } from '../../../shared/rules/import/settings.ts';
 import { hasReference } from '../../../shared/rules/site/secret-references.ts';
 import { oneLine } from '../../../shared/rules/text/plain-text.ts';
-import { foundNodeOf, readHost, upgradePlans } from '../../orchestrator/operations/manage/inspect.ts';
+import { adoptText } from '../../../shared/words/adopt.ts';
+import { foundNodeOf, readHost } from '../../orchestrator/operations/manage/inspect.ts';
 import { authorityIn } from '../../orchestrator/phases/fetch-kubeconfig.ts';
+import { conditionOf } from '../../orchestrator/waits/node-conditions.ts';
 import type { CallContext } from '../../platform/call-context.ts';
 import { mapLimited } from '../../platform/concurrency.ts';
 import type { ClusterNode } from '../../ports/cluster-api.ts';
@@ -30,7 +33,7 @@ import { PARALLEL_HOSTS } from '../runs/run-tools.ts';
 import { requireIdleCluster } from '../sites/edit-saved.ts';
 import { checkedSite, descriptionOf, requireRevision } from '../sites/edit-site.ts';
 import { markSiteSaved } from '../sites/site-file-state.ts';
-import { type Entry, enterCluster, targetIn } from './adoption-entry.ts';
+import { type Entry, enterCluster, loginKeyOf, targetIn } from './adoption-entry.ts';
 
 /**
  * Reads a running cluster, and saves it as read-only with its nodes and settings. Nothing is changed in the cluster or on its hosts.
@@ -54,37 +57,63 @@ export async function adoptCluster(
       : withLogin(saved.credentials, request.login);
   const site = { ...saved, credentials };
   const entry = await enterCluster(ctx, deps, { request, site, existing, login });
-  const members = await entry.api.nodes(ctx);
+  // This comes first, so that no login is sent to the hosts of another cluster.
+  if (existing !== undefined) requireSameCluster(deps, existing, entry.kubeconfigOf(site, name));
+  const { members } = entry;
   const distribution = requireDistribution(members);
   const base =
     existing ?? newCluster({ name, distribution, version: '', bundle: null, credential: null }, site);
   const credentialId = login ?? base.credentialId ?? entry.server?.credentialId ?? null;
   const cluster = { ...base, distribution, origin: 'registered', credentialId } as const;
   const placed = withMembers(site, { cluster, members, entry });
-  const hosts = await readHosts(ctx, deps, placed, cluster);
+  const hosts = await readHosts(ctx, deps, placed, { cluster, entry });
   const found = members.map((node) => foundNodeOf(node, distribution, hosts.get(node.name)));
-  const plans = await upgradePlans(ctx, entry.api);
   const { description, passwords } = describe(deps, placed, { cluster, found, hosts });
   const kubeconfig = entry.kubeconfigOf(description, name);
 
   requireRevision(deps, saved.site.id, revision);
-  if (existing !== undefined) {
-    requireAdoptable(deps, existing);
-    requireSameCluster(deps, existing, kubeconfig);
-  }
+  if (existing !== undefined) requireAdoptable(deps, existing);
   const adopted = save(deps, description, name);
   deps.vault.seal({ kind: 'cluster-kubeconfig', id: adopted.id }, kubeconfig);
   for (const [registry, password] of Object.entries(passwords))
     deps.vault.seal({ kind: 'registry-password', id: `${adopted.id}/${registry}` }, password);
   addAuditEntry(deps, { what: 'adopt cluster', subject: name, names: members.map((node) => node.name) });
+  markNotReady(deps, adopted, members);
 
   const nodes = deps.stores.nodes.ofCluster(adopted.id);
-  const inspected = nodes.map((node) => {
+  const inspected = inspect(deps, { cluster: adopted, nodes, hosts, passwords });
+  const wasRead = saved.nodes.some(({ clusterId, status }) => clusterId === adopted.id && isOccupied(status));
+  return {
+    clusterId: adopted.id,
+    findings: checkAdoption({ cluster: adopted, nodes: inspected, found, upgradePlans: entry.upgradePlans }),
+    ...(wasRead && { changes: compareReadings(saved, descriptionOf(deps, adopted.siteId), adopted.id) }),
+  };
+}
+
+function markNotReady({ stores }: AppDeps, { id }: Cluster, members: readonly ClusterNode[]): void {
+  for (const node of stores.nodes.ofCluster(id)) {
+    const member = members.find(({ name }) => name === node.hostname);
+    if (member === undefined || node.status !== 'active') continue;
+    const ready = conditionOf(member, 'Ready');
+    if (ready?.status === 'True') continue;
+    const error = adoptText.notReady(node.hostname, oneLine(ready?.message ?? ''));
+    stores.nodes.setStatus(node.id, { status: 'failed', error });
+  }
+}
+
+interface Inspection extends Pick<Reading, 'cluster' | 'hosts'> {
+  readonly nodes: readonly Node[];
+  readonly passwords: Readonly<Record<string, string>>;
+}
+
+/** Saves the facts of each host that was read, and plans its takeover. */
+function inspect(deps: AppDeps, { cluster, nodes, hosts, passwords }: Inspection): readonly AdoptedNode[] {
+  return nodes.map((node) => {
     const host = hosts.get(node.hostname) ?? ({ status: 'unread', error: null } as const);
     if (host.status === 'unread') return { node, host, takeover: null };
     deps.stores.nodes.setFacts(node.id, host.facts);
     const desired = {
-      cluster: adopted,
+      cluster,
       node: { ...node, facts: host.facts },
       nodes,
       registryPasswords: passwords,
@@ -92,10 +121,6 @@ export async function adoptCluster(
     };
     return { node, host, takeover: deps.installedSettings.planTakeover(host.configuration, desired) };
   });
-  return {
-    clusterId: adopted.id,
-    findings: checkAdoption({ cluster: adopted, nodes: inspected, found, upgradePlans: plans }),
-  };
 }
 
 function requireAdoptable(deps: AppDeps, { id }: Cluster): void {
@@ -206,7 +231,7 @@ function requireFree(
 }
 
 /** A host without a login cannot be a spare host, and is deleted. */
-function asSpareHosts(nodes: readonly Node[], cluster: Cluster): readonly Node[] {
+export function asSpareHosts(nodes: readonly Node[], cluster: Cluster): readonly Node[] {
   return nodes.flatMap((node) => {
     if (node.clusterId !== cluster.id) return [node];
     const credentialId: CredentialId | null = node.credentialId ?? cluster.credentialId;
@@ -221,15 +246,20 @@ async function readHosts(
   ctx: CallContext,
   deps: AppDeps,
   site: SiteDescription,
-  { id, distribution, credentialId }: Cluster,
+  { cluster, entry }: { cluster: Cluster; entry: Entry },
 ): Promise<ReadonlyMap<string, HostReading>> {
+  const { id, distribution, credentialId } = cluster;
   const nodes = site.nodes.filter(
     (node) => node.clusterId === id && (node.credentialId ?? credentialId) !== null,
   );
   const readings = await mapLimited(nodes, PARALLEL_HOSTS, async (node) => {
     ctx.progress({ text: `Reading the configuration of ${node.hostname}` });
-    const request = { target: targetIn(deps, site, node), distribution, role: node.role ?? 'agent' };
-    return [node.hostname, await readHost(ctx, deps, request)] as const;
+    const target = targetIn(deps, site, node);
+    const error = entry.failures?.get(loginKeyOf(target));
+    const request = { target, distribution, role: node.role ?? 'agent' };
+    const reading: HostReading =
+      error === undefined ? await readHost(ctx, deps, request) : { status: 'unread', error };
+    return [node.hostname, reading] as const;
   });
   return new Map(readings);
 }
@@ -251,7 +281,9 @@ function describe(
     discoverRegistries(configuration.registries),
   );
   const shared = others.every((each) => isDeepStrictEqual(each, registries)) ? registries : null;
-  const { passwords, ...registry } = shared ?? { mirrors: {}, configs: {}, passwords: {} };
+  // Only the hosts know their registries, so the saved ones stay if no host was read.
+  const { mirrors, configs } = read.length === 0 ? cluster.registry : { mirrors: {}, configs: {} };
+  const { passwords, ...registry } = shared ?? { mirrors, configs, passwords: {} };
   const {
     settings: { systemDefault, ...settings },
     nodes,
@@ -309,37 +341,4 @@ function save(deps: AppDeps, description: SiteDescription, name: string): Cluste
   if (cluster === undefined)
     throw new MusterError('internal', `Cluster ${name} is missing after it was saved.`);
   return cluster;
-}
-
-/**
- * Removes a read-only cluster from the database, with its secrets. Its hosts become spare hosts, and are not contacted. If it has
- * runs, it stays without nodes, because they are saved with it.
- * @throws MusterError `not-found`; `run-locked`; `bad-input` for a cluster that Muster manages.
- */
-export function forgetCluster(
-  deps: Pick<AppDeps, 'stores' | 'journal' | 'siteFile' | 'clock' | 'vault'>,
-  id: ClusterId,
-): void {
-  const cluster = requireIdleCluster(deps, id);
-  const { name } = cluster;
-  if (!isReadOnly(cluster)) {
-    throw new MusterError(
-      'bad-input',
-      `Only a read-only cluster can be forgotten, and Muster manages ${name}.`,
-      {
-        fix: cluster.isManaged ? [commandStep('To make it read-only', 'unmanage', name)] : undefined,
-      },
-    );
-  }
-  const site = descriptionOf(deps, cluster.siteId);
-  const clusters = site.clusters.filter((each) => each.id !== id);
-  deps.stores.descriptions.applyAdoption(
-    checkedSite(deps, { ...site, clusters, nodes: asSpareHosts(site.nodes, cluster) }),
-    name,
-  );
-  markSiteSaved(deps, cluster.siteId);
-  deps.vault.forget({ kind: 'cluster-kubeconfig', id });
-  for (const registry of Object.keys(cluster.registry.configs))
-    deps.vault.forget({ kind: 'registry-password', id: `${id}/${registry}` });
-  addAuditEntry(deps, { what: 'forget cluster', subject: name });
 }

@@ -1,14 +1,16 @@
 import type { AdoptRequest } from '../../../shared/contract/adopt.ts';
 import type { Cluster } from '../../../shared/model/cluster.ts';
-import { MusterError } from '../../../shared/model/error.ts';
+import { MusterError, toWireError, type WireError } from '../../../shared/model/error.ts';
 import { withCliHint } from '../../../shared/model/fix.ts';
+import { endpointOf } from '../../../shared/model/host-key.ts';
 import { type CredentialId, nodeIdSchema } from '../../../shared/model/ids.ts';
 import type { Node } from '../../../shared/model/node.ts';
 import { traitsOf } from '../../../shared/rules/cluster/distributions.ts';
 import { normalizeAddress } from '../../../shared/rules/hosts/addresses.ts';
-import type { CallContext } from '../../platform/call-context.ts';
+import { upgradePlans } from '../../orchestrator/operations/manage/inspect.ts';
+import { type CallContext, withDeadline } from '../../platform/call-context.ts';
 import { newId } from '../../platform/ids.ts';
-import type { ClusterApi } from '../../ports/cluster-api.ts';
+import type { ClusterApi, ClusterNode } from '../../ports/cluster-api.ts';
 import type { HostTarget } from '../../ports/host-target.ts';
 import type { SiteDescription } from '../../ports/stores.ts';
 import type { AppDeps } from '../deps.ts';
@@ -18,7 +20,10 @@ import { absolutePath, pathsOfSite, withResolvedPaths } from '../sites/site-path
 
 /** The first contact with a cluster that is being adopted. */
 export interface Entry {
-  readonly api: ClusterApi;
+  readonly members: readonly ClusterNode[];
+  readonly upgradePlans: readonly string[];
+  /** The logins that have failed, by {@link loginKeyOf}. They are not tried again, because rejected passwords can lock the account. */
+  readonly failures?: ReadonlyMap<string, WireError>;
   /** The host that the API was reached through; null for a kubeconfig. */
   readonly server: Node | null;
   /** The kubeconfig to save, once the cluster is described. */
@@ -31,6 +36,34 @@ interface EntryRequest {
   readonly site: SiteDescription;
   readonly existing: Cluster | undefined;
   readonly login: CredentialId | null;
+}
+
+const LIST_MS = 20_000;
+
+export function loginKeyOf(target: HostTarget): string {
+  return `${target.credential.id} ${endpointOf(target)}`;
+}
+
+/** A server without quorum still accepts connections, but answers no request for data. */
+async function listMembers(ctx: CallContext, api: ClusterApi) {
+  try {
+    return await withDeadline(ctx, { ms: LIST_MS, what: 'Listing the nodes' }, async (limited) => ({
+      members: await api.nodes(limited),
+      upgradePlans: await upgradePlans(limited, api),
+    }));
+  } catch (cause) {
+    ctx.signal.throwIfAborted();
+    if (!(cause instanceof MusterError && cause.retryable) || cause.host !== undefined) throw cause;
+    throw new MusterError(
+      'cluster-api',
+      'The Kubernetes API does not list the nodes: etcd may have lost quorum.',
+      {
+        fix: 'Start a majority of the servers, then try again.',
+        detail: cause.message,
+        cause,
+      },
+    );
+  }
 }
 
 export function targetIn(deps: AppDeps, site: SiteDescription, node: Node): HostTarget {
@@ -67,7 +100,7 @@ function clusterIn(site: SiteDescription, name: string): Cluster {
 async function enterDirectly(ctx: CallContext, deps: AppDeps, kubeconfig: string): Promise<Entry> {
   ctx.progress({ text: 'Connecting to the Kubernetes API' });
   return {
-    api: await deps.clusterAccess.connectDirectly(ctx, kubeconfig),
+    ...(await listMembers(ctx, await deps.clusterAccess.connectDirectly(ctx, kubeconfig))),
     server: null,
     kubeconfigOf: (site, name) => deps.portableKubeconfig(kubeconfig, clusterIn(site, name), null),
   };
@@ -121,13 +154,10 @@ async function enterThrough(
   }
   const cluster = newCluster({ name: '', distribution, version: '', bundle: null, credential: null }, site);
   const kubeconfig = await deps.clusterAccess.adminKubeconfig(ctx, target, cluster);
+  // Sessions are cached by host, and this host may not have its own id yet.
+  const nodeId = nodeIdSchema.parse(newId('node'));
   return {
-    // Sessions are cached by host, and this host may not have its own id yet.
-    api: await deps.clusterAccess.connect(
-      ctx,
-      { ...target, nodeId: nodeIdSchema.parse(newId('node')) },
-      cluster,
-    ),
+    ...(await listMembers(ctx, await deps.clusterAccess.connect(ctx, { ...target, nodeId }, cluster))),
     server: { ...server, credentialId: target.credential.id },
     kubeconfigOf: (described, name) => {
       const adopted = clusterIn(described, name);
@@ -150,18 +180,22 @@ async function enterAgain(
     .filter(({ clusterId, role }) => clusterId === existing.id && role === 'server')
     .map((node) => ({ ...node, credentialId: node.credentialId ?? login ?? existing.credentialId }))
     .filter(({ credentialId }) => credentialId !== null);
+  const failures = new Map<string, WireError>();
   for (const server of servers) {
     try {
-      return await enterThrough(ctx, deps, site, server);
+      return { ...(await enterThrough(ctx, deps, site, server)), failures };
     } catch (error) {
       ctx.signal.throwIfAborted();
       if (!(error instanceof MusterError)) throw error;
       failure = error;
+      if (['host-login', 'host-unreachable', 'sudo'].includes(error.code))
+        failures.set(loginKeyOf(targetIn(deps, site, server)), toWireError(error));
     }
   }
   const kubeconfig = deps.vault.open({ kind: 'cluster-kubeconfig', id: existing.id });
   if (kubeconfig === null) throw failure;
-  return enterDirectly(ctx, deps, kubeconfig).catch((error: unknown) => {
+  const entry = await enterDirectly(ctx, deps, kubeconfig).catch((error: unknown) => {
     throw servers.length === 0 ? error : failure;
   });
+  return { ...entry, failures };
 }

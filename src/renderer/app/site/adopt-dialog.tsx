@@ -4,11 +4,11 @@ import type { FleetCluster, FleetNode, FleetSnapshot } from '../../../shared/con
 import type { LoginChoice } from '../../../shared/contract/hosts.ts';
 import { toWireError, type WireError } from '../../../shared/model/error.ts';
 import type { ClusterId, SiteId } from '../../../shared/model/ids.ts';
-import { isDeleted } from '../../../shared/rules/cluster/lifecycle.ts';
+import { isDeleted, isOccupied } from '../../../shared/rules/cluster/lifecycle.ts';
 import { plainNameProblem } from '../../../shared/rules/hosts/names.ts';
 import { isFullPath } from '../../../shared/rules/text/laptop-paths.ts';
 import { visible } from '../../../shared/rules/text/plain-text.ts';
-import { adoptText as labels } from '../../../shared/words/adopt.ts';
+import { adoptionChangeLines, adoptText as labels } from '../../../shared/words/adopt.ts';
 import { count } from '../../../shared/words/grammar.ts';
 import { text } from '../../../shared/words/text.ts';
 import type { Connection } from '../../api/connection.ts';
@@ -95,7 +95,7 @@ export function AdoptDialog(props: AdoptDialogProps) {
         >
           {cluster === null ? null : (
             <button type="button" className="btn" disabled={isReading} onClick={() => forget(cluster.id)}>
-              {labels.forget}
+              {isWarned(error) ? labels.forgetAnyway : labels.forget}
             </button>
           )}
         </DialogFooter>
@@ -111,6 +111,11 @@ export function AdoptDialog(props: AdoptDialogProps) {
       />
     </Dialog>
   );
+}
+
+/** Whether forgetting was refused because of files on the hosts. */
+function isWarned(error: WireError | null): boolean {
+  return error?.code === 'run-mismatch';
 }
 
 function useAdoption(connection: Connection, onForgotten: () => void) {
@@ -132,7 +137,7 @@ function useAdoption(connection: Connection, onForgotten: () => void) {
   };
   const forget = (clusterId: ClusterId) => {
     if (state.status !== 'open') return setError(notConnected);
-    state.client.call('clusters.forget', { clusterId }).then(onForgotten, onEnd);
+    state.client.call('clusters.forget', { clusterId, force: isWarned(error) }).then(onForgotten, onEnd);
   };
   return { adoption, error, isReading, adopt, forget };
 }
@@ -225,7 +230,7 @@ function AdoptionResult({
 }: AdoptDialogProps & { readonly adoption: Adoption }) {
   const { clusterId, findings } = adoption;
   const cluster = fleet?.clusters.find(({ id }) => id === clusterId);
-  const nodes = fleet?.nodes.filter((node) => node.clusterId === clusterId && node.status === 'active') ?? [];
+  const nodes = fleet?.nodes.filter((node) => node.clusterId === clusterId && isOccupied(node.status)) ?? [];
   const isBlocked = findings.some(({ severity }) => severity === 'block');
   return (
     <Dialog
@@ -254,6 +259,11 @@ function AdoptionResult({
           {labels.adopted(cluster.name, cluster.version, count(nodes.length, 'node', 'nodes'))}
         </p>
       )}
+      {adoptionChangeLines(adoption.changes).map((line) => (
+        <p key={line} className="prose">
+          {line}
+        </p>
+      ))}
       <div className="new-cluster">
         {groupFindings(findings).map((group) => (
           <FindingNote

@@ -44,6 +44,7 @@ const rules = {
   own: { number: 'F506', why: 'A new node gets only the settings in the site file.' },
   otherTool: { number: 'F507', why: 'Two tools that change the same nodes overwrite each other.' },
   unit: { number: 'F508', why: 'After a reboot, the host would start with the wrong role.' },
+  notReady: { number: 'F520', why: 'The next change to the cluster may restart or repair this node.' },
 } as const;
 
 type Problem = readonly [(typeof rules)[keyof typeof rules], Violation];
@@ -133,6 +134,7 @@ function checkNode(
     return [[rules.outdated, block(fact, readAgain(cluster))]];
   }
   const problems = [
+    ...checkReady(live),
     ...checkSupport(live, cluster),
     ...checkTlsNames(live, cluster),
     ...checkAddresses(live, found, cluster),
@@ -146,6 +148,12 @@ function checkNode(
     ...checkSources(host.configuration, cluster),
     ...checkTakeover(takeover, cluster),
   ];
+}
+
+function checkReady({ isReady }: FoundNode): readonly Problem[] {
+  return isReady
+    ? []
+    : [[rules.notReady, warn('it is not Ready', 'Check its host and the log of its service.')]];
 }
 
 /** The saved names are those of all servers together. */

@@ -15,6 +15,7 @@ export interface FoundNode extends Labelled {
   /** The addresses that the service and its etcd member use. A cloud controller may report another as `internalIp`. */
   readonly serviceAddresses: readonly string[];
   readonly version: string;
+  readonly isReady: boolean;
   /** The effective settings: from its host if that was read, otherwise as the node reports them. */
   readonly settings: Variables;
 }

@@ -1,3 +1,4 @@
+import { MusterError } from '../../../../shared/model/error.ts';
 import type { Node } from '../../../../shared/model/node.ts';
 import type { Takeover } from '../../../../shared/rules/adopt/node-settings.ts';
 import { ADOPTED_DROP_IN, ADOPTED_UNIT_DROP_IN } from '../../../../shared/rules/adopt/node-settings.ts';
@@ -6,6 +7,7 @@ import { fileListPath } from '../../../../shared/rules/cluster/managed-files.ts'
 import { ansibleDirectories } from '../../../../shared/rules/hosts/playbooks.ts';
 import type { CallContext } from '../../../platform/call-context.ts';
 import { type Command, existsCommand, presentCommand } from '../../../ports/commands.ts';
+import type { WriteRunner } from '../../../ports/hosts.ts';
 import type { CheckResult, ReadTools, WriteTools } from '../../engine/phase.ts';
 import { targetOf } from '../../phases/steps.ts';
 
@@ -90,6 +92,21 @@ function scriptCommand(script: string, node: Node, tools: ReadTools, more: reado
   return { argv, stdin: `{\n${VARIABLES}${script}\n}\n`, sudo: true };
 }
 
+/** Each script replaces a file only with a complete one, and can be repeated. */
+async function runScript(ctx: CallContext, writer: WriteRunner, command: Command): Promise<void> {
+  try {
+    await writer.exec(ctx, command);
+  } catch (cause) {
+    if (!(cause instanceof MusterError && /no space left|quota exceeded/i.test(cause.detail ?? '')))
+      throw cause;
+    throw new MusterError('disk-full', `${writer.target.name} has a full disk. Its settings are unchanged.`, {
+      fix: 'Free up space under /etc and /var/lib, then try again.',
+      detail: cause.detail,
+      cause,
+    });
+  }
+}
+
 /** Backs up the node's configuration and replaces it. The service is not restarted. */
 export async function writeTakeover(
   ctx: CallContext,
@@ -98,7 +115,7 @@ export async function writeTakeover(
   tools: WriteTools,
 ): Promise<void> {
   const writer = await tools.hosts.writer(ctx, targetOf(tools.desired, node));
-  await writer.exec(ctx, scriptCommand(BACK_UP, node, tools));
+  await runScript(ctx, writer, scriptCommand(BACK_UP, node, tools));
   // An uninstall reads this, and refuses a host that belongs to another cluster (`install_record.py`).
   const owner = JSON.stringify({ cluster: tools.desired.cluster.name, site: tools.desired.site.name });
   await writer.write(ctx, { remotePath: `${BACKUP}/owner.json`, content: owner, mode: 0o600 });
@@ -110,7 +127,7 @@ export async function writeTakeover(
   ] as const;
   for (const [name, content, mode] of files)
     if (content !== null) await writer.write(ctx, { remotePath: `${BACKUP}/${name}.new`, content, mode });
-  await writer.exec(ctx, scriptCommand(INSTALL, node, tools));
+  await runScript(ctx, writer, scriptCommand(INSTALL, node, tools));
 }
 
 export async function isTakenOver(ctx: CallContext, node: Node, tools: ReadTools): Promise<boolean> {
@@ -143,7 +160,7 @@ function runFilesOf({ desired, bundles }: ReadTools): readonly string[] {
 export async function release(ctx: CallContext, node: Node, tools: WriteTools): Promise<void> {
   const writer = await tools.hosts.writer(ctx, targetOf(tools.desired, node));
   const isOwn = String(node.installationStartedAt !== null);
-  await writer.exec(ctx, scriptCommand(RELEASE, node, tools, [isOwn, ...runFilesOf(tools)]));
+  await runScript(ctx, writer, scriptCommand(RELEASE, node, tools, [isOwn, ...runFilesOf(tools)]));
 }
 
 /** The backup is deleted last. A node that this laptop installed has none. */

@@ -1,5 +1,7 @@
 import { fromWireError, MusterError } from '../../../../shared/model/error.ts';
+import type { NodeId } from '../../../../shared/model/ids.ts';
 import type { Node } from '../../../../shared/model/node.ts';
+import type { SavedStep } from '../../../../shared/model/run.ts';
 import * as declarations from '../../../../shared/operations/manage.ts';
 import { type AdoptedNode, checkAdoption } from '../../../../shared/rules/adopt/check-adoption.ts';
 import { isOccupied } from '../../../../shared/rules/cluster/lifecycle.ts';
@@ -145,6 +147,35 @@ const releaseNodes: ChangingPhase = {
   run: (ctx, batch, tools) => applyEach(batch, PARALLEL_HOSTS, (step) => release(ctx, nodeOf(step), tools)),
 };
 
+/** The nodes that may have Muster's files after a run with these steps, given those that had them before it. */
+export function takenOverAfter(
+  earlier: ReadonlySet<NodeId | null>,
+  steps: readonly SavedStep[],
+): ReadonlySet<NodeId | null> {
+  const isMet = ({ status }: SavedStep) => status === 'done' || status === 'unchanged';
+  const releases = steps.filter(({ phaseId }) => phaseId === releaseNodes.id);
+  if (releases.length > 0)
+    return new Set(releases.filter((step) => !isMet(step)).map(({ nodeId }) => nodeId));
+  const nodes = new Set(earlier);
+  for (const step of steps.filter(({ phaseId }) => phaseId === takeOverNodes.id)) {
+    if (step.status === 'rolled-back') nodes.delete(step.nodeId);
+    else if (step.before !== null || isMet(step)) nodes.add(step.nodeId);
+  }
+  return nodes;
+}
+
+/**
+ * Adoption saves a NotReady node as failed. Other operations would treat it as a node that has not joined, and a rollback could
+ * remove it. They read its health from the cluster instead.
+ */
+function markJoined({ stores, desired }: WriteTools): void {
+  for (const { id, status } of stores.nodes.ofCluster(desired.cluster.id)) {
+    if (status === 'failed') stores.nodes.setStatus(id, { status: 'installing' });
+    if (status === 'failed' || status === 'installing')
+      stores.nodes.setStatus(id, { status: 'active', error: null });
+  }
+}
+
 function savesManagement(isManaged: boolean) {
   const status = isManaged ? 'managed' : 'read-only';
   return {
@@ -168,7 +199,10 @@ const enableManagement: ChangingPhase = {
   id: 'enable-management',
   plan: ({ cluster }) => clusterStep('enable-management', `Allow changes to ${cluster.name}`),
   verify: managed.check,
-  run: managed.save,
+  run: (ctx, batch, tools) => {
+    markJoined(tools);
+    return managed.save(ctx, batch, tools);
+  },
   rollback: { isUndone: readOnly.check, undo: readOnly.save },
 };
 

@@ -33,6 +33,9 @@ export async function readHost(
   const { units, configFile, registriesFile, defaultDataDir } = traitsOf(distribution);
   try {
     const facts = await hosts.facts(ctx, target);
+    // A second attempt with a wrong password could lock the account.
+    if (facts.sudoProblem !== undefined)
+      throw new MusterError('sudo', facts.sudoProblem.message, { fix: facts.sudoProblem.fix });
     const runner = await hosts.reader(ctx, target);
     const read = async (dataDir: string) => {
       const command = hostConfigurationCommand({
@@ -61,7 +64,7 @@ export async function readHost(
 }
 
 export function foundNodeOf(
-  { name, internalIp, kubeletVersion, labels, taints, annotations }: ClusterNode,
+  { name, internalIp, kubeletVersion, labels, taints, annotations, conditions }: ClusterNode,
   distribution: Cluster['distribution'],
   host: HostReading | undefined,
 ): FoundNode {
@@ -74,6 +77,7 @@ export function foundNodeOf(
       `${traitsOf(distribution).etcdAnnotationPrefix}/node-address`,
     ].flatMap((key) => annotations[key] ?? []),
     version: kubeletVersion,
+    isReady: conditions.some(({ type, status }) => type === 'Ready' && status === 'True'),
     labels,
     taints,
     settings: isRead
