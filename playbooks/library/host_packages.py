@@ -22,6 +22,7 @@ options:
     default: []
     description: Packages to install if possible, each with its Debian name and its RPM name. A failure is only a warning.
   keep: {type: int, default: 0, description: The number of earlier installs that a rollback keeps.}
+  purge_except: {type: list, elements: str, description: 'If set, a rollback with dpkg also deletes the configuration of all packages but these.'}
 """
 
 EXAMPLES = r"""
@@ -135,6 +136,16 @@ def remove(module, names):
     code, out, error = module.run_command(command + present, environ_update=ENVIRONMENT)
     if code != 0:
         module.fail_json(msg='Cannot remove %s. %s says: "%s". Fix that, then try again.' % (', '.join(present), command[0], last_lines(out, error)))
+    if is_debian() and module.params['purge_except'] is not None:
+        purge(module, [name for name in present if name not in module.params['purge_except']])
+
+
+def purge(module, names):
+    if not names:
+        return
+    code, out, error = module.run_command(['dpkg', '--purge'] + names, environ_update=ENVIRONMENT)
+    if code != 0:
+        module.warn('Cannot delete the configuration of %s. dpkg says: "%s".' % (', '.join(names), last_lines(out, error)))
 
 
 def set_restored(module):
@@ -154,6 +165,7 @@ def main():
             'names': {'type': 'list', 'elements': 'str', 'default': []},
             'optional': {'type': 'list', 'elements': 'list', 'default': []},
             'keep': {'type': 'int', 'default': 0},
+            'purge_except': {'type': 'list', 'elements': 'str'},
         },
         supports_check_mode=True,
     )

@@ -20,6 +20,7 @@ const rollbacks: ReadonlySet<PlaybookName> = new Set([
   'uninstall_distribution',
   'restore_hosts',
   'restore_names',
+  'change_packages',
 ]);
 
 /**
@@ -40,6 +41,7 @@ export function renderJobInventory(request: PlaybookRequest, node: Node): string
         ? {
             ...buildBaseVariables(request),
             host_restoration_names: [...names],
+            ...(request.packageChange !== undefined && { package_change: request.packageChange }),
             ...(request.packageInstalls !== undefined && {
               host_restoration_package_installs: request.packageInstalls,
             }),

@@ -359,10 +359,32 @@ if runs multipathd.service; then
     grep -Eq '^[^#]*((devnode|wwid)[[:space:]]+"?(\\^?sd|\\.?\\*)|vendor[[:space:]]+"?IET)' || echo multipath
 fi
 for tool in bash curl findmnt blkid lsblk; do has "$tool" || echo tools; done
+if [ -e /var/lib/dpkg/status ]; then echo apt; elif has zypper; then echo zypper; fi
 exit 0
 `;
 
-/** Prints one word for each prerequisite of Longhorn that the host lacks. */
+/** Prints one word for each prerequisite of Longhorn that the host lacks, and `apt` or `zypper` if it uses one of them. */
 export function longhornHostCommand(): ReadCommand {
   return markReadOnly({ argv: ['sh', '-s'], stdin: LONGHORN_HOST_SCRIPT, sudo: true });
+}
+
+/** Dependents first. */
+export const ISCSI_MODULES = ['iscsi_tcp', 'libiscsi_tcp', 'libiscsi', 'scsi_transport_iscsi'];
+
+const ISCSI_STATE_SCRIPT = `
+exec 2>/dev/null
+for unit in iscsid.socket iscsid.service; do
+  systemctl is-active --quiet $unit && echo active $unit
+  [ "$(systemctl is-enabled $unit)" = enabled ] && echo enabled $unit
+done
+for name in ${ISCSI_MODULES.join(' ')}; do [ -d /sys/module/$name ] && echo loaded $name; done
+[ -e /etc/iscsi ] && echo configured open-iscsi
+[ -e /etc/nfs.conf ] || [ -e /etc/idmapd.conf ] && echo configured nfs-common
+dpkg --list | awk '/^.c/ { sub(/:.*/, "", $2); print "configured", $2 }'
+exit 0
+`;
+
+/** Prints the `active` and `enabled` units of iscsid, its `loaded` modules, and the `configured` packages, whose files a rollback keeps. */
+export function iscsiStateCommand(): ReadCommand {
+  return markReadOnly({ argv: ['sh', '-s'], stdin: ISCSI_STATE_SCRIPT, sudo: true });
 }

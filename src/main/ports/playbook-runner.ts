@@ -17,6 +17,7 @@ export const playbookNames = [
   'uninstall_distribution',
   'restore_hosts',
   'restore_names',
+  'change_packages',
 ] as const;
 export type PlaybookName = (typeof playbookNames)[number];
 
@@ -24,6 +25,11 @@ export interface PlaybookHost {
   readonly node: Node;
   readonly target: HostTarget;
 }
+
+/** The arguments of `playbooks/library/host_packages.py`. */
+export type PackageChange =
+  | { readonly state: 'present'; readonly names: string[] }
+  | { readonly state: 'restored'; readonly keep: number; readonly purgeExcept: string[] };
 
 export interface PlaybookRequest {
   readonly playbook: PlaybookName;
@@ -51,6 +57,8 @@ export interface PlaybookRequest {
   readonly names?: readonly HostsEntry[];
   /** For `restore_names`: how many package installs to keep. Later ones are rolled back. */
   readonly packageInstalls?: number;
+  /** For `change_packages`. */
+  readonly packageChange?: PackageChange;
   /** Check mode with diffs: nothing is changed. */
   readonly check?: boolean;
 }

@@ -113,6 +113,8 @@ export const runOptionsInputSchema = z.object({
   limit: z.array(z.string().max(253)).optional(),
   /** Restart the nodes although no setting requires it. */
   restart: z.boolean().optional(),
+  /** Fix the missing prerequisites of the cluster's components on new hosts. */
+  fix: z.boolean().optional(),
   drain: drainOptionsSchema.optional(),
   /** The reason for restarting servers although etcd loses quorum meanwhile. */
   quorumOverride: z.string().trim().min(1).max(500).optional(),

@@ -60,6 +60,8 @@ export const planSchema = z.object({
   /** The difference between desired and actual state, in the order it is applied. Absent if there was no cluster to compare with. */
   changes: z.array(nodeChangeSchema).readonly().optional(),
   drain: drainOptionsSchema.default(defaultDrain),
+  /** Whether the run fixes missing prerequisites on new hosts. */
+  fix: z.boolean().optional(),
   phases: z.array(plannedPhaseSchema),
   findings: z.array(findingSchema),
 });

@@ -5,7 +5,7 @@ export const onboard: OperationDeclaration<'onboard'> = {
   title: 'Onboard',
   command: 'onboard',
   argument: 'site-file',
-  options: ['limit'],
+  options: ['limit', 'fix'],
   confirmation: null,
   deletesCluster: false,
   needsBundle: true,

@@ -38,12 +38,13 @@ export interface OperationDeclaration<Id extends string = string> {
 
 /**
  * `limit`: change only some hosts. `new-cluster`: create the cluster although a skipped host may already run it. `remove`: the nodes
- * that may be removed. `force` and `drain-timeout`: how they are drained.
+ * that may be removed. `force` and `drain-timeout`: how they are drained. `fix`: fix missing prerequisites on new hosts.
  */
 export type OperationOption =
   | 'limit'
   | 'new-cluster'
   | 'remove'
+  | 'fix'
   | 'force'
   | 'drain-timeout'
   | 'override-quorum';

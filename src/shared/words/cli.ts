@@ -41,6 +41,7 @@ For the options of a command, run \`muster COMMAND --help\`.`,
       'allow Muster to drain and remove these nodes (comma-separated); also needed to change the role of a node',
     force:
       'when draining, delete local data, and delete pods that have no controller; after the drain timeout, ignore PodDisruptionBudgets',
+    fix: 'install open-iscsi and the NFS client, and start iscsid, on new hosts where Longhorn needs them',
     drainTimeout: 'time limit for draining one node (default: 600)',
     etcdMember: 'remove the named etcd members; they must have no node and must not be in the site file',
     overrideQuorum: 'restart servers even if etcd would lose quorum; your reason is saved in the report',

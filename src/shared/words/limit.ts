@@ -16,13 +16,14 @@ export const AFTER_LIMIT = 'To include all hosts, run `muster up site.yaml`.';
 
 /** The fix step that starts a new run with the same operation and limit. */
 export function restartStep(
-  plan: Pick<Plan, 'operation' | 'clusterName' | 'limit'>,
+  plan: Pick<Plan, 'operation' | 'clusterName' | 'limit' | 'fix'>,
   purpose = 'To start a new run',
 ) {
   const { command, argument, deletesCluster } = operationInfo(plan.operation);
   const warned = deletesCluster ? `${purpose} (it deletes the cluster and its data)` : purpose;
   const limit = plan.limit === undefined ? [] : ['--limit', plan.limit.join(',')];
-  return commandStep(warned, command, argument === 'site-file' ? 'site.yaml' : plan.clusterName, ...limit);
+  const options = [...limit, ...(plan.fix === true ? ['--fix'] : [])];
+  return commandStep(warned, command, argument === 'site-file' ? 'site.yaml' : plan.clusterName, ...options);
 }
 
 export function restartCommand(plan: Pick<Plan, 'operation' | 'clusterName' | 'limit'>): string {

@@ -28,6 +28,9 @@ export const planText = {
   skip: 'Skip this phase',
   reason: 'Reason (saved with the run and in the report)',
   pauseBetween: 'Pause after each batch',
+  fix: 'Fix missing prerequisites',
+  fixHint:
+    'On the new hosts, installs open-iscsi and the NFS client, and starts iscsid, if Longhorn needs them.',
   restart: 'Restart the services',
   restartHint: (isLimited: boolean) =>
     `On ${isLimited ? 'the selected hosts' : 'all hosts'}, one server at a time. Pods keep running.`,

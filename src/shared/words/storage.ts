@@ -1,4 +1,9 @@
+import { withCliHint } from '../model/fix.ts';
 import { count } from './grammar.ts';
+import { planText } from './plan.ts';
+
+const FIX_TITLE = 'Fix storage prerequisites';
+const SHOWN_VOLUMES = 3;
 
 /** Text about Longhorn. */
 export const longhornText = {
@@ -8,23 +13,56 @@ export const longhornText = {
     undo: 'Nothing was changed.',
     skipWarning: 'Pods on the new nodes may be unable to use Longhorn volumes.',
   },
+  fixPhase: {
+    title: FIX_TITLE,
+    purpose:
+      'Install open-iscsi and the NFS client, and start iscsid, on the new hosts where Longhorn needs them.',
+    undo: 'Removes the new packages, and restores iscsid and its kernel modules.',
+  },
+  startIscsid: 'load iscsi_tcp and enable iscsid',
+  useFix: withCliHint(`Or start a new onboarding with "${planText.fix}"`, '`muster onboard site.yaml --fix`'),
+  fixedByPlan: (fixes: readonly string[]) => `No action is needed: "${FIX_TITLE}" will ${fixes.join(', ')}.`,
+  checkRepositories:
+    'Check that `sudo apt-get update` works on the host, or install the package from a file.',
+  notChecked: (reason: string) => `Longhorn's prerequisites were not checked: ${reason.replace(/\.$/, '')}`,
+  checkedLater: 'Onboarding checks them again after the node has joined.',
+  moduleStays: (name: string, node: string) =>
+    `Cannot unload kernel module ${name} on ${node}: it may be in use. To unload it, reboot the host.`,
+  redundancy: (short: readonly { name: string; possible: number; replicaCount: number }[]) => {
+    if (short.length === 0) return 'there are enough schedulable nodes for the replicas of every volume';
+    const shown = short
+      .slice(0, SHOWN_VOLUMES)
+      .map(({ name, possible, replicaCount }) => `${name} can have ${possible} of ${replicaCount}`);
+    const more = short.length > SHOWN_VOLUMES ? ', …' : '';
+    return `too few schedulable nodes for the replicas of ${count(short.length, 'volume', 'volumes')} (${shown.join(', ')}${more})`;
+  },
   volume: (name: string, claim: string | null) =>
     `Longhorn volume ${name}${claim === null ? '' : ` (claim ${claim})`}`,
   lastReplica: (volume: string, node: string) => `${volume} has its last healthy replica on ${node}`,
   fewerReplicas: (volume: string, left: number) => `${volume} drops to ${count(left, 'replica', 'replicas')}`,
+  movesReplica: (volume: string) => `${volume} has a replica on it, which is moved before the drain`,
+  allowTime: 'No action is needed. For a large volume, raise the drain timeout, which also limits the move.',
+  moving: (left: number, node: string) =>
+    `${count(left, 'Longhorn replica', 'Longhorn replicas')} to move off ${node}`,
+  rebuilding: (volume: string, target: string | undefined) =>
+    target === undefined
+      ? `Longhorn has not started a new replica of volume ${volume}`
+      : `volume ${volume} is being rebuilt on ${target}`,
+  checkMove:
+    'In Longhorn, check that the volume can be scheduled on another node. If it is only slow, allow the drain more time.',
   unknownReplicas: (node: string, reason: string) =>
     `the Longhorn replicas are unknown (${reason.replace(/\.$/, '')}), so ${node} may have the last replica of a volume`,
   notDisabled: (node: string, reason: string) =>
     `Cannot disable scheduling on ${node} in Longhorn: ${reason}`,
   notRestored: (node: string, reason: string) =>
-    `Scheduling on ${node} may still be disabled in Longhorn: ${reason} Enable it there.`,
+    `${node} may still be unschedulable in Longhorn: ${reason} Cancel its eviction there, and enable scheduling.`,
   notAdded: (node: string) =>
     `${node} and its replicas stay in Longhorn, because they may be older than this run. If the host will not rejoin, delete them in Longhorn.`,
   stillListed: 'it is still in Longhorn: delete it there',
   dataStays: (node: string, paths: readonly string[]) =>
     `Longhorn's replica data stays in ${paths.join(', ')} on ${node}. Delete it when you no longer need it.`,
   moveReplicas:
-    'In Longhorn, disable scheduling on the node and request eviction. Wait until its replicas have moved.',
+    'Muster moves a healthy replica if another Ready node without one allows scheduling in Longhorn and has room. Add such a node first.',
   deletingReplica: (volume: string, node: string) =>
     `Deleting the replica of Longhorn volume ${volume} on ${node}`,
   kept: (node: string, volume: string) =>
@@ -54,7 +92,7 @@ export const longhornText = {
     },
     multipath: {
       fact: "multipathd is running and may claim Longhorn's devices",
-      fix: 'Stop and disable multipathd, or add `devnode "^sd[a-z0-9]+"` to the blacklist in /etc/multipath.conf.',
+      fix: 'If the host has no multipath disks, disable multipathd. Otherwise, add `device { vendor "IET" product "VIRTUAL-DISK" }`, one entry per line, to the blacklist in /etc/multipath.conf.',
     },
     tools: {
       fact: 'at least one of bash, curl, findmnt, blkid and lsblk is not installed',

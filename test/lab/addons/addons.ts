@@ -38,6 +38,28 @@ export async function installLonghorn(cluster: AddonCluster): Promise<void> {
   await kubectl(cluster, `wait -n longhorn-system --for=create lhn/${server} --timeout 240s`);
 }
 
+/**
+ * Gives a host a repository with a stand-in for open-iscsi, and a stand-in for the kernel module, which a container cannot load.
+ * The version matters: Debian's usr-is-merged conflicts with an old open-iscsi.
+ */
+export async function offerIscsi(lab: Lab, host: string): Promise<void> {
+  await lab.sh(
+    host,
+    `mkdir -p /srv/debs /tmp/iscsi /etc/modprobe.d; cd /tmp/iscsi
+    echo 'install iscsi_tcp /bin/true' > /etc/modprobe.d/iscsi.conf
+    mkdir -p DEBIAN etc/iscsi usr/sbin usr/lib/systemd/system
+    printf 'Package: open-iscsi\\nVersion: 2.1.8\\nArchitecture: all\\nMaintainer: none\\nDescription: none\\n' > DEBIAN/control
+    echo /etc/iscsi/initiatorname.iscsi > DEBIAN/conffiles
+    echo InitiatorName=iqn.2026-01.lab:${host} > etc/iscsi/initiatorname.iscsi
+    ln -sf /bin/true usr/sbin/iscsiadm
+    printf '[Service]\\nExecStart=sleep infinity\\n[Install]\\nWantedBy=multi-user.target\\n' > usr/lib/systemd/system/iscsid.service
+    cd /srv/debs; dpkg-deb --build /tmp/iscsi iscsi.deb >/dev/null
+    cp /tmp/iscsi/DEBIAN/control Packages
+    printf 'Filename: ./iscsi.deb\\nSize: %s\\nSHA256: %s\\n' $(stat -c %s iscsi.deb) $(sha256sum <iscsi.deb | cut -c-64) >> Packages
+    echo 'deb [trusted=yes] file:/srv/debs ./' > /etc/apt/sources.list; apt-get update -qq`,
+  );
+}
+
 /** A stand-in for open-iscsi and its kernel module, which a container cannot load. */
 export async function installIscsi(lab: Lab, host: string): Promise<void> {
   await lab.sh(

@@ -1,4 +1,4 @@
-"""A stand-in for the node controller of Longhorn, written from its documentation. It stores no data and never rebuilds a replica.
+"""A stand-in for the node controller of Longhorn, written from its documentation. It stores no data, and rebuilds a replica only for an eviction.
 
 It runs on a server, with the path of the admin kubeconfig as its argument.
 """
@@ -70,6 +70,32 @@ def status_of(own, node, has_manager, replicas):
     }
 
 
+def accepts_replicas(own):
+    conditions = {one["type"]: one["status"] for one in own.get("status", {}).get("conditions", [])}
+    return own["spec"]["allowScheduling"] and conditions.get("Ready") == conditions.get("Schedulable") == "True"
+
+
+def evict(send, replica, replicas, known):
+    """One step per call: add a replica on another node, finish its rebuild, then delete the old one.
+
+    The annotation lab/rebuild=stalled on the volume keeps the rebuild from finishing.
+    """
+    name, volume = replica["metadata"]["name"], replica["spec"]["volumeName"]
+    siblings = [one for one in replicas if one["spec"]["volumeName"] == volume]
+    new = next((one for one in siblings if one["metadata"]["name"] == f"{name}-moved"), None)
+    if new is None:
+        used = {one["spec"]["nodeID"] for one in siblings}
+        target = next((node for node, own in known.items() if accepts_replicas(own) and node not in used), None)
+        if target is not None:
+            spec = {**replica["spec"], "nodeID": target, "healthyAt": ""}
+            send("POST", f"{API}/replicas", {**replica, "metadata": {"name": f"{name}-moved"}, "spec": spec})
+    elif new["spec"]["healthyAt"]:
+        send("DELETE", f"{API}/replicas/{name}")
+    elif send("GET", f"{API}/volumes/{volume}")["metadata"].get("annotations", {}).get("lab/rebuild") != "stalled":
+        now = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
+        send("PUT", f"{API}/replicas/{name}-moved", {**new, "spec": {**new["spec"], "healthyAt": now}})
+
+
 def reconcile(send):
     nodes = {node["metadata"]["name"]: node for node in send("GET", "/api/v1/nodes")["items"]}
     pods = send("GET", "/api/v1/namespaces/longhorn-system/pods?labelSelector=app%3Dlonghorn-manager")["items"]
@@ -84,6 +110,10 @@ def reconcile(send):
         status = status_of(own, nodes.get(name), name in managed, [one for one in replicas if one["spec"]["nodeID"] == name])
         if own.get("status") != status:
             send("PUT", f"{API}/nodes/{name}", {**own, "status": status})
+    evicting = {name for name, own in known.items() if own["spec"].get("evictionRequested") and name in managed}
+    for replica in replicas:
+        if replica["spec"]["nodeID"] in evicting and replica["spec"]["healthyAt"] and not replica["spec"]["failedAt"]:
+            evict(send, replica, replicas, known)
 
 
 def main():

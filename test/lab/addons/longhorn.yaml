@@ -58,3 +58,18 @@ apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
 metadata: {name: validator.longhorn.io}
 spec: {policyName: validator.longhorn.io, validationActions: [Deny]}
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata: {name: eviction.longhorn.io}
+spec:
+  matchConstraints:
+    resourceRules: [{apiGroups: [longhorn.io], apiVersions: [v1beta2], operations: [UPDATE], resources: [nodes]}]
+  validations:
+    - expression: "!(object.spec.allowScheduling && has(object.spec.evictionRequested) && object.spec.evictionRequested)"
+      message: only a node that allows no scheduling can be evicted
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata: {name: eviction.longhorn.io}
+spec: {policyName: eviction.longhorn.io, validationActions: [Deny]}

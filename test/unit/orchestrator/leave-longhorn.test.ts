@@ -26,6 +26,8 @@ interface World {
   readonly isCordoned?: boolean;
   readonly isDisabled?: boolean;
   readonly isAbsent?: boolean;
+  /** a1 has the only replica, and s1 can take it. */
+  readonly move?: 'succeeds' | 'stalls' | 'fails';
 }
 
 /** s1 and a1 each have a replica of volume db. `done` lists the changes in order. */
@@ -43,14 +45,32 @@ function harness(world: World = {}) {
   }));
   const own = {
     metadata: { namespace: 'ns', name: 'a1', annotations: {} },
-    spec: { allowScheduling: world.isDisabled !== true, disks: { d: { path: '/var/lib/longhorn/' } } },
+    spec: {
+      allowScheduling: world.isDisabled !== true,
+      evictionRequested: false,
+      disks: { d: { path: '/var/lib/longhorn/' } },
+    },
   };
-  const replicas = ['s1', 'a1'].map((nodeID) => ({
+  const replicas = (world.move === undefined ? ['s1', 'a1'] : ['a1']).map((nodeID) => ({
     metadata: { namespace: 'ns', name: nodeID },
     spec: { volumeName: 'db', nodeID, healthyAt: 'then' },
   }));
-  const longhornNodes = world.isAbsent ? [] : [own];
-  const { list } = fakeLists({ [`${LONGHORN}/nodes`]: longhornNodes, [`${LONGHORN}/replicas`]: replicas });
+  const conditions = ['Ready', 'Schedulable'].map((type) => ({ type, status: 'True' }));
+  const target = {
+    metadata: { name: 's1' },
+    spec: { allowScheduling: true, disks: { d: { allowScheduling: true } } },
+    status: { conditions, diskStatus: { d: { conditions, storageAvailable: 1 } } },
+  };
+  const longhornNodes = world.isAbsent ? [] : [target, own];
+  const { list } = fakeLists({
+    [`${LONGHORN}/nodes`]: longhornNodes,
+    [`${LONGHORN}/replicas`]: replicas,
+    [`${LONGHORN}/volumes`]: [{ metadata: { name: 'db' }, spec: { numberOfReplicas: 2 } }],
+  });
+  const evict = () => {
+    if (world.move === 'fails') target.spec.allowScheduling = false;
+    if (world.move === 'succeeds') for (const { spec } of replicas) spec.nodeID = 's1';
+  };
   const api = {
     list: async (listing: CallContext, path: string, item: z.ZodType) => {
       if (world.fault === 'fails') throw refusal;
@@ -65,9 +85,12 @@ function harness(world: World = {}) {
         done.push(`delete ${path.split('/').slice(-2).join('/')}`);
         return (path.includes('replicas') ? replicas : longhornNodes).pop();
       }
-      const entries = Object.entries(body.metadata.annotations);
+      const entries = Object.entries({ ...own.metadata.annotations, ...body.metadata.annotations });
       own.metadata.annotations = Object.fromEntries(entries.filter(([, value]) => value !== null));
-      own.spec.allowScheduling = body.spec.allowScheduling;
+      Object.assign(own.spec, body.spec);
+      if (body.spec.evictionRequested) setTimeout(evict, 5000);
+      if (Object.hasOwn(body.spec, 'evictionRequested'))
+        return done.push(body.spec.evictionRequested ? 'evict' : 'cancel eviction');
       return done.push(body.spec.allowScheduling ? 'enable' : 'disable');
     },
     nodes: async () => nodes,
@@ -114,7 +137,7 @@ function harness(world: World = {}) {
 async function rollBack(world: World, step = added) {
   const { ctx, tools, done, warnings } = harness(world);
   const results = joinAgents.rollback?.undo(ctx, [step], tools);
-  await vi.advanceTimersByTimeAsync(180_000);
+  await vi.advanceTimersByTimeAsync(700_000);
   return { result: (await results)?.get(step.id), done, warnings: warnings.join('\n') };
 }
 
@@ -134,6 +157,36 @@ describe('a rollback of a node in Longhorn', () => {
     ]);
     expect(warnings).toContain('Longhorn volume db drops to 1 replica');
     expect(warnings).toContain('replica data stays in /var/lib/longhorn/ on a1');
+  });
+
+  it('moves a last replica before the host is uninstalled', async () => {
+    const { done } = await rollBack({ move: 'succeeds' });
+    expect(done).toEqual(['cordon', 'disable', 'evict', 'uninstall', 'delete Node', 'delete nodes/a1']);
+  });
+
+  it.each([
+    ['stalls', 'waiting for 1 Longhorn replica to move off a1'],
+    ['fails', 'has its last healthy replica on a1'],
+  ] as const)('keeps the node and cancels the eviction if the move %s', async (move, message) => {
+    expect(await rollBack({ move })).toMatchObject({
+      result: { error: { message: expect.stringContaining(message) } },
+      done: ['cordon', 'disable', 'evict', 'cancel eviction', 'enable', 'uncordon'],
+    });
+  });
+
+  it('cancels only the eviction if the user had disabled scheduling', async () => {
+    const { done } = await rollBack({ move: 'fails', isDisabled: true });
+    expect(done).toEqual(['cordon', 'evict', 'cancel eviction', 'uncordon']);
+  });
+
+  it('deletes the Longhorn node again after an interruption, but not after a refusal', async () => {
+    const { ctx, tools } = harness({ fault: 'refuses' });
+    const undone = joinAgents.rollback?.undo(ctx, [added], tools);
+    await vi.advanceTimersByTimeAsync(180_000);
+    await undone;
+    const stateOf = async (appliedAt: number | null) =>
+      (await joinAgents.rollback?.isUndone(ctx, { ...added, appliedAt }, tools))?.state;
+    expect([await stateOf(null), await stateOf(1)]).toEqual(['pending', 'met']);
   });
 
   it('only warns if Longhorn refuses', async () => {

@@ -1,16 +1,20 @@
 import { describe, expect, it } from 'vitest';
-import type { ReadTools, Step } from '../../../src/main/orchestrator/engine/phase.ts';
+import type { Desired, ReadTools, Step } from '../../../src/main/orchestrator/engine/phase.ts';
 import {
   checkMonitoring,
   learnMonitoring,
 } from '../../../src/main/orchestrator/operations/onboard/monitoring.ts';
 import { checkStorage, learnStorage } from '../../../src/main/orchestrator/operations/onboard/storage.ts';
+import {
+  checkStoragePrerequisites,
+  fixStorage,
+} from '../../../src/main/orchestrator/operations/onboard/storage-prerequisites.ts';
 import { previewReplicas, removeFromLonghorn } from '../../../src/main/orchestrator/phases/longhorn.ts';
 import { rootContext } from '../../../src/main/platform/call-context.ts';
 import type { ClusterApi } from '../../../src/main/ports/cluster-api.ts';
 import { MusterError } from '../../../src/shared/model/error.ts';
 import type { Profile } from '../../../src/shared/model/profile.ts';
-import { nodeRow } from '../../support/descriptions.ts';
+import { clusterRow, nodeRow } from '../../support/descriptions.ts';
 import { fakeLists } from '../../support/fake-objects.ts';
 
 const ctx = rootContext();
@@ -25,6 +29,7 @@ interface World {
   /** Changes to the Node objects, by name. */
   readonly nodes?: Record<string, object>;
   readonly draining?: string;
+  readonly desired?: Partial<Desired>;
   /** The output of the host's check. */
   readonly host?: string;
   readonly answer?: string | Error;
@@ -65,11 +70,15 @@ function harness(world: World) {
       nodes: saved,
       limit: ['a1'],
       targets: new Map(saved.map(({ id }) => [id, {}])),
+      ...world.desired,
     },
     nodeById: (id: string) => saved.find((node) => node.id === id),
     liveCluster: async () => ({ isReachable: true, via: a2, nodes }),
     clusterAccess: { connect: async () => api },
-    hosts: { reader: async () => ({ read: async () => ({ stdout: world.host ?? '' }) }) },
+    hosts: {
+      reader: async () => ({ read: async () => ({ stdout: world.host ?? '' }) }),
+      facts: async () => ({ missingPackages: [{ name: 'nfs-common', status: 'unavailable' }] }),
+    },
   } as unknown as ReadTools;
   return { api, tools, sent };
 }
@@ -114,6 +123,10 @@ function longhornNode(name: string, spec: object = {}) {
 describe('the storage check with a fake API', () => {
   const withNode = (node: object) => ({ ...daemon('longhorn-manager'), [`${LONGHORN}/nodes`]: [node] });
   const healthy = withNode(longhornNode('a1'));
+  const withVolume = (numberOfReplicas: number) => ({
+    ...healthy,
+    [`${LONGHORN}/volumes`]: [{ metadata: { name: 'db' }, spec: { numberOfReplicas } }],
+  });
   const diskless = withNode(longhornNode('a1', { disks: null }));
   const selecting = daemon('longhorn-manager', null, { nodeSelector: { storage: 'yes' } });
 
@@ -125,6 +138,11 @@ describe('the storage check with a fake API', () => {
       [
         { lists: healthy, host: 'nfs\n', profile: { storage: { nfs: true } } },
         'failed: a1 is not ready for Longhorn: the NFS',
+      ],
+      [{ lists: withVolume(1) }, 'free; there are enough schedulable nodes for the replicas of every volume'],
+      [
+        { lists: withVolume(3) },
+        'free; too few schedulable nodes for the replicas of 1 volume (db can have 1 of 3)',
       ],
       [{ lists: withNode(longhornNode('a2')) }, 'pending: Longhorn has not registered it'],
       [
@@ -155,6 +173,65 @@ describe('the storage check with a fake API', () => {
     expect(await learn({ [`${LONGHORN}/nodes`]: [] })).toBeUndefined();
     const volumes = { [`${LONGHORN}/volumes`]: [{ metadata: {}, spec: { accessMode: 'rwx' } }] };
     expect(await learn({ ...diskless, ...volumes })).toEqual({ required: true, disks: false, nfs: true });
+  });
+});
+
+describe("the pre-validation of Longhorn's prerequisites", () => {
+  const lists = daemon('longhorn-manager', null);
+  const cluster = clusterRow({ onboarding: { storage: { nfs: true } } });
+  const newHost = (host: string, desired: Partial<Desired> = {}): World => ({
+    lists,
+    host,
+    desired: { cluster, nodes: [{ ...a1, status: 'pending' }], ...desired },
+  });
+  const findingsOf = async (world: World) =>
+    (await checkStoragePrerequisites(ctx, harness(world).tools)).map(
+      ({ severity, subject, fact, fix }) => `${severity} ${subject.name}: ${fact}. ${JSON.stringify(fix)}`,
+    );
+  const fix = { fix: true };
+
+  it.each<[RegExp, World]>([
+    [/^block a1: iscsiadm is not installed.*--fix/, newHost('iscsiadm\napt')],
+    [/^warn a1: .*will install open-iscsi, load iscsi_tcp/, newHost('iscsiadm\napt', fix)],
+    [/^warn a1: .*will install iscsi-initiator-utils/, newHost('iscsiadm', fix)],
+    [/^warn a1: .*will install nfs-client\./, newHost('nfs\nzypper', fix)],
+    [/^block a1: .*cannot find or download nfs-common/, newHost('nfs\napt', fix)],
+    [/^block a1: multipathd/, newHost('multipath', fix)],
+    [/^block a1: the kernel has no module/, newHost('module', fix)],
+    [/^warn a1: at least one of bash/, newHost('tools\ntools')],
+    [
+      /^warn a2: it is not healthy in Longhorn/,
+      { lists: { ...lists, [`${LONGHORN}/nodes`]: [{ ...longhornNode('a2'), status: {} }] } },
+    ],
+  ])('finds %s', async (expected, world) => {
+    expect(await findingsOf(world)).toEqual([expect.stringMatching(expected)]);
+  });
+
+  it.each<[string, World]>([
+    ['Longhorn is not installed', { ...newHost('iscsiadm'), lists: {} }],
+    ['the storage check is skipped', newHost('iscsiadm', { skippedPhases: new Set(['check-storage']) })],
+    ['the node is a member', { lists, host: 'iscsiadm' }],
+    [
+      'the site file lists the package',
+      newHost('iscsiadm\napt', { cluster: { ...cluster, packages: ['open-iscsi'] } }),
+    ],
+    [
+      'longhorn-manager will not run on the node',
+      {
+        ...newHost('iscsiadm'),
+        lists: daemon('longhorn-manager', null, { nodeSelector: { storage: 'yes' } }),
+      },
+    ],
+  ])('finds nothing if %s', async (_name, world) => {
+    expect(await findingsOf(world)).toEqual([]);
+  });
+
+  it('plans fixes only with the option, and only for nodes that join', () => {
+    const changes = [{ action: 'join', role: 'agent', nodeId: a1.id, hostname: 'a1' }];
+    const planned = (desired: object) =>
+      fixStorage.plan({ nodes: [a1, a2], limit: ['a1', 'a2'], changes, ...desired } as unknown as Desired);
+    expect(planned({})).toEqual([]);
+    expect(planned(fix)).toMatchObject([[{ nodeId: a1.id }]]);
   });
 });
 
@@ -257,6 +334,7 @@ describe('Longhorn replicas on a node that leaves', () => {
   const lossOn = (node: string) => ({
     losses: [`Longhorn volume pvc-1 (claim shop/db) has its last healthy replica on ${node}`],
     degraded: [],
+    moves: [],
   });
 
   it.each<[string, World]>([
@@ -283,6 +361,44 @@ describe('Longhorn replicas on a node that leaves', () => {
     ['the volume was never used', having(replica('a1', { healthyAt: '' }))],
   ])('names no loss if %s', async (_name, world) => {
     expect((await previewReplicas(ctx, [a1], harness(world).tools)).get('a1')?.losses).toEqual([]);
+  });
+
+  const withTarget = (node: object, spec: object = {}, ...replicas: object[]) => ({
+    lists: {
+      ...having(replica('a1'), ...replicas).lists,
+      [`${LONGHORN}/nodes`]: [longhornNode('a1'), node],
+      [`${LONGHORN}/volumes`]: [{ ...volume, spec, status: { ...volume.status, actualSize: 2 ** 20 } }],
+    },
+  });
+  const spare = longhornNode('a2');
+  const full = {
+    ...spare,
+    status: { ...spare.status, diskStatus: { d: { ...spare.status.diskStatus.d, storageAvailable: 1 } } },
+  };
+  const evicting = async (world: World) =>
+    (await previewReplicas(ctx, [a1], harness(world).tools, [a1])).get('a1');
+
+  it.each<[string, World]>([
+    ['another node can take it', withTarget(spare)],
+    ['its rebuild has filled the other disk', withTarget(full, {}, replica('a2', { healthyAt: '' }))],
+  ])('plans to move a last replica if %s', async (_name, world) => {
+    expect(await evicting(world)).toEqual({
+      losses: [],
+      degraded: [],
+      moves: [expect.stringContaining('pvc-1')],
+    });
+  });
+
+  it.each<[string, World]>([
+    ['allows no scheduling', withTarget(longhornNode('a2', { allowScheduling: false }))],
+    ['has no room', withTarget(full)],
+    ['lacks a tag', withTarget(spare, { diskSelector: ['ssd'] })],
+    ['is not where the volume is pinned', withTarget(spare, { dataLocality: 'strict-local' })],
+    ['is not Ready', { ...withTarget(spare), nodes: { a2: { conditions: [] } } }],
+    ['is being removed', { ...withTarget(spare), draining: 'a2' }],
+    ['cannot copy from a node that is down', { ...withTarget(spare), nodes: { a1: { conditions: [] } } }],
+  ])('names a loss instead of a move if the other node %s', async (_name, world) => {
+    expect(await evicting(world)).toEqual(lossOn('a1'));
   });
 
   it('never deletes a last replica or its Longhorn node', async () => {

@@ -73,6 +73,12 @@ describe('plan screen', () => {
     expect(html).not.toContain('first-irreversible');
   });
 
+  it('offers to fix prerequisites only for an onboarding', () => {
+    const plan = { ...planFor('install'), operation: 'onboard' } as const;
+    expect(render({ operation: 'onboard', plan })).toContain('Fix missing prerequisites');
+    expect(render({})).not.toContain('Fix missing prerequisites');
+  });
+
   it('offers Close instead of Cancel while the run starts', () => {
     expect(render({})).toContain('>Cancel</button>');
     const html = render({ starting: true });

@@ -47,6 +47,7 @@ export interface Flags extends SiteOptions {
   readonly newCluster?: string;
   readonly yes?: string;
   readonly remove?: readonly string[];
+  readonly fix?: boolean;
   readonly force?: boolean;
   readonly drainTimeout?: number;
   readonly overrideQuorum?: string;
@@ -62,6 +63,7 @@ export const operationOptions: Readonly<Record<OperationOption, () => Option>> =
   limit: () => new Option('--limit <hosts>', help.options.limit).argParser(parseNames),
   'new-cluster': () => new Option('--new-cluster <name>', help.options.newCluster),
   remove: () => new Option('--remove <nodes>', help.options.remove).argParser(parseNames),
+  fix: () => new Option('--fix', help.options.fix),
   force: () => new Option('--force', help.options.force),
   'drain-timeout': () =>
     new Option('--drain-timeout <seconds>', help.options.drainTimeout).argParser(parseSeconds),
@@ -164,6 +166,7 @@ export function requestFrom(cluster: Cluster, operation: OperationId, flags: Fla
     without,
     drain: drainOptionsSchema.parse({ force, timeoutSeconds: drainTimeout }),
     quorumOverride: flags.overrideQuorum,
+    fix: flags.fix,
     ...(newCluster !== undefined && { newCluster }),
   };
 }

@@ -73,6 +73,7 @@ export function makePlan(request: PlanRequest): Plan {
     mayCreateCluster: desired.mayCreateCluster === true,
     ...(desired.limit !== undefined && { limit: desired.limit }),
     ...(desired.changes !== undefined && { changes: desired.changes }),
+    ...(desired.fix === true && { fix: true }),
     drain: desired.drain ?? defaultDrain,
     phases,
     findings: [...findings],

@@ -58,6 +58,10 @@ export interface Desired {
   readonly restart?: boolean | undefined;
   /** The user's reason for restarting servers although etcd loses quorum meanwhile. */
   readonly quorumOverride?: string | undefined;
+  /** Fix the missing prerequisites of the cluster's components on new hosts. */
+  readonly fix?: boolean | undefined;
+  /** Ids of the phases that the run skips. */
+  readonly skippedPhases?: ReadonlySet<string>;
   /** Names of etcd members without a node that the user wants removed. */
   readonly removeMembers?: readonly string[] | undefined;
   /** Names of the hosts that were removed while they were down, and have not been wiped. */

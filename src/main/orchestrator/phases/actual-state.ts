@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { MusterError } from '../../../shared/model/error.ts';
 import type { HostFacts } from '../../../shared/model/facts.ts';
-import type { Node } from '../../../shared/model/node.ts';
+import { desiredRoleOf, type Node } from '../../../shared/model/node.ts';
 import { dataPathsOf, traitsOf } from '../../../shared/rules/cluster/distributions.ts';
 import { type DrainPreview, previewDrain } from '../../../shared/rules/cluster/drain.ts';
 import { requiredFiles } from '../../../shared/rules/cluster/host-needs.ts';
@@ -64,7 +64,9 @@ export async function readActualState(
   );
   const [live, members] = await Promise.all([queryApi(ctx, reachable), readMembers(ctx, reachable)]);
   const leaving = live.isReachable ? installed.filter(({ reassignment }) => reassignment !== null) : [];
-  const drains = await previewDrains(ctx, leaving, reachable);
+  // A node that only changes its role keeps its replicas.
+  const evicted = leaving.filter((node) => desiredRoleOf(node) === null);
+  const drains = await previewDrains(ctx, leaving, reachable, evicted);
   const registered = live.isReachable ? live.nodes : [];
   const states = await mapLimited(hosts, PARALLEL_HOSTS, async ({ node, host }) => {
     const isServing = live.isReachable && host.status === 'read' && host.isUnitActive;
@@ -336,11 +338,12 @@ function apiStateOf(node: ClusterNode | undefined): ApiState | null {
   };
 }
 
-/** By node name. */
+/** By node name. @param evicted those of the nodes whose Longhorn replicas are moved first. */
 export async function previewDrains(
   ctx: CallContext,
   nodes: readonly Node[],
   tools: ReadTools,
+  evicted: readonly Node[] = [],
 ): Promise<ReadonlyMap<string, DrainPreview>> {
   if (nodes.length === 0) return new Map();
   return withDeadline(ctx, { ms: API_MS, what: 'Listing the workloads' }, async (limited) => {
@@ -348,13 +351,13 @@ export async function previewDrains(
     const [budgets, volumes, longhorn] = await Promise.all([
       api.budgets(limited),
       api.localVolumes(limited),
-      tryPreviewReplicas(limited, nodes, tools),
+      tryPreviewReplicas(limited, nodes, tools, evicted),
     ]);
     const previews = await mapLimited(nodes, PARALLEL_HOSTS, async ({ hostname: nodeName }) => {
       const pods = await api.pods(limited, { nodeName });
       const preview = previewDrain(nodeName, { pods, budgets, volumes });
-      const { losses = [], degraded = [] } = longhorn.get(nodeName) ?? {};
-      return [nodeName, { ...preview, losses: [...preview.losses, ...losses], degraded }] as const;
+      const { losses = [], degraded = [], moves = [] } = longhorn.get(nodeName) ?? {};
+      return [nodeName, { ...preview, losses: [...preview.losses, ...losses], degraded, moves }] as const;
     });
     return new Map(previews);
   });

@@ -9,7 +9,7 @@ import { insertSecrets, type SecretValues } from '../../../shared/rules/site/sec
 import type { CallContext } from '../../platform/call-context.ts';
 import { withFields } from '../../platform/call-context.ts';
 import { existsCommand } from '../../ports/commands.ts';
-import type { PlaybookName, PlaybookRequest, TaskEvent } from '../../ports/playbook-runner.ts';
+import type { PackageChange, PlaybookName, PlaybookRequest, TaskEvent } from '../../ports/playbook-runner.ts';
 import { isSelected } from '../engine/limit.ts';
 import type { ApplyResult, CheckResult, ReadTools, Step, WriteTools } from '../engine/phase.ts';
 import { isSkipped } from '../engine/run-state.ts';
@@ -148,6 +148,7 @@ export interface PlaybookOptions {
   readonly joinAddress?: string;
   readonly names?: readonly HostsEntry[];
   readonly packageInstalls?: number;
+  readonly packageChange?: PackageChange;
 }
 
 /** Each step gets the result of its own node. */
@@ -223,6 +224,7 @@ export async function playbookRequest(
     ...(options.agentToken !== undefined && { agentToken: options.agentToken }),
     ...(options.names !== undefined && { names: options.names }),
     ...(options.packageInstalls !== undefined && { packageInstalls: options.packageInstalls }),
+    ...(options.packageChange !== undefined && { packageChange: options.packageChange }),
     ...(secrets !== undefined && { secrets, registryPasswords: registryPasswords(tools, secrets) }),
   };
 }

@@ -1,8 +1,12 @@
-import { z } from 'zod';
 import { MusterError } from '../../../shared/model/error.ts';
 import { knownValue } from '../../../shared/model/live-state.ts';
 import type { Node } from '../../../shared/model/node.ts';
-import { lastReplicas, type Replica, remainingReplicas } from '../../../shared/rules/cluster/longhorn.ts';
+import {
+  lastReplicas,
+  planMoves,
+  remainingReplicas,
+  type Storage,
+} from '../../../shared/rules/cluster/longhorn.ts';
 import { oneLine } from '../../../shared/rules/text/plain-text.ts';
 import { sentence } from '../../../shared/words/grammar.ts';
 import { longhornText } from '../../../shared/words/storage.ts';
@@ -10,95 +14,43 @@ import { type CallContext, withDeadline } from '../../platform/call-context.ts';
 import type { ClusterApi } from '../../ports/cluster-api.ts';
 import { waitUntilMet } from '../engine/checks.ts';
 import type { CheckResult, ReadTools } from '../engine/phase.ts';
+import { isSkipped } from '../engine/run-state.ts';
 import { conditionOf } from '../waits/node-conditions.ts';
 import { tryReading } from './cluster-state.ts';
 import { connectApi } from './leave-cluster.ts';
+import {
+  type LonghornNode,
+  listLonghornNodes,
+  listReplicas,
+  pathOf,
+  readStorage,
+} from './longhorn-objects.ts';
 
-/** Lists cover all namespaces, because Longhorn can be installed in any. */
-const API = '/apis/longhorn.io/v1beta2';
 const POLL_MS = 1000;
 const REMOVAL_MS = 60_000;
 /** Shorter than the time for a drain's preview or an uncordon, which must outlast a Longhorn that hangs. */
 const REQUEST_MS = 15_000;
 /** On a Longhorn node whose scheduling Muster disabled. */
 const DISABLED_ANNOTATION = 'muster/scheduling-disabled';
+/** On a Longhorn node whose eviction Muster requested. */
+const EVICTION_ANNOTATION = 'muster/eviction-requested';
 
-const text = z.string().default('').transform(oneLine);
-const metadata = z.object({ namespace: text, name: text, deletionTimestamp: z.string().nullish() });
-const conditions = z.array(z.object({ type: text, status: text, reason: text, message: text })).nullish();
-
-const nodeSchema = z.object({
-  metadata: metadata.extend({ annotations: z.record(z.string(), z.string()).nullish() }),
-  spec: z.object({
-    allowScheduling: z.boolean().default(false),
-    disks: z
-      .record(z.string(), z.object({ path: text, allowScheduling: z.boolean().default(false) }))
-      .nullish(),
-  }),
-  status: z
-    .object({
-      conditions,
-      diskStatus: z
-        .record(z.string(), z.object({ conditions, storageAvailable: z.number().default(0) }))
-        .nullish(),
-    })
-    .default({}),
-});
-export type LonghornNode = z.infer<typeof nodeSchema>;
-
-const replicaSchema = z.object({
-  metadata,
-  spec: z.object({ volumeName: text, nodeID: text, healthyAt: text, lastHealthyAt: text, failedAt: text }),
-});
-
-const volumeSchema = z.object({
-  metadata,
-  spec: z.object({ accessMode: text }).prefault({}),
-  status: z
-    .object({ kubernetesStatus: z.object({ namespace: text, pvcName: text }).prefault({}) })
-    .prefault({}),
-});
-
-/** Empty if Longhorn is not installed. Its resource definitions alone may be left from an uninstall. */
-export async function listLonghornNodes(ctx: CallContext, api: ClusterApi): Promise<readonly LonghornNode[]> {
-  return (await api.list(ctx, `${API}/nodes`, nodeSchema)) ?? [];
-}
-
-export async function listLonghornVolumes(ctx: CallContext, api: ClusterApi) {
-  return (await api.list(ctx, `${API}/volumes`, volumeSchema)) ?? [];
-}
-
-async function listReplicas(ctx: CallContext, api: ClusterApi): Promise<readonly Replica[]> {
-  const replicas = (await api.list(ctx, `${API}/replicas`, replicaSchema)) ?? [];
-  return replicas.map(({ metadata: { namespace, name, deletionTimestamp }, spec }) => ({
-    namespace,
-    name,
-    volume: spec.volumeName,
-    nodeName: spec.nodeID,
-    isHealthy: spec.healthyAt !== '' && spec.failedAt === '' && !deletionTimestamp,
-    hasData: spec.healthyAt !== '' || spec.lastHealthyAt !== '',
-  }));
-}
-
-/** The Ready nodes, except `leaving` and those that a run is removing. */
-async function stayingNodes(
+/** The nodes that a run is removing do not count either. */
+function readStorageWithout(
   ctx: CallContext,
   api: ClusterApi,
   leaving: readonly Node[],
   tools: ReadTools,
-): Promise<ReadonlySet<string>> {
+): Promise<Storage> {
   const draining = tools.desired.nodes.filter(({ id }) => tools.nodeById(id).status === 'draining');
-  const excluded = new Set([...leaving, ...draining].map(({ hostname }) => hostname));
-  const ready = (await api.nodes(ctx)).filter(
-    (node) => conditionOf(node, 'Ready')?.status === 'True' && !node.deleting,
-  );
-  return new Set(ready.map(({ name }) => name).filter((name) => !excluded.has(name)));
+  return readStorage(ctx, api, new Set([...leaving, ...draining].map(({ hostname }) => hostname)));
 }
 
 /** One line per volume. */
 interface ReplicaPreview {
   readonly losses: readonly string[];
   readonly degraded: readonly string[];
+  readonly moves: readonly string[];
 }
 
 /** Like {@link previewReplicas}, but a Longhorn that fails or hangs counts as a loss, which force overrides. */
@@ -106,44 +58,98 @@ export async function tryPreviewReplicas(
   ctx: CallContext,
   leaving: readonly Node[],
   tools: ReadTools,
+  evicted: readonly Node[],
 ): Promise<ReadonlyMap<string, ReplicaPreview>> {
-  const reading = await tryRequest(ctx, (limited) => previewReplicas(limited, leaving, tools));
+  const reading = await tryRequest(ctx, (limited) => previewReplicas(limited, leaving, tools, evicted));
   if (reading.status === 'read') return reading.value;
   return new Map(
     leaving.map(({ hostname }) => [
       hostname,
-      { losses: [longhornText.unknownReplicas(hostname, reading.reason)], degraded: [] },
+      { losses: [longhornText.unknownReplicas(hostname, reading.reason)], degraded: [], moves: [] },
     ]),
   );
 }
 
-/** The volumes that would be lost or lose a replica if all these nodes left, by node name. */
+/**
+ * The volumes that would be lost, lose a replica or have it moved if all these nodes left, by node name.
+ * @param evicted those of the nodes whose replicas are moved first. That is impossible on a node that is down.
+ */
 export async function previewReplicas(
   ctx: CallContext,
   leaving: readonly Node[],
   tools: ReadTools,
+  evicted: readonly Node[] = [],
 ): Promise<ReadonlyMap<string, ReplicaPreview>> {
   const api = await connectApi(ctx, tools);
-  const replicas = await listReplicas(ctx, api);
-  if (replicas.length === 0) return new Map();
-  const [staying, volumes] = await Promise.all([
-    stayingNodes(ctx, api, leaving, tools),
-    listLonghornVolumes(ctx, api),
-  ]);
-  const describe = (volume: string) => {
-    const claim = volumes.find((one) => one.metadata.name === volume)?.status.kubernetesStatus;
-    return longhornText.volume(volume, claim?.pvcName ? `${claim.namespace}/${claim.pvcName}` : null);
-  };
+  if ((await listReplicas(ctx, api)).length === 0) return new Map();
+  const storage = await readStorageWithout(ctx, api, leaving, tools);
+  const ready = (await api.nodes(ctx)).filter((node) => conditionOf(node, 'Ready')?.status === 'True');
+  const running = evicted
+    .filter(
+      ({ id, hostname }) => !isSkipped(tools.desired, id) && ready.some(({ name }) => name === hostname),
+    )
+    .map(({ hostname }) => hostname);
+  const { moves, replicas } = planMoves(running, storage);
+  const { staying, volumes } = storage;
+  const volumeOf = (volume: string) => volumes.find(({ name }) => name === volume);
+  const describe = (volume: string) => longhornText.volume(volume, volumeOf(volume)?.claim ?? null);
   return new Map(
     leaving.map(({ hostname }) => {
       const lost = new Set(lastReplicas(hostname, replicas, staying).map(({ volume }) => volume));
       const losses = [...lost].map((volume) => longhornText.lastReplica(describe(volume), hostname));
-      const degraded = [...remainingReplicas(hostname, replicas, staying)].map(([volume, left]) =>
-        longhornText.fewerReplicas(describe(volume), left),
-      );
-      return [hostname, { losses, degraded }];
+      const degraded = [...remainingReplicas(hostname, replicas, staying)]
+        .filter(([volume, left]) => left < (volumeOf(volume)?.replicaCount ?? Infinity))
+        .map(([volume, left]) => longhornText.fewerReplicas(describe(volume), left));
+      const moved = moves
+        .filter(({ nodeName }) => nodeName === hostname)
+        .map(({ volume }) => longhornText.movesReplica(describe(volume)));
+      return [hostname, { losses, degraded, moves: moved }];
     }),
   );
+}
+
+/**
+ * Requests the eviction of a node, and is met when none of its replicas can move any more. That does not prove that they have moved: a
+ * target may have failed. Longhorn attaches a detached volume for the rebuild (Longhorn docs: evicting replicas).
+ */
+export async function moveReplicas(
+  ctx: CallContext,
+  api: ClusterApi,
+  node: Node,
+  tools: ReadTools,
+): Promise<CheckResult> {
+  const storage = await readStorageWithout(ctx, api, [node], tools);
+  const { moves } = planMoves([node.hostname], storage);
+  const found = await findLonghornNode(ctx, api, node);
+  const [first] = moves;
+  if (first === undefined || found === undefined)
+    return { state: 'met', evidence: 'no replica is left to move' };
+  const refusal = found.spec.evictionRequested
+    ? undefined
+    : await refusalOf(ctx, () => requestEviction(ctx, api, found));
+  const rebuild = storage.replicas.find(
+    ({ volume, nodeName, isRebuilding }) =>
+      isRebuilding && nodeName !== '' && moves.some((move) => move.volume === volume),
+  );
+  return {
+    state: 'pending',
+    waitingFor: longhornText.moving(moves.length, node.hostname),
+    reason: refusal ?? longhornText.rebuilding((rebuild ?? first).volume, rebuild?.nodeName),
+    fix: longhornText.checkMove,
+  };
+}
+
+/** Longhorn refuses to evict a node that allows scheduling. */
+async function requestEviction(ctx: CallContext, api: ClusterApi, node: LonghornNode): Promise<void> {
+  if (node.spec.allowScheduling) await patchScheduling(ctx, api, node, false);
+  await patchEviction(ctx, api, node, true);
+}
+
+async function patchEviction(ctx: CallContext, api: ClusterApi, node: LonghornNode, evict: boolean) {
+  await api.send(ctx, 'PATCH', pathOf('nodes', node.metadata), {
+    metadata: { annotations: { [EVICTION_ANNOTATION]: evict ? 'true' : null } },
+    spec: { evictionRequested: evict },
+  });
 }
 
 function tryRequest<T>(ctx: CallContext, work: (ctx: CallContext) => Promise<T>) {
@@ -152,10 +158,6 @@ function tryRequest<T>(ctx: CallContext, work: (ctx: CallContext) => Promise<T>)
 
 async function findLonghornNode(ctx: CallContext, api: ClusterApi, { hostname }: Node) {
   return (await listLonghornNodes(ctx, api)).find((one) => one.metadata.name === hostname);
-}
-
-function pathOf(kind: string, { namespace, name }: Pick<Replica, 'namespace' | 'name'>): string {
-  return `${API}/namespaces/${encodeURIComponent(namespace)}/${kind}/${encodeURIComponent(name)}`;
 }
 
 /** Null if it is unknown. */
@@ -183,11 +185,12 @@ export async function disableScheduling(ctx: CallContext, node: Node, tools: Rea
   if (result.status === 'unknown') ctx.log.warn(longhornText.notDisabled(node.hostname, result.reason));
 }
 
-/** Does nothing unless Muster disabled scheduling. A failure is only logged. */
+/** Cancels the eviction and enables scheduling, each only if Muster changed it. A failure is only logged. */
 export async function restoreScheduling(ctx: CallContext, node: Node, tools: ReadTools): Promise<void> {
   const result = await tryRequest(ctx, async (limited) => {
     const api = await connectApi(limited, tools);
     const found = await findLonghornNode(limited, api, node);
+    if (found?.metadata.annotations?.[EVICTION_ANNOTATION]) await patchEviction(limited, api, found, false);
     if (found?.metadata.annotations?.[DISABLED_ANNOTATION]) await patchScheduling(limited, api, found, true);
   });
   if (result.status === 'unknown') ctx.log.warn(longhornText.notRestored(node.hostname, result.reason));
@@ -213,8 +216,8 @@ function warnDataStays(ctx: CallContext, node: LonghornNode): void {
 async function readLeftovers(ctx: CallContext, api: ClusterApi, node: Node, tools: ReadTools) {
   const found = await findLonghornNode(ctx, api, node);
   if (found === undefined) return null;
-  const replicas = await listReplicas(ctx, api);
-  const kept = lastReplicas(node.hostname, replicas, await stayingNodes(ctx, api, [node], tools));
+  const { replicas, staying } = await readStorageWithout(ctx, api, [node], tools);
+  const kept = lastReplicas(node.hostname, replicas, staying);
   const spare = replicas.filter((replica) => replica.nodeName === node.hostname && !kept.includes(replica));
   return { found, kept, spare };
 }
@@ -265,18 +268,25 @@ export async function removeFromLonghorn(ctx: CallContext, node: Node, tools: Re
 }
 
 /** Longhorn accepts the deletion of a node only when it is down, unschedulable and empty. @returns why it refused. */
-async function deleteLeftovers(
+function deleteLeftovers(
   ctx: CallContext,
   api: ClusterApi,
   { found, kept, spare }: NonNullable<Awaited<ReturnType<typeof readLeftovers>>>,
 ): Promise<string | undefined> {
-  try {
+  return refusalOf(ctx, async () => {
     if (found.spec.allowScheduling) await patchScheduling(ctx, api, found, false);
     for (const replica of spare) {
       ctx.log.info(longhornText.deletingReplica(replica.volume, replica.nodeName));
       await api.send(ctx, 'DELETE', pathOf('replicas', replica));
     }
     if (kept.length + spare.length === 0) await api.send(ctx, 'DELETE', pathOf('nodes', found.metadata));
+  });
+}
+
+/** @returns why Longhorn refused the change, if it did. */
+async function refusalOf(ctx: CallContext, change: () => Promise<void>): Promise<string | undefined> {
+  try {
+    await change();
     return undefined;
   } catch (error) {
     ctx.signal.throwIfAborted();

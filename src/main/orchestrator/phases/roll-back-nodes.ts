@@ -53,7 +53,7 @@ async function removeObjects(
   else if (tools.desired.changes !== undefined) await warnStillInLonghorn(ctx, node, tools);
 }
 
-/** A Longhorn node that is left after a refusal or an interruption is reported, but does not stop the rollback. */
+/** A Longhorn node that is left after an interruption is deleted again. After a refusal, it is reported, but does not stop the rollback. */
 async function objectsAreRemoved(
   ctx: CallContext,
   step: UndoStep,
@@ -63,6 +63,10 @@ async function objectsAreRemoved(
   const result = await removedFromCluster(ctx, nodeOf(step), tools, live);
   if (result.state !== 'met' || !addedToLonghorn(step)) return result;
   if ((await isInLonghorn(ctx, nodeOf(step), tools)) !== true) return result;
+  if (step.appliedAt === null) {
+    const waitingFor = `${nodeOf(step).hostname} to be removed from Longhorn`;
+    return { state: 'pending', waitingFor, reason: 'its Longhorn node still exists' };
+  }
   return { state: 'met', evidence: `${result.evidence}; ${longhornText.stillListed}` };
 }
 

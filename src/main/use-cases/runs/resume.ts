@@ -106,10 +106,11 @@ export async function readResume(
   if (newCluster !== undefined) checkTypedName(run.plan.clusterName, newCluster);
   const mayCreateCluster = newCluster !== undefined || run.plan.mayCreateCluster;
   const plan = { ...withSkippedPhases(run, skip, state), mayCreateCluster };
+  const skippedPhases = new Set(plan.phases.filter((phase) => phase.skip !== null).map(({ id }) => id));
   return {
     ...offer,
     run: { ...run, plan },
-    reading: { ...reading, desired: { ...desired, mayCreateCluster } },
+    reading: { ...reading, desired: { ...desired, mayCreateCluster, skippedPhases } },
   };
 }
 
@@ -150,8 +151,8 @@ export async function inspectResume(
     withoutBundle: !operations[run.operation].needsBundle || !installsNodes(run.plan.changes),
     returning,
   });
-  const { limit, drain } = run.plan;
-  const reading = { ...read, desired: withChanges({ ...read.desired, limit, drain }, run.plan.changes) };
+  const { limit, drain, fix } = run.plan;
+  const reading = { ...read, desired: withChanges({ ...read.desired, limit, drain, fix }, run.plan.changes) };
   const changes = resumeChanges({
     run,
     operation: operations[run.operation],

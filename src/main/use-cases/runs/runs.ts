@@ -67,6 +67,8 @@ export interface StartRequest {
   readonly restart?: boolean | undefined;
   /** The user's reason for restarting servers although etcd loses quorum meanwhile. */
   readonly quorumOverride?: string | undefined;
+  /** Fix the missing prerequisites of the cluster's components on new hosts. */
+  readonly fix?: boolean | undefined;
   /** The plan that the user confirmed. If absent, the current plan is started without a comparison. */
   readonly shown?: PlanOutline;
   /** The cluster's name, typed to confirm the removals or the quorum override in `shown`. */
@@ -74,7 +76,7 @@ export interface StartRequest {
 }
 
 export function startRequest({ clusterId, operation, options }: PlanRequest): StartRequest {
-  const { pauseBefore, pauseBetween, skip, limit, drain, restart, quorumOverride } = options;
+  const { pauseBefore, pauseBetween, skip, limit, drain, restart, quorumOverride, fix } = options;
   const reasons = new Map(skip.map(({ phaseId, reason }) => [phaseId, reason]));
   return {
     clusterId,
@@ -83,6 +85,7 @@ export function startRequest({ clusterId, operation, options }: PlanRequest): St
     drain,
     restart,
     quorumOverride,
+    fix,
     options: { pauseBefore, pauseBetween, skip: reasons },
   };
 }
@@ -159,7 +162,7 @@ export async function planRun(
   });
   const { newCluster } = request;
   if (newCluster !== undefined) checkTypedName(desired.cluster.name, newCluster);
-  const { drain, restart, quorumOverride, removeMembers } = request;
+  const { drain, restart, quorumOverride, removeMembers, fix, options = defaultRunOptions } = request;
   const requested = {
     ...desired,
     limit,
@@ -167,6 +170,8 @@ export async function planRun(
     restart,
     quorumOverride,
     removeMembers,
+    fix,
+    skippedPhases: new Set(options.skip.keys()),
     mayCreateCluster: newCluster !== undefined,
   };
   const found = await operation.observe?.(ctx, previewTools(deps, { ...read, desired: requested }).tools);
@@ -186,7 +191,7 @@ export async function planRun(
       ...findings,
     ],
     madeAt: isoNow(deps.clock),
-    options: request.options ?? defaultRunOptions,
+    options,
   });
   return { ...reading, plan, operation, returning };
 }

@@ -2,6 +2,7 @@ import { useState } from 'react';
 import type { RunOptionsInput } from '../../../shared/contract/runs.ts';
 import { type DrainOptions, defaultDrain } from '../../../shared/model/change.ts';
 import type { Plan } from '../../../shared/model/plan.ts';
+import { operationInfo } from '../../../shared/operations/index.ts';
 import { QUORUM_RULE } from '../../../shared/rules/converge/check-changes.ts';
 import { text } from '../../../shared/words/text.ts';
 import { formatDuration } from '../../../shared/words/units.ts';
@@ -62,6 +63,21 @@ export function ChangeOptions({ plan, options, onOptions }: ChangeOptionsProps) 
           />
         </>
       ) : null}
+    </>
+  );
+}
+
+/** Shown if the plan's operation has the option. */
+export function FixOption({ plan, options, onOptions }: ChangeOptionsProps) {
+  const { fix = false } = options;
+  if (!fix && (plan === null || !operationInfo(plan.operation).options.includes('fix'))) return null;
+  return (
+    <>
+      <label className="checkbox">
+        <input type="checkbox" checked={fix} onChange={() => onOptions({ ...options, fix: !fix })} />
+        {text.plan.fix}
+      </label>
+      {fix ? <p className="small muted plan-hint">{text.plan.fixHint}</p> : null}
     </>
   );
 }

@@ -14,7 +14,7 @@ import { FindingNote, groupFindings } from '../../ui/notes/finding-note.tsx';
 import { FixButton } from '../../ui/notes/fix-button.tsx';
 import { NetworkMatrix } from '../../ui/notes/network-matrix.tsx';
 import { ErrorNote } from '../../ui/notes/note.tsx';
-import { ChangeOptions } from './change-options.tsx';
+import { ChangeOptions, FixOption } from './change-options.tsx';
 import type { DryRunState } from './dry-run-verdict.ts';
 import { dryRunVerdict, mergeFindings } from './dry-run-verdict.ts';
 import { HostSelection, type HostSelectionProps } from './host-selection.tsx';
@@ -205,6 +205,7 @@ export function PlanStart(props: PlanStartProps) {
           />
           {words.pauseBetween}
         </label>
+        <FixOption plan={plan} options={options} onOptions={onOptions} />
         {props.compares ? <ChangeOptions plan={plan} options={options} onOptions={onOptions} /> : null}
       </div>
       <p className="prose">{starting ? words.starting : (blocker ?? startHint(props.dryRun, asksName))}</p>

@@ -51,6 +51,8 @@ export interface DrainPreview {
   readonly losses: readonly string[];
   /** Volumes that lose a replica but keep their data, one line each. */
   readonly degraded?: readonly string[];
+  /** Volumes whose replica is moved to another node first, one line each. */
+  readonly moves?: readonly string[];
   /** `namespace/name` of the budgets that allow no eviction now. */
   readonly blockingBudgets: readonly string[];
 }

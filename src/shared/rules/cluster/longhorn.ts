@@ -7,8 +7,81 @@ export interface Replica {
   readonly nodeName: string;
   /** Complete, not failed and not being deleted. The replica of a detached volume is stopped, but healthy. */
   readonly isHealthy: boolean;
+  /** Longhorn is copying the data to it. */
+  readonly isRebuilding: boolean;
   /** It was complete at some time. Longhorn can salvage a volume from such a replica. */
   readonly hasData: boolean;
+}
+
+export interface Volume {
+  readonly name: string;
+  /** `namespace/name` of its claim. */
+  readonly claim: string | null;
+  readonly replicaCount: number;
+  /** The space that a replica uses now. */
+  readonly usedBytes: number;
+  readonly nodeTags: readonly string[];
+  readonly diskTags: readonly string[];
+  /** Its only replica must be on the node of its pod (`strict-local`). */
+  readonly isPinned: boolean;
+}
+
+/** A node that stays and accepts new replicas, with those of its disks that do. */
+export interface StorageNode {
+  readonly name: string;
+  readonly tags: readonly string[];
+  readonly disks: readonly { readonly tags: readonly string[]; readonly availableBytes: number }[];
+}
+
+export interface Storage {
+  readonly volumes: readonly Volume[];
+  readonly replicas: readonly Replica[];
+  /** The nodes that exist, are Ready and do not leave. */
+  readonly staying: ReadonlySet<string>;
+  readonly schedulable: readonly StorageNode[];
+}
+
+/** The nodes that could get another healthy replica of a volume. By default, Longhorn puts at most one on a node. */
+function targetsOf(volume: Volume, { replicas, staying, schedulable }: Storage): readonly string[] {
+  if (volume.isPinned) return [];
+  const own = replicas.filter((replica) => replica.volume === volume.name && staying.has(replica.nodeName));
+  const hasAll = (tags: readonly string[], required: readonly string[]) =>
+    required.every((tag) => tags.includes(tag));
+  const fitting = schedulable.filter(
+    ({ tags, disks }) =>
+      hasAll(tags, volume.nodeTags) &&
+      disks.some((disk) => hasAll(disk.tags, volume.diskTags) && disk.availableBytes > volume.usedBytes),
+  );
+  // A rebuild uses up the room that it was scheduled for.
+  const rebuilding = own.filter(({ isRebuilding }) => isRebuilding).map(({ nodeName }) => nodeName);
+  return [...new Set([...rebuilding, ...fitting.map(({ name }) => name)])].filter(
+    (name) => !own.some(({ nodeName, isHealthy }) => isHealthy && nodeName === name),
+  );
+}
+
+/** How many healthy replicas a volume can have now. */
+export function replicaCapacity(volume: Volume, storage: Storage): number {
+  const healthy = healthyElsewhere('', storage.replicas, storage.staying);
+  return (
+    healthy.filter((replica) => replica.volume === volume.name).length + targetsOf(volume, storage).length
+  );
+}
+
+/**
+ * Predicts the eviction of these nodes, one after the other. Longhorn chooses the targets itself.
+ * @returns the replicas that can move, and all replicas as they would be afterwards.
+ */
+export function planMoves(nodeNames: readonly string[], storage: Storage) {
+  const moves: Replica[] = [];
+  let { replicas } = storage;
+  for (const replica of nodeNames.flatMap((name) => replicas.filter(({ nodeName }) => nodeName === name))) {
+    const volume = storage.volumes.find(({ name }) => name === replica.volume);
+    const [target] = volume && replica.isHealthy ? targetsOf(volume, { ...storage, replicas }) : [];
+    if (target === undefined) continue;
+    moves.push(replica);
+    replicas = replicas.map((one) => (one === replica ? { ...one, nodeName: target } : one));
+  }
+  return { moves, replicas };
 }
 
 /**

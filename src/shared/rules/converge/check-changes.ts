@@ -209,11 +209,16 @@ function checkRemoval(removal: NodeChange, state: NodeState, input: ChangeCheckI
     const fix = 'Add replicas to its workload, or relax the budget.';
     return about(removal, rules.budget, warn(`PodDisruptionBudget ${name} allows no eviction now`, fix));
   });
-  // A node that only changes its role keeps its replicas.
-  const degraded = (removal.nextRole === undefined ? (drain?.degraded ?? []) : []).map((line) =>
-    about(removal, rules.data, warn(line, longhornText.moveReplicas)),
-  );
-  return [...losses, ...degraded, ...budgets];
+  return [...losses, ...checkReplicas(removal, state), ...budgets];
+}
+
+/** A node that only changes its role keeps its replicas. */
+function checkReplicas(removal: NodeChange, { drain }: NodeState): Finding[] {
+  if (removal.nextRole !== undefined) return [];
+  return [
+    ...(drain?.degraded ?? []).map((line) => warn(line, longhornText.moveReplicas)),
+    ...(drain?.moves ?? []).map((line) => warn(line, longhornText.allowTime)),
+  ].map((violation) => about(removal, rules.data, violation));
 }
 
 function checkDeadRemoval(removal: NodeChange, { api, drain }: NodeState): Finding[] {

@@ -224,6 +224,11 @@ describe('a plan has a warning', () => {
       { nodes: { a1: { ...leaving, drain: { degraded: ['volume db drops to 1 replica'] } } } },
       'F222 warn a1',
     ],
+    [
+      'when a replica is moved',
+      { nodes: { a1: { ...leaving, drain: { moves: ['volume db is moved'] } } } },
+      'F222 warn a1',
+    ],
     ['when the last agent leaves', { nodes: { a1: leaving, a2: leaving } }, 'F225 warn a2'],
     [
       'when the last agent becomes a server',

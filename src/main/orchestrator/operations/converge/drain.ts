@@ -22,7 +22,12 @@ import type { CheckResult, Desired, Step, WriteTools } from '../../engine/phase.
 import { previewDrains } from '../../phases/actual-state.ts';
 import { tryReading } from '../../phases/cluster-state.ts';
 import { connectApi, readNode } from '../../phases/leave-cluster.ts';
-import { disableScheduling, previewReplicas, restoreScheduling } from '../../phases/longhorn.ts';
+import {
+  disableScheduling,
+  moveReplicas,
+  previewReplicas,
+  restoreScheduling,
+} from '../../phases/longhorn.ts';
 import { nodeOf } from '../../phases/steps.ts';
 import { CORDON_ANNOTATION, conditionOf, isCordonedByMuster } from '../../waits/node-conditions.ts';
 
@@ -30,8 +35,9 @@ const POLL_MS = 1000;
 /** How long pods that were deleted by force get to stop. Uninstalling ends the rest. */
 const FORCE_GRACE_MS = 60_000;
 
+/** Moving the Longhorn replicas and evicting the pods each get the timeout. */
 export function longestDrainMs({ drain: options = defaultDrain }: Desired): number {
-  return options.timeoutSeconds * 1000 + FORCE_GRACE_MS;
+  return 2 * options.timeoutSeconds * 1000 + FORCE_GRACE_MS;
 }
 
 const forceInRun = withCliHint(
@@ -45,8 +51,8 @@ export const forceInRollback = withCliHint(
 type ForceFix = typeof forceInRun;
 
 /**
- * Cordons a node, evicts its pods, and waits until each of their workloads has a ready pod elsewhere. The caller uncordons the node
- * if this or a later step fails.
+ * Cordons a node, moves its Longhorn replicas, evicts its pods, and waits until each of their workloads has a ready pod elsewhere.
+ * The caller uncordons the node if this or a later step fails.
  * @throws MusterError `node-failed` if data would be lost; `deadline`, naming what blocks the drain. Force overrides both.
  */
 export async function drain(
@@ -65,36 +71,67 @@ export async function drain(
       unschedulable: true,
       annotations: { [CORDON_ANNOTATION]: tools.runId },
     });
-  await requireNoLoss(ctx, node, tools, forceFix);
-  if (leavesLonghorn) await disableScheduling(ctx, node, tools);
-  const evicted = podsToEvict(node.hostname, await api.pods(ctx, { nodeName: node.hostname }));
+  await vacateStorage(ctx, step, tools, { forceFix, leavesLonghorn });
+  const evicted = podsToEvict(
+    node.hostname,
+    await (await connectApi(ctx, tools)).pods(ctx, { nodeName: node.hostname }),
+  );
   // Only a running kubelet confirms that a pod has stopped, and it may go silent during the drain.
   const waitsForExit = async (checking: CallContext) => {
     const current = await readNode(checking, node, tools);
     return current !== undefined && conditionOf(current, 'Ready')?.status === 'True';
   };
-  const wait = (ms: number, round: (ctx: CallContext, api: ClusterApi) => Promise<CheckResult>) =>
-    withDeadline(ctx, { ms, what: `Draining ${node.hostname}` }, (limited) =>
-      waitUntilMet(limited, {
-        check: async (checking) => round(checking, await connectApi(checking, tools)),
-        pollMs: POLL_MS,
-        isCancellable: true,
-        onWait: (state) => tools.reportWait(step.id, state),
-      }),
-    );
   const progress = { node, evicted, waitsForExit, waitsForWorkloads: !force, forceFix };
-  const ignoreTimeout = (error: unknown) => {
-    ctx.signal.throwIfAborted();
-    if (!force || !(error instanceof MusterError) || error.code !== 'deadline') throw error;
-    return null;
+  const wait = waiterOf(ctx, step, tools);
+  if (await wait(timeoutSeconds * 1000, (checking, current) => evictPods(checking, current, progress)))
+    return;
+  await wait(FORCE_GRACE_MS, (checking, current) => deletePods(checking, current, progress));
+}
+
+/** The function polls until a round is met. It returns false instead of throwing if a forced drain runs out of time. */
+function waiterOf(ctx: CallContext, step: Step, tools: WriteTools) {
+  return async (ms: number, round: (ctx: CallContext, api: ClusterApi) => Promise<CheckResult>) => {
+    try {
+      await withDeadline(ctx, { ms, what: `Draining ${nodeOf(step).hostname}` }, (limited) =>
+        waitUntilMet(limited, {
+          check: async (checking) => round(checking, await connectApi(checking, tools)),
+          pollMs: POLL_MS,
+          isCancellable: true,
+          onWait: (state) => tools.reportWait(step.id, state),
+        }),
+      );
+      return true;
+    } catch (error) {
+      ctx.signal.throwIfAborted();
+      if (tools.desired.drain?.force !== true || !(error instanceof MusterError) || error.code !== 'deadline')
+        throw error;
+      return false;
+    }
   };
-  const drained = await wait(timeoutSeconds * 1000, (checking, current) =>
-    evictPods(checking, current, progress),
-  ).catch(ignoreTimeout);
-  if (drained === null)
-    await wait(FORCE_GRACE_MS, (checking, current) => deletePods(checking, current, progress)).catch(
-      ignoreTimeout,
-    );
+}
+
+/** Replicas move before the pods, because the drain stops the instance manager that serves them. */
+async function vacateStorage(
+  ctx: CallContext,
+  step: Step,
+  tools: WriteTools,
+  { forceFix, leavesLonghorn }: { readonly forceFix: ForceFix; readonly leavesLonghorn: boolean },
+): Promise<void> {
+  const node = nodeOf(step);
+  if (!leavesLonghorn) return requireNoLoss(ctx, node, tools, forceFix);
+  const { timeoutSeconds, force } = tools.desired.drain ?? defaultDrain;
+  const { losses = [], moves = [] } =
+    (await previewDrains(ctx, [node], tools, [node])).get(node.hostname) ?? {};
+  if (losses.length > 0 && !force) throw lossError(node, losses, forceFix);
+  await disableScheduling(ctx, node, tools);
+  if (moves.length > 0)
+    await waiterOf(
+      ctx,
+      step,
+      tools,
+    )(timeoutSeconds * 1000, (checking, api) => moveReplicas(checking, api, node, tools));
+  // The moves were a prediction. Only replicas that are healthy elsewhere count now.
+  await requireNoLoss(ctx, node, tools, forceFix);
 }
 
 /** Checked after the cordon, because pods may have arrived since the plan was made. With force, each loss is only logged. */
@@ -106,12 +143,12 @@ export async function requireNoLoss(
 ): Promise<void> {
   const { losses = [], degraded = [] } = (await previewDrains(ctx, [node], tools)).get(node.hostname) ?? {};
   for (const line of degraded) ctx.log.warn(`Without ${node.hostname}, ${line}.`);
-  if (tools.desired.drain?.force === true) {
-    for (const loss of losses) ctx.log.warn(`Forced on ${node.hostname}: ${loss}.`);
-    return;
-  }
-  if (losses.length === 0) return;
-  throw new MusterError('node-failed', `${node.hostname} cannot be drained: ${losses.join('; ')}.`, {
+  if (losses.length > 0 && tools.desired.drain?.force !== true) throw lossError(node, losses, forceFix);
+  for (const loss of losses) ctx.log.warn(`Forced on ${node.hostname}: ${loss}.`);
+}
+
+function lossError({ hostname }: Node, losses: readonly string[], forceFix: ForceFix): MusterError {
+  return new MusterError('node-failed', `${hostname} cannot be drained: ${losses.join('; ')}.`, {
     fix: ['Move or delete them first.', forceFix],
   });
 }
@@ -134,7 +171,9 @@ export async function requireNoLastReplica(
     .map(({ nodeId }) => tools.nodeById(nodeId));
   if (leaving.length === 0 || options?.force === true) return;
   const limit = { ms: LONGHORN_MS, what: 'Listing the Longhorn replicas' };
-  const reading = await tryReading(ctx, limit, (limited) => previewReplicas(limited, leaving, tools));
+  const reading = await tryReading(ctx, limit, (limited) =>
+    previewReplicas(limited, leaving, tools, leaving),
+  );
   const losing = [...(knownValue(reading) ?? [])].filter(([, { losses }]) => losses.length > 0);
   if (losing.length === 0) return;
   const names = losing.map(([name]) => name).join(', ');
@@ -231,7 +270,7 @@ async function deletePods(ctx: CallContext, api: ClusterApi, state: Drain): Prom
   return { state: 'pending', waitingFor, reason: `pod ${nameOf(first)} is stopping` };
 }
 
-/** Reverts only what a drain changed: its cordon, and scheduling in Longhorn. */
+/** Reverts only what a drain changed: its cordon, and scheduling and eviction in Longhorn. */
 export async function uncordon(ctx: CallContext, node: Node, tools: WriteTools): Promise<void> {
   const found = await readNode(ctx, node, tools);
   if (found?.unschedulable) await restoreScheduling(ctx, node, tools);

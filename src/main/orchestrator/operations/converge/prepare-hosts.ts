@@ -190,7 +190,7 @@ async function restoreHosts(
 }
 
 /** The record is a JSON list with one list of packages per install. */
-async function countPackageInstalls(ctx: CallContext, step: Step, tools: ReadTools): Promise<number> {
+export async function countPackageInstalls(ctx: CallContext, step: Step, tools: ReadTools): Promise<number> {
   const runner = await tools.hosts.reader(ctx, targetOf(tools.desired, nodeOf(step)));
   const { stdout } = await runner.read(ctx, catCommand(PACKAGES_RECORD));
   return Math.max(0, stdout.split('[').length - 2);

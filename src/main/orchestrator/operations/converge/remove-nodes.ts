@@ -68,7 +68,7 @@ function removalPhase(stage: Stage, text: typeof phaseText.removeAgents): Changi
     // A rollback installs the node again within the same time.
     timeout: ({ drain: options = defaultDrain }) => ({
       seconds: 60,
-      secondsPerStep: 1200 + options.timeoutSeconds,
+      secondsPerStep: 1200 + 2 * options.timeoutSeconds,
     }),
     plan: (desired) => oneByOne(stage, changedNodes(desired, stage), (node) => `Remove ${node.hostname}`),
     gate: (ctx, batch, tools) => firstUnmet(batch.map((step) => () => mayLeave(ctx, step, tools))),

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { MusterError } from '../../../../shared/model/error.ts';
 import { withCliHint } from '../../../../shared/model/fix.ts';
 import { matchesTerm, nameOf } from '../../../../shared/rules/cluster/drain.ts';
+import type { Labelled } from '../../../../shared/rules/cluster/labels.ts';
 import { oneLine } from '../../../../shared/rules/text/plain-text.ts';
 import type { CallContext } from '../../../platform/call-context.ts';
 import type { ClusterApi, ClusterNode } from '../../../ports/cluster-api.ts';
@@ -72,7 +73,7 @@ export async function listDaemonSets(ctx: CallContext, api: ClusterApi): Promise
 }
 
 /** Why a DaemonSet places no pod on a node, or null. Taints that Kubernetes sets are temporary, and do not count. */
-function exclusionOf({ spec }: DaemonSet, { labels, taints }: ClusterNode): string | null {
+export function exclusionOf({ spec }: DaemonSet, { labels, taints }: Labelled): string | null {
   const { nodeSelector, tolerations, affinity } = spec.template.spec;
   const label = Object.entries(nodeSelector).find(([key, value]) => labels[key] !== value);
   if (label !== undefined) return `it needs the node label ${label.join('=')}`;

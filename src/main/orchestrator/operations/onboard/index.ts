@@ -25,6 +25,7 @@ import { type Learners, learnProfile } from './profile.ts';
 import { learnGitOpsProfile } from './reconcile.ts';
 import { checkSecurity, learnSecurity } from './security.ts';
 import { checkStorage, learnStorage } from './storage.ts';
+import { fixStorage } from './storage-prerequisites.ts';
 
 const learners: Learners = {
   gitops: learnGitOpsProfile,
@@ -52,6 +53,7 @@ export const onboard: Operation = {
     // 3. Join
     stageBundle,
     prepareHosts,
+    fixStorage,
     joinServers,
     joinFirstAgent,
     joinAgentsAfterCanary,
@@ -90,13 +92,14 @@ async function observe(ctx: CallContext, tools: ReadTools): Promise<Observation>
     });
   const input = { cluster, nodes: desired.nodes, actual, limit: desired.limit };
   const limit = selectNodes(input);
-  const limited = { ...tools, desired: { ...desired, limit } };
+  const learnedProfile = await learnProfile(ctx, tools, learners);
+  const limited = { ...tools, desired: { ...desired, limit, learnedProfile } };
   const { changes, findings } = await compareWithActual(ctx, actual, limited);
   return {
     actual,
     limit,
     changes: changes.filter((change) => isNewJoin(change, input)),
     findings: [...findings, ...(await checkRunningCluster(ctx, actual, limited))],
-    learnedProfile: await learnProfile(ctx, tools, learners),
+    learnedProfile,
   };
 }

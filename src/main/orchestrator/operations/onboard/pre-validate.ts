@@ -13,6 +13,7 @@ import { readActualState } from '../../phases/actual-state.ts';
 import { connectApi } from '../../phases/leave-cluster.ts';
 import { preflight, runPreflight } from '../../phases/preflight.ts';
 import { readHealth } from './health.ts';
+import { checkStoragePrerequisites } from './storage-prerequisites.ts';
 
 /** The findings about the running cluster, for the plan and again for the run. */
 export async function checkRunningCluster(
@@ -24,7 +25,8 @@ export async function checkRunningCluster(
   const input = { cluster: desired.cluster, nodes: desired.nodes, actual, limit: desired.limit };
   const skipped = desired.nodes.filter(({ id }) => isSkipped(desired, id)).map(({ hostname }) => hostname);
   const health = await readHealth(ctx, await connectApi(ctx, tools));
-  return [...checkCluster(input, health, skipped), ...checkOtherChanges(input)];
+  const storage = await checkStoragePrerequisites(ctx, tools);
+  return [...checkCluster(input, health, skipped), ...storage, ...checkOtherChanges(input)];
 }
 
 /** Preflight, and the health of the cluster. It keeps preflight's id, so one timeout applies to both. */

@@ -1,15 +1,24 @@
 import { MusterError } from '../../../../shared/model/error.ts';
 import type { Node } from '../../../../shared/model/node.ts';
+import { replicaCapacity } from '../../../../shared/rules/cluster/longhorn.ts';
+import { type LonghornHost, parseLonghornHost } from '../../../../shared/rules/onboard/longhorn-host.ts';
 import { longhornText } from '../../../../shared/words/storage.ts';
 import { gib } from '../../../../shared/words/units.ts';
 import type { CallContext } from '../../../platform/call-context.ts';
+import type { ClusterApi } from '../../../ports/cluster-api.ts';
 import { longhornHostCommand } from '../../../ports/commands.ts';
 import type { CheckResult, ReadTools } from '../../engine/phase.ts';
-import { type LonghornNode, listLonghornNodes, listLonghornVolumes } from '../../phases/longhorn.ts';
+import {
+  type LonghornNode,
+  listLonghornNodes,
+  listLonghornVolumes,
+  readStorage,
+  unmetCondition,
+} from '../../phases/longhorn-objects.ts';
 import { targetOf } from '../../phases/steps.ts';
 import { isServer } from '../../waits/node-conditions.ts';
 import { checkedNodes, componentCheck } from './component-check.ts';
-import { findDaemonPod, listDaemonSets } from './daemon-pod.ts';
+import { type DaemonSet, findDaemonPod, listDaemonSets } from './daemon-pod.ts';
 import { type Learner, profileOf } from './profile.ts';
 
 /** New nodes need a disk if all agents have one, because some clusters keep their replicas on a few nodes. */
@@ -34,9 +43,7 @@ export const checkStorage = componentCheck({
   section: 'storage',
   name: 'Longhorn',
   check: async (ctx, node, api, tools) => {
-    const daemonSet = (await listDaemonSets(ctx, api)).find(
-      ({ metadata }) => metadata.name === 'longhorn-manager',
-    );
+    const daemonSet = await findLonghornManager(ctx, api);
     if (daemonSet === undefined) return null;
     const newNodes = checkedNodes(tools.desired).map(({ hostname }) => hostname);
     const pod = await findDaemonPod(ctx, api, { daemonSet, nodeName: node.hostname, newNodes });
@@ -46,21 +53,31 @@ export const checkStorage = componentCheck({
     if (error !== null) return { state: 'failed', error };
     if ('state' in pod) return pod;
     const found = (await listLonghornNodes(ctx, api)).find(({ metadata }) => metadata.name === node.hostname);
-    return checkLonghornNode(node.hostname, found, profileOf(tools.desired).storage?.disks ?? true);
+    const result = checkLonghornNode(node.hostname, found, profileOf(tools.desired).storage?.disks ?? true);
+    if (result.state !== 'met') return result;
+    return { state: 'met', evidence: [result.evidence, ...(await describeRedundancy(ctx, api))].join('; ') };
   },
 });
 
-async function checkHost(
+/** Undefined if Longhorn is not installed. */
+export async function findLonghornManager(ctx: CallContext, api: ClusterApi): Promise<DaemonSet | undefined> {
+  return (await listDaemonSets(ctx, api)).find(({ metadata }) => metadata.name === 'longhorn-manager');
+}
+
+export async function readLonghornHost(
   ctx: CallContext,
   node: Node,
   { hosts, desired }: ReadTools,
-): Promise<MusterError | null> {
+): Promise<LonghornHost> {
   const runner = await hosts.reader(ctx, targetOf(desired, node));
-  const words = (await runner.read(ctx, longhornHostCommand())).stdout.split('\n');
-  const needsNfs = profileOf(desired).storage?.nfs === true;
-  const missing = Object.entries(longhornText.prerequisites)
-    .filter(([word]) => words.includes(word) && (word !== 'nfs' || needsNfs))
-    .map(([, prerequisite]) => prerequisite);
+  const { stdout } = await runner.read(ctx, longhornHostCommand());
+  return parseLonghornHost(stdout, profileOf(desired).storage?.nfs === true);
+}
+
+async function checkHost(ctx: CallContext, node: Node, tools: ReadTools): Promise<MusterError | null> {
+  const missing = (await readLonghornHost(ctx, node, tools)).missing.map(
+    (word) => longhornText.prerequisites[word],
+  );
   if (missing.length === 0) return null;
   const facts = missing.map(({ fact }) => fact);
   return new MusterError('node-failed', longhornText.hostNotReady(node.hostname, facts), {
@@ -68,16 +85,14 @@ async function checkHost(
   });
 }
 
-type Conditions = LonghornNode['status']['conditions'];
-
-/** The first of these conditions that is not `True`, as a clause. Null if all are. */
-function unmetCondition(conditions: Conditions, types: readonly string[]): string | null {
-  for (const type of types) {
-    const found = conditions?.find((condition) => condition.type === type);
-    if (found === undefined) return `${type} is not reported yet`;
-    if (found.status !== 'True') return `${type} is ${found.status} (${found.message || found.reason})`;
-  }
-  return null;
+/** Too few nodes for a volume are no fault of the new node, so they are only reported. Empty without volumes. */
+async function describeRedundancy(ctx: CallContext, api: ClusterApi): Promise<readonly string[]> {
+  const storage = await readStorage(ctx, api, new Set());
+  if (storage.volumes.length === 0) return [];
+  const short = storage.volumes
+    .map((volume) => ({ ...volume, possible: replicaCapacity(volume, storage) }))
+    .filter(({ possible, replicaCount }) => possible < replicaCount);
+  return [longhornText.redundancy(short)];
 }
 
 function checkLonghornNode(name: string, node: LonghornNode | undefined, needsDisk: boolean): CheckResult {
