@@ -5,7 +5,7 @@ export const onboard: OperationDeclaration<'onboard'> = {
   title: 'Onboard',
   command: 'onboard',
   argument: 'site-file',
-  options: ['limit', 'watch-join'],
+  options: ['limit', 'fix', 'watch-join'],
   confirmation: null,
   deletesCluster: false,
   needsBundle: true,
@@ -32,6 +32,7 @@ export const onboard: OperationDeclaration<'onboard'> = {
       phaseIds: [
         'stage-bundle',
         'prepare-hosts',
+        'fix-storage',
         'join-first-agent',
         'join-servers',
         'join-agents',

@@ -40,13 +40,15 @@ export interface OperationDeclaration<Id extends string = string> {
 
 /**
  * `limit`: change only some hosts. `new-cluster`: create the cluster although a skipped host may already run it. `remove`: the nodes
- * that may be removed. `force` and `drain-timeout`: how they are drained. `watch-join`: other tooling joins the new nodes.
+ * that may be removed. `force` and `drain-timeout`: how they are drained. `fix`: fix missing prerequisites on new hosts.
+ * `watch-join`: other tooling joins the new nodes.
  */
 export type OperationOption =
   | 'limit'
   | 'watch-join'
   | 'new-cluster'
   | 'remove'
+  | 'fix'
   | 'force'
   | 'drain-timeout'
   | 'override-quorum';

@@ -2,6 +2,7 @@ import type { RunDurations, RunOptionsInput } from '../../../shared/contract/run
 import { quorumOverrideOf, removedNames } from '../../../shared/model/change.ts';
 import type { WireError } from '../../../shared/model/error.ts';
 import type { Plan } from '../../../shared/model/plan.ts';
+import type { OperationId } from '../../../shared/operations/index.ts';
 import { operationInfo } from '../../../shared/operations/index.ts';
 import type { VotersRow } from '../../../shared/rules/cluster/voters.ts';
 import { type QuickFix, quickFixForFinding } from '../../../shared/rules/runs/quick-fix.ts';
@@ -14,7 +15,7 @@ import { FindingNote, groupFindings } from '../../ui/notes/finding-note.tsx';
 import { FixButton } from '../../ui/notes/fix-button.tsx';
 import { NetworkMatrix } from '../../ui/notes/network-matrix.tsx';
 import { ErrorNote } from '../../ui/notes/note.tsx';
-import { ChangeOptions } from './change-options.tsx';
+import { ChangeOptions, OperationSwitches } from './change-options.tsx';
 import type { DryRunState } from './dry-run-verdict.ts';
 import { dryRunVerdict, mergeFindings } from './dry-run-verdict.ts';
 import { HostSelection, type HostSelectionProps } from './host-selection.tsx';
@@ -136,6 +137,7 @@ function dangerText(row: VotersRow): string {
 }
 
 export interface PlanStartProps {
+  readonly operation: OperationId;
   readonly plan: Plan | null;
   /** Changes whenever the plan does, which clears the typed cluster name. */
   readonly planKey: string | null;
@@ -205,6 +207,7 @@ export function PlanStart(props: PlanStartProps) {
           />
           {words.pauseBetween}
         </label>
+        <OperationSwitches operation={props.operation} options={options} onOptions={onOptions} />
         {props.compares ? <ChangeOptions plan={plan} options={options} onOptions={onOptions} /> : null}
       </div>
       <p className="prose">{starting ? words.starting : (blocker ?? startHint(props.dryRun, asksName))}</p>

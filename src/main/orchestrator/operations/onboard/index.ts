@@ -25,6 +25,7 @@ import { type Learners, learnProfile } from './profile.ts';
 import { learnGitOpsProfile } from './reconcile.ts';
 import { checkSecurity, learnSecurity } from './security.ts';
 import { checkStorage, learnStorage } from './storage.ts';
+import { fixStorage } from './storage-prerequisites.ts';
 import { takeOverWatched, watchJoin, withoutWatched } from './watch-join.ts';
 
 const learners: Learners = {
@@ -53,6 +54,7 @@ export const onboard: Operation = {
     // 3. Join
     stageBundle,
     prepareHosts,
+    fixStorage,
     joinsOnce(joinFirstAgent),
     onCanary({ ...checkNetwork, gate: canaryIsReady }),
     onCanary(checkStorage),
@@ -86,6 +88,10 @@ async function observe(ctx: CallContext, tools: ReadTools): Promise<Observation>
     throw new MusterError('bad-input', `Cluster ${cluster.name} is not installed, so no node can join it.`, {
       fix: [commandStep('To install it', 'up', 'site.yaml')],
     });
+  if (desired.watchJoin === true && desired.fix === true)
+    throw new MusterError('bad-input', 'Muster cannot fix hosts that other tooling joins.', {
+      fix: 'Choose one of the two options.',
+    });
   ctx.progress({ text: `Comparing ${cluster.name} with its hosts` });
   const actual = await readActualState(ctx, tools, (node) =>
     hosts.facts(ctx, targetOf(desired, node), factsScopeOf(cluster, node)),
@@ -96,7 +102,8 @@ async function observe(ctx: CallContext, tools: ReadTools): Promise<Observation>
     });
   const input = { cluster, nodes: desired.nodes, actual, limit: desired.limit };
   const limit = selectNodes(input, desired.watchJoin);
-  const limited = { ...tools, desired: { ...desired, limit } };
+  const learnedProfile = await learnProfile(ctx, tools, learners);
+  const limited = { ...tools, desired: { ...desired, limit, learnedProfile } };
   const { changes, findings } = await compareWithActual(ctx, actual, limited);
   return {
     actual,
@@ -105,6 +112,6 @@ async function observe(ctx: CallContext, tools: ReadTools): Promise<Observation>
       .filter((change) => isNewJoin(change, input))
       .map((change) => (desired.watchJoin === true ? asWatched(change, input) : change)),
     findings: [...findings, ...(await checkRunningCluster(ctx, actual, limited))],
-    learnedProfile: await learnProfile(ctx, tools, learners),
+    learnedProfile,
   };
 }
