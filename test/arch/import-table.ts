@@ -56,7 +56,7 @@ export const importTable: readonly ImportRule[] = [
   { folder: 'src/main/terminals', imports: adapterBase, packages: ['node:'] },
   { folder: 'src/main/ansible', imports: adapterBase, packages: ['node:', 'yaml', 'zod'] },
   { folder: 'src/main/kube', imports: adapterBase, packages: ['node:', 'yaml', 'zod'] },
-  { folder: 'src/main/git', imports: adapterBase, packages: ['node:'] },
+  { folder: 'src/main/git', imports: adapterBase, packages: ['node:', 'ssh2'] },
   { folder: 'src/main/bundles', imports: adapterBase, packages: ['node:', 'zod'] },
   { folder: 'src/main/secrets', imports: adapterBase, packages: ['node:', 'zod'] },
   { folder: 'src/main/reports', imports: adapterBase, packages: ['node:', 'pdfmake', 'fontkit'] },

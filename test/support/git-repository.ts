@@ -1,6 +1,6 @@
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { onTestFinished } from 'vitest';
@@ -49,6 +49,16 @@ export function createRepository(files: Readonly<Record<string, string>>, ...ini
     hook: (name: string, script: string) =>
       writeFileSync(join(path, 'hooks', name), `#!/bin/sh\n${script}\n`, { mode: 0o755 }),
   };
+}
+
+/** A new SSH key, and the option that makes Git trust its signatures. */
+export function createSigningKey(directory: string, type = 'ed25519', passphrase = '') {
+  const path = join(directory, 'signing-key');
+  execFileSync('ssh-keygen', ['-q', '-t', type, '-N', passphrase, '-a', '1', '-f', path]);
+  const publicKey = readFileSync(`${path}.pub`, 'utf8');
+  writeFileSync(`${path}.allowed`, `* ${publicKey}`);
+  const trust = ['-c', `gpg.ssh.allowedSignersFile=${path}.allowed`];
+  return { privateKey: readFileSync(path, 'utf8'), publicKey, trust };
 }
 
 /** Starts the real git-upload-pack and git-receive-pack on this machine, as sshd would. */

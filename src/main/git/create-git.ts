@@ -18,11 +18,14 @@ import {
   TooLargeError,
   type TreeEntry,
 } from './objects.ts';
+import { signatureOf } from './signature.ts';
 import { sshTransport } from './ssh-transport.ts';
 import type { Snapshot, Transport } from './transport.ts';
 
 /** Larger files would block the app while they are parsed as YAML. */
 const MAX_FILE_BYTES = 1024 * 1024;
+
+const keyOf = ({ host, path, branch }: GitRepository) => JSON.stringify([host, path, branch]);
 
 export interface GitDeps {
   readonly hosts: GitSessions;
@@ -34,7 +37,6 @@ export interface GitDeps {
 export function createGit({ hosts, targetOf }: GitDeps): Git {
   const snapshots = new Map<string, Snapshot>();
   const inFlight = new Map<string, Promise<unknown>>();
-  const keyOf = ({ host, path, branch }: GitRepository) => JSON.stringify([host, path, branch]);
 
   async function use<T>(
     ctx: CallContext,
@@ -75,6 +77,7 @@ export function createGit({ hosts, targetOf }: GitDeps): Git {
       return toBranch(await snapshot, repository);
     },
     checkWritable: (ctx, repository) => use(ctx, repository, (transport) => transport.checkWritable(ctx)),
+    checkSigningKey: (key) => void signatureOf('', key),
     commit: async (ctx, repository, request) => {
       const snapshot = snapshots.get(keyOf(repository)) ?? (await fetch(ctx, repository));
       const trees = new Trees(snapshot.objects, repository);
@@ -150,7 +153,8 @@ class Trees {
 }
 
 /** Only one id is replaced in each tree, so modes, order and all other files stay as they are. */
-function buildCommit(trees: Trees, { parent, path, content, message, author }: CommitRequest, nowMs: number) {
+function buildCommit(trees: Trees, request: CommitRequest, nowMs: number) {
+  const { parent, path, content, message, author, signingKey } = request;
   const steps = trees.walk(parent, path);
   if (steps === null) throw new Error(`commit ${parent} has no file ${path}`);
   const objects: GitObject[] = [];
@@ -164,7 +168,11 @@ function buildCommit(trees: Trees, { parent, path, content, message, author }: C
     copy.write(child, entry.offset, 'hex');
     child = add('tree', copy);
   }
-  const signature = `${author} ${Math.floor(nowMs / 1000)} +0000`;
-  const text = `tree ${child}\nparent ${parent}\nauthor ${signature}\ncommitter ${signature}\n\n${message}`;
-  return { id: add('commit', Buffer.from(text)), objects };
+  const identity = `${author} ${Math.floor(nowMs / 1000)} +0000`;
+  const headers = [`tree ${child}`, `parent ${parent}`, `author ${identity}`, `committer ${identity}`];
+  const text = () => `${headers.join('\n')}\n\n${message}`;
+  // The signature covers the commit without this header (gitformat-signature(5)).
+  if (signingKey !== undefined)
+    headers.push(`gpgsig ${signatureOf(text(), signingKey).replaceAll('\n', '\n ')}`);
+  return { id: add('commit', Buffer.from(text())), objects };
 }

@@ -38,6 +38,14 @@ export const gitProblems = {
     message: `The Git repository ${repositoryName(repository)} has invalid data: ${reason}.`,
     fix: 'Run `git fsck` in the repository.',
   }),
+  unusableKey: () => ({
+    message: "The signing key is not a private Ed25519, ECDSA or RSA key in OpenSSH's format.",
+    fix: 'Check the secret that "onboarding.gitops.signingKey" refers to. `ssh-keygen -t ed25519` creates a key.',
+  }),
+  encryptedKey: () => ({
+    message: 'The passphrase of the signing key is missing or wrong.',
+    fix: 'Refer to it under "onboarding.gitops.signingPassphrase" in the site file.',
+  }),
   notBare: ({ path }: GitRepository) => ({
     message: `There is no bare Git repository at ${path} on this laptop.`,
     fix: 'Connect the drive, or correct "onboarding.gitops.repository.path" in the site file. `git clone --bare` creates a bare repository.',

@@ -193,7 +193,8 @@ export function parseCommit(id: string, data: Buffer): Commit & { readonly tree:
   const parents = [...text.slice(0, end).matchAll(/^parent ([0-9a-f]{40})$/gm)].map(
     ([, parent = '']) => parent,
   );
-  return { id, tree: text.slice(5, 45), parents, message: text.slice(end + 2) };
+  const isSigned = text.slice(0, end).includes('\ngpgsig ');
+  return { id, tree: text.slice(5, 45), parents, message: text.slice(end + 2), isSigned };
 }
 
 export interface TreeEntry {

@@ -15,12 +15,19 @@ export interface Branch {
   has(commitId: string, path: string): boolean;
 }
 
+/** An SSH key. */
+export interface SigningKey {
+  readonly privateKey: string;
+  readonly passphrase?: string | undefined;
+}
+
 /** Every method throws MusterError `git`, or an error about the host's key or login. */
 export interface GitReader {
   /** Asks the repository every time. */
   readBranch(ctx: CallContext, repository: GitRepository): Promise<Branch>;
   /** Tests the permission to push, without pushing. A server's hooks can still refuse a commit. */
   checkWritable(ctx: CallContext, repository: GitRepository): Promise<void>;
+  checkSigningKey(key: SigningKey): void;
 }
 
 /** New content for one existing file. */
@@ -31,6 +38,7 @@ export interface CommitRequest {
   readonly message: string;
   /** `Name <address>` */
   readonly author: string;
+  readonly signingKey?: SigningKey | undefined;
 }
 
 /** Exists only in memory until it is pushed. */

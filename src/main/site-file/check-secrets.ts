@@ -10,7 +10,8 @@ const plannedVariable =
   /-dir$|^(?:profile|secrets-encryption|protect-kernel-defaults)$|^(?:flannel-|disable)/;
 
 /** The settings of a cluster, and of a host, that may refer to a secret. */
-const clusterSettings = /^(?:variables\n|files\n|proxy\nurl$|registry\nconfigs\n[^\n]+\npassword$)/;
+const clusterSettings =
+  /^(?:variables\n|files\n|proxy\nurl$|registry\nconfigs\n[^\n]+\npassword$|onboarding\ngitops\nsigning)/;
 const hostSettings = /^variables\n/;
 
 /** Another case, a plural or a space. A colon that is followed by an operator is a shell expansion. */
@@ -79,6 +80,10 @@ function checkReference(
     ];
   if (!hasReference(value)) return [];
   const [section, , ...setting] = path;
+  if (setting.join('.').startsWith('onboarding.scripts.')) {
+    const message = `${formatPath(path)} cannot refer to a secret, because scripts get no secrets from Muster.`;
+    return [{ path, message, fix: 'Let the script read the secret on its host, or from the cluster.' }];
+  }
   const isPlanned = setting[0] === 'variables' && plannedVariable.test(String(setting[1]));
   if (isPlanned || !(section === 'hosts' ? hostSettings : clusterSettings).test(setting.join('\n'))) {
     const message = `${formatPath(path)} cannot refer to a secret, because Muster needs its value for the plan.`;

@@ -151,6 +151,8 @@ export const planOutlineSchema = shownPlanSchema
     ),
     /** Rule, severity and subject of each warning or blocker. The text is omitted because it may contain times. */
     findings: z.array(z.string()),
+    /** The steps whose diff was shown. */
+    diffs: z.array(stepIdSchema).optional(),
   });
 export type PlanOutline = z.infer<typeof planOutlineSchema>;
 
@@ -166,7 +168,8 @@ export function outlineOf(plan: ShownPlan): PlanOutline {
     .filter(({ severity }) => severity !== 'ok')
     .map(({ rule, severity, subject }) => `${rule} ${severity} ${subject.kind} ${subject.name}`)
     .toSorted();
-  return { revision, clusterId, operation, madeWith, pauseBetween, drain, phases, findings };
+  const diffs = plan.diffs && { diffs: plan.diffs.map(({ stepId }) => stepId) };
+  return { revision, clusterId, operation, madeWith, pauseBetween, drain, phases, findings, ...diffs };
 }
 
 const rangeSchema = z.object({ minMs: z.number().nonnegative(), maxMs: z.number().nonnegative() });

@@ -103,6 +103,9 @@ export const reconcilerSchema = z.strictObject(
 );
 export type Reconciler = z.infer<typeof reconcilerSchema>;
 
+const referenceError = { error: `a reference to an entry under "secrets", such as \${secret:signing-key}` };
+const secretReferenceSchema = z.string(referenceError).regex(/^\$\{secret:[^}\n]+\}$/, referenceError);
+
 /** The GitOps section of the onboarding profile. */
 export const gitOpsFields = {
   repository: gitRepositorySchema.optional().describe('The Git repository that the cluster follows.'),
@@ -117,6 +120,12 @@ export const gitOpsFields = {
     .regex(/^[^<>\p{Cc}]+ <[^<>\s\p{Cc}]+>$/u, 'a name and an address, such as Ada <ada@example.com>')
     .optional()
     .describe('The author of the commits, such as Ada <ada@example.com>.'),
+  signingKey: secretReferenceSchema
+    .optional()
+    .describe('The secret with the private SSH key that signs the commits.'),
+  signingPassphrase: secretReferenceSchema
+    .optional()
+    .describe('The secret with the passphrase of the signing key.'),
 };
 
 export interface Problem {

@@ -38,6 +38,15 @@ export const plannedPhaseSchema = z.object({
 });
 export type PlannedPhase = z.infer<typeof plannedPhaseSchema>;
 
+/** A change to a file that the user sees before the run starts. */
+export const plannedDiffSchema = z.object({
+  stepId: stepIdSchema,
+  title: z.string(),
+  /** A unified diff with secrets masked. */
+  diff: z.string(),
+});
+export type PlannedDiff = z.infer<typeof plannedDiffSchema>;
+
 /** The phases and steps of one operation, frozen before anything is changed. */
 export const planSchema = z.object({
   version: z.number().int(),
@@ -59,6 +68,7 @@ export const planSchema = z.object({
   limit: z.array(z.string()).readonly().optional(),
   /** The difference between desired and actual state, in the order it is applied. Absent if there was no cluster to compare with. */
   changes: z.array(nodeChangeSchema).readonly().optional(),
+  diffs: z.array(plannedDiffSchema).readonly().optional(),
   drain: drainOptionsSchema.default(defaultDrain),
   phases: z.array(plannedPhaseSchema),
   findings: z.array(findingSchema),

@@ -1,4 +1,5 @@
 import type { ChangeAction, NodeChange } from '../model/change.ts';
+import type { PlannedDiff } from '../model/plan.ts';
 import { count } from './grammar.ts';
 
 const actions: Readonly<Record<ChangeAction, (change: NodeChange) => string>> = {
@@ -70,6 +71,15 @@ export function changeLines(changes: readonly NodeChange[]): readonly string[] {
     `  ${mark} ${hosts.join(', ')}: ${text}`,
     ...details.map((detail) => `      ${detail}`),
     ...(quorum === null ? [] : [`      ${changeText.afterwards(quorum)}`]),
+  ]);
+}
+
+/** Each diff under its title, followed by an empty line. */
+export function plannedDiffLines(diffs: readonly PlannedDiff[]): readonly string[] {
+  return diffs.flatMap(({ title, diff }) => [
+    `${title}:`,
+    ...diff.split('\n').map((line) => `  ${line}`),
+    '',
   ]);
 }
 

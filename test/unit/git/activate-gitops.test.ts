@@ -2,12 +2,19 @@ import { renameSync, rmSync } from 'node:fs';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import type { z } from 'zod';
 import { createGit } from '../../../src/main/git/create-git.ts';
+import { defaultRunOptions, makePlan } from '../../../src/main/orchestrator/engine/make-plan.ts';
 import type { ReadTools } from '../../../src/main/orchestrator/engine/phase.ts';
+import { reviewPlan } from '../../../src/main/orchestrator/engine/review-plan.ts';
 import { activateGitOps } from '../../../src/main/orchestrator/operations/onboard/activate-gitops.ts';
+import { rootContext } from '../../../src/main/platform/call-context.ts';
 import type { HostTarget } from '../../../src/main/ports/host-target.ts';
+import type { GitSessions } from '../../../src/main/ports/hosts.ts';
+import { MusterError } from '../../../src/shared/model/error.ts';
 import type { ProfileSection } from '../../../src/shared/model/profile.ts';
+import type { Run } from '../../../src/shared/model/run.ts';
+import { referenceTo } from '../../../src/shared/rules/site/secret-references.ts';
 import { engineHarness } from '../../support/engine-harness.ts';
-import { createRepository, localGitSessions } from '../../support/git-repository.ts';
+import { createRepository, createSigningKey, localGitSessions } from '../../support/git-repository.ts';
 import { changeOf } from '../../support/node-change.ts';
 import { operationOf, rollBackUntilKilled, rollback } from '../../support/rollback-harness.ts';
 
@@ -58,8 +65,17 @@ function setUp(agents = 1, files: Record<string, string> = { 'nodes/a2.yaml': ''
     changes: joining.map(({ id, hostname }) => changeOf('join', hostname, { nodeId: id })),
     targets: new Map(desired.nodes.map(({ id }) => [id, {}])),
   });
+  const server = { isDown: false, isReadOnly: false };
+  const openGit: GitSessions['openGit'] = async (ctx, target, request) => {
+    if (server.isDown) throw new MusterError('host-unreachable', 'git-1 refused the connection.');
+    const session = await localGitSessions.openGit(ctx, target, request);
+    const refusal = { read: async () => null, stderr: () => 'This deploy key is read-only.' };
+    return server.isReadOnly && request.service === 'git-receive-pack' ? { ...session, ...refusal } : session;
+  };
+  const secrets = new Map<string, string>();
   const tools: Partial<Record<keyof ReadTools, unknown>> = {
-    git: createGit({ hosts: localGitSessions, targetOf: () => ({}) as HostTarget }),
+    git: createGit({ hosts: { openGit }, targetOf: () => ({}) as HostTarget }),
+    readSecrets: async () => secrets,
     liveCluster: async () => ({ isReachable: true, via: desired.nodes[0], nodes: [] }),
     clusterAccess: { connect: async () => api },
   };
@@ -67,8 +83,51 @@ function setUp(agents = 1, files: Record<string, string> = { 'nodes/a2.yaml': ''
   const operation = operationOf([activateGitOps]);
   const content = () => repo.git('show', `main:${FILE}`);
   const run = (options = {}) => harness.run(operation, { ...patient, ...options });
-  return { repo, harness, argo, gitops, operation, content, run };
+  const review = (skip = new Map<string, string>()) => {
+    const options = { ...defaultRunOptions, skip };
+    const plan = makePlan({ operation, desired, findings: [], madeAt: '', options });
+    return reviewPlan(rootContext(), plan, operation, harness.toolsFor({ id: 'run-plan' } as Run));
+  };
+  return { repo, harness, argo, server, secrets, gitops, operation, content, run, review };
 }
+
+describe('the plan of a GitOps activation', () => {
+  test('has the masked diff of each node that is not enabled yet, and pushes nothing', async () => {
+    const { repo, review } = setUp(2, { [FILE]: 'key: hunter2\nresources:\n  # - a1.yaml\n  - a2.yaml\n' });
+    const { plan, blockers } = await review();
+    expect(plan.diffs).toEqual([
+      {
+        stepId: 'activate-gitops/a1',
+        title: `Enable a1: commit to branch main of git-1:${repo.path}`,
+        diff: expect.stringContaining(' key: (hidden)\n resources:\n-  # - a1.yaml\n+  - a1.yaml'),
+      },
+    ]);
+    expect([blockers, repo.subjects()]).toEqual([[], [COLLEAGUE]]);
+  });
+
+  test.each<[string, (setting: ReturnType<typeof setUp>) => unknown]>([
+    ['The Git server is unreachable', ({ server }) => Object.assign(server, { isDown: true })],
+    ['This deploy key is read-only', ({ server }) => Object.assign(server, { isReadOnly: true })],
+    ['has no automated sync', ({ argo }) => Object.assign(argo, { isAutomated: false })],
+    ['has no line "# - a1.yaml" to uncomment', ({ repo }) => repo.push({ [FILE]: 'resources: []\n' })],
+    [
+      'The signing key is not a private',
+      ({ gitops, secrets }) => [
+        Object.assign(gitops, { signingKey: referenceTo('key') }),
+        secrets.set('key', 'x'),
+      ],
+    ],
+  ])('is blocked by "%s", unless the phase is skipped', async (fact, cause) => {
+    const setting = setUp();
+    cause(setting);
+    const { plan, blockers } = await setting.review();
+    expect(blockers).toMatchObject([
+      { rule: 'F410', severity: 'block', fact: expect.stringContaining(fact), fix: [expect.any(String)] },
+    ]);
+    expect(plan.findings).toEqual(blockers);
+    expect((await setting.review(new Map([['activate-gitops', 'by hand']]))).blockers).toEqual([]);
+  });
+});
 
 describe('GitOps activation', () => {
   test('commits for each node, and a rollback reverts only those commits', async () => {
@@ -78,6 +137,7 @@ describe('GitOps activation', () => {
       run: { id },
     } = await run();
     expect([status, argo.revision]).toEqual(['done', repo.tip()]);
+    expect(harness.journal.steps(id)[0]?.output).toMatch(/^unsigned commit/);
     repo.push({ [FILE]: `${content()}  - theirs.yaml\n` });
     expect((await rollback(harness, id, operation)).status).toBe('rolled-back');
     expect([content(), argo.revision]).toEqual([`${ORIGINAL}  - theirs.yaml\n`, repo.tip()]);
@@ -114,6 +174,37 @@ describe('GitOps activation', () => {
     };
     expect((await run({ crash })).status).toBe('done');
     expect(content()).toBe(`# Theirs\n${ORIGINAL.replace('# ', '')}`);
+  });
+
+  test('gives up if another push comes first every time, and overwrites none', async () => {
+    const { repo, run } = setUp();
+    const crash = (point: string) => point === 'committed' && repo.push({ other: repo.tip() });
+    expect((await run({ crash })).error?.message).toContain('the branch changed during each of 5 attempts');
+    expect(repo.subjects()).toEqual(Array(6).fill(COLLEAGUE));
+  });
+
+  test('stops at a protected branch, and a rollback then has nothing to revert', async () => {
+    const { repo, harness, operation, run } = setUp();
+    repo.hook('update', 'echo main is protected; exit 1');
+    const { error, run: failed } = await run();
+    expect(error?.message).toMatch(
+      /The Git server rejected the push to branch main of \S+ main is protected/,
+    );
+    expect((await rollback(harness, failed.id, operation)).status).toBe('rolled-back');
+    expect(repo.subjects()).toEqual([COLLEAGUE]);
+  });
+
+  test('signs the commit and its revert, and says so', async () => {
+    const { repo, harness, gitops, secrets, operation, run } = setUp();
+    const { privateKey, trust } = createSigningKey(repo.root);
+    gitops.signingKey = referenceTo('key');
+    secrets.set('key', privateKey);
+    const { id } = (await run()).run;
+    expect(harness.journal.steps(id)[0]?.output).toMatch(/^signed commit \w+ is in branch main/);
+    await rollback(harness, id, operation);
+    expect(harness.journal.steps(id)[0]?.output).toMatch(/^reverted by signed commit/);
+    expect(repo.git(...trust, 'log', '--format=%G?', 'main')).toBe('G\nG\nN\n');
+    repo.git(...trust, 'verify-commit', 'main', 'main~');
   });
 
   test('fails if the server accepts the push but drops the commit', async () => {
@@ -214,6 +305,19 @@ describe('the rollback of a GitOps activation', () => {
     repo.push({ [FILE]: ORIGINAL });
     expect((await rollback(harness, id, operation)).status).toBe('rolled-back');
     expect(repo.subjects()).toHaveLength(4);
+  });
+
+  test('stops while the Git server is down, and continues once it is back', async () => {
+    const { harness, server, operation, content, run } = setUp();
+    const { id } = (await run()).run;
+    server.isDown = true;
+    expect(await rollback(harness, id, operation)).toMatchObject({
+      status: 'needs-attention',
+      error: { message: 'a1: The Git server is unreachable: git-1 refused the connection.' },
+    });
+    server.isDown = false;
+    expect((await rollback(harness, id, operation)).status).toBe('rolled-back');
+    expect(content()).toBe(ORIGINAL);
   });
 
   test('stops if the line was quoted', async () => {

@@ -13,9 +13,10 @@ import {
   writePack,
 } from '../../../src/main/git/objects.ts';
 import { rootContext } from '../../../src/main/platform/call-context.ts';
+import type { SigningKey } from '../../../src/main/ports/git.ts';
 import type { HostTarget } from '../../../src/main/ports/host-target.ts';
 import type { GitSessions } from '../../../src/main/ports/hosts.ts';
-import { createRepository, localGitSessions } from '../../support/git-repository.ts';
+import { createRepository, createSigningKey, localGitSessions } from '../../support/git-repository.ts';
 
 const ctx = rootContext();
 const FILE = 'clusters/édge/kustomization.yaml';
@@ -24,7 +25,7 @@ const files = { [FILE]: 'resources:\r\n  - a\r\n', 'README.md': 'Fleet\n' };
 function setUp(host: string | undefined, repo = createRepository(files), hosts = localGitSessions) {
   const git = createGit({ hosts, targetOf: () => ({}) as HostTarget });
   const at = { ...(host && { host }), path: repo.path, branch: 'main' };
-  const commit = async (content = 'new\n') => {
+  const commit = async (content = 'new\n', signingKey?: SigningKey) => {
     const { tip: parent } = await git.readBranch(ctx, at);
     return git.commit(ctx, at, {
       parent,
@@ -32,6 +33,7 @@ function setUp(host: string | undefined, repo = createRepository(files), hosts =
       content,
       message: 'Edit\n',
       author: 'M <m@example.com>',
+      signingKey,
     });
   };
   return { repo, git, at, commit };
@@ -95,6 +97,25 @@ describe.each([
     );
     const { path } = createRepository(files, '--object-format=sha256');
     await expect(git.readBranch(ctx, { ...at, path })).rejects.toThrow('such as SHA-256');
+  });
+});
+
+describe('a signing key', () => {
+  test.each(['ed25519', 'ecdsa', 'rsa'])('of type %s makes a commit that Git verifies', async (type) => {
+    const { repo, commit } = setUp('git-1');
+    const { privateKey, trust } = createSigningKey(repo.root, type, 'open sesame');
+    await (await commit('é\n', { privateKey, passphrase: 'open sesame' })).push(ctx);
+    repo.git(...trust, 'verify-commit', 'main');
+    expect(repo.git('fsck', '--strict')).toBe('');
+  });
+
+  test('is refused before a push if it is public, damaged or locked', () => {
+    const { repo, git } = setUp('git-1');
+    const { privateKey, publicKey } = createSigningKey(repo.root, 'ed25519', 'open sesame');
+    for (const other of [publicKey, 'hunter2', ''])
+      expect(() => git.checkSigningKey({ privateKey: other })).toThrow('is not a private');
+    for (const passphrase of [undefined, 'wrong'])
+      expect(() => git.checkSigningKey({ privateKey, passphrase })).toThrow('missing or wrong');
   });
 });
 

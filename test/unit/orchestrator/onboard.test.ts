@@ -53,6 +53,24 @@ describe('the health before an onboarding', () => {
     });
   });
 
+  it('shows that a Kustomization has stopped being Ready', async () => {
+    const apps = (status: string) =>
+      toolsWith({
+        '/apis/kustomize.toolkit.fluxcd.io/v1/kustomizations': [
+          {
+            metadata: { namespace: 'flux', name: 'apps' },
+            status: { conditions: [{ type: 'Ready', status }] },
+          },
+        ],
+      });
+    saved.clear();
+    await saveHealth.verify(ctx, step, apps('True'));
+    expect(await postValidate.verify(ctx, step, apps('False'))).toMatchObject({
+      state: 'pending',
+      reason: 'Kustomization flux/apps is not healthy',
+    });
+  });
+
   it('is never guessed if it is damaged', async () => {
     saved.set('health-before', '{');
     await expect(compareHealth.verify(ctx, step, toolsWith({}))).rejects.toThrow('Cannot read the state');

@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { planAsText, planRows, stepLines } from '../../../src/renderer/features/plan/plan-rows.ts';
 import { PlanScreen } from '../../../src/renderer/features/plan/plan-screen.tsx';
 import type { Finding } from '../../../src/shared/model/finding.ts';
+import { stepIdSchema } from '../../../src/shared/model/ids.ts';
 import type { OperationId } from '../../../src/shared/operations/index.ts';
 import { install } from '../../../src/shared/operations/install.ts';
 import { uninstall } from '../../../src/shared/operations/uninstall.ts';
@@ -242,5 +243,14 @@ describe('the changes of a running cluster', () => {
     expect(planAsText(plan, { rows: planRows(plan, null), options: defaultRunOptions, hostOf })).toContain(
       'Changes:\n  - km7-a1: drain and remove agent\n',
     );
+  });
+});
+
+describe('a plan with a Git commit', () => {
+  it('shows the diff on the screen and in the saved text', () => {
+    const diffs = [{ stepId: stepIdSchema.parse('a'), title: 'Enable a1: commit', diff: '-# a1\n+a1' }];
+    const plan = { ...planFor('install'), changes: [changeOf('join', 'a1')], diffs };
+    expect(render({ plan })).toMatch(/Enable a1: commit.*class="added">\+a1/s);
+    expect(planAsText(plan, { rows: [], options: defaultRunOptions, hostOf })).toContain('  -# a1\n  +a1');
   });
 });

@@ -14,7 +14,7 @@ import { LAST_AGENT_RULE } from '../../../shared/rules/converge/check-capacity.t
 import { QUORUM_RULE } from '../../../shared/rules/converge/check-changes.ts';
 import { isBlocked } from '../../../shared/rules/preflight/preflight.ts';
 import { visible } from '../../../shared/rules/text/plain-text.ts';
-import { changeLines, changeText } from '../../../shared/words/changes.ts';
+import { changeLines, changeText, plannedDiffLines } from '../../../shared/words/changes.ts';
 import { confirmText, dryRunText, help, preflightText } from '../../../shared/words/cli.ts';
 import { count, sentence } from '../../../shared/words/grammar.ts';
 import { limitText } from '../../../shared/words/limit.ts';
@@ -177,7 +177,17 @@ export async function showPlan(command: CommandContext, request: StartRequest): 
   if (planned.operation.confirmation === null)
     command.print(`Cluster ${name}: ${distribution} ${version}`, ...withoutLines(request.without ?? []));
   printChanges(command, planned.plan);
+  printReview(command, planned);
   return planned;
+}
+
+function printReview(command: CommandContext, { plan: { diffs = [] }, blockers }: PlannedReading): void {
+  if (diffs.length > 0) {
+    command.print(...plannedDiffLines(diffs));
+    command.json({ type: 'diffs', diffs });
+  }
+  if (blockers.length > 0) command.print(preflightText.findings, ...findingLines(blockers), '');
+  for (const finding of blockers) command.json({ type: 'finding', finding });
 }
 
 export function printChanges(command: CommandContext, { changes = [] }: Plan): void {

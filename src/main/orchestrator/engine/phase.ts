@@ -7,12 +7,13 @@ import type { Finding } from '../../../shared/model/finding.ts';
 import type { Fix } from '../../../shared/model/fix.ts';
 import type { NodeId, RunId, StepId } from '../../../shared/model/ids.ts';
 import type { Node } from '../../../shared/model/node.ts';
-import type { PlannedPhase, PlannedStep } from '../../../shared/model/plan.ts';
+import type { PlannedDiff, PlannedPhase, PlannedStep } from '../../../shared/model/plan.ts';
 import type { LearnedProfile } from '../../../shared/model/profile.ts';
 import type { StepBefore } from '../../../shared/model/run.ts';
 import type { Site } from '../../../shared/model/site.ts';
 import type { OperationInfo } from '../../../shared/operations/index.ts';
 import type { ActualState } from '../../../shared/rules/converge/actual-state.ts';
+import type { Rule } from '../../../shared/rules/preflight/rule.ts';
 import type { SecretValues } from '../../../shared/rules/site/secret-references.ts';
 import type { CallContext } from '../../platform/call-context.ts';
 import type { BundleLibrary } from '../../ports/bundles.ts';
@@ -239,6 +240,14 @@ export interface Preview {
   readonly diff: string | null;
 }
 
+/** For a phase whose changes must be shown in the plan. */
+export interface PhaseReview {
+  /** The finding that an error of `diffOf` becomes. */
+  readonly rule: Pick<Rule, 'number' | 'why'>;
+  /** Null if the step would change no file. @throws MusterError if the step would fail. */
+  diffOf(ctx: CallContext, step: Step, tools: ReadTools): Promise<Omit<PlannedDiff, 'stepId'> | null>;
+}
+
 /** The steps of a batch run together. Batches run one after the other. */
 export type Batches = readonly (readonly PlannedStep[])[];
 
@@ -285,6 +294,7 @@ export interface ChangingPhase extends PhaseBase {
   before?(ctx: CallContext, step: Step, tools: ReadTools): Promise<StepBefore>;
   /** What `run` would change, for a dry run. */
   preview?(ctx: CallContext, batch: readonly Step[], tools: PreviewTools): Promise<readonly Preview[]>;
+  readonly review?: PhaseReview;
   /** Polled until it is met, before each batch. */
   gate?(ctx: CallContext, batch: readonly Step[], tools: ReadTools): Promise<CheckResult>;
   /** Applies the change. A step without a result has failed. */

@@ -4,6 +4,7 @@ import type { NodeId } from '../../../shared/model/ids.ts';
 import type { Plan } from '../../../shared/model/plan.ts';
 import { type DryRunOutcome, executeDryRun } from '../../orchestrator/engine/dry-run.ts';
 import type { PreviewTools } from '../../orchestrator/engine/phase.ts';
+import { blockedError } from '../../orchestrator/phases/preflight.ts';
 import type { CallContext } from '../../platform/call-context.ts';
 import type { HostTarget } from '../../ports/host-target.ts';
 import type { AppDeps } from '../deps.ts';
@@ -30,7 +31,7 @@ export async function dryRun(
   await deps.playbooks.check();
   await requireSecrets(ctx, deps, request.operation);
   const reading = await planRun(ctx, deps, request);
-  const { plan, operation } = reading;
+  const { plan, operation, blockers } = reading;
   const { tools, findings } = previewTools(deps, reading);
   const checked = new Map<NodeId, HostTarget>();
   const checkPlaybook: PreviewTools['checkPlaybook'] = (checking, playbook, onTask) => {
@@ -44,7 +45,8 @@ export async function dryRun(
       parallel: PARALLEL_HOSTS,
       onLine,
     });
-    return { ...outcome, plan, findings: findings() };
+    const error = outcome.error ?? (blockers.length > 0 ? blockedError(blockers) : null);
+    return { ...outcome, error, plan, findings: [...findings(), ...blockers] };
   } finally {
     await deps.playbooks.cleanUp(ctx, [...checked.values()], { fromDisk: false });
   }

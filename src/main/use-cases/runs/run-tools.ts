@@ -162,7 +162,7 @@ export function previewTools(
   const { hosts, bundles, clusterAccess, vault, clock, playbooks } = deps;
   const { desired, bundleFindings } = reading;
   const facts = new Map<NodeId, HostFacts>();
-  const { readBranch, checkWritable } = gitFor(deps, desired);
+  const { readBranch, checkWritable, checkSigningKey } = gitFor(deps, desired);
   const data = new Map<string, string>();
   let findings: readonly Finding[] = bundleFindings;
   const nodeById = (id: NodeId) => {
@@ -194,7 +194,7 @@ export function previewTools(
     },
     readSecrets: createSecretsReader(deps, desired.cluster),
     clusterAccess,
-    git: { readBranch, checkWritable },
+    git: { readBranch, checkWritable, checkSigningKey },
     siteHosts: () => deps.stores.nodes.ofSite(desired.site.id),
     liveCluster: createLiveCluster({ desired, clusterAccess, nodeById }),
     nodeById,

@@ -28,7 +28,9 @@ import { executeRun, type RunResult } from '../../orchestrator/engine/execute.ts
 import { resolveLimit } from '../../orchestrator/engine/limit.ts';
 import { defaultRunOptions, makePlan, type RunOptions } from '../../orchestrator/engine/make-plan.ts';
 import type { Desired, Operation } from '../../orchestrator/engine/phase.ts';
+import { type ReviewedPlan, reviewPlan } from '../../orchestrator/engine/review-plan.ts';
 import { operations } from '../../orchestrator/operations/index.ts';
+import { blockedError } from '../../orchestrator/phases/preflight.ts';
 import type { CallContext } from '../../platform/call-context.ts';
 import { isoNow } from '../../platform/clock.ts';
 import { newId } from '../../platform/ids.ts';
@@ -120,8 +122,7 @@ export function skippablePhases(
   );
 }
 
-export interface PlannedReading extends DesiredReading {
-  readonly plan: Plan;
+export interface PlannedReading extends DesiredReading, ReviewedPlan {
   readonly operation: Operation;
   /** Removed nodes that the plan includes again. */
   readonly returning: readonly NodeId[];
@@ -188,7 +189,8 @@ export async function planRun(
     madeAt: isoNow(deps.clock),
     options: request.options ?? defaultRunOptions,
   });
-  return { ...reading, plan, operation, returning };
+  const reviewed = await reviewPlan(ctx, plan, operation, previewTools(deps, reading).tools);
+  return { ...reading, ...reviewed, operation, returning };
 }
 
 /** @throws MusterError `not-found` for a requested etcd member that the plan does not remove. */
@@ -290,8 +292,8 @@ const ACTUAL_STATE_MS = 5000;
 /**
  * Saves a plan in the journal and starts the run.
  * @param remove names of the nodes that the user has confirmed to remove.
- * @throws MusterError `bad-input` for other removals, `run-locked` while another run has locked the cluster, `ansible-missing`.
- * Nothing has been changed then.
+ * @throws MusterError `bad-input` for other removals, `preflight-blocked`, `run-locked` while another run has locked the cluster,
+ * `ansible-missing`. Nothing has been changed then.
  */
 export async function startPlannedRun(
   ctx: CallContext,
@@ -301,6 +303,7 @@ export async function startPlannedRun(
 ): Promise<StartedRun> {
   const { plan, desired } = planned;
   requireNamedRemovals(removedNames(plan.changes), remove);
+  if (planned.blockers.length > 0) throw blockedError(planned.blockers);
   await deps.playbooks.check();
   const isRecent = deps.clock.now() - (desired.actual?.readAt ?? 0) < ACTUAL_STATE_MS;
   const reading = isRecent ? planned : { ...planned, desired: { ...desired, actual: undefined } };

@@ -98,7 +98,7 @@ function StepLine({ line }: { readonly line: Extract<DryRunLine, { type: 'step' 
 }
 
 /** A unified diff. The + and - signs stay, so color is not the only cue. */
-function Diff({ text: diff }: { readonly text: string }) {
+export function Diff({ text: diff }: { readonly text: string }) {
   const lines = visible(diff).trimEnd().split('\n');
   return (
     <pre className="mono diff">

@@ -1,10 +1,11 @@
 import { useMemo, useState } from 'react';
 import { isRemoval } from '../../../shared/model/change.ts';
-import type { Plan } from '../../../shared/model/plan.ts';
+import type { Plan, PlannedDiff } from '../../../shared/model/plan.ts';
 import { visible } from '../../../shared/rules/text/plain-text.ts';
 import { type ChangeRow, changeRows, changeText } from '../../../shared/words/changes.ts';
 import { text } from '../../../shared/words/text.ts';
 import { Mark } from '../../ui/mark.tsx';
+import { Diff } from './dry-run-panel.tsx';
 import { describeNoChanges } from './plan-rows.ts';
 import './plan-changes.css';
 
@@ -12,6 +13,7 @@ import './plan-changes.css';
 const SHOWN_ROWS = 12;
 const SHOWN_HOSTS = 6;
 const SHOWN_DETAILS = 4;
+const SHOWN_DIFFS = 2;
 
 const words = text.plan.changes;
 
@@ -42,7 +44,23 @@ export function PlanChanges({ plan }: { readonly plan: Plan }) {
           )}
         </>
       )}
+      <Diffs diffs={plan.diffs ?? []} />
     </section>
+  );
+}
+
+function Diffs({ diffs }: { readonly diffs: readonly PlannedDiff[] }) {
+  const [shown, toggle] = useCollapsed(diffs, SHOWN_DIFFS);
+  return (
+    <>
+      {shown.map(({ stepId, title, diff }) => (
+        <figure className="plan-diff" key={stepId}>
+          <figcaption>{visible(title)}</figcaption>
+          <Diff text={diff} />
+        </figure>
+      ))}
+      {toggle}
+    </>
   );
 }
 
@@ -87,7 +105,7 @@ function Change({ row }: { readonly row: ChangeRow }) {
 }
 
 /** The items to show, and the button for the others. A single hidden item would take as much room as the button. */
-function useCollapsed(items: readonly string[], limit: number) {
+function useCollapsed<T>(items: readonly T[], limit: number) {
   const [isOpen, setOpen] = useState(false);
   if (items.length <= limit + 1) return [items, null] as const;
   const toggle = <Toggle label={words.more(items.length - limit)} isOpen={isOpen} onToggle={setOpen} />;

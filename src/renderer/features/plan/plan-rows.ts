@@ -4,7 +4,7 @@ import type { Plan, PlannedPhase } from '../../../shared/model/plan.ts';
 import { operationInfo } from '../../../shared/operations/index.ts';
 import { mayDiffer } from '../../../shared/rules/converge/check-changes.ts';
 import { visible } from '../../../shared/rules/text/plain-text.ts';
-import { changeLines, changeText } from '../../../shared/words/changes.ts';
+import { changeLines, changeText, plannedDiffLines } from '../../../shared/words/changes.ts';
 import { fixLines } from '../../../shared/words/fixes.ts';
 import { limitText } from '../../../shared/words/limit.ts';
 import { text } from '../../../shared/words/text.ts';
@@ -84,7 +84,13 @@ function changesAsText(plan: Plan): readonly string[] {
     ...(plan.drain.force ? [`${force}: ${forceHint}`] : []),
   ];
   const drains = plan.changes.some(({ action }) => action === 'remove');
-  return [`${changeText.title}:`, ...lines, ...(drains ? drain : []), ''];
+  return [
+    `${changeText.title}:`,
+    ...lines,
+    ...(drains ? drain : []),
+    '',
+    ...plannedDiffLines(plan.diffs ?? []),
+  ];
 }
 
 export interface PlanTextInput {

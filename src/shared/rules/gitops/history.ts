@@ -2,6 +2,8 @@ export interface Commit {
   readonly id: string;
   readonly parents: readonly string[];
   readonly message: string;
+  /** Whether it has a signature. The signature is not verified. */
+  readonly isSigned?: boolean;
 }
 
 /** Commits by id. Parents that are older than the fetched history are missing. */

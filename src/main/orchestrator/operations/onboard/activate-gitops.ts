@@ -3,7 +3,7 @@ import { MusterError } from '../../../../shared/model/error.ts';
 import { type GitRepository, gitError } from '../../../../shared/model/gitops.ts';
 import type { StepId } from '../../../../shared/model/ids.ts';
 import { diffOf } from '../../../../shared/rules/gitops/edit-file.ts';
-import { contains, shortId } from '../../../../shared/rules/gitops/history.ts';
+import { type Commit, contains, shortId } from '../../../../shared/rules/gitops/history.ts';
 import { learnGitOps } from '../../../../shared/rules/gitops/reconcilers.ts';
 import { branchName, gitOpsPhaseText } from '../../../../shared/words/gitops.ts';
 import type { CallContext } from '../../../platform/call-context.ts';
@@ -20,7 +20,7 @@ import {
 import { connectApi } from '../../phases/leave-cluster.ts';
 import { applyEach, inOneBatch, nodeOf } from '../../phases/steps.ts';
 import { joiningNodes, notInstalled } from './component-check.ts';
-import { ACTIVATE_GITOPS, type Activation, activationSchema, NodeEdit } from './node-edit.ts';
+import { ACTIVATE_GITOPS, type Activation, activationSchema, NodeEdit, readSigningKey } from './node-edit.ts';
 import { profileOf } from './profile.ts';
 import { readReconcilers } from './reconcile.ts';
 
@@ -44,6 +44,14 @@ export const activateGitOps: ChangingPhase = {
     const previews: Preview[] = [];
     for (const step of batch) previews.push(await preview(ctx, step, tools));
     return previews;
+  },
+  review: {
+    rule: { number: 'F410', why: 'A node joins only after its configuration is enabled in Git.' },
+    diffOf: async (ctx, step, tools) => {
+      if ((await isActivated(ctx, step, tools)).state === 'met') return null;
+      const { text, diff } = await preview(ctx, step, tools);
+      return diff === null ? null : { title: `Enable ${nodeOf(step).hostname}: ${text}`, diff };
+    },
   },
   before: async (ctx, step, tools) => {
     const { change, branch } = await prepare(ctx, step, tools);
@@ -130,16 +138,22 @@ async function prepare(ctx: CallContext, step: Step, tools: ReadTools) {
   const { branch, reconciliation } = await readForActivation(ctx, change, tools);
   reconciliation?.requireWorking(branch);
   const edit = change.enabling(branch);
-  if (edit !== null) await tools.git.checkWritable(ctx, activation.repository);
+  if (edit !== null) {
+    await tools.git.checkWritable(ctx, activation.repository);
+    const signingKey = await readSigningKey(ctx, tools);
+    if (signingKey !== undefined) tools.git.checkSigningKey(signingKey);
+  }
   return { change, branch, edit };
 }
 
 async function preview(ctx: CallContext, step: Step, tools: ReadTools): Promise<Preview> {
   const { change, edit } = await prepare(ctx, step, tools);
+  const commit = acceptedSettings(tools.desired).signingKey === undefined ? 'commit' : 'signed commit';
   return {
     nodeId: step.nodeId,
     would: 'change',
-    text: edit === null ? 'request a reconciliation; Git already has the edit' : `commit to ${change.where}`,
+    text:
+      edit === null ? 'request a reconciliation; Git already has the edit' : `${commit} to ${change.where}`,
     diff: edit && diffOf(change.rule.file, edit.before, edit.after),
   };
 }
@@ -160,7 +174,7 @@ async function isActivated(ctx: CallContext, step: Step, tools: ReadTools): Prom
   const result = reconciliation?.check(branch, commitId ?? branch.tip, (revision) =>
     commitId === null ? change.isEnabledAt(branch, revision) : contains(branch.history, revision, commitId),
   );
-  const fact = commitId === null ? 'already enabled' : `commit ${shortId(commitId)} is`;
+  const fact = own?.action === 'enable' ? `${commitName(own.commit)} is` : 'already enabled';
   return withFact(`${fact} in ${change.where}`, result);
 }
 
@@ -192,10 +206,14 @@ async function isReverted(ctx: CallContext, step: UndoStep, tools: ReadTools): P
       contains(branch.history, revision, commit.id) &&
       (action === 'revert' || !change.isEnabledAt(branch, revision)),
   );
-  const by = action === 'revert' ? `commit ${shortId(commit.id)}` : 'a later commit';
+  const by = action === 'revert' ? commitName(commit) : 'a later commit';
   const kept =
     reconciliation?.prunes === false ? ' (pruning is off, so its objects stay in the cluster)' : '';
   return withFact(`reverted by ${by} in ${change.where}${kept}`, result);
+}
+
+function commitName({ id, isSigned }: Commit): string {
+  return `${isSigned === true ? 'signed' : 'unsigned'} commit ${shortId(id)}`;
 }
 
 function withFact(fact: string, result: CheckResult | undefined): CheckResult {

@@ -23,9 +23,10 @@ import {
   shortId,
   trailersOf,
 } from '../../../../shared/rules/gitops/history.ts';
+import { insertSecrets } from '../../../../shared/rules/site/secret-references.ts';
 import { branchName } from '../../../../shared/words/gitops.ts';
 import type { CallContext } from '../../../platform/call-context.ts';
-import type { Branch } from '../../../ports/git.ts';
+import type { Branch, SigningKey } from '../../../ports/git.ts';
 import type { ReadTools, Step, WriteTools } from '../../engine/phase.ts';
 import { connectApi } from '../../phases/leave-cluster.ts';
 import { nodeOf } from '../../phases/steps.ts';
@@ -44,6 +45,17 @@ export const activationSchema = z.object({
   edit: editRuleSchema,
 });
 export type Activation = z.infer<typeof activationSchema>;
+
+/** From the site file as it is now, so that a revert is not signed with a key that has been replaced. */
+export async function readSigningKey(ctx: CallContext, tools: ReadTools): Promise<SigningKey | undefined> {
+  const { signingKey, signingPassphrase } = tools.desired.cluster.onboarding?.gitops ?? {};
+  if (signingKey === undefined) return undefined;
+  const secrets = await tools.readSecrets(ctx);
+  return {
+    privateKey: insertSecrets(signingKey, secrets),
+    passphrase: signingPassphrase && insertSecrets(signingPassphrase, secrets),
+  };
+}
 
 interface Edit {
   readonly before: string;
@@ -182,7 +194,8 @@ export class NodeEdit {
         });
       ctx.log.info(`Committing to ${this.where}:\n${diffOf(path, edit.before, edit.after)}`);
       const request = { parent: branch.tip, path, content: edit.after, message: edit.message, author };
-      const commit = await tools.git.commit(ctx, repository, request);
+      const signingKey = await readSigningKey(ctx, tools);
+      const commit = await tools.git.commit(ctx, repository, { ...request, signingKey });
       tools.crash('committed', at);
       if ((await commit.push(ctx)) === 'outdated') continue;
       pushed = commit.id;
