@@ -39,6 +39,7 @@ const slow = [
   'cli/*',
   'git/*',
   'orchestrator/scenarios',
+  'orchestrator/site-scripts',
   'platform/electron-binary',
   'remote/lock',
   'remote/ssh',

@@ -16,6 +16,20 @@ const repository = { host: 'agent-2', path: '/srv/git/fleet.git', branch: 'main'
 const configMap = (of: string) =>
   `{apiVersion: v1, kind: ConfigMap, metadata: {name: ${of}, namespace: default}}\n`;
 
+const scripts = {
+  preValidation: [
+    { name: 'approval', runOn: 'new-hosts', script: '#!/bin/bash\nls /run/approved\n' },
+    { name: 'slow', runOn: 'new-hosts', script: 'touch left; [ -e /run/fast ] || sleep 777\n' },
+  ],
+  postValidation: [
+    {
+      name: 'nodes',
+      runOn: 'server',
+      script: 'echo $MUSTER_CLUSTER $(kubectl get node $MUSTER_NODES -o name)\n',
+    },
+  ],
+};
+
 /** Each test continues where the last one ended. */
 describe.skipIf(process.getuid?.() !== 0)(
   'onboarding with GitOps (skipped without root: hosts need it)',
@@ -24,7 +38,7 @@ describe.skipIf(process.getuid?.() !== 0)(
     let git: GitServer;
     let site: string;
 
-    const siteWith = (gitops: object) =>
+    const siteWith = (gitops: object, scripts: object = {}) =>
       cluster.site({
         servers: ['server-1'],
         agents: ['agent-1'],
@@ -32,7 +46,7 @@ describe.skipIf(process.getuid?.() !== 0)(
           file.setIn(['credentials', 'git'], { user: 'git', key: { file: cluster.lab.keyPath } });
           file.setIn(['hosts', 'agent-2', 'credential'], 'git');
           const edit = { action: 'uncomment', file: FILE, line: '- {node}.yaml' };
-          file.setIn(['clusters', 'edge', 'onboarding'], { gitops: { edit, ...gitops } });
+          file.setIn(['clusters', 'edge', 'onboarding'], { gitops: { edit, ...gitops }, scripts });
         },
       });
     const commitCount = async () => Number(await git.git('rev-list --count main'));
@@ -67,11 +81,12 @@ describe.skipIf(process.getuid?.() !== 0)(
       );
     });
 
-    test('shows the diff in a dry run', async () => {
-      site = await siteWith({ repository });
+    test('shows the diff and lists the scripts in a dry run', async () => {
+      site = await siteWith({ repository }, scripts);
       const output = await cluster.muster('onboard', site, '--dry-run');
       expect(output).toContain('commit to branch main of agent-2:/srv/git/fleet.git');
       expect(output).toMatch(/- {2}# - agent-1\.yaml\n +\+ {2}- agent-1\.yaml/);
+      expect(output).toContain('run the script approval as root on agent-1');
       expect(await commitCount()).toBe(1);
     });
 
@@ -80,10 +95,30 @@ describe.skipIf(process.getuid?.() !== 0)(
       await suspend(true);
       const message = 'Flux Kustomization flux-system/flux-system is suspended';
       expect(await cluster.exitsWith(4, 'onboard', site, '--dry-run')).toContain(message);
-      expect(await cluster.exitsWith(4, 'onboard', site)).toContain(message);
+      expect(await cluster.exitsWith(3, 'onboard', site)).toContain(`F410 agent-1: ${message}`);
       expect(await commitCount()).toBe(1);
       expect(snapshotDiff(bare, await hostSnapshot(cluster.lab, 'agent-1'))).toEqual([]);
       await suspend(false);
+    });
+
+    test('prints the diff before the run starts, and stops at a script that fails', async () => {
+      const bare = await hostSnapshot(cluster.lab, 'agent-1');
+      const output = await cluster.exitsWith(4, 'onboard', site);
+      expect(output).toMatch(/Enable agent-1: commit to branch main.*\+ {2}- agent-1\.yaml.*\[1\/\d+\]/s);
+      expect(output).toMatch(/The script approval failed on agent-1 with exit code 2.*No such file/s);
+      expect(await commitCount()).toBe(1);
+      expect(snapshotDiff(bare, await hostSnapshot(cluster.lab, 'agent-1'))).toEqual([]);
+    });
+
+    test('leaves nothing of a script on the host if the laptop dies', async () => {
+      const left = () =>
+        cluster.lab.sh('agent-1', 'ls -d /tmp/muster-script.* 2>/dev/null; pgrep -fx "sleep 777"; true');
+      await cluster.lab.sh('agent-1', 'touch /run/approved');
+      const resumed = cluster.cli.start(['resume', 'edge']);
+      await expect.poll(left, { timeout: 120_000 }).toMatch(/muster-script.*\n\d+/);
+      resumed.signal('SIGKILL');
+      await expect.poll(left, { timeout: 30_000 }).toBe('');
+      await cluster.lab.sh('agent-1', 'touch /run/fast');
     });
 
     test('stops at a protected branch', async () => {
@@ -96,7 +131,7 @@ describe.skipIf(process.getuid?.() !== 0)(
       await cluster.killAt('committed', 'resume', 'edge');
       expect(await commitCount()).toBe(1);
       await cluster.killAt('pushed', 'resume', 'edge');
-      await cluster.muster('resume', 'edge');
+      expect(await cluster.muster('resume', 'edge')).toContain('script nodes passed: edge node/agent-1');
       expect(await commitCount()).toBe(2);
       expect(await configMaps()).toContain('agent-1');
       expect(await cluster.state()).toContain('agent-1 Ready');

@@ -89,6 +89,43 @@ const networkSchema = z
   )
   .describe('The test of the pod network.');
 
+const siteScriptSchema = z.strictObject(
+  {
+    name: z
+      .string({ error: 'a name such as check-disks' })
+      .regex(/^\w[\w.-]{0,62}$/, 'a name of at most 63 letters, digits, dots and hyphens')
+      .describe('Shown in the plan and in the report.'),
+    runOn: z
+      .enum(['new-hosts', 'server'], { error: 'new-hosts or server' })
+      .describe('On every new host, or once on a server, with kubectl.'),
+    script: z
+      .string({ error: 'the text of the script' })
+      .regex(/\S/, 'the text of the script')
+      .max(60_000, 'a script of at most 60,000 characters')
+      .describe('The text of the script. It runs as root, with sh unless it starts with #!.'),
+  },
+  { error: 'a map with name, runOn and script' },
+);
+export type SiteScript = z.infer<typeof siteScriptSchema>;
+
+const scriptListSchema = z
+  .array(siteScriptSchema, { error: 'a list of scripts, each starting with "- "' })
+  .superRefine((scripts, context) => {
+    const index = scripts.findIndex(({ name }, at) => scripts.findIndex((one) => one.name === name) < at);
+    const issue = { message: 'another script has this name', params: { expected: 'a different name' } };
+    if (index >= 0) context.addIssue({ code: 'custom', path: [index, 'name'], ...issue });
+  });
+
+const scriptsSchema = z
+  .strictObject(
+    {
+      preValidation: scriptListSchema.optional().describe('Scripts that run before anything is changed.'),
+      postValidation: scriptListSchema.optional().describe('Scripts that run after the nodes have joined.'),
+    },
+    { error: 'a map with preValidation or postValidation' },
+  )
+  .describe("The site's own checks. They run in order, and any exit code except 0 stops the run.");
+
 /** What a new node must work with. Every field is optional, because a field in the site file overrides only the learned one. */
 export const profileSchema = z
   .strictObject(
@@ -98,8 +135,9 @@ export const profileSchema = z
       monitoring: monitoringSchema.optional(),
       security: securitySchema.optional(),
       network: networkSchema.optional(),
+      scripts: scriptsSchema.optional(),
     },
-    { error: 'a map with gitops, storage, monitoring, security or network' },
+    { error: 'a map with gitops, storage, monitoring, security, network or scripts' },
   )
   .describe(
     'What a new node must work with. Muster learns the rest from the cluster at the first onboarding.',
@@ -111,7 +149,7 @@ export type ProfileSection<C extends Component> = NonNullable<Profile[C]>;
 export const learnedProfileSchema = z.object({
   /** Of the kube-system namespace. A cluster that was reinstalled has another one, and is learned again. */
   clusterUid: z.string(),
-  profile: profileSchema,
+  profile: profileSchema.omit({ scripts: true }),
 });
 export type LearnedProfile = z.infer<typeof learnedProfileSchema>;
 

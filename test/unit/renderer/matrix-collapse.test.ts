@@ -28,6 +28,14 @@ function times(matrix: Matrix, count: number): Matrix {
   };
 }
 
+it('shows a failed step in its cell although the phase has a later step for the same node', () => {
+  const later = failed.steps
+    .filter(({ status }) => status === 'failed')
+    .map((step) => ({ ...step, status: 'pending' as const }));
+  expect(later).not.toEqual([]);
+  expect(matrixOf({ ...failed, steps: [...failed.steps, ...later] }).groups).toEqual(matrixOf(failed).groups);
+});
+
 describe('completed phases', () => {
   it('collapse up to the first incomplete one when there are more than twelve', () => {
     const matrix = matrixOf(failed);

@@ -117,7 +117,7 @@ function clusterLines(
     proxy,
     secrets = {},
     packages = [],
-    onboarding = {},
+    onboarding: { scripts = {}, ...onboarding } = {},
   }: Cluster,
   pathOf: (path: string) => string,
 ): string[] {
@@ -149,15 +149,19 @@ function clusterLines(
     ...packages.map((name) => `package ${name}`),
     // The profile names images that run on the nodes, and servers that the laptop connects to.
     ...Object.entries(onboarding).map(([name, section]) => `onboarding ${name}: ${JSON.stringify(section)}`),
-    // A manifest can run anything on the nodes, so every line is shown.
-    ...Object.entries(files).flatMap(([name, content]) => [
-      `file ${name}:`,
-      ...content
-        .replace(/\n$/, '')
-        .split('\n')
-        .map((line) => `| ${line}`),
-    ]),
+    ...Object.entries(files).flatMap(([name, content]) => contentLines(`file ${name}`, content)),
+    ...Object.entries(scripts).flatMap(([stage, list = []]) =>
+      list.flatMap(({ name, runOn, script }) =>
+        contentLines(`${stage} script ${name} (as root on ${runOn})`, script),
+      ),
+    ),
   ];
+}
+
+/** A manifest or a script can run anything on the nodes, so every line is shown. */
+function contentLines(title: string, content: string): string[] {
+  const lines = content.replace(/\n$/, '').split('\n');
+  return [`${title}:`, ...lines.map((line) => `| ${line}`)];
 }
 
 /** An entry that has not been accepted yet, with the previously accepted version if there is one. */

@@ -24,6 +24,7 @@ import { checkRunningCluster, preValidate } from './pre-validate.ts';
 import { type Learners, learnProfile } from './profile.ts';
 import { learnGitOpsProfile } from './reconcile.ts';
 import { checkSecurity, learnSecurity } from './security.ts';
+import { postValidationScripts, preValidationScripts } from './site-scripts.ts';
 import { checkStorage, learnStorage } from './storage.ts';
 
 const learners: Learners = {
@@ -45,6 +46,7 @@ export const onboard: Operation = {
     gatherFacts,
     preValidate,
     lockCluster,
+    preValidationScripts,
     saveHealth,
     saveSnapshot,
     // 2. GitOps activation
@@ -66,6 +68,7 @@ export const onboard: Operation = {
     checkSecurity,
     // 8. Post-validation
     postValidate,
+    postValidationScripts,
     // 9. Health
     compareHealth,
     report,

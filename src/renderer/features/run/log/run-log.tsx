@@ -18,7 +18,7 @@ import { Mark } from '../../../ui/mark.tsx';
 import { Message } from '../../../ui/notes/message.tsx';
 import { ErrorBody, Fix, Note } from '../../../ui/notes/note.tsx';
 import { timeOfDay, useNow } from '../../../ui/time.ts';
-import { stepDurationMs, stepMark } from '../matrix/matrix.ts';
+import { shownStep, stepDurationMs, stepMark } from '../matrix/matrix.ts';
 import { LogBox } from './log-box.tsx';
 import { LogHead, type LogTab } from './log-header.tsx';
 import { namesOf } from './log-line.ts';
@@ -60,7 +60,9 @@ export function RunLog(props: RunLogProps) {
     setTools(true);
     setSearchRequests((before) => before + 1);
   });
-  const step = snapshot.steps.find((one) => one.nodeId === nodeId && one.phaseId === phaseId);
+  const step = snapshot.steps
+    .filter((one) => one.nodeId === nodeId && one.phaseId === phaseId)
+    .reduce<RunStep | undefined>(shownStep, undefined);
   const phase = snapshot.run.plan.phases.find(({ id }) => id === phaseId);
   const head = { ...props, step, tab, onTab: setTab, tools, onTools: setTools };
   return (

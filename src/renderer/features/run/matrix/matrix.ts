@@ -45,7 +45,7 @@ export function matrixOf(snapshot: RunSnapshot): Matrix {
   const byRow = new Map<NodeId | null, Map<string, RunStep>>();
   for (const step of snapshot.steps) {
     const ofRow = byRow.get(step.nodeId) ?? new Map<string, RunStep>();
-    byRow.set(step.nodeId, ofRow.set(step.phaseId, step));
+    byRow.set(step.nodeId, ofRow.set(step.phaseId, shownStep(ofRow.get(step.phaseId), step)));
   }
   const row = (node: RunNode | null): Row => {
     const steps = byRow.get(node?.id ?? null);
@@ -78,6 +78,11 @@ function columnOf(snapshot: RunSnapshot, { phase, number, steps }: ColumnRequest
 
 export function isDone({ status }: Pick<RunStep, 'status'>): boolean {
   return status === 'done' || status === 'unchanged';
+}
+
+/** A phase can have several steps for one row, such as site scripts. Its cell shows the first that is not done, or else the last. */
+export function shownStep(earlier: RunStep | undefined, later: RunStep): RunStep {
+  return earlier === undefined || isDone(earlier) ? later : earlier;
 }
 
 function cellOf(step: RunStep | undefined, column: Column): Cell | null {
