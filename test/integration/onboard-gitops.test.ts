@@ -112,11 +112,15 @@ describe.skipIf(process.getuid?.() !== 0)(
 
     test('leaves nothing of a script on the host if the laptop dies', async () => {
       const left = () =>
-        cluster.lab.sh('agent-1', 'ls -d /tmp/muster-script.* 2>/dev/null; pgrep -fx "sleep 777"; true');
+        cluster.lab.sh(
+          'agent-1',
+          'find /tmp -maxdepth 1 -name "muster-script.*"; pgrep -fx "sleep 777" || true',
+        );
       await cluster.lab.sh('agent-1', 'touch /run/approved');
       const resumed = cluster.cli.start(['resume', 'edge']);
       await expect.poll(left, { timeout: 120_000 }).toMatch(/muster-script.*\n\d+/);
       resumed.signal('SIGKILL');
+      await resumed.ended;
       await expect.poll(left, { timeout: 30_000 }).toBe('');
       await cluster.lab.sh('agent-1', 'touch /run/fast');
     });
