@@ -11,12 +11,14 @@ export const onboard: OperationDeclaration<'onboard'> = {
   needsBundle: true,
   needsSecrets: true,
   resultPhases: [
+    'pre-scripts',
     'activate-gitops',
     'check-network',
     'check-storage',
     'check-monitoring',
     'check-security',
     'post-validate',
+    'post-scripts',
     'compare-health',
   ],
   groups: [

@@ -24,6 +24,7 @@ import { checkRunningCluster, preValidate } from './pre-validate.ts';
 import { type Learners, learnProfile } from './profile.ts';
 import { learnGitOpsProfile } from './reconcile.ts';
 import { checkSecurity, learnSecurity } from './security.ts';
+import { postValidationScripts, preValidationScripts } from './site-scripts.ts';
 import { checkStorage, learnStorage } from './storage.ts';
 import { fixStorage } from './storage-prerequisites.ts';
 import { takeOverWatched, watchJoin, withoutWatched } from './watch-join.ts';
@@ -47,6 +48,7 @@ export const onboard: Operation = {
     withoutWatched(gatherFacts),
     preValidate,
     lockCluster,
+    preValidationScripts,
     saveHealth,
     saveSnapshot,
     // 2. GitOps activation
@@ -74,6 +76,7 @@ export const onboard: Operation = {
     checkSecurity,
     // 8. Post-validation
     postValidate,
+    postValidationScripts,
     // 9. Health
     compareHealth,
     report,
