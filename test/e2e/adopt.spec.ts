@@ -26,3 +26,11 @@ test('offers management of an adopted cluster only if nothing blocks it', async 
   await dialog.getByRole('button', { name: 'Manage…' }).click();
   await expect(page.getByRole('heading', { level: 1 })).toContainText('Manage');
 });
+
+test('says that an adopted cluster is read-only, and offers only to manage it', async ({ page, served }) => {
+  await page.goto(served.server.url);
+  await page.locator('[data-cluster="km7-cam"]').getByRole('button').click();
+  await expect(page.locator('.cluster-panel')).toContainText('read-only');
+  await page.getByRole('button', { name: 'Manage…' }).click();
+  await expect(page.getByRole('group', { name: 'Operation' })).toHaveText('Manage');
+});

@@ -7,8 +7,9 @@ test.use({
 
 test('keeps the actions of a running cluster inside a narrow window', async ({ page, served }, info) => {
   await page.goto(served.server.url);
-  await expect(page.getByRole('button', { name: 'Show live state…' })).toBeAttached();
+  await expect(page.getByText('2 of 3 nodes Ready')).toBeVisible();
   await page.screenshot({ path: info.outputPath('fleet.png') });
   const overflow = await page.locator('.fleet-list').evaluate((list) => list.scrollWidth - list.clientWidth);
   expect(overflow).toBe(0);
+  expect((await page.locator('.fleet-summary').boundingBox())?.height).toBeLessThan(30);
 });

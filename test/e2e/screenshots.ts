@@ -43,6 +43,8 @@ export const test = base.extend<{ show: Show }>({
         await server.close();
         expect(faults).toEqual([]);
       });
+      // A reading would arrive at any moment, and change the picture.
+      await page.addInitScript(() => localStorage.setItem('muster.manual-refresh', 'on'));
       await page.clock.setFixedTime(still.nowMs());
       await page.goto(server.url);
       await expect(page.locator('.status-bar dt').first()).toBeVisible();

@@ -6,7 +6,8 @@ import { readLicenses } from '../platform/resource-paths.ts';
 import type { VaultKeyControl } from '../ports/secrets.ts';
 import type { TerminalServices } from '../ports/terminals.ts';
 import { adoptCluster, forgetCluster } from '../use-cases/clusters/adopt.ts';
-import { readLiveState } from '../use-cases/clusters/live-state.ts';
+import { refreshLiveState } from '../use-cases/clusters/refresh-live-state.ts';
+import { editProfile, editTimeouts, savedProfile } from '../use-cases/clusters/run-settings.ts';
 import type { AppDeps } from '../use-cases/deps.ts';
 import { addCluster, addHosts, loginChoices } from '../use-cases/hosts/add-hosts.ts';
 import { openLogHost, readHostLog } from '../use-cases/hosts/host-logs.ts';
@@ -114,6 +115,11 @@ function siteHandlers({ deps, offered }: HandlerDeps, notify: () => void) {
     'clusters.forget': ({ input }) =>
       notifyAfter(notify, () => noOutput(() => forgetCluster(deps, input.clusterId))),
     'clusters.edit': ({ input }) => notifyAfter(notify, () => noOutput(() => editCluster(deps, input))),
+    'clusters.editTimeouts': ({ input }) =>
+      notifyAfter(notify, () => noOutput(() => editTimeouts(deps, input.clusterId, input.timeouts))),
+    'clusters.profile': ({ input }) => savedProfile(deps, input.clusterId),
+    'clusters.editProfile': ({ input }) =>
+      notifyAfter(notify, () => noOutput(() => editProfile(deps, input))),
     'clusters.remove': ({ input }) =>
       notifyAfter(notify, () => noOutput(() => removeCluster(deps, input.clusterId))),
     'topology.save': ({ input }) => ({ revision: notifyAfter(notify, () => saveTopology(deps, input)) }),
@@ -138,7 +144,7 @@ function hostHandlers({ deps, hostVerifier }: HandlerDeps, notify: () => void) {
     }
   }
   return {
-    'clusters.live': ({ ctx, input }) => readLiveState({ ...ctx, isUnattended: true }, deps, input.clusterId),
+    'clusters.live': ({ ctx, input }) => refreshLiveState(ctx, deps, input),
     'log.hostSources': async ({ ctx, input }) => (await openLogHost(ctx, deps, input.nodeId)).sources,
     'log.host': ({ ctx, input }) => readHostLog(ctx, deps, input),
     'loginKey.status': ({ input }) => loginKeyStatus(deps, input.siteId),
@@ -174,9 +180,10 @@ function runHandlers({ deps, activeRuns }: HandlerDeps) {
     },
     'runs.cancel': ({ input }) => noOutput(() => activeRuns.cancel(input.runId, input.mode)),
     'runs.resumePlan': async ({ ctx, input }) => resumePreview(await inspectResume(ctx, deps, input.runId)),
-    'runs.resume': async ({ ctx, input: { runId, ...confirmed } }) => ({
-      runId: await activeRuns.resume(ctx, { target: runId, ...confirmed }),
-    }),
+    'runs.resume': async ({ ctx, input: { runId, skip, ...confirmed } }) => {
+      const reasons = new Map(skip.map(({ phaseId, reason }) => [phaseId, reason]));
+      return { runId: await activeRuns.resume(ctx, { target: runId, skip: reasons, ...confirmed }) };
+    },
     'runs.rollbackPlan': ({ input }) => readRollback(deps, { target: input.runId, limit: input.limit }),
     'runs.rollback': async ({ ctx, input: { runId, ...confirmed } }) => ({
       runId: await activeRuns.rollback(ctx, { target: runId, ...confirmed }),

@@ -22,6 +22,8 @@ export interface CallContext {
   readonly progress: (progress: Progress) => void;
   /** Forbids prompts on the terminal. A missing password or an unknown host key is then an error. */
   readonly isUnattended?: boolean;
+  /** Set for work that a timer started. It never repeats a rejected login. */
+  readonly isBackground?: boolean;
 }
 
 /** The root context for front ends and tests. By default it never aborts. */

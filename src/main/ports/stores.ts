@@ -28,6 +28,8 @@ export interface ClusterStore {
   /** `none` also ends an adoption. */
   setInstallStage(id: ClusterId, stage: InstallStage): void;
   setManaged(id: ClusterId, isManaged: boolean): void;
+  /** Increases the site's revision. Unlike saving the site, it leaves the nodes of a stopped run as they are. */
+  setRunSettings(cluster: Pick<Cluster, 'id' | 'siteId' | 'timeouts' | 'onboarding'>): void;
 }
 
 export interface NodeStatusChange {

@@ -20,6 +20,7 @@ import { describeTarget, messageOf } from './ssh/errors.ts';
 import { HostKeys } from './ssh/host-keys.ts';
 import { ConnectionPool } from './ssh/pool.ts';
 import { readBanner } from './ssh/read-banner.ts';
+import { RejectedLogins } from './ssh/rejected-logins.ts';
 import { Semaphore } from './ssh/semaphore.ts';
 
 /** Concurrent handshakes for runs, over all hosts. */
@@ -43,11 +44,15 @@ export function createHosts({ vault, hostKeys, decider, clock, agentSocket }: Ho
     agentSocket: agentSocket ?? process.env.SSH_AUTH_SOCK,
     hostKeys: new HostKeys(hostKeys, decider, clock),
   };
-  const pool = new ConnectionPool({ ...connector, handshakes: new Semaphore(MAX_HANDSHAKES) });
+  const rejected = new RejectedLogins();
+  const pool = new ConnectionPool({ ...connector, handshakes: new Semaphore(MAX_HANDSHAKES) }, rejected);
   // Terminals have their own connections, because a shell with endless output saturates its connection and uses up sessions.
-  const shells = new ConnectionPool({ ...connector, handshakes: new Semaphore(MAX_SHELL_HANDSHAKES) });
+  const shells = new ConnectionPool(
+    { ...connector, handshakes: new Semaphore(MAX_SHELL_HANDSHAKES) },
+    rejected,
+  );
   const killers = createKillers();
-  const remote = (target: HostTarget) => createRemote({ pool, vault, killers }, target);
+  const remote = (target: HostTarget) => createRemote({ pool, vault, killers, rejected }, target);
   return {
     reader: async (ctx, target) => {
       await pool.get(ctx, target);
@@ -61,7 +66,7 @@ export function createHosts({ vault, hostKeys, decider, clock, agentSocket }: Ho
       const connection = await pool.open(ctx, target, method);
       const single = { get: () => Promise.resolve(connection) };
       try {
-        return await run(ctx, createRemote({ pool: single, vault, killers }, target), command);
+        return await run(ctx, createRemote({ pool: single, vault, killers, rejected }, target), command);
       } finally {
         await connection.close();
       }

@@ -9,6 +9,7 @@ import { createDrafts } from '../stores/view/topology-store.ts';
 import { createViewStore, type FlagStorage } from '../stores/view/view-store.ts';
 import { App } from './app.tsx';
 import { ErrorBoundary } from './error-boundary.tsx';
+import { LiveStatesProvider } from './live-states-provider.tsx';
 
 const THEME_KEY = 'muster.theme';
 const ROUTE_KEY = 'muster.place';
@@ -29,7 +30,11 @@ const view = createViewStore(
     write: (theme) => localStorage.setItem(THEME_KEY, theme),
   },
   matchMedia('(prefers-color-scheme: dark)').matches,
-  { touch: storedFlag('muster.touch'), allPhases: storedFlag('muster.all-phases') },
+  {
+    touch: storedFlag('muster.touch'),
+    allPhases: storedFlag('muster.all-phases'),
+    manualRefresh: storedFlag('muster.manual-refresh'),
+  },
 );
 // Drafts use sessionStorage: they survive a reload, and each window has its own.
 const draftOf = createDrafts((clusterId) => ({
@@ -64,18 +69,15 @@ addEventListener('hashchange', () => {
   if (location.hash.startsWith('#token=')) location.reload();
 });
 
+const fleet = createFleetStore(connection, () => Date.now());
 const root = document.getElementById('root');
 if (root === null) throw new Error('The page has no root element');
 createRoot(root).render(
   <StrictMode>
     <ErrorBoundary>
-      <App
-        connection={connection}
-        fleet={createFleetStore(connection, () => Date.now())}
-        view={view}
-        draftOf={draftOf}
-        files={files}
-      />
+      <LiveStatesProvider connection={connection} fleet={fleet} view={view}>
+        <App connection={connection} fleet={fleet} view={view} draftOf={draftOf} files={files} />
+      </LiveStatesProvider>
     </ErrorBoundary>
   </StrictMode>,
 );

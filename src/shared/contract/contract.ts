@@ -6,6 +6,7 @@ import { hostVerificationEntries } from './host-verification.ts';
 import { hostsEntries } from './hosts.ts';
 import { logEntries } from './log.ts';
 import { loginKeyEntries } from './login-key.ts';
+import { runSettingsEntries } from './run-settings.ts';
 import { runsEntries } from './runs.ts';
 import { sitesEntries } from './sites.ts';
 import { terminalsEntries } from './terminals.ts';
@@ -22,6 +23,7 @@ export const contract = {
   ...loginKeyEntries,
   ...hostsEntries,
   ...runsEntries,
+  ...runSettingsEntries,
   ...topologyEntries,
   ...terminalsEntries,
   ...sitesEntries,

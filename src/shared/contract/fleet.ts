@@ -24,6 +24,7 @@ export const fleetClusterSchema = clusterSchema
     dataDir: true,
     bundlePath: true,
     installStage: true,
+    timeouts: true,
   })
   .extend({
     /** Registries that supply images besides the bundle, as `host:port` without path or user. */
@@ -110,6 +111,13 @@ export type FleetSnapshot = z.infer<typeof fleetSnapshotSchema>;
 
 export const fleetEntries = {
   /** Connects to the hosts of the cluster, without prompts. A part that cannot be read has its reason. */
-  'clusters.live': query(z.object({ clusterId: clusterIdSchema }), liveStateSchema),
+  'clusters.live': query(
+    z.object({
+      clusterId: clusterIdSchema,
+      /** For automatic refresh: contacts only servers, and repeats no rejected login. */
+      isBackground: z.boolean().default(false),
+    }),
+    liveStateSchema,
+  ),
   'fleet.snapshot': query(z.object({ clusterId: clusterIdSchema.optional() }), fleetSnapshotSchema),
 } as const;

@@ -19,6 +19,7 @@ import {
 import { revisionSchema } from '../model/site.ts';
 import { defaultOperation } from '../operations/index.ts';
 import { command, query, stream } from './entry.ts';
+import { timeoutEditsSchema } from './run-settings.ts';
 
 export const runHeaderSchema = runSchema.omit({ plan: true, owner: true });
 export type RunHeader = z.infer<typeof runHeaderSchema>;
@@ -81,6 +82,16 @@ export const resumePreviewSchema = z.object({
    * name.
    */
   uninstalls: z.array(z.string()).nullable(),
+  /** The phases that will run. One without `skipWarning` cannot be skipped. */
+  phases: z.array(
+    z.object({
+      id: z.string(),
+      title: z.string(),
+      timeoutMs: z.number(),
+      skipWarning: z.string().nullable(),
+      hasFailed: z.boolean(),
+    }),
+  ),
   revision: revisionSchema,
 });
 export type ResumePreview = z.infer<typeof resumePreviewSchema>;
@@ -244,6 +255,9 @@ export const runsEntries = {
       without: withoutSchema,
       /** The cluster name, typed to confirm creating the cluster although a skipped host may already run it. */
       newCluster: z.string().max(300).optional(),
+      skip: runOptionsInputSchema.shape.skip,
+      /** They are saved with the cluster. */
+      timeouts: timeoutEditsSchema.default({}),
       shown: resumePreviewSchema,
       typedName: typedNameSchema,
     }),

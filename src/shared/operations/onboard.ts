@@ -10,6 +10,7 @@ export const onboard: OperationDeclaration<'onboard'> = {
   deletesCluster: false,
   needsBundle: true,
   needsSecrets: true,
+  usesProfile: true,
   resultPhases: [
     'activate-gitops',
     'check-storage',

@@ -19,6 +19,8 @@ export interface OperationDeclaration<Id extends string = string> {
   readonly needsBundle: boolean;
   /** Whether it reads or saves the cluster's secrets, so that it cannot start while they are locked. */
   readonly needsSecrets: boolean;
+  /** Whether its phases follow the onboarding profile. */
+  readonly usesProfile?: true;
   /** It applies only to adopted clusters. No other operation runs on a read-only cluster. */
   readonly isForAdopted?: true;
   /** Ids of the phases whose evidence the CLI prints at the end, because "done" alone would hide what was not checked. */

@@ -45,6 +45,7 @@ export const adoptHelp = {
 
 export const adoptText = {
   open: 'Adopt cluster…',
+  readOnlyNote: 'This adopted cluster is read-only. Muster changes nothing until you select "Manage…".',
   readAgain: 'Read again…',
   manage: 'Manage…',
   title: 'Adopt cluster',

@@ -52,3 +52,13 @@ export function sampleLiveState(): LiveState {
     })),
   };
 }
+
+export function healthyLiveState(names: readonly string[]): LiveState {
+  return {
+    ...sampleLiveState(),
+    nodes: { status: 'read', value: names.map((name) => sampleNode(name, 0)) },
+    workloads: { status: 'read', value: [] },
+    etcd: { status: 'read', value: [] },
+    certificates: [],
+  };
+}

@@ -26,7 +26,7 @@ import { noTerminals } from './no-terminals.ts';
 import { DIED, playInstall, type Script } from './play-install.ts';
 import { playRollback } from './play-rollback.ts';
 import { markInstalled, sampleChanges, saveRoles } from './running-cluster.ts';
-import { sampleLiveState } from './sample-live-state.ts';
+import { healthyLiveState, sampleLiveState } from './sample-live-state.ts';
 import {
   type SampleNodes,
   sampleDryRun,
@@ -229,6 +229,22 @@ export function scriptedApp(options: ScriptedAppOptions): ScriptedApp {
             ]
           : [],
       uninstalls: null,
+      phases: [
+        {
+          id: 'join-agents',
+          title: 'Join other agents',
+          timeoutMs: 900_000,
+          skipWarning: null,
+          hasFailed: true,
+        },
+        {
+          id: 'verify',
+          title: 'Verify',
+          timeoutMs: 600_000,
+          skipWarning: 'Nothing is verified.',
+          hasFailed: false,
+        },
+      ],
       revision: 1,
     }),
     'runs.resume': ({ input: { runId } }) => {
@@ -283,7 +299,10 @@ export function scriptedApp(options: ScriptedAppOptions): ScriptedApp {
       readAt: new Date().toISOString(),
       lines: Array.from({ length: Math.min(lines, 60) }, (_, index) => `rke2[4127]: line ${index}`),
     }),
-    'clusters.live': sampleLiveState,
+    'clusters.live': ({ input: { clusterId } }) =>
+      isRunning && clusterId === clusters[0].id
+        ? sampleLiveState()
+        : healthyLiveState(nodes.ofCluster(clusterId).map(({ hostname }) => hostname)),
     'log.hostSources': () => ({ units: ['rke2-agent'], pods: ['kube-system/coredns-1'] }),
     'log.host': async function* ({ ctx, input: { source } }) {
       for (let line = 1; !ctx.signal.aborted; line += 1) {
@@ -340,6 +359,9 @@ const readOnlySite = {
   },
   'clusters.forget': refuseEdit,
   'clusters.edit': refuseEdit,
+  'clusters.editTimeouts': refuseEdit,
+  'clusters.profile': () => ({ learned: null, edited: {}, revision: 1 }),
+  'clusters.editProfile': refuseEdit,
   'clusters.remove': refuseEdit,
   'topology.siteFile': () => {
     throw new MusterError('unsupported', 'A script has no site file.');

@@ -32,6 +32,7 @@ const declaredActions = [
   'screen',
   'theme',
   'touch',
+  'refresh',
   'notices',
   'history',
   'audit',
@@ -70,6 +71,7 @@ const declaredActions = [
   'plan.dry-run',
   'plan.dry-run.stop',
   'plan.save',
+  'plan.profile',
   'plan.install',
   'plan.onboard',
   'plan.uninstall',
@@ -151,6 +153,7 @@ const plan = (
     onStart: noop,
     onDryRun: noop,
     onStopDryRun: noop,
+    onProfile: noop,
     onSave: noop,
   });
 

@@ -200,6 +200,7 @@ describe('text from a host', () => {
             preview={{
               point: null,
               uninstalls: [HOSTILE],
+              phases: [],
               changes: [{ name: 'site-file', what: HOSTILE, details: [HOSTILE] }],
               revision: 1,
             }}

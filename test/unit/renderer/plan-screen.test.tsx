@@ -32,6 +32,9 @@ function render(props: Partial<ComponentProps<typeof PlanScreen>>): string {
       durations={null}
       votes={[]}
       skipWarnings={new Map()}
+      timeouts={{}}
+      onTimeout={noop}
+      onProfile={null}
       options={defaultRunOptions}
       onOptions={noop}
       hosts={nodes}

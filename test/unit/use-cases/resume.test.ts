@@ -157,6 +157,24 @@ describe('resuming', () => {
     expect(database.journal.run(id)?.status).toBe('stopped');
   });
 
+  it('saves edited timeouts only when the run resumes, and uses them', async () => {
+    const deps = depsWith();
+    const id = await stoppedRun(deps);
+    const shown = resumePreview(await inspectResume(rootContext(), deps, id));
+    expect(shown.phases[0]).toMatchObject({ id: 'connect', hasFailed: true, skipWarning: null });
+    const offer = await readResume(rootContext(), deps, {
+      ...resumeRequest(id),
+      shown,
+      timeouts: { connect: 45 },
+    });
+    const saved = () => database.stores.clusters.byId(offer.run.clusterId)?.timeouts;
+    expect(saved()).toBeUndefined();
+    await (await resumeRun(rootContext(), deps, offer)).finished;
+    expect(saved()).toEqual({ connect: 45 });
+    expect(database.journal.run(id)?.plan.phases[0]?.deadlineMs).toBe(45 * 60_000);
+    expect((await inspectResume(rootContext(), deps, id)).changes).toEqual([]);
+  });
+
   it('is refused if the run files are newer than the database', async () => {
     const deps = depsWith();
     const id = await stoppedRun(deps);

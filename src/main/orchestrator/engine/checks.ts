@@ -105,7 +105,7 @@ function explainTimeout(error: unknown, wait: Wait, fix: Fix | string | undefine
     fix:
       fix ??
       error.fix ??
-      'Fix the problem shown in the last status. If the hosts are only slow, raise the timeout of the phase under "timeouts" in the site file.',
+      'Fix the problem shown in the last status. If the hosts are only slow, raise the timeout of the phase under "timeouts" in the site file, or when you resume in the app.',
     detail: error.detail,
     cause: error,
   });

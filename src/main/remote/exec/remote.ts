@@ -4,6 +4,7 @@ import type { SecretVault } from '../../ports/secrets.ts';
 import { resolveSudoPassword } from '../ssh/auth.ts';
 import { LostBeforeStart } from '../ssh/connection.ts';
 import type { ConnectionPool } from '../ssh/pool.ts';
+import type { RejectedLogins } from '../ssh/rejected-logins.ts';
 import type { Killers } from './group-killer.ts';
 import { type Job, type JobResult, runJob } from './run-job.ts';
 
@@ -22,15 +23,17 @@ export interface RemoteDeps {
   readonly pool: Pick<ConnectionPool, 'get'>;
   readonly vault: SecretVault;
   readonly killers: Killers;
+  readonly rejected: RejectedLogins;
 }
 
 /** If the connection turns out to be dead before a command starts, it reconnects once. */
-export function createRemote({ pool, vault, killers }: RemoteDeps, target: HostTarget): Remote {
+export function createRemote({ pool, vault, killers, rejected }: RemoteDeps, target: HostTarget): Remote {
   const attempt = async (ctx: CallContext, job: Job): Promise<JobResult> => {
     const connection = await pool.get(ctx, target);
     const needed = job.root && target.credential.user !== 'root';
     const sudoPassword = needed ? await resolveSudoPassword(ctx, target, vault) : null;
-    return runJob(ctx, { connection, sudoPassword, killer: killers(connection) }, job);
+    const run = () => runJob(ctx, { connection, sudoPassword, killer: killers(connection) }, job);
+    return needed ? rejected.attempt(ctx, target, 'sudo', run) : run();
   };
   return {
     target,

@@ -6,6 +6,7 @@ import { checkHostKey } from './check-host-key.ts';
 import { type Connector, connect, connectWith } from './connect.ts';
 import type { SshConnection } from './connection.ts';
 import { abortError } from './errors.ts';
+import type { RejectedLogins } from './rejected-logins.ts';
 import { Semaphore } from './semaphore.ts';
 
 /** A connection attempt shared by all callers. It is aborted when the last of them stops waiting. */
@@ -24,9 +25,11 @@ export class ConnectionPool {
   readonly #connector: Connector;
   /** Host key checks have their own limit, so that logins do not wait for them. */
   readonly #keyChecks = new Semaphore(MAX_KEY_CHECKS);
+  readonly #rejected: RejectedLogins;
   #closing = false;
 
-  constructor(connector: Omit<Connector, 'connectToJump'>) {
+  constructor(connector: Omit<Connector, 'connectToJump'>, rejected: RejectedLogins) {
+    this.#rejected = rejected;
     this.#connector = { ...connector, connectToJump: (ctx, jump) => this.get(ctx, jump) };
   }
 
@@ -101,7 +104,9 @@ export class ConnectionPool {
   #connect(ctx: CallContext, target: HostTarget): Entry {
     this.#requireOpen();
     const stop = new AbortController();
-    const connecting = connect({ ...ctx, signal: stop.signal }, target, this.#connector);
+    const connecting = this.#rejected.attempt(ctx, target, 'host-login', () =>
+      connect({ ...ctx, signal: stop.signal }, target, this.#connector),
+    );
     const entry: Entry = { connection: connecting, stop, waiting: 0 };
     this.#entries.set(keyOf(target), entry);
     const forget = () => this.#forget(target, entry);

@@ -1,5 +1,5 @@
 import { and, asc, desc, eq, ne, type SQL, sql } from 'drizzle-orm';
-import { installStageSchema } from '../../../shared/model/cluster.ts';
+import { clusterSchema, installStageSchema } from '../../../shared/model/cluster.ts';
 import { MusterError } from '../../../shared/model/error.ts';
 import { type HostFacts, hostFactsSchema } from '../../../shared/model/facts.ts';
 import type { NodeId } from '../../../shared/model/ids.ts';
@@ -77,6 +77,22 @@ export function createClusterStore(db: MusterDatabase): ClusterStore {
           .where(eq(clusters.id, id))
           .run();
         if (changes === 0) throw new MusterError('not-found', `There is no cluster ${id} in the database.`);
+      }),
+    setRunSettings: ({ id, siteId, timeouts, onboarding }) =>
+      transact(db, 'clusters.setRunSettings', () => {
+        db.orm
+          .update(clusters)
+          .set({
+            timeouts: jsonOrNull(clusterSchema.shape.timeouts, timeouts ?? null),
+            onboarding: jsonOrNull(clusterSchema.shape.onboarding, onboarding ?? null),
+          })
+          .where(eq(clusters.id, id))
+          .run();
+        db.orm
+          .update(sites)
+          .set({ revision: sql`${sites.revision} + 1` })
+          .where(eq(sites.id, siteId))
+          .run();
       }),
     setManaged: (id, isManaged) =>
       transact(db, 'clusters.setManaged', () => {

@@ -60,9 +60,11 @@ export async function readLiveState(
     });
   const saved = deps.stores.nodes.ofCluster(clusterId).filter(({ status }) => status !== 'removed');
   const targetSources = targetSourcesOf(deps, cluster.siteId);
+  const installed = saved.filter(({ status }) => isOccupied(status));
   // Servers connect first, because only a few handshakes run at once.
-  const hosts = saved
-    .filter(({ status }) => isOccupied(status))
+  const hosts = installed
+    // Agents are needed only for their certificates, which is not worth thousands of logins a minute.
+    .filter(({ role }) => role === 'server' || ctx.isBackground !== true)
     .toSorted((one, other) => Number(other.role === 'server') - Number(one.role === 'server'))
     .map((node) => ({ node, login: logIn(ctx, deps, node, () => hostTarget(node, targetSources)) }));
   const sources = { deps, cluster, servers: hosts.filter(({ node }) => node.role === 'server') };
@@ -75,7 +77,7 @@ export async function readLiveState(
   return {
     readAt: isoNow(deps.clock),
     ...state,
-    missingNodes: hosts.map(({ node }) => node.hostname).filter((name) => names?.includes(name) === false),
+    missingNodes: installed.map(({ hostname }) => hostname).filter((name) => names?.includes(name) === false),
     unsavedNodes: names?.filter((name) => !saved.some(({ hostname }) => hostname === name)) ?? [],
     etcd: etcd.status === 'unknown' && hasOtherDatastore(state) ? { status: 'read', value: [] } : etcd,
     certificates,

@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import type { TimeoutEdits } from '../../../shared/contract/run-settings.ts';
 import type { ResumePreview } from '../../../shared/contract/runs.ts';
 import { installsNodes } from '../../../shared/model/change.ts';
 import { MusterError } from '../../../shared/model/error.ts';
@@ -12,7 +13,7 @@ import { restartStep } from '../../../shared/words/limit.ts';
 import { describeRunStatus } from '../../../shared/words/status.ts';
 import { statusBeforeRollback } from '../../orchestrator/engine/execute.ts';
 import { checkOptions, defaultRunOptions } from '../../orchestrator/engine/make-plan.ts';
-import { phaseOf, repeats } from '../../orchestrator/engine/phase.ts';
+import { phaseOf, repeats, timeoutMsOf } from '../../orchestrator/engine/phase.ts';
 import {
   checkAccepted,
   type ResumeChange,
@@ -32,6 +33,7 @@ import type { CallContext } from '../../platform/call-context.ts';
 import { appVersion } from '../../platform/version.ts';
 import { addAuditEntry, auditedRun } from '../audit.ts';
 import { type DesiredReading, readDesired } from '../clusters/desired.ts';
+import { editTimeouts, withTimeouts } from '../clusters/run-settings.ts';
 import type { AppDeps } from '../deps.ts';
 import { requireCurrentDatabase } from '../run-files/outdated-database.ts';
 import { editedSiteFile, siteSavedAt } from '../sites/site-file-state.ts';
@@ -57,6 +59,8 @@ export interface ResumeRequest {
   readonly without?: readonly string[];
   /** More phases to skip: the reason, by phase id. */
   readonly skip?: ReadonlyMap<string, string>;
+  /** They are saved with the cluster when the run resumes. */
+  readonly timeouts?: TimeoutEdits;
   /** The cluster name, typed to confirm creating the cluster although a skipped host may already run it. */
   readonly newCluster?: string | undefined;
   /** The preview that the user confirmed; null if none was shown. */
@@ -79,6 +83,7 @@ export interface ResumeOffer {
   readonly uninstalls: readonly string[] | null;
   /** The revision of the site when it was read. */
   readonly revision: number;
+  readonly timeouts?: TimeoutEdits;
 }
 
 /**
@@ -89,7 +94,7 @@ export interface ResumeOffer {
 export async function readResume(
   ctx: CallContext,
   deps: AppDeps,
-  { target, accept, without = [], skip = new Map(), newCluster, shown }: ResumeRequest,
+  { target, accept, without = [], skip = new Map(), timeouts = {}, newCluster, shown }: ResumeRequest,
 ): Promise<ResumeOffer> {
   const offer = await inspectResume(ctx, deps, target);
   if (shown !== null) requireShownOffer(offer, shown);
@@ -105,26 +110,31 @@ export async function readResume(
   });
   if (newCluster !== undefined) checkTypedName(run.plan.clusterName, newCluster);
   const mayCreateCluster = newCluster !== undefined || run.plan.mayCreateCluster;
-  const plan = { ...withSkippedPhases(run, skip, state), mayCreateCluster };
+  const cluster = withTimeouts(desired.cluster, timeouts);
+  // The Run screen shows the timeouts of the plan.
+  const phases = withSkippedPhases(run, skip, state).phases.map((phase) => ({
+    ...phase,
+    deadlineMs: timeoutMsOf(phase.id, { cluster }) ?? phase.deadlineMs,
+  }));
   return {
     ...offer,
-    run: { ...run, plan },
-    reading: { ...reading, desired: { ...desired, mayCreateCluster } },
+    timeouts,
+    run: { ...run, plan: { ...run.plan, phases, mayCreateCluster } },
+    reading: { ...reading, desired: { ...desired, cluster, mayCreateCluster } },
   };
 }
 
 /** A phase that is done stays done, unless it runs again at every resume. */
-function withSkippedPhases(
-  { plan, operation }: Run,
-  skip: ReadonlyMap<string, string>,
-  state: RunState,
-): Run['plan'] {
+function isOpen({ operation }: Run, state: RunState, phaseId: string): boolean {
+  return state.phases.get(phaseId)?.status !== 'done' || repeats(phaseOf(operations[operation], phaseId));
+}
+
+function withSkippedPhases(run: Run, skip: ReadonlyMap<string, string>, state: RunState): Run['plan'] {
+  const { plan, operation } = run;
   checkOptions(operations[operation], { ...defaultRunOptions, skip });
-  const isOpen = (id: string) =>
-    state.phases.get(id)?.status !== 'done' || repeats(phaseOf(operations[operation], id));
   const phases = plan.phases.map((phase) => ({
     ...phase,
-    skip: (isOpen(phase.id) && skip.get(phase.id)) || phase.skip,
+    skip: (isOpen(run, state, phase.id) && skip.get(phase.id)) || phase.skip,
   }));
   return { ...plan, phases };
 }
@@ -199,7 +209,7 @@ export function resumePreview(offer: ResumeOffer): ResumePreview {
   const uninstalls = offer.uninstalls === null ? null : [...offer.uninstalls];
   const phases = run.plan.phases.length;
   const shownChanges = changes.map(({ name, what, details }) => ({ name, what, details: [...details] }));
-  if (point === null) return { point, changes: shownChanges, uninstalls, revision };
+  if (point === null) return { point, changes: shownChanges, uninstalls, revision, phases: [] };
   const { phase, number, step, completedSteps, totalSteps } = point;
   return {
     point: {
@@ -213,7 +223,20 @@ export function resumePreview(offer: ResumeOffer): ResumePreview {
     changes: shownChanges,
     uninstalls,
     revision,
+    phases: remainingPhases(offer),
   };
+}
+
+function remainingPhases({ run, state, reading }: ResumeOffer): ResumePreview['phases'] {
+  return run.plan.phases
+    .filter(({ id, skip }) => skip === null && isOpen(run, state, id))
+    .map(({ id, title, deadlineMs }) => ({
+      id,
+      title,
+      timeoutMs: timeoutMsOf(id, reading.desired) ?? deadlineMs,
+      skipWarning: phaseOf(operations[run.operation], id).skipWarning ?? null,
+      hasFailed: state.phases.get(id)?.status === 'failed',
+    }));
 }
 
 /** Compares the whole preview, because the revision covers neither the run's progress nor the site file on disk. */
@@ -232,9 +255,10 @@ function requireShownOffer(offer: ResumeOffer, shown: ResumePreview): void {
  * changed then.
  */
 export async function resumeRun(ctx: CallContext, deps: AppDeps, offer: ResumeOffer): Promise<StartedRun> {
-  const { run, state, returning, changes } = offer;
+  const { run, state, returning, changes, timeouts = {} } = offer;
   await deps.playbooks.check();
   await requireSecrets(ctx, deps, run.operation);
+  if (Object.keys(timeouts).length > 0) editTimeouts(deps, run.clusterId, timeouts);
   deps.journal.claim(run.id, 'running', deps.owner, run.plan);
   try {
     logResume(deps, run, changes);

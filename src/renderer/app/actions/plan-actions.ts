@@ -1,4 +1,5 @@
 import type { OperationId, OperationInfo } from '../../../shared/operations/index.ts';
+import { profileFormText } from '../../../shared/words/run-settings.ts';
 import { text } from '../../../shared/words/text.ts';
 import type { Action } from './action.ts';
 
@@ -17,11 +18,13 @@ export interface PlanActionsRequest {
   readonly onDryRun: () => void;
   readonly onStopDryRun: () => void;
   readonly onSave: () => void;
+  /** Null if the operation does not use the onboarding profile. */
+  readonly onProfile: (() => void) | null;
 }
 
 /** The start action only focuses the Start button, so the user sees the plan before it runs. */
 export function planActions(request: PlanActionsRequest): readonly Action[] {
-  const { clusterName: detail, operation, hasPlan, isDryRunning } = request;
+  const { clusterName: detail, operation, hasPlan, isDryRunning, onProfile } = request;
   const labels = text.plan;
   const disabledReason = hasPlan ? undefined : text.palette.disabled.noPlan;
   const others = request.operations.filter(({ id }) => id !== operation);
@@ -39,6 +42,9 @@ export function planActions(request: PlanActionsRequest): readonly Action[] {
       ? { id: 'plan.dry-run.stop', group, title: labels.dryRun.stop, detail, run: request.onStopDryRun }
       : { id: 'plan.dry-run', group, title: labels.dryRun.start, detail, run: request.onDryRun },
     { id: 'plan.save', group, title: labels.save, detail, disabledReason, run: request.onSave },
+    ...(onProfile === null
+      ? []
+      : [{ id: 'plan.profile', group, title: profileFormText.action, detail, run: onProfile } as const]),
     ...others.map(
       ({ id, title }): Action => ({
         id: `plan.${id}`,

@@ -3,6 +3,7 @@ import type { ClusterId, NodeId } from '../../../shared/model/ids.ts';
 import { operationList } from '../../../shared/operations/index.ts';
 import { isApplicable } from '../../../shared/rules/adopt/management.ts';
 import { isDeleted, isSpare } from '../../../shared/rules/cluster/lifecycle.ts';
+import { summaryText } from '../../../shared/words/live-summary.ts';
 import { describeNodeStatus, describeRunStatus } from '../../../shared/words/status.ts';
 import { text } from '../../../shared/words/text.ts';
 import { themes, type ViewStore } from '../../stores/view/view-store.ts';
@@ -54,6 +55,12 @@ function displayActions({ view }: ShellActionsRequest): readonly Action[] {
         run: () => view.setState({ theme }),
       }),
     ),
+    {
+      id: 'refresh',
+      group: 'do',
+      title: summaryText.toggle(!view.getState().manualRefresh),
+      run: () => view.setState(({ manualRefresh }) => ({ manualRefresh: !manualRefresh })),
+    },
     {
       id: 'touch',
       group: 'do',

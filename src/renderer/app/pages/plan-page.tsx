@@ -1,5 +1,5 @@
 import { useCallback, useEffect, useMemo, useRef, useState } from 'react';
-import type { FleetSnapshot } from '../../../shared/contract/fleet.ts';
+import type { FleetCluster, FleetSnapshot } from '../../../shared/contract/fleet.ts';
 import {
   type DryRunUpdate,
   outlineOf,
@@ -37,6 +37,7 @@ import { planActions } from '../actions/plan-actions.ts';
 import { saveText } from '../download.ts';
 import { focusWhenShown } from '../focus.ts';
 import { notConnected, useConnection, useFailure } from '../use-connection.ts';
+import { useRunSettings } from './use-run-settings.tsx';
 
 export interface PlanPageProps {
   readonly clusterId: ClusterId;
@@ -80,8 +81,6 @@ export function PlanPage({
     setOptions(changed);
     if (canLimit) onLimit(changed.limit);
   };
-  const [starting, setStarting] = useState(false);
-  const [startError, setStartError] = useState<WireError | null>(null);
   const nowMs = useNow();
   // Ignore skips that have no reason yet, so the rest of the plan still loads.
   const skip = options.skip.filter(({ reason }) => reason.trim() !== '');
@@ -90,29 +89,27 @@ export function PlanPage({
   const planKey = useMemo(() => (plan === null ? null : JSON.stringify(outlineOf(plan))), [plan]);
   const { durations, skipWarnings } = usePlanHints(client, clusterId, operation);
   const { dryRun, start: startDryRun, stop, discard } = useDryRun(client, request);
-  const requestKey = JSON.stringify(request);
-  // biome-ignore lint/correctness/useExhaustiveDependencies: the error belongs to the previous request.
-  useEffect(() => setStartError(null), [requestKey]);
-  const inPage = (failure: WireError) => {
-    setStarting(false);
-    setStartError(failure);
-    // The plan has changed. Show the new one together with the error.
-    if (failure.code !== 'run-mismatch') return;
+  const onStale = () => {
     reload();
     discard();
   };
-  const mounted = useMounted();
-  const reportFailure = useFailure(inPage, onRefused);
-  const start = (typedName: string) => {
-    if (client === null) return setStartError(notConnected);
-    if (plan === null || updating) return;
-    setStarting(true);
-    setStartError(null);
-    client.call('runs.start', { ...request, typedName, shown: outlineOf(plan) }).then(({ runId }) => {
-      // A user who has opened another screen stays there.
-      if (mounted.current) onStarted(runId);
-    }, reportFailure);
-  };
+  const { start, starting, startError, setStartError } = useStart({
+    client,
+    request,
+    plan: updating ? null : plan,
+    onStale,
+    onStarted,
+    onRefused,
+  });
+  const { dialog, ...settings } = useRunSettings({
+    connection,
+    fleet,
+    clusterId,
+    operation,
+    reload,
+    onStale,
+    onError: setStartError,
+  });
   const { name, hosts, hostOf, votes, operations, isBusy, isRunning, isGone } = clusterSummary(
     fleet,
     clusterId,
@@ -138,41 +135,81 @@ export function PlanPage({
       onStart: () => focusWhenShown('[data-start]'),
       onDryRun: startDryRun,
       onStopDryRun: stop,
+      onProfile: settings.onProfile,
       onSave: () =>
         plan !== null && onSave(planAsText(plan, { rows: planRows(plan, durations), options, hostOf })),
     }),
   );
   if (isGone) return <NotFound title={text.plan.title} message={text.plan.noCluster} onLeave={onLeave} />;
   return (
-    <PlanScreen
-      clusterName={name}
-      operation={operation}
-      operations={operations}
-      onOperation={onOperation}
-      compares={isRunning && operationInfo(operation).options.includes('remove')}
-      plan={plan}
-      planKey={planKey}
-      error={error ?? startError}
-      durations={durations}
-      votes={votes}
-      skipWarnings={skipWarnings}
-      options={options}
-      onOptions={onOptions}
-      hosts={canLimit ? hosts : []}
-      hostOf={hostOf}
-      dryRun={dryRun}
-      onDryRun={startDryRun}
-      onStopDryRun={stop}
-      nowMs={nowMs}
-      updating={updating}
-      starting={starting}
-      busy={isBusy}
-      onFix={onFix}
-      onStart={start}
-      onSave={onSave}
-      onLeave={onLeave}
-    />
+    <>
+      <PlanScreen
+        {...settings}
+        clusterName={name}
+        operation={operation}
+        operations={operations}
+        onOperation={onOperation}
+        compares={isRunning && operationInfo(operation).options.includes('remove')}
+        plan={plan}
+        planKey={planKey}
+        error={error ?? startError}
+        durations={durations}
+        votes={votes}
+        skipWarnings={skipWarnings}
+        options={options}
+        onOptions={onOptions}
+        hosts={canLimit ? hosts : []}
+        hostOf={hostOf}
+        dryRun={dryRun}
+        onDryRun={startDryRun}
+        onStopDryRun={stop}
+        nowMs={nowMs}
+        updating={updating}
+        starting={starting}
+        busy={isBusy}
+        onFix={onFix}
+        onStart={start}
+        onSave={onSave}
+        onLeave={onLeave}
+      />
+      {dialog}
+    </>
   );
+}
+
+interface StartRequest extends Pick<PlanPageProps, 'onStarted' | 'onRefused'> {
+  readonly client: Client | null;
+  readonly request: PlanRequest;
+  /** Null while it is being created. */
+  readonly plan: ShownPlan | null;
+  readonly onStale: () => void;
+}
+
+function useStart({ client, request, plan, onStale, onStarted, onRefused }: StartRequest) {
+  const [starting, setStarting] = useState(false);
+  const [startError, setStartError] = useState<WireError | null>(null);
+  const requestKey = JSON.stringify(request);
+  // biome-ignore lint/correctness/useExhaustiveDependencies: the error belongs to the previous request.
+  useEffect(() => setStartError(null), [requestKey]);
+  const inPage = (failure: WireError) => {
+    setStarting(false);
+    setStartError(failure);
+    // The plan has changed. Show the new one together with the error.
+    if (failure.code === 'run-mismatch') onStale();
+  };
+  const mounted = useMounted();
+  const reportFailure = useFailure(inPage, onRefused);
+  const start = (typedName: string) => {
+    if (client === null) return setStartError(notConnected);
+    if (plan === null) return;
+    setStarting(true);
+    setStartError(null);
+    client.call('runs.start', { ...request, typedName, shown: outlineOf(plan) }).then(({ runId }) => {
+      // A user who has opened another screen stays there.
+      if (mounted.current) onStarted(runId);
+    }, reportFailure);
+  };
+  return { start, starting, startError, setStartError };
 }
 
 function isLocked(fleet: FleetSnapshot | null, clusterId: ClusterId): boolean {
@@ -205,11 +242,20 @@ function clusterSummary(
     hosts: nodes.filter(({ status }) => status !== 'removed'),
     hostOf,
     votes: plan === null ? [] : plannedVoters(plan, new Set(voting.map(({ id }) => id)), hostOf),
-    operations: operationList.filter((each) => isApplicable(cluster ?? { origin: 'created' }, each)),
+    operations: operationsFor(cluster),
     isBusy: isLocked(fleet, clusterId),
     isRunning: cluster !== undefined && isBootstrapped(cluster),
     isGone: plan === null && fleet !== null && cluster === undefined,
   };
+}
+
+/** An adopted cluster is offered either Manage or Stop managing. */
+function operationsFor(cluster: FleetCluster | undefined): readonly OperationInfo[] {
+  return operationList.filter(
+    (each) =>
+      isApplicable(cluster ?? { origin: 'created' }, each) &&
+      (each.isForAdopted !== true || (cluster !== undefined && each.isOffered(cluster))),
+  );
 }
 
 function fileNameOf(name: string, operation: OperationId): string {

@@ -1,4 +1,4 @@
-import { useEffect, useState } from 'react';
+import { useContext, useEffect, useState } from 'react';
 import { toWireError, type WireError } from '../../../shared/model/error.ts';
 import type { ClusterId } from '../../../shared/model/ids.ts';
 import { knownValue, type LiveState } from '../../../shared/model/live-state.ts';
@@ -7,6 +7,7 @@ import { text } from '../../../shared/words/text.ts';
 import type { Client } from '../../api/client.ts';
 import type { Connection } from '../../api/connection.ts';
 import { Dialog } from '../../ui/dialog.tsx';
+import { LiveStatesContext } from '../../ui/live-summary.tsx';
 import { ErrorNote, Note } from '../../ui/notes/note.tsx';
 import { timeOfDay, useNow } from '../../ui/time.ts';
 import { notConnected, useConnection } from '../use-connection.ts';
@@ -18,7 +19,7 @@ export interface LiveStateDialogProps {
   readonly onClose: () => void;
 }
 
-/** Reads a cluster when it opens and on Refresh, never on a timer. */
+/** Reads all nodes of a cluster when it opens and on Refresh, never on a timer. That also tries a rejected login again. */
 export function LiveStateDialog({ connection, cluster, onClose }: LiveStateDialogProps) {
   const link = useConnection(connection);
   const { last, isReading, error, refresh } = useLiveState(
@@ -129,6 +130,7 @@ function useLiveState(client: Client | null, clusterId: ClusterId) {
   const [last, setLast] = useState<{ state: LiveState; receivedAtMs: number } | null>(null);
   const [error, setError] = useState<WireError | null>(null);
   const [isReading, setReading] = useState(true);
+  const { add } = useContext(LiveStatesContext);
   useEffect(() => {
     if (!isReading) return;
     let isCurrent = true;
@@ -140,6 +142,7 @@ function useLiveState(client: Client | null, clusterId: ClusterId) {
     if (client === null) return end(notConnected);
     client.call('clusters.live', { clusterId }).then(
       (state) => {
+        add(clusterId, state);
         if (isCurrent) setLast({ state, receivedAtMs: Date.now() });
         end(null);
       },
@@ -148,6 +151,6 @@ function useLiveState(client: Client | null, clusterId: ClusterId) {
     return () => {
       isCurrent = false;
     };
-  }, [client, clusterId, isReading]);
+  }, [client, clusterId, isReading, add]);
   return { last, error, isReading, refresh: () => setReading(true) };
 }

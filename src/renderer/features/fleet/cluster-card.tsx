@@ -2,17 +2,19 @@ import type { ReactNode } from 'react';
 import type { FleetCluster, FleetNode } from '../../../shared/contract/fleet.ts';
 import { isReadOnly } from '../../../shared/model/cluster.ts';
 import type { ClusterId, RunId } from '../../../shared/model/ids.ts';
+import type { NodeFault } from '../../../shared/model/last-reading.ts';
 import { sshAddressOf } from '../../../shared/model/node.ts';
 import { isBusy } from '../../../shared/model/run.ts';
 import { operationInfo } from '../../../shared/operations/index.ts';
 import { isBootstrapped } from '../../../shared/rules/cluster/lifecycle.ts';
 import { adoptText } from '../../../shared/words/adopt.ts';
-import { liveText } from '../../../shared/words/live-state.ts';
+import { summaryText } from '../../../shared/words/live-summary.ts';
 import { describeNodeStatus } from '../../../shared/words/status.ts';
 import { text } from '../../../shared/words/text.ts';
 import { HostName } from '../../ui/hosts/host-name.tsx';
 import { hostSize } from '../../ui/hosts/host-size.ts';
 import { TerminalButton } from '../../ui/hosts/terminal-button.tsx';
+import { LiveSummary } from '../../ui/live-summary.tsx';
 import { InitialFlag, Mark } from '../../ui/mark.tsx';
 import { formatTime } from '../../ui/time.ts';
 import { type ClusterRow, faultTolerance } from './fleet-rows.ts';
@@ -51,28 +53,35 @@ export function ClusterCard(props: ClusterCardProps) {
   }
   return (
     <div className="cluster-panel">
+      {isReadOnly(row.cluster) ? <p className="prose read-only-note">{adoptText.readOnlyNote}</p> : null}
+      {isBootstrapped(row.cluster) ? (
+        <LiveSummary
+          clusterId={row.cluster.id}
+          isBusy={row.run !== null && isBusy(row.run.run)}
+          maxProblems={3}
+          nowMs={now}
+          onDetails={() => props.onLiveState(row.cluster)}
+        />
+      ) : null}
       <Zone
         title={text.fleet.serversZone}
         hint={text.fleet.serversHint}
         nodes={shownOf(row, servers)}
+        faults={row.faults}
         onTerminal={props.onTerminal}
       >
-        <ServerRing servers={servers} />
+        <ServerRing servers={servers} faults={row.faults} />
       </Zone>
       <Zone
         title={text.fleet.agentsZone}
         hint={agents.length === 0 ? text.fleet.noAgents : text.fleet.agentsHint}
         nodes={shownOf(row, agents)}
+        faults={row.faults}
         onTerminal={props.onTerminal}
       />
       <footer className="cluster-foot">
         <Details row={row} now={now} />
         <span className="push" />
-        {isBootstrapped(row.cluster) ? (
-          <button type="button" className="btn" onClick={() => props.onLiveState(row.cluster)}>
-            {liveText.button}
-          </button>
-        ) : null}
         <Actions {...props} />
       </footer>
     </div>
@@ -96,12 +105,14 @@ function Zone({
   title,
   hint,
   nodes,
+  faults,
   onTerminal,
   children,
 }: {
   title: string;
   hint: string;
   nodes: readonly FleetNode[];
+  faults: ClusterRow['faults'];
   onTerminal: (node: FleetNode) => void;
   children?: ReactNode;
 }) {
@@ -113,7 +124,7 @@ function Zone({
       </h3>
       <div className="cards">
         {nodes.slice(0, CARD_LIMIT).map((node) => (
-          <NodeCard key={node.id} node={node} onTerminal={onTerminal} />
+          <NodeCard key={node.id} node={node} fault={faults.get(node.hostname)} onTerminal={onTerminal} />
         ))}
         {more > 0 ? <span className="muted">{text.fleet.more(more)}</span> : null}
       </div>
@@ -122,12 +133,20 @@ function Zone({
   );
 }
 
-function NodeCard({ node, onTerminal }: { node: FleetNode } & Pick<ClusterCardProps, 'onTerminal'>) {
+function NodeCard({
+  node,
+  fault,
+  onTerminal,
+}: { node: FleetNode; fault: NodeFault | undefined } & Pick<ClusterCardProps, 'onTerminal'>) {
   const { status } = node;
   return (
-    <article className={`card card-${status}`} data-node={node.hostname} data-status={status}>
+    <article
+      className={`card card-${fault === undefined ? status : 'fault'}`}
+      data-node={node.hostname}
+      data-status={status}
+    >
       <div className="row">
-        <Mark name={status} label="" />
+        <Mark name={fault === undefined ? status : 'warns'} label="" />
         <HostName name={node.hostname} />
         {node.isInitial ? <InitialFlag /> : null}
         <span className="push" />
@@ -136,7 +155,7 @@ function NodeCard({ node, onTerminal }: { node: FleetNode } & Pick<ClusterCardPr
       <div className="mono">{sshAddressOf(node)}</div>
       <div className="small muted">{hostSize(node.facts)}</div>
       <div className="small">
-        {describeNodeStatus(node)}
+        {fault === undefined ? describeNodeStatus(node) : summaryText.faults[fault]}
         {node.jumpHostId === null ? '' : `, ${text.fleet.via}`}
       </div>
     </article>
@@ -247,8 +266,15 @@ const CENTER = 46;
 const RADIUS = 30;
 
 /** The servers as dots on a ring: solid if active, dashed if not yet. A server is active once it votes in etcd. */
-export function ServerRing({ servers }: { servers: readonly FleetNode[] }) {
-  const active = servers.filter(({ status }) => status === 'active').length;
+export function ServerRing({
+  servers,
+  faults,
+}: {
+  servers: readonly FleetNode[];
+  faults?: ClusterRow['faults'];
+}) {
+  const statusOf = ({ hostname, status }: FleetNode) => (faults?.has(hostname) ? 'failed' : status);
+  const active = servers.filter((server) => statusOf(server) === 'active').length;
   const dots = servers.slice(0, DOT_LIMIT);
   return (
     <figure className="ring">
@@ -257,7 +283,7 @@ export function ServerRing({ servers }: { servers: readonly FleetNode[] }) {
         {dots.map((server, index) => (
           <ServerDot
             key={server.id}
-            server={server}
+            status={statusOf(server)}
             angle={(index / dots.length) * 2 * Math.PI - Math.PI / 2}
           />
         ))}
@@ -278,10 +304,9 @@ export function ServerRing({ servers }: { servers: readonly FleetNode[] }) {
   );
 }
 
-function ServerDot({ server, angle }: { server: FleetNode; angle: number }) {
+function ServerDot({ status, angle }: { status: FleetNode['status']; angle: number }) {
   const x = CENTER + RADIUS * Math.cos(angle);
   const y = CENTER + RADIUS * Math.sin(angle);
-  const { status } = server;
   if (status === 'active') return <circle cx={x} cy={y} r={9} fill="var(--green)" />;
   if (status === 'failed') return <path d={`M${x - 8} ${y - 8}h16v16h-16z`} fill="var(--red)" />;
   const moving = status === 'installing';

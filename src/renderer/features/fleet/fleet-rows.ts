@@ -1,8 +1,15 @@
 import type { FleetCluster, FleetNode, FleetRun, FleetSnapshot } from '../../../shared/contract/fleet.ts';
 import type { NodeId } from '../../../shared/model/ids.ts';
+import {
+  type LastReading,
+  type LastReadings,
+  type NodeFault,
+  nodeFaults,
+} from '../../../shared/model/last-reading.ts';
 import { isBusy, needsAttention } from '../../../shared/model/run.ts';
 import type { Site } from '../../../shared/model/site.ts';
-import { isSpare } from '../../../shared/rules/cluster/lifecycle.ts';
+import { isBootstrapped, isSpare } from '../../../shared/rules/cluster/lifecycle.ts';
+import { knownProblems } from '../../../shared/words/live-summary.ts';
 import { type Health, healthStatuses } from '../../stores/view/fleet-filter.ts';
 import type { MarkName } from '../../ui/mark.tsx';
 
@@ -16,6 +23,10 @@ export interface ClusterRow {
   readonly health: Health;
   /** When facts were last collected from any of its hosts. */
   readonly checkedAt: string | null;
+  /** Null until it is read, and during a run, which may change it. */
+  readonly live: LastReading | null;
+  /** By node name, from `live`. */
+  readonly faults: ReadonlyMap<string, NodeFault>;
   /** The hosts that match the filter. Null means all. */
   readonly shown: ReadonlySet<NodeId> | null;
 }
@@ -33,7 +44,7 @@ export interface FleetRows {
 }
 
 /** Groups the fleet by site and cluster. A removed node is a spare host if it stays in the site, and is omitted otherwise. */
-export function fleetRows(fleet: FleetSnapshot): FleetRows {
+export function fleetRows(fleet: FleetSnapshot, readings: LastReadings = new Map()): FleetRows {
   const nodes = fleet.nodes.filter((node) => isSpare(node) || node.status !== 'removed');
   const byCluster = Map.groupBy(nodes, (node) => (isSpare(node) ? spareKey : node.clusterId));
   const sites = fleet.sites.map((site) => ({
@@ -45,6 +56,7 @@ export function fleetRows(fleet: FleetSnapshot): FleetRows {
           cluster,
           byCluster.get(cluster.id) ?? [],
           fleet.runs.find(({ run }) => run.clusterId === cluster.id) ?? null,
+          readings.get(cluster.id) ?? null,
         ),
       ),
   }));
@@ -54,7 +66,13 @@ export function fleetRows(fleet: FleetSnapshot): FleetRows {
 
 const spareKey = Symbol('spare');
 
-function clusterRow(cluster: FleetCluster, nodes: readonly FleetNode[], run: FleetRun | null): ClusterRow {
+function clusterRow(
+  cluster: FleetCluster,
+  nodes: readonly FleetNode[],
+  run: FleetRun | null,
+  last: LastReading | null,
+): ClusterRow {
+  const live = isBootstrapped(cluster) && (run === null || !isBusy(run.run)) ? last : null;
   const byName = (a: FleetNode, b: FleetNode) =>
     Number(b.isInitial) - Number(a.isInitial) ||
     a.hostname.localeCompare(b.hostname, 'en', { numeric: true });
@@ -65,9 +83,13 @@ function clusterRow(cluster: FleetCluster, nodes: readonly FleetNode[], run: Fle
     agents: nodes.filter(({ role }) => role === 'agent').toSorted(byName),
     run,
     checkedAt: checked.at(-1) ?? null,
+    live,
+    faults: live === null ? new Map<string, NodeFault>() : nodeFaults(live.state),
     shown: null,
   };
-  const health = healthOf(row);
+  const saved = healthOf(row);
+  const health =
+    saved === 'healthy' && live !== null && knownProblems(live.state).length > 0 ? 'degraded' : saved;
   return { ...row, health, mark: clusterMark(health, nodes, run) };
 }
 

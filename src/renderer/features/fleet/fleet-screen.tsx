@@ -1,4 +1,4 @@
-import { useMemo, useRef } from 'react';
+import { useContext, useMemo, useRef } from 'react';
 import { useStore } from 'zustand';
 import type { About } from '../../../shared/contract/app.ts';
 import type { FleetCluster, FleetNode, FleetSnapshot } from '../../../shared/contract/fleet.ts';
@@ -10,6 +10,7 @@ import { text } from '../../../shared/words/text.ts';
 import type { Live } from '../../stores/projections/live.ts';
 import { toggleMark, type ViewStore } from '../../stores/view/view-store.ts';
 import { Freshness } from '../../ui/freshness.tsx';
+import { LiveStatesContext } from '../../ui/live-summary.tsx';
 import { Legend } from '../../ui/mark.tsx';
 import { Fix, Note } from '../../ui/notes/note.tsx';
 import { useNow } from '../../ui/time.ts';
@@ -73,7 +74,8 @@ function FleetOverview({ fleet, now, mark, ...props }: FleetOverviewProps) {
   const filter = useStore(view, (state) => state.fleet);
   const touch = useStore(view, (state) => state.touch);
   const known = fleet ?? emptyFleet;
-  const rows = useMemo(() => fleetRows(known), [known]);
+  const { readings } = useContext(LiveStatesContext);
+  const rows = useMemo(() => fleetRows(known, readings), [known, readings]);
   const racks = useMemo(() => racksIn(known.nodes), [known]);
   const filtered = useMemo(() => filterRows(onlyStatus(rows, mark), filter), [rows, mark, filter]);
   const { sites, spare } = filtered.rows;
@@ -84,7 +86,7 @@ function FleetOverview({ fleet, now, mark, ...props }: FleetOverviewProps) {
         <section className="fleet-list" data-region="list" ref={scroller}>
           <header className="fleet-head">
             <h1>{text.fleet.title}</h1>
-            <span className="muted">{fleet === null ? '' : summaryOf(rows)}</span>
+            <span className="muted fleet-summary">{fleet === null ? '' : summaryOf(rows)}</span>
             <span className="push" />
             <button type="button" className="btn" onClick={props.onImportFile}>
               {text.siteFile.button}
@@ -125,6 +127,8 @@ function FleetOverview({ fleet, now, mark, ...props }: FleetOverviewProps) {
         <ProblemList
           problems={problemsOf(rows)}
           isLoaded={fleet !== null}
+          now={now}
+          onLiveState={props.onLiveState}
           onOpenRun={props.onOpenRun}
           onVerifyKeys={props.onVerifyKeys}
         />

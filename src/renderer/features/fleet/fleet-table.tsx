@@ -1,14 +1,16 @@
-import { type RefObject, useLayoutEffect, useMemo, useRef } from 'react';
+import { type RefObject, useContext, useEffect, useLayoutEffect, useMemo, useRef } from 'react';
 import { useStore } from 'zustand';
 import type { FleetCluster, FleetNode } from '../../../shared/contract/fleet.ts';
 import { isReadOnly } from '../../../shared/model/cluster.ts';
 import type { ClusterId, RunId } from '../../../shared/model/ids.ts';
 import { isBusy } from '../../../shared/model/run.ts';
 import type { Site } from '../../../shared/model/site.ts';
+import { describeReady, summaryText } from '../../../shared/words/live-summary.ts';
 import { describeNodeStatus, describeRunStatus } from '../../../shared/words/status.ts';
 import { text } from '../../../shared/words/text.ts';
 import { formatDuration } from '../../../shared/words/units.ts';
 import type { ViewStore } from '../../stores/view/view-store.ts';
+import { LiveStatesContext } from '../../ui/live-summary.tsx';
 import { Mark, type MarkName } from '../../ui/mark.tsx';
 import { formatTime } from '../../ui/time.ts';
 import { ClusterCard } from './cluster-card.tsx';
@@ -126,6 +128,7 @@ interface TableRowProps extends FleetTableProps {
 function TableRow({ item, index, measure, selected, ...props }: TableRowProps) {
   const element = useRef<HTMLTableRowElement>(null);
   useLayoutEffect(() => measure(element.current), [measure]);
+  useWatchWhileVisible(element, item.kind === 'cluster' ? item.row.cluster.id : null);
   const row = { ref: element, 'data-index': index };
   switch (item.kind) {
     case 'site':
@@ -155,6 +158,24 @@ function TableRow({ item, index, measure, selected, ...props }: TableRowProps) {
         </tr>
       );
   }
+}
+
+/** Rows near the viewport are rendered too, and their clusters are not read. */
+function useWatchWhileVisible(element: RefObject<HTMLElement | null>, clusterId: ClusterId | null): void {
+  const { watch } = useContext(LiveStatesContext);
+  useEffect(() => {
+    if (clusterId === null || element.current === null) return;
+    let stop: (() => void) | null = null;
+    const observer = new IntersectionObserver((entries) => {
+      stop?.();
+      stop = entries.at(-1)?.isIntersecting === true ? watch(clusterId, false) : null;
+    });
+    observer.observe(element.current);
+    return () => {
+      observer.disconnect();
+      stop?.();
+    };
+  }, [element, clusterId, watch]);
 }
 
 function SiteHead({ rows, onSecrets }: { rows: SiteRows } & Pick<FleetTableProps, 'onSecrets'>) {
@@ -191,7 +212,7 @@ function ClusterCells({
   view,
   now,
 }: FleetTableProps & { readonly row: ClusterRow; readonly selected: boolean }) {
-  const { cluster, servers, agents, mark, health, checkedAt } = row;
+  const { cluster, servers, agents, mark, health, faults } = row;
   return (
     <>
       <td>
@@ -211,36 +232,39 @@ function ClusterCells({
         <span className="wide-only">, {text.origin[isReadOnly(cluster) ? 'readOnly' : cluster.origin]}</span>
       </td>
       <td>
-        <NodeMarks nodes={servers} />
+        <NodeMarks nodes={servers} faults={faults} />
       </td>
       <td>
-        <NodeMarks nodes={agents} />
+        <NodeMarks nodes={agents} faults={faults} />
       </td>
       <td>{toleranceText(row)}</td>
       <td className="run-text">{runText(row, now)}</td>
-      <td className="muted">{checkedAt === null ? text.fleet.neverChecked : checkedText(checkedAt, now)}</td>
+      <td className="muted" title={row.live === null ? undefined : describeReady(row.live.state)}>
+        {checkedText(row, now)}
+      </td>
     </>
   );
 }
 
 /** One mark per node, or counts by status if there are too many. */
-function NodeMarks({ nodes }: { nodes: readonly FleetNode[] }) {
+function NodeMarks({ nodes, faults }: { nodes: readonly FleetNode[] } & Pick<ClusterRow, 'faults'>) {
+  const markOf = ({ hostname, status }: FleetNode) => (faults.has(hostname) ? 'warns' : status);
   if (nodes.length <= MARK_LIMIT) {
     return (
       <span className="mark-strip">
         {nodes.map((node) => (
           <Mark
             key={node.id}
-            name={node.status}
+            name={markOf(node)}
             size={16}
-            label={`${node.hostname} ${describeNodeStatus(node)}`}
+            label={`${node.hostname} ${faults.get(node.hostname) ?? describeNodeStatus(node)}`}
           />
         ))}
       </span>
     );
   }
   const counts = new Map<MarkName, number>();
-  for (const { status } of nodes) counts.set(status, (counts.get(status) ?? 0) + 1);
+  for (const mark of nodes.map(markOf)) counts.set(mark, (counts.get(mark) ?? 0) + 1);
   return (
     <span className="mark-strip">
       {[...counts].map(([status, count]) => (
@@ -252,13 +276,14 @@ function NodeMarks({ nodes }: { nodes: readonly FleetNode[] }) {
   );
 }
 
-function toleranceText({ cluster, servers }: ClusterRow): string {
+function toleranceText({ cluster, servers, faults }: ClusterRow): string {
   if (servers.length === 0) return '';
   const full = faultTolerance(servers.length);
   if (cluster.installStage === 'none') return text.fleet.toleranceWhenInstalled(full);
   if (full === 0) return text.fleet.noTolerance;
+  const down = servers.filter(({ hostname, status }) => status === 'active' && faults.has(hostname)).length;
   return text.fleet.toleranceNow(
-    faultTolerance(servers.filter(({ status }) => status === 'active').length),
+    Math.max(0, faultTolerance(servers.filter(({ status }) => status === 'active').length) - down),
     full,
   );
 }
@@ -285,7 +310,10 @@ function runText({ run }: ClusterRow, now: number) {
   );
 }
 
-function checkedText(checkedAt: string, now: number): string {
+function checkedText({ checkedAt, live }: ClusterRow, now: number): string {
+  if (live?.state.nodes.status === 'read') return summaryText.age(now - live.receivedAtMs);
+  if (live !== null) return summaryText.noAnswer;
+  if (checkedAt === null) return text.fleet.neverChecked;
   const ms = now - Date.parse(checkedAt);
   if (ms < 60_000) return text.fleet.justNow;
   return ms < 3_600_000

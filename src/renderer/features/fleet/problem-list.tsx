@@ -5,6 +5,8 @@ import type { RunId } from '../../../shared/model/ids.ts';
 import type { Cleanup } from '../../../shared/model/run.ts';
 import { needsAttention } from '../../../shared/model/run.ts';
 import { cleanupMessage } from '../../../shared/rules/runs/cleanup.ts';
+import { liveText } from '../../../shared/words/live-state.ts';
+import { knownProblems, summaryText } from '../../../shared/words/live-summary.ts';
 import { text } from '../../../shared/words/text.ts';
 import { Mark, type MarkName } from '../../ui/mark.tsx';
 import { Message } from '../../ui/notes/message.tsx';
@@ -18,6 +20,7 @@ const problemKinds = [
   'stopped',
   'node-failed',
   'key-changed',
+  'degraded',
   'partly-installed',
   'interrupted',
   'paused',
@@ -36,6 +39,8 @@ export interface Problem {
   /** The hosts whose keys changed. */
   readonly nodes: readonly FleetNode[];
   readonly error: Pick<WireError, 'message' | 'fix'> | null;
+  /** Set if the live state shows the problem. */
+  readonly live?: { readonly cluster: ClusterRow['cluster']; readonly receivedAtMs: number };
 }
 
 /** Everything that needs attention, worst first. A failed node is not listed if its run is. */
@@ -49,9 +54,12 @@ export function problemsOf(rows: FleetRows): readonly Problem[] {
   const keys = [...changed].map(([siteId, changedNodes]) =>
     keyProblem(changedNodes, rows.sites.find(({ site }) => site.id === siteId)?.site.name ?? ''),
   );
-  return [...keys, ...all.flatMap(clusterProblems), ...rows.cleanups.map(cleanupProblem)].toSorted(
-    (a, b) => problemKinds.indexOf(a.kind) - problemKinds.indexOf(b.kind),
-  );
+  return [
+    ...keys,
+    ...all.flatMap(clusterProblems),
+    ...all.flatMap(liveProblem),
+    ...rows.cleanups.map(cleanupProblem),
+  ].toSorted((a, b) => problemKinds.indexOf(a.kind) - problemKinds.indexOf(b.kind));
 }
 
 /** Keys that change together usually have one cause, so each site gets one entry. */
@@ -66,6 +74,24 @@ function keyProblem(nodes: readonly FleetNode[], siteName: string): Problem {
     nodes,
     error: null,
   };
+}
+
+function liveProblem({ cluster, live }: ClusterRow): Problem[] {
+  const [first, ...others] = live === null ? [] : knownProblems(live.state);
+  if (live === null || first === undefined) return [];
+  const message = others.length === 0 ? first : `${first} (${summaryText.more(others.length)})`;
+  return [
+    {
+      id: `live ${cluster.id}`,
+      kind: 'degraded',
+      clusterName: cluster.name,
+      hostname: null,
+      runId: null,
+      nodes: [],
+      error: { message },
+      live: { cluster, receivedAtMs: live.receivedAtMs },
+    },
+  ];
 }
 
 function cleanupProblem(cleanup: Cleanup): Problem {
@@ -102,6 +128,8 @@ export interface ProblemListProps {
   readonly problems: readonly Problem[];
   /** Until the fleet is loaded, an empty list does not mean that all is well. */
   readonly isLoaded: boolean;
+  readonly now: number;
+  readonly onLiveState: (cluster: ClusterRow['cluster']) => void;
   readonly onOpenRun: (runId: RunId) => void;
   readonly onVerifyKeys: (nodes: readonly FleetNode[]) => void;
 }
@@ -110,7 +138,7 @@ export interface ProblemListProps {
 const MAX_NOTES = 20;
 
 /** Each note has a button for the next step. */
-export function ProblemList({ problems, isLoaded, onOpenRun, onVerifyKeys }: ProblemListProps) {
+export function ProblemList({ problems, isLoaded, ...props }: ProblemListProps) {
   const [showsAll, setShowsAll] = useState(false);
   const more = showsAll ? 0 : problems.length - MAX_NOTES;
   return (
@@ -126,7 +154,7 @@ export function ProblemList({ problems, isLoaded, onOpenRun, onVerifyKeys }: Pro
         </p>
       ) : null}
       {problems.slice(0, showsAll ? problems.length : MAX_NOTES).map((problem) => (
-        <ProblemNote key={problem.id} problem={problem} onOpenRun={onOpenRun} onVerifyKeys={onVerifyKeys} />
+        <ProblemNote key={problem.id} problem={problem} {...props} />
       ))}
       {more > 0 ? (
         <button type="button" className="btn" data-more-problems onClick={() => setShowsAll(true)}>
@@ -146,6 +174,7 @@ const appearance: Readonly<Record<ProblemKind, readonly ['red' | 'ochre', MarkNa
   'partly-installed': ['ochre', 'interrupted'],
   interrupted: ['ochre', 'interrupted'],
   paused: ['ochre', 'waiting'],
+  degraded: ['ochre', 'warns'],
   cleanup: ['ochre', 'warns'],
 };
 
@@ -161,8 +190,10 @@ function ProblemNote({
   problem,
   onOpenRun,
   onVerifyKeys,
-}: { problem: Problem } & Pick<ProblemListProps, 'onOpenRun' | 'onVerifyKeys'>) {
-  const { kind, runId, nodes, error } = problem;
+  onLiveState,
+  now,
+}: { problem: Problem } & Omit<ProblemListProps, 'problems' | 'isLoaded'>) {
+  const { kind, runId, nodes, error, live } = problem;
   const [tone, mark] = appearance[kind];
   return (
     <Note tone={tone} mark={mark} title={titleOf(problem)}>
@@ -176,6 +207,14 @@ function ProblemNote({
         <button type="button" className="btn" onClick={() => onVerifyKeys(nodes)}>
           {text.fleetTools.compare}
         </button>
+      )}
+      {live === undefined ? null : (
+        <>
+          <p className="small muted">{summaryText.age(now - live.receivedAtMs)}</p>
+          <button type="button" className="btn" onClick={() => onLiveState(live.cluster)}>
+            {liveText.button}
+          </button>
+        </>
       )}
       {runId === null ? null : (
         <button type="button" className="btn" onClick={() => onOpenRun(runId)}>
@@ -191,6 +230,8 @@ function titleOf({ kind, clusterName, hostname, nodes }: Problem): string {
   switch (kind) {
     case 'node-failed':
       return text.problems.nodeFailed(hostname ?? '');
+    case 'degraded':
+      return summaryText.problem(clusterName);
     case 'cleanup':
       return text.problems.cleanup(hostname ?? '');
     case 'partly-installed':

@@ -1,7 +1,9 @@
 import { useState } from 'react';
 import type { RunOptionsInput } from '../../../shared/contract/runs.ts';
 import type { NodeId } from '../../../shared/model/ids.ts';
+import { phaseSettingsText } from '../../../shared/words/run-settings.ts';
 import { text } from '../../../shared/words/text.ts';
+import { TimeoutSelect } from '../../ui/forms/timeout-select.tsx';
 import { Mark } from '../../ui/mark.tsx';
 import { type PlanRow, stepLines } from './plan-rows.ts';
 
@@ -10,6 +12,10 @@ export interface PlanPhasesProps {
   readonly hostOf: (id: NodeId) => string;
   /** The warning for each phase that can be skipped, by phase id. Other phases cannot be skipped. */
   readonly skipWarnings: ReadonlyMap<string, string>;
+  /** The timeouts that are saved with the cluster: minutes by phase id. */
+  readonly timeouts: Readonly<Record<string, number>>;
+  /** Null restores the default. */
+  readonly onTimeout: (phaseId: string, minutes: number | null) => void;
   readonly options: RunOptionsInput;
   readonly onOptions: (options: RunOptionsInput) => void;
 }
@@ -76,6 +82,7 @@ function PhaseRow(props: PhaseRowProps) {
 
 function PhaseDetails(props: PhaseRowProps) {
   const { phase } = props.row;
+  const minutes = props.timeouts[phase.id] ?? null;
   return (
     <div className="plan-details">
       <ul>
@@ -89,6 +96,16 @@ function PhaseDetails(props: PhaseRowProps) {
         {text.plan.rollback}: {phase.undo}
       </p>
       <PhaseOptions {...props} />
+      <div className="plan-options field">
+        <b>{phaseSettingsText.timeout}</b>
+        <TimeoutSelect
+          label={phaseSettingsText.timeoutOf(phase.title)}
+          unset={phaseSettingsText.default(minutes === null ? phase.deadlineMs : null)}
+          minutes={minutes}
+          onChoose={(chosen) => props.onTimeout(phase.id, chosen)}
+        />
+        <span className="small muted">{phaseSettingsText.saved}</span>
+      </div>
     </div>
   );
 }

@@ -6,6 +6,7 @@ import type { OperationId } from '../../../shared/operations/index.ts';
 import { type OperationInfo, operationInfo } from '../../../shared/operations/index.ts';
 import type { VotersRow } from '../../../shared/rules/cluster/voters.ts';
 import type { QuickFix } from '../../../shared/rules/runs/quick-fix.ts';
+import { profileFormText } from '../../../shared/words/run-settings.ts';
 import { text } from '../../../shared/words/text.ts';
 import { Stamp } from '../../ui/mark.tsx';
 import { timeOfDay } from '../../ui/time.ts';
@@ -13,12 +14,14 @@ import { DryRunPanel } from './dry-run-panel.tsx';
 import type { DryRunState } from './dry-run-verdict.ts';
 import type { HostSelectionProps } from './host-selection.tsx';
 import { PlanChanges } from './plan-changes.tsx';
-import { PlanPhases } from './plan-phases.tsx';
+import { PlanPhases, type PlanPhasesProps } from './plan-phases.tsx';
 import { planAsText, planRows } from './plan-rows.ts';
 import { PlanSide, PlanStart } from './plan-side.tsx';
 import './plan.css';
 
-export interface PlanScreenProps {
+export interface PlanScreenProps extends Pick<PlanPhasesProps, 'timeouts' | 'onTimeout'> {
+  /** Opens the onboarding profile; null if the operation does not use it. */
+  readonly onProfile: (() => void) | null;
   readonly clusterName: string;
   readonly operation: OperationId;
   /** Those that apply to the cluster. */
@@ -66,6 +69,15 @@ export function PlanScreen(props: PlanScreenProps) {
     >
       <PlanHead {...props} />
       <section className="plan-body" data-region="plan" aria-label={text.plan.phases}>
+        {props.onProfile === null ? null : (
+          <p className="row plan-profile">
+            <span className="prose">{profileFormText.hint}</span>
+            <span className="push" />
+            <button type="button" className="btn slim" onClick={props.onProfile}>
+              {profileFormText.open}
+            </button>
+          </p>
+        )}
         {plan === null && error === null ? (
           <p className="prose plan-loading">{props.compares ? text.plan.comparing : text.plan.creating}</p>
         ) : null}
@@ -78,6 +90,8 @@ export function PlanScreen(props: PlanScreenProps) {
             rows={rows}
             hostOf={hostOf}
             skipWarnings={props.skipWarnings}
+            timeouts={props.timeouts}
+            onTimeout={props.onTimeout}
             options={options}
             onOptions={onOptions}
           />

@@ -13,12 +13,12 @@ import { useStore } from 'zustand';
 import type { FleetSnapshot } from '../../../shared/contract/fleet.ts';
 import type { ClusterId } from '../../../shared/model/ids.ts';
 import { isBootstrapped } from '../../../shared/rules/cluster/lifecycle.ts';
-import { liveText } from '../../../shared/words/live-state.ts';
 import { text } from '../../../shared/words/text.ts';
 import type { Live } from '../../stores/projections/live.ts';
 import { redo, type TopologyStore, undo } from '../../stores/view/topology-store.ts';
 import { toggleMark, type ViewStore } from '../../stores/view/view-store.ts';
 import { Freshness } from '../../ui/freshness.tsx';
+import { LiveSummary } from '../../ui/live-summary.tsx';
 import { Legend } from '../../ui/mark.tsx';
 import { NotFound } from '../../ui/not-found.tsx';
 import { useNow } from '../../ui/time.ts';
@@ -131,10 +131,19 @@ function Editor(props: EditorProps) {
           <LoadBalancerBox canvas={canvas} />
           <AgentZone {...zone} grouping={grouping} theme={theme} head={<ZoneName name="agent" />} />
           <Joins canvas={canvas} store={store} only={only} root={root} />
-          <CanvasFooter canvas={canvas} requests={requests} />
+          <CanvasFooter canvas={canvas} />
         </GridFrame>
       </div>
       <aside className="properties" data-region="margin" aria-label={words.properties}>
+        {isBootstrapped(canvas.cluster) ? (
+          <LiveSummary
+            clusterId={canvas.cluster.id}
+            isBusy={canvas.placement.busy}
+            maxProblems={1}
+            nowMs={now}
+            onDetails={() => requests.liveState(canvas.cluster)}
+          />
+        ) : null}
         <Properties canvas={canvas} store={store} grouping={grouping} requests={requests} nowMs={now} />
         <DraftBox canvas={canvas} store={store} onSave={onSave} onPlan={onPlan} />
       </aside>
@@ -210,7 +219,7 @@ function CanvasHeader({ canvas, store, root, onSiteFile, onSettings }: CanvasHea
 }
 
 /** Cluster settings that no host card shows. */
-function CanvasFooter({ canvas, requests }: Pick<EditorProps, 'canvas' | 'requests'>) {
+function CanvasFooter({ canvas }: Pick<EditorProps, 'canvas'>) {
   const words = text.topology;
   return (
     <div className="canvas-foot">
@@ -226,11 +235,6 @@ function CanvasFooter({ canvas, requests }: Pick<EditorProps, 'canvas' | 'reques
           </dd>
         </div>
       </dl>
-      {isBootstrapped(canvas.cluster) ? (
-        <button type="button" className="btn slim" onClick={() => requests.liveState(canvas.cluster)}>
-          {liveText.button}
-        </button>
-      ) : null}
       <RegistryBox hosts={canvas.cluster.registries} />
     </div>
   );

@@ -1,6 +1,7 @@
 import { createStore, type StoreApi } from 'zustand/vanilla';
 import { MusterError } from '../../../shared/model/error.ts';
 import type { RunId } from '../../../shared/model/ids.ts';
+import { isBusy } from '../../../shared/model/run.ts';
 import { type Client, isConnectionLost, type OpenStream } from '../../api/client.ts';
 import type { Connection } from '../../api/connection.ts';
 import { disconnected, type Later, type Live, loadedLive, notLoaded, retryLater } from './live.ts';
@@ -36,7 +37,8 @@ export function followRun(
           onItem: (update) => {
             const { known } = store.getState();
             const next = known === null ? null : applyRunUpdate(known, update);
-            if (next !== null) return store.setState({ known: next, updatedAtMs: nowMs() });
+            if (next !== null && !isResumed(known, next))
+              return store.setState({ known: next, updatedAtMs: nowMs() });
             open?.close();
             void start(client);
           },
@@ -71,6 +73,11 @@ export function followRun(
       open?.close();
     },
   };
+}
+
+/** A resume can skip phases and edit timeouts, and no event has the changed plan. */
+function isResumed(before: RunView | null, after: RunView): boolean {
+  return before !== null && !isBusy(before.snapshot.run) && after.snapshot.run.status === 'running';
 }
 
 /** Retrying does not help for a missing run, and a reconnect restarts the stream anyway. */

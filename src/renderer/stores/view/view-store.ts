@@ -25,6 +25,8 @@ export interface ViewState {
   readonly touch: boolean;
   /** Show completed phases even if not all phases fit. */
   readonly allPhases: boolean;
+  /** Turns off the automatic refresh of the live state. */
+  readonly manualRefresh: boolean;
   /** The cluster expanded on the fleet screen. Null chooses automatically. */
   readonly clusterId: ClusterId | null;
   readonly cell: SelectedCell | null;
@@ -59,17 +61,16 @@ const noStorage: FlagStorage = { read: () => false, write: () => undefined };
 export function createViewStore(
   storage: ThemeStorage,
   prefersDark: boolean,
-  flags: { readonly touch: FlagStorage; readonly allPhases: FlagStorage } = {
-    touch: noStorage,
-    allPhases: noStorage,
-  },
+  storages: Partial<Record<'touch' | 'allPhases' | 'manualRefresh', FlagStorage>> = {},
 ): ViewStore {
+  const flags = { touch: noStorage, allPhases: noStorage, manualRefresh: noStorage, ...storages };
   const stored = themes.find((theme) => theme === storage.read());
   const theme = stored ?? (prefersDark ? 'slate' : 'paper');
   const store = createStore<ViewState>(() => ({
     theme,
     touch: flags.touch.read(),
     allPhases: flags.allPhases.read(),
+    manualRefresh: flags.manualRefresh.read(),
     clusterId: null,
     cell: null,
     shownRun: null,
@@ -82,6 +83,7 @@ export function createViewStore(
     if (state.theme !== before.theme) storage.write(state.theme);
     if (state.touch !== before.touch) flags.touch.write(state.touch);
     if (state.allPhases !== before.allPhases) flags.allPhases.write(state.allPhases);
+    if (state.manualRefresh !== before.manualRefresh) flags.manualRefresh.write(state.manualRefresh);
   });
   return store;
 }

@@ -4,12 +4,14 @@ import type { ResumeChangeName } from '../../../../shared/model/run.ts';
 import type { OperationId } from '../../../../shared/operations/index.ts';
 import { operationInfo } from '../../../../shared/operations/index.ts';
 import { visible } from '../../../../shared/rules/text/plain-text.ts';
+import { phaseSettingsText } from '../../../../shared/words/run-settings.ts';
 import { text } from '../../../../shared/words/text.ts';
 import { Dialog } from '../../../ui/dialog.tsx';
 import { ConfirmName, isNameTyped } from '../../../ui/forms/confirm-name.tsx';
 import { useKeyedState } from '../../../ui/forms/use-keyed-state.ts';
 import { Message } from '../../../ui/notes/message.tsx';
 import { ErrorNote, Note } from '../../../ui/notes/note.tsx';
+import { type PhaseEdits, RemainingPhases } from './remaining-phases.tsx';
 import { WithoutNote } from './without-note.tsx';
 
 export interface ResumeDialogProps {
@@ -28,7 +30,7 @@ export interface ResumeDialogProps {
 }
 
 /** The preview, with the changes that the user accepted and the name they typed. */
-export interface ConfirmedResume {
+export interface ConfirmedResume extends PhaseEdits {
   readonly accept: readonly ResumeChangeName[];
   readonly shown: ResumePreview;
   readonly typedName: string;
@@ -42,6 +44,7 @@ export function ResumeDialog(props: ResumeDialogProps) {
   const { clusterName, operation, without, preview, error, onClose } = props;
   // Acceptance applies to the changes the user saw, so a new preview resets it.
   const [accepted, setAccepted] = useKeyedState(JSON.stringify(preview), nothingAccepted);
+  const [edits, setEdits] = useKeyedState(JSON.stringify(preview?.phases ?? null), noEdits);
   const words = text.resume;
   const title = operationInfo(operation).words.resumeTitle(clusterName);
   const open = preview?.changes.filter(({ name }) => !accepted.includes(name)) ?? [];
@@ -50,7 +53,7 @@ export function ResumeDialog(props: ResumeDialogProps) {
       label={title}
       onClose={onClose}
       head={<h1>{title}</h1>}
-      foot={<Foot {...props} accepted={accepted} open={open.length} />}
+      foot={<Foot {...props} accepted={accepted} edits={edits} open={open.length} />}
     >
       <ErrorNote error={error} />
       {preview === null && error === null ? <p className="prose dialog-text">{words.loading}</p> : null}
@@ -65,6 +68,7 @@ export function ResumeDialog(props: ResumeDialogProps) {
         />
       ))}
       <DataLossWarning {...props} />
+      {preview === null ? null : <RemainingPhases phases={preview.phases} edits={edits} onEdits={setEdits} />}
     </Dialog>
   );
 }
@@ -87,6 +91,11 @@ function DataLossWarning({ clusterName, preview, createsCluster }: ResumeDialogP
   );
 }
 
+function lacksReason({ skip }: PhaseEdits): boolean {
+  return skip.some(({ reason }) => reason.trim() === '');
+}
+
+const noEdits: PhaseEdits = { skip: [], timeouts: {} };
 const nothingAccepted: readonly ResumeChangeName[] = [];
 
 function toggled(before: readonly ResumeChangeName[], name: ResumeChangeName): readonly ResumeChangeName[] {
@@ -95,6 +104,7 @@ function toggled(before: readonly ResumeChangeName[], name: ResumeChangeName): r
 
 interface FootProps extends ResumeDialogProps {
   readonly accepted: readonly ResumeChangeName[];
+  readonly edits: PhaseEdits;
   readonly open: number;
 }
 
@@ -102,7 +112,8 @@ function Foot(props: FootProps) {
   const { clusterName, preview, open, starting, onClose } = props;
   const [typed, setTyped] = useKeyedState(JSON.stringify(preview), '');
   const words = text.resume;
-  const ready = open === 0 ? words.safe : words.open(open);
+  const hint = lacksReason(props.edits) ? phaseSettingsText.reasonMissing : words.safe;
+  const ready = open === 0 ? hint : words.open(open);
   return (
     <>
       {asksName(props) ? (
@@ -132,16 +143,19 @@ function asksName({
 }
 
 function StartButton(props: FootProps & { readonly typed: string }) {
-  const { clusterName, preview, accepted, open, starting, typed, onStart } = props;
+  const { clusterName, preview, accepted, edits, open, starting, typed, onStart } = props;
   const isDestructive = asksName(props);
   const action = props.createsCluster ? text.createCluster.start : text.resume.uninstall;
-  const isConfirmed = open === 0 && (!isDestructive || isNameTyped(typed, clusterName));
+  const isConfirmed =
+    open === 0 && !lacksReason(edits) && (!isDestructive || isNameTyped(typed, clusterName));
   return (
     <button
       type="button"
       className={isDestructive ? 'btn danger' : 'btn primary'}
       disabled={preview === null || !isConfirmed || starting}
-      onClick={() => preview !== null && onStart({ accept: accepted, shown: preview, typedName: typed })}
+      onClick={() =>
+        preview !== null && onStart({ ...edits, accept: accepted, shown: preview, typedName: typed })
+      }
     >
       {isDestructive ? action : text.resume.start}
     </button>

@@ -49,7 +49,8 @@ export function GroupRows(props: GroupRowsProps) {
     <tbody>
       <tr className="group">
         <th scope="rowgroup" colSpan={width}>
-          <span className="caption">{title}</span> <span className="small muted">{hint}</span>
+          <span className="caption">{title}</span>{' '}
+          <span className="small muted">{group.isOrdered ? hint : ''}</span>
         </th>
       </tr>
       {lines.map((line) =>

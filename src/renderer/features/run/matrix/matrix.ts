@@ -2,6 +2,7 @@ import type { RunNode, RunSnapshot } from '../../../../shared/contract/runs.ts';
 import type { NodeId } from '../../../../shared/model/ids.ts';
 import type { PlannedPhase } from '../../../../shared/model/plan.ts';
 import type { PhaseStatus, RunStep } from '../../../../shared/model/run.ts';
+import { operationInfo } from '../../../../shared/operations/index.ts';
 import type { MarkName } from '../../../ui/mark.tsx';
 
 export interface Column {
@@ -29,6 +30,8 @@ export interface Row {
 export interface Group {
   readonly id: 'cluster' | 'servers' | 'agents';
   readonly rows: readonly Row[];
+  /** Set if the operation joins nodes, in the order that the group's heading explains. */
+  readonly isOrdered?: boolean;
 }
 
 export interface Matrix {
@@ -52,9 +55,10 @@ export function matrixOf(snapshot: RunSnapshot): Matrix {
     return { node, cells: columns.map((column) => cellOf(steps?.get(column.phase.id), column)) };
   };
   const nodes = (role: RunNode['role']) => snapshot.nodes.filter((node) => node.role === role).map(row);
+  const isOrdered = operationInfo(snapshot.run.operation).needsBundle;
   const groups: Group[] = [
-    { id: 'servers', rows: nodes('server') },
-    { id: 'agents', rows: nodes('agent') },
+    { id: 'servers', rows: nodes('server'), isOrdered },
+    { id: 'agents', rows: nodes('agent'), isOrdered },
     { id: 'cluster', rows: byRow.has(null) ? [row(null)] : [] },
   ];
   return { columns, groups: groups.filter(({ rows }) => rows.length > 0) };

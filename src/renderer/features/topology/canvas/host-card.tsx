@@ -1,9 +1,12 @@
-import { type MouseEvent, memo } from 'react';
+import { type MouseEvent, memo, useContext } from 'react';
 import type { NodeId } from '../../../../shared/model/ids.ts';
+import { nodeFaults } from '../../../../shared/model/last-reading.ts';
 import { sshAddressOf } from '../../../../shared/model/node.ts';
+import { summaryText } from '../../../../shared/words/live-summary.ts';
 import { text } from '../../../../shared/words/text.ts';
 import { HostName } from '../../../ui/hosts/host-name.tsx';
 import { hostSize } from '../../../ui/hosts/host-size.ts';
+import { LiveStatesContext } from '../../../ui/live-summary.tsx';
 import { InitialFlag, Mark } from '../../../ui/mark.tsx';
 import { type Card, pendingChangeOf, roleText } from './canvas.ts';
 
@@ -27,10 +30,11 @@ export interface HostCardProps {
 
 export const HostCard = memo(function HostCard(props: HostCardProps) {
   const { card, zone, selected, dragged, marked, isTabStop, onSelect, onSelectAll, onInitial } = props;
-  const { host, kind, mark, statements } = card;
+  const { host, kind, statements } = card;
+  const { mark, caption: statusText } = useStatus(card);
   const { node } = host;
   if (kind === 'ghost') return <Ghost card={card} />;
-  const caption = dragged ? text.topology.dragging(1) : card.caption;
+  const caption = dragged ? text.topology.dragging(1) : statusText;
   const isChanging = dragged || willChange(card);
   const classes = [
     'host-card',
@@ -73,6 +77,16 @@ export const HostCard = memo(function HostCard(props: HostCardProps) {
     </li>
   );
 });
+
+/** The live state overrides "active". A planned change is shown instead of either. */
+function useStatus(card: Card): Pick<Card, 'mark' | 'caption'> {
+  const { readings } = useContext(LiveStatesContext);
+  const { clusterId, hostname, status } = card.host.node;
+  const last =
+    clusterId === null || status !== 'active' || willChange(card) ? undefined : readings.get(clusterId);
+  const fault = last && nodeFaults(last.state).get(hostname);
+  return fault === undefined ? card : { mark: 'warns', caption: summaryText.faults[fault] };
+}
 
 function willChange({ kind, host }: Card): boolean {
   return kind === 'draft' || pendingChangeOf(host) !== null;
