@@ -75,9 +75,15 @@ test.describe('a failed run', () => {
   }, info) => {
     served.app.start();
     const sent: unknown[] = [];
+    const readSnapshot = served.app.handlers['runs.snapshot'];
     Object.assign(served.app.handlers, {
+      'runs.snapshot': (request) => {
+        if (sent.length > 0) sent.push('the changed plan is loaded');
+        return readSnapshot(request);
+      },
       'runs.resume': ({ input: { runId, skip, timeouts } }) => {
         sent.push({ skip, timeouts });
+        served.app.journal.append(runId, [{ type: 'run', status: 'running', error: null }]);
         return { runId };
       },
     } satisfies Partial<Handlers>);
@@ -95,8 +101,11 @@ test.describe('a failed run', () => {
     await page.screenshot({ path: info.outputPath('resume.png') });
     await dialog.getByRole('button', { name: 'Resume' }).click();
     await expect(dialog).toBeHidden();
-    expect(sent).toEqual([
-      { skip: [{ phaseId: 'verify', reason: 'checked by hand' }], timeouts: { 'join-agents': 30 } },
-    ]);
+    await expect
+      .poll(() => sent)
+      .toEqual([
+        { skip: [{ phaseId: 'verify', reason: 'checked by hand' }], timeouts: { 'join-agents': 30 } },
+        'the changed plan is loaded',
+      ]);
   });
 });

@@ -45,7 +45,6 @@ export function ClusterCard(props: ClusterCardProps) {
       <div className="cluster-panel">
         <NoHosts />
         <footer className="cluster-foot">
-          <span className="push" />
           <Actions {...props} />
         </footer>
       </div>
@@ -81,7 +80,6 @@ export function ClusterCard(props: ClusterCardProps) {
       />
       <footer className="cluster-foot">
         <Details row={row} now={now} />
-        <span className="push" />
         <Actions {...props} />
       </footer>
     </div>
@@ -188,7 +186,7 @@ function Actions(props: ClusterCardProps) {
   const onlyRun = run !== null && (isBusy(run.run) || isLeaving(run.run));
   const nodes = [...row.servers, ...row.agents];
   return (
-    <>
+    <div className="cluster-actions">
       {nodes.length === 0 ? null : (
         <button type="button" className="btn" onClick={() => onVerifyKeys(nodes)}>
           {text.hostKeys.button}
@@ -207,7 +205,7 @@ function Actions(props: ClusterCardProps) {
         </button>
       )}
       {onlyRun ? null : <PlanActions {...props} />}
-    </>
+    </div>
   );
 }
 
