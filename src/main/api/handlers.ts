@@ -5,7 +5,8 @@ import { createListeners, type Listeners } from '../platform/listeners.ts';
 import { readLicenses } from '../platform/resource-paths.ts';
 import type { VaultKeyControl } from '../ports/secrets.ts';
 import type { TerminalServices } from '../ports/terminals.ts';
-import { adoptCluster, forgetCluster } from '../use-cases/clusters/adopt.ts';
+import { adoptCluster } from '../use-cases/clusters/adopt.ts';
+import { forgetCluster } from '../use-cases/clusters/forget.ts';
 import { refreshLiveState } from '../use-cases/clusters/refresh-live-state.ts';
 import { editProfile, editTimeouts, savedProfile } from '../use-cases/clusters/run-settings.ts';
 import type { AppDeps } from '../use-cases/deps.ts';
@@ -112,8 +113,8 @@ function siteHandlers({ deps, offered }: HandlerDeps, notify: () => void) {
       notify();
       yield adoption;
     },
-    'clusters.forget': ({ input }) =>
-      notifyAfter(notify, () => noOutput(() => forgetCluster(deps, input.clusterId))),
+    'clusters.forget': ({ input: { clusterId, force = false } }) =>
+      notifyAfter(notify, () => noOutput(() => void forgetCluster(deps, clusterId, { force }))),
     'clusters.edit': ({ input }) => notifyAfter(notify, () => noOutput(() => editCluster(deps, input))),
     'clusters.editTimeouts': ({ input }) =>
       notifyAfter(notify, () => noOutput(() => editTimeouts(deps, input.clusterId, input.timeouts))),

@@ -44,9 +44,11 @@ export interface Flags extends SiteOptions {
   readonly without: readonly string[];
   readonly dryRun: boolean;
   readonly limit?: readonly string[];
+  readonly watchJoin?: boolean;
   readonly newCluster?: string;
   readonly yes?: string;
   readonly remove?: readonly string[];
+  readonly fix?: boolean;
   readonly force?: boolean;
   readonly drainTimeout?: number;
   readonly overrideQuorum?: string;
@@ -60,8 +62,10 @@ export const skipOption = () =>
 
 export const operationOptions: Readonly<Record<OperationOption, () => Option>> = {
   limit: () => new Option('--limit <hosts>', help.options.limit).argParser(parseNames),
+  'watch-join': () => new Option('--watch-join', help.options.watchJoin),
   'new-cluster': () => new Option('--new-cluster <name>', help.options.newCluster),
   remove: () => new Option('--remove <nodes>', help.options.remove).argParser(parseNames),
+  fix: () => new Option('--fix', help.options.fix),
   force: () => new Option('--force', help.options.force),
   'drain-timeout': () =>
     new Option('--drain-timeout <seconds>', help.options.drainTimeout).argParser(parseSeconds),
@@ -161,9 +165,11 @@ export function requestFrom(cluster: Cluster, operation: OperationId, flags: Fla
     operation,
     options: { pauseBefore, pauseBetween, skip },
     limit,
+    watchJoin: flags.watchJoin,
     without,
     drain: drainOptionsSchema.parse({ force, timeoutSeconds: drainTimeout }),
     quorumOverride: flags.overrideQuorum,
+    fix: flags.fix,
     ...(newCluster !== undefined && { newCluster }),
   };
 }

@@ -13,7 +13,7 @@ import { restartStep } from '../../../shared/words/limit.ts';
 import { describeRunStatus } from '../../../shared/words/status.ts';
 import { statusBeforeRollback } from '../../orchestrator/engine/execute.ts';
 import { checkOptions, defaultRunOptions } from '../../orchestrator/engine/make-plan.ts';
-import { phaseOf, repeats, timeoutMsOf } from '../../orchestrator/engine/phase.ts';
+import { phaseOf, repeats, skipReasonOf, timeoutMsOf } from '../../orchestrator/engine/phase.ts';
 import {
   checkAccepted,
   type ResumeChange,
@@ -116,11 +116,12 @@ export async function readResume(
     ...phase,
     deadlineMs: timeoutMsOf(phase.id, { cluster }) ?? phase.deadlineMs,
   }));
+  const skippedPhases = new Set(phases.filter((phase) => phase.skip !== null).map(({ id }) => id));
   return {
     ...offer,
     timeouts,
     run: { ...run, plan: { ...run.plan, phases, mayCreateCluster } },
-    reading: { ...reading, desired: { ...desired, cluster, mayCreateCluster } },
+    reading: { ...reading, desired: { ...desired, cluster, mayCreateCluster, skippedPhases } },
   };
 }
 
@@ -134,7 +135,9 @@ function withSkippedPhases(run: Run, skip: ReadonlyMap<string, string>, state: R
   checkOptions(operations[operation], { ...defaultRunOptions, skip });
   const phases = plan.phases.map((phase) => ({
     ...phase,
-    skip: (isOpen(run, state, phase.id) && skip.get(phase.id)) || phase.skip,
+    skip:
+      (isOpen(run, state, phase.id) && skipReasonOf(phaseOf(operations[operation], phase.id), skip)) ||
+      phase.skip,
   }));
   return { ...plan, phases };
 }
@@ -160,8 +163,8 @@ export async function inspectResume(
     withoutBundle: !operations[run.operation].needsBundle || !installsNodes(run.plan.changes),
     returning,
   });
-  const { limit, drain } = run.plan;
-  const reading = { ...read, desired: withChanges({ ...read.desired, limit, drain }, run.plan.changes) };
+  const { limit, drain, fix } = run.plan;
+  const reading = { ...read, desired: withChanges({ ...read.desired, limit, drain, fix }, run.plan.changes) };
   const changes = resumeChanges({
     run,
     operation: operations[run.operation],

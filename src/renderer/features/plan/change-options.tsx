@@ -1,8 +1,10 @@
-import { useState } from 'react';
+import { Fragment, useState } from 'react';
 import type { RunOptionsInput } from '../../../shared/contract/runs.ts';
 import { type DrainOptions, defaultDrain } from '../../../shared/model/change.ts';
 import type { Plan } from '../../../shared/model/plan.ts';
+import { type OperationId, operationInfo } from '../../../shared/operations/index.ts';
 import { QUORUM_RULE } from '../../../shared/rules/converge/check-changes.ts';
+import { watchJoinText } from '../../../shared/words/onboard.ts';
 import { text } from '../../../shared/words/text.ts';
 import { formatDuration } from '../../../shared/words/units.ts';
 import { Choice } from '../../ui/forms/field.tsx';
@@ -64,6 +66,34 @@ export function ChangeOptions({ plan, options, onOptions }: ChangeOptionsProps) 
       ) : null}
     </>
   );
+}
+
+const switches = [
+  { option: 'fix', field: 'fix', label: text.plan.fix, hint: text.plan.fixHint },
+  { option: 'watch-join', field: 'watchJoin', label: watchJoinText.option, hint: watchJoinText.optionHint },
+] as const;
+
+/** Shown without a plan too, because an option can be what makes a plan possible. */
+export function OperationSwitches({
+  operation,
+  options,
+  onOptions,
+}: Omit<ChangeOptionsProps, 'plan'> & { readonly operation: OperationId }) {
+  return switches
+    .filter(({ option }) => operationInfo(operation).options.includes(option))
+    .map(({ field, label, hint }) => (
+      <Fragment key={field}>
+        <label className="checkbox">
+          <input
+            type="checkbox"
+            checked={options[field] === true}
+            onChange={() => onOptions({ ...options, [field]: options[field] !== true })}
+          />
+          {label}
+        </label>
+        {options[field] === true ? <p className="small muted plan-hint">{hint}</p> : null}
+      </Fragment>
+    ));
 }
 
 /** Only a restart can be overridden: after a removal, quorum would not return. */

@@ -120,6 +120,7 @@ export function PlanScreen(props: PlanScreenProps) {
           error={error}
           dryRun={props.dryRun}
           busy={props.busy}
+          operation={props.operation}
           compares={props.compares}
           hosts={props.hosts}
           options={options}

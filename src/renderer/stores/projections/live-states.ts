@@ -94,5 +94,7 @@ function unknownState(reason: string, nowMs: number): LiveState {
     missingNodes: [],
     unsavedNodes: [],
     certificates: [],
+    runtimeStates: {},
+    usage: [],
   };
 }
