@@ -104,7 +104,7 @@ export const liveStateSchema = clusterStateSchema.extend({
   missingNodes: z.array(z.string()),
   /** By node name, including the missing nodes. Empty if `nodes` is unknown. */
   runtimeStates: z.record(z.string(), runtimeStateSchema),
-  /** One entry for each of `nodes`. */
+  /** One entry for each of `nodes`. Empty after an automatic refresh. */
   usage: z.array(nodeUsageSchema),
   /** Nodes of the cluster that are not saved. */
   unsavedNodes: z.array(z.string()),

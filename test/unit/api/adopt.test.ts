@@ -321,7 +321,9 @@ describe('an adopted cluster', () => {
 
   it('shows what a user without cluster-admin may see, and names the missing permission', async () => {
     const { clusterId } = await adopt();
-    expect(await test.app.handlers['clusters.live']({ ctx, input: { clusterId } })).toMatchObject({
+    expect(
+      await test.app.handlers['clusters.live']({ ctx, input: { clusterId, isBackground: false } }),
+    ).toMatchObject({
       runtimeStates: { s1: 'active', a1: 'active' },
       capacity: {
         reason: 'The user of the kubeconfig lacks a permission: User "viewer" cannot list resource "pods".',

@@ -63,9 +63,11 @@ export async function readLiveState(
     });
   const saved = deps.stores.nodes.ofCluster(clusterId).filter(({ status }) => status !== 'removed');
   const targetSources = targetSourcesOf(deps, cluster.siteId);
+  const installed = saved.filter(({ status }) => isOccupied(status));
   // Servers connect first, because only a few handshakes run at once.
-  const hosts = saved
-    .filter(({ status }) => isOccupied(status))
+  const hosts = installed
+    // Agents are needed only for their certificates, which is not worth thousands of logins a minute.
+    .filter(({ role }) => role === 'server' || ctx.isBackground !== true)
     .toSorted((one, other) => Number(other.role === 'server') - Number(one.role === 'server'))
     .map((node) => ({ node, login: logIn(ctx, deps, node, () => hostTarget(node, targetSources)) }));
   const sources = { deps, cluster, servers: hosts.filter(({ node }) => node.role === 'server') };
@@ -75,9 +77,7 @@ export async function readLiveState(
     Promise.all(hosts.map((host) => readCertificates(ctx, sources, host))),
   ]);
   const names = knownValue(state.nodes)?.map(({ name }) => name);
-  const absent = saved.filter(
-    ({ hostname, status }) => isOccupied(status) && names?.includes(hostname) === false,
-  );
+  const absent = installed.filter(({ hostname }) => names?.includes(hostname) === false);
   const states: readonly (readonly [string, RuntimeState])[] = [
     ...(knownValue(state.nodes) ?? []).map(
       (node) => [node.name, runtimeStateOf(node, deps.clock.now())] as const,
@@ -176,6 +176,8 @@ async function readApi(ctx: CallContext, sources: Sources): Promise<ClusterState
       : overSsh;
   if (api.status === 'unknown') return { nodes: api, capacity: api, workloads: api, usage: [] };
   const state = await readClusterState(ctx, api.value);
+  // Usage takes one request per node, and only the dialog shows it.
+  if (ctx.isBackground === true) return { ...state, usage: [] };
   return { ...state, usage: await readUsage(ctx, api.value, knownValue(state.nodes) ?? []) };
 }
 

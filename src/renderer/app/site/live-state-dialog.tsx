@@ -1,4 +1,4 @@
-import { useEffect, useState } from 'react';
+import { useContext, useEffect, useState } from 'react';
 import { toWireError, type WireError } from '../../../shared/model/error.ts';
 import type { ClusterId } from '../../../shared/model/ids.ts';
 import { knownValue, type LiveState } from '../../../shared/model/live-state.ts';
@@ -13,6 +13,7 @@ import { text } from '../../../shared/words/text.ts';
 import type { Client } from '../../api/client.ts';
 import type { Connection } from '../../api/connection.ts';
 import { Dialog } from '../../ui/dialog.tsx';
+import { LiveStatesContext } from '../../ui/live-summary.tsx';
 import { ErrorNote, Note } from '../../ui/notes/note.tsx';
 import { timeOfDay, useNow } from '../../ui/time.ts';
 import { notConnected, useConnection } from '../use-connection.ts';
@@ -24,7 +25,7 @@ export interface LiveStateDialogProps {
   readonly onClose: () => void;
 }
 
-/** Reads a cluster when it opens and on Refresh, never on a timer. */
+/** Reads all nodes of a cluster when it opens and on Refresh, never on a timer. That also tries a rejected login again. */
 export function LiveStateDialog({ connection, cluster, onClose }: LiveStateDialogProps) {
   const link = useConnection(connection);
   const { last, isReading, error, refresh } = useLiveState(
@@ -131,6 +132,7 @@ function useLiveState(client: Client | null, clusterId: ClusterId) {
   const [last, setLast] = useState<{ state: LiveState; receivedAtMs: number } | null>(null);
   const [error, setError] = useState<WireError | null>(null);
   const [isReading, setReading] = useState(true);
+  const { add } = useContext(LiveStatesContext);
   useEffect(() => {
     if (!isReading) return;
     let isCurrent = true;
@@ -142,6 +144,7 @@ function useLiveState(client: Client | null, clusterId: ClusterId) {
     if (client === null) return end(notConnected);
     client.call('clusters.live', { clusterId }).then(
       (state) => {
+        add(clusterId, state);
         if (isCurrent) setLast({ state, receivedAtMs: Date.now() });
         end(null);
       },
@@ -150,6 +153,6 @@ function useLiveState(client: Client | null, clusterId: ClusterId) {
     return () => {
       isCurrent = false;
     };
-  }, [client, clusterId, isReading]);
+  }, [client, clusterId, isReading, add]);
   return { last, error, isReading, refresh: () => setReading(true) };
 }
