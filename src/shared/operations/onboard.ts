@@ -26,7 +26,15 @@ export const onboard: OperationDeclaration<'onboard'> = {
     {
       id: 'pre_validation',
       title: 'Pre-validation',
-      phaseIds: ['connect', 'gather-facts', 'preflight', 'lock-cluster', 'save-health', 'save-snapshot'],
+      phaseIds: [
+        'connect',
+        'gather-facts',
+        'preflight',
+        'lock-cluster',
+        'save-health',
+        'pre-scripts',
+        'save-snapshot',
+      ],
     },
     { id: 'gitops_activation', title: 'GitOps activation', phaseIds: ['activate-gitops'] },
     {
@@ -52,7 +60,7 @@ export const onboard: OperationDeclaration<'onboard'> = {
       phaseIds: ['check-canary-monitoring', 'check-monitoring'],
     },
     { id: 'security_validation', title: 'Security', phaseIds: ['check-security'] },
-    { id: 'post_validation', title: 'Post-validation', phaseIds: ['post-validate'] },
+    { id: 'post_validation', title: 'Post-validation', phaseIds: ['post-validate', 'post-scripts'] },
     { id: 'health_verification', title: 'Health', phaseIds: ['compare-health'] },
   ],
   isOffered: ({ installStage }) => installStage === 'completed',

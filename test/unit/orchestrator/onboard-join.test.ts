@@ -1,6 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { defaultRunOptions, makePlan } from '../../../src/main/orchestrator/engine/make-plan.ts';
-import type { Desired, ReadTools, Step, UndoStep } from '../../../src/main/orchestrator/engine/phase.ts';
+import type {
+  Desired,
+  Phase,
+  ReadTools,
+  Step,
+  UndoStep,
+} from '../../../src/main/orchestrator/engine/phase.ts';
 import { joinFirstAgent } from '../../../src/main/orchestrator/operations/converge/join-nodes.ts';
 import { onboard } from '../../../src/main/orchestrator/operations/onboard/index.ts';
 import { joinsOnce, nodesReady, onCanary } from '../../../src/main/orchestrator/operations/onboard/join.ts';
@@ -64,7 +70,7 @@ describe('the canary', () => {
   it('needs no API at a resume, unless it was installed again', async () => {
     const saved = new Map<string, string>();
     const check = (installationStartedAt: string, state: string) =>
-      onCanary({ ...nodesReady, verify: async () => ({ state, evidence: '' }) as never }).verify(
+      onCanary<Phase>({ ...nodesReady, verify: async () => ({ state, evidence: '' }) as never }).verify(
         ctx,
         { node: a1 } as Step,
         {
