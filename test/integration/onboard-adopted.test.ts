@@ -1,7 +1,9 @@
 import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { parseDocument } from 'yaml';
 import { rootContext } from '../../src/main/platform/call-context.ts';
+import type { GroupSummary } from '../../src/shared/rules/runs/summarize-groups.ts';
 import { installIscsi, installLonghorn, installMonitoring } from '../lab/addons/addons.ts';
 import { defaultVersions } from '../lab/distribution/pack.ts';
 import { ensureFlux } from '../lab/flux/build.ts';
@@ -24,11 +26,6 @@ const FILE = 'nodes/kustomization.yaml';
 const ORIGINAL = `resources:\n  - base.yaml\n  # - ${NEW}.yaml\n  # - ${SECOND}.yaml\n`;
 const configMap = (of: string) =>
   `{apiVersion: v1, kind: ConfigMap, metadata: {name: ${of}, namespace: default}}\n`;
-
-interface Summary {
-  readonly type: string;
-  readonly phases: readonly { readonly id: string; readonly status: string; readonly durationMs: number }[];
-}
 
 /** Each test continues where the last one ended. */
 describe.skipIf(process.getuid?.() !== 0)(
@@ -76,6 +73,11 @@ describe.skipIf(process.getuid?.() !== 0)(
         },
       });
       return cluster.cli.file('site.yaml', file.toString());
+    };
+    const readReport = async () => {
+      const path = join(cluster.cli.home, `report-${Date.now()}.md`);
+      await cluster.muster('report', '--format', 'markdown', '--out', path);
+      return readFile(path, 'utf8');
     };
     const commitCount = async () => Number(await git.git('rev-list --count main'));
 
@@ -141,12 +143,14 @@ describe.skipIf(process.getuid?.() !== 0)(
     test('get a node through all nine phases', async ({ annotate }) => {
       const output = await cluster.muster('--json', 'onboard', await siteWith(NEW));
       const lines = output.split('\n').filter((line) => line.startsWith('{"type":"summary"'));
-      const [{ phases = [] } = {}] = lines.map((line): Summary => JSON.parse(line));
+      const phases = lines.flatMap((line): readonly GroupSummary[] => JSON.parse(line).phases);
       await annotate(phases.map(({ id, durationMs }) => `${id}: ${durationMs} ms`).join('\n'));
       expect(phases.map(({ status }) => status)).toEqual(Array(9).fill('done'));
-      expect(output).not.toMatch(/(Longhorn|Prometheus|node-exporter|Flux or Argo CD) is not installed here/);
+      const report = await readReport();
+      expect(report).toMatch(/9 *\| Health *\| done/);
+      expect(report).not.toMatch(/(Longhorn|Prometheus|node-exporter|Flux or Argo CD) is not installed here/);
       for (const evidence of ['reaches pods on 5 nodes', 'schedulable in Longhorn', 'Prometheus scrapes'])
-        expect(output).toContain(evidence);
+        expect(report).toContain(evidence);
       expect(await cluster.kubectl('get configmaps -o name')).toContain(NEW);
     });
 
@@ -194,7 +198,7 @@ describe.skipIf(process.getuid?.() !== 0)(
       await cluster.lab.sh(NEW, `iptables -D ${rule}`);
       const { code, stdout } = await command.ended;
       expect(code, stdout.slice(-2000)).toBe(0);
-      expect(stdout).toContain('reaches pods on 6 nodes');
+      expect(await readReport()).toContain('reaches pods on 6 nodes');
     });
   },
 );
