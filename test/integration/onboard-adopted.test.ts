@@ -39,8 +39,7 @@ describe.skipIf(process.getuid?.() !== 0)(
     /** Without the files that a running node keeps changing. */
     const filesOf = async (host: string) =>
       (await hostSnapshot(cluster.lab, host)).filter(
-        (line) =>
-          !members.includes(host) || /\/etc\/|\/usr\/|\/opt\/|\/var\/lib\/muster|^unit file/.test(line),
+        (line) => !members.includes(host) || / \/(?:etc|usr|opt|var\/lib\/muster)\b|^unit file/.test(line),
       );
     const state = async () => ({
       files: (
@@ -149,7 +148,12 @@ describe.skipIf(process.getuid?.() !== 0)(
       const report = await readReport();
       expect(report).toMatch(/9 *\| Health *\| done/);
       expect(report).not.toMatch(/(Longhorn|Prometheus|node-exporter|Flux or Argo CD) is not installed here/);
-      for (const evidence of ['reaches pods on 5 nodes', 'schedulable in Longhorn', 'Prometheus scrapes'])
+      for (const evidence of [
+        'reaches pods on 5 nodes',
+        'schedulable in Longhorn',
+        'Prometheus scrapes',
+        '2 of DaemonSets',
+      ])
         expect(report).toContain(evidence);
       expect(await cluster.kubectl('get configmaps -o name')).toContain(NEW);
     });

@@ -111,7 +111,9 @@ describe.skipIf(process.getuid?.() !== 0)('onboarding (skipped without root: hos
       'check-network=tested',
     ];
     expect(await cluster.exitsWith(4, ...words)).toContain('"podSecurity" of the onboarding profile failed');
-    await cluster.muster('resume', 'edge', '--skip', 'check-security=known');
+    const output = await cluster.muster('resume', 'edge', '--skip', 'check-security=known');
+    const report = await readFile(`${/(\S+\/report)\.html/.exec(output)?.[1]}.md`, 'utf8');
+    expect(report).toMatch(/Recommendations[^#]*Check security.* was skipped/);
     await cluster.site({ ...both, edit: setting(['onboarding'], { security: { podSecurity: false } }) });
     await cluster.muster(...words);
   });

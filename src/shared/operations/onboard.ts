@@ -61,7 +61,7 @@ export const onboard: OperationDeclaration<'onboard'> = {
     },
     { id: 'security_validation', title: 'Security', phaseIds: ['check-security'] },
     { id: 'post_validation', title: 'Post-validation', phaseIds: ['post-validate', 'post-scripts'] },
-    { id: 'health_verification', title: 'Health', phaseIds: ['compare-health'] },
+    { id: 'health_verification', title: 'Health', phaseIds: ['recheck-network', 'compare-health'] },
   ],
   isOffered: ({ installStage }) => installStage === 'completed',
   words: {

@@ -27,6 +27,8 @@ export function restartStep(
   return commandStep(warned, command, argument === 'site-file' ? 'site.yaml' : plan.clusterName, ...options);
 }
 
-export function restartCommand(plan: Pick<Plan, 'operation' | 'clusterName' | 'limit' | 'changes'>): string {
+export function restartCommand(
+  plan: Pick<Plan, 'operation' | 'clusterName' | 'limit' | 'changes' | 'fix'>,
+): string {
   return commandLine(restartStep(plan));
 }

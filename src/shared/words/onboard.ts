@@ -22,6 +22,10 @@ export const onboardPhaseText = {
     undo: 'Deletes any test pods that are left.',
     skipWarning: 'If you skip this phase, pods may be scheduled on a node whose network does not work.',
   },
+  recheckNetwork: {
+    title: 'Check network again',
+    purpose: 'Repeat the network test, now that the DaemonSets and scripts have run on the new nodes.',
+  },
   security: {
     title: 'Check security',
     purpose: 'Check RBAC, Pod Security, network policies and SOPS decryption, as the profile requires.',
@@ -36,7 +40,8 @@ export const onboardPhaseText = {
   },
   compareHealth: {
     title: 'Compare health',
-    purpose: 'Wait until the DaemonSets run on the new nodes, and compare the cluster before and after.',
+    purpose:
+      'Wait until the new nodes are healthy, monitored and run their DaemonSets. Compare the cluster before and after.',
     undo: NO_CHANGE,
     skipWarning: 'If you skip this phase, Muster does not wait for the DaemonSets on the new nodes.',
   },
@@ -61,7 +66,7 @@ export const watchJoinText = {
   optionHint:
     'Muster waits for cloud-init or a similar tool, then takes over the configuration of the agents.',
   preview: 'wait until other tooling has joined it',
-  kept: 'It was in the cluster before this run.',
+  kept: 'It was in the cluster before this run, so it stays.',
   removed: 'it is not in the cluster; make sure that the other tooling does not join it again',
   leftAlone: 'the node with this name is a server or another machine, so it stays in the cluster',
   fixes: {

@@ -128,6 +128,7 @@ function harness({ nodes = [s1, s2, a1], ready = 'True', etcd = { s1: 'up', s2: 
     readSecrets: async () => new Map(),
     installedSettings: { compare: () => ({ differences: [] }) },
     saveSnapshot: async ({ name }: { name: string }) => done.push(`download ${name}`),
+    runData: { read: () => null },
     // Using any other tool fails the test.
   } as unknown as WriteTools;
   return { tools, done };

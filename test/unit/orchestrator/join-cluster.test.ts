@@ -204,7 +204,8 @@ describe('an agent never gets the server token', () => {
       writer: async () => ({ exec }),
     };
     const vault = { protect: (secret: string) => hidden.push(secret) };
-    const tools = { ...toolsFor(new Map(), running), hosts, vault } as unknown as WriteTools;
+    const runData = { read: () => null, save: () => undefined };
+    const tools = { ...toolsFor(new Map(), running), hosts, vault, runData } as unknown as WriteTools;
     const access = await agentAccess(ctx, [], tools, isDryRun ? null : tools.hosts);
     return { access, commands, hidden };
   };

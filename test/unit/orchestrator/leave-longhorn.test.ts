@@ -130,6 +130,7 @@ function harness(world: World = {}) {
       },
     },
     reportWait: () => undefined,
+    runData: { read: () => null },
   } as unknown as WriteTools;
   return { ctx, tools, done, warnings };
 }

@@ -7,6 +7,7 @@ import type {
   Step,
   UndoStep,
 } from '../../../src/main/orchestrator/engine/phase.ts';
+import { type PastRun, planRollback } from '../../../src/main/orchestrator/engine/plan-rollback.ts';
 import { joinFirstAgent } from '../../../src/main/orchestrator/operations/converge/join-nodes.ts';
 import { onboard } from '../../../src/main/orchestrator/operations/onboard/index.ts';
 import { joinsOnce, nodesReady, onCanary } from '../../../src/main/orchestrator/operations/onboard/join.ts';
@@ -16,6 +17,7 @@ import type { ClusterNode } from '../../../src/main/ports/cluster-api.ts';
 import type { NodeChange } from '../../../src/shared/model/change.ts';
 import { MusterError } from '../../../src/shared/model/error.ts';
 import type { Node } from '../../../src/shared/model/node.ts';
+import { stepsToUndo } from '../../../src/shared/model/rollback.ts';
 import { summarizeGroups } from '../../../src/shared/rules/runs/summarize-groups.ts';
 import { clusterRow, nodeRow } from '../../support/descriptions.ts';
 import { changeOf } from '../../support/node-change.ts';
@@ -83,6 +85,26 @@ describe('the canary', () => {
       'met',
       'pending',
     ]);
+  });
+});
+
+describe('a script for new hosts', () => {
+  const list = [{ name: 'disks', runOn: 'new-hosts', script: 'true' }];
+  const scripts = (desired: Desired) =>
+    stepsOf({
+      ...desired,
+      cluster: {
+        ...cluster,
+        onboarding: { scripts: { preValidation: list, postValidation: list } },
+      } as never,
+    }).filter((id) => id.includes('disks'));
+
+  it('never runs on a member that is checked again', () => {
+    expect(scripts({ ...joining([]), limit: ['s1'] })).toEqual([]);
+  });
+
+  it('runs on a watched host only after its join', () => {
+    expect(scripts(joining([a1], { watch: 'new' }))).toEqual(['post-scripts.disks/a1']);
   });
 });
 
@@ -173,6 +195,32 @@ describe('a join by other tooling', () => {
   it('is rolled back without touching another machine of the same name', async () => {
     const tools = toolsWith([registered({ internalIp: '10.9.9.9' })]);
     expect(await watchJoin.rollback?.isUndone(ctx, step as UndoStep, tools)).toMatchObject({ state: 'met' });
+  });
+
+  it('is rolled back if the run stopped after its commit, before the watch started', () => {
+    const plan = makePlan({ operation: onboard, desired, findings: [], madeAt: '' });
+    const undoneAfter = (started: string) => {
+      const steps = plan.phases.flatMap(({ id: phaseId, batches }) =>
+        batches.flat().map(({ id, nodeId }) => ({
+          stepId: id,
+          phaseId,
+          nodeId,
+          status: 'pending',
+          before: phaseId === started ? {} : null,
+        })),
+      );
+      const past = { run: { plan }, steps } as unknown as PastRun;
+      return stepsToUndo(
+        planRollback({ past, operation: onboard, limit: { kind: 'all' }, initialServer: null }),
+      ).map(({ stepId }) => stepId);
+    };
+    expect(undoneAfter('activate-gitops')).toEqual(['watch-join/a1', 'activate-gitops/a1']);
+    expect(undoneAfter('none')).toEqual([]);
+  });
+
+  it('cannot be combined with fixes on the host', async () => {
+    const tools = toolsWith([], '', { watchJoin: true, fix: true });
+    await expect(onboard.observe?.(ctx, tools)).rejects.toThrow('cannot fix hosts that other tooling joins');
   });
 
   it('is never taken for the join that Muster planned', async () => {

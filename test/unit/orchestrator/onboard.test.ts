@@ -71,6 +71,19 @@ describe('the health before an onboarding', () => {
     });
   });
 
+  it('is not regained while a new node has disk pressure', async () => {
+    const conditions = ['Ready', 'DiskPressure'].map((type) => ({ type, status: 'True' }));
+    const tools = toolsWith({
+      '/api/v1/nodes': [{ metadata: { name: 's1' }, spec: {}, status: { conditions } }],
+    });
+    expect(
+      await compareHealth.verify(ctx, step, { ...tools, desired: { ...tools.desired, nodes: [via] } }),
+    ).toMatchObject({
+      state: 'pending',
+      reason: 'Node s1 reports memory, disk or PID pressure',
+    });
+  });
+
   it('is never guessed if it is damaged', async () => {
     saved.set('health-before', '{');
     await expect(compareHealth.verify(ctx, step, toolsWith({}))).rejects.toThrow('Cannot read the state');
@@ -94,6 +107,17 @@ describe('security', () => {
     expect(await checkNodeSecurity(ctx, apiWith({}, isolated), node, { rbac: true })).toMatchObject({
       state: 'met',
       evidence: expect.stringContaining('SOPS decryption is not installed here'),
+    });
+  });
+
+  it('lists the privileged pods of the node', async () => {
+    const pod = (name: string, privileged: boolean) => ({
+      metadata: { namespace: 'net', name },
+      spec: { containers: [{ securityContext: { privileged } }] },
+    });
+    const api = apiWith({ '/api/v1/pods': [pod('cni', true), pod('web', false)] }, isolated);
+    expect(await checkNodeSecurity(ctx, api, node, {})).toMatchObject({
+      evidence: expect.stringMatching(/privileged pods: net\/cni$/),
     });
   });
 

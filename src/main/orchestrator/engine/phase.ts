@@ -213,6 +213,8 @@ export type UndoPlan =
 
 /** How to roll a phase back. Called only for steps that this run changed, or may have changed. */
 export interface PhaseRollback {
+  /** The id of an earlier phase whose change on a node can cause this phase's change. The step is then rolled back although it never started. */
+  readonly startedBy?: string;
   /** Pure. When absent, every step is restored. */
   planUndo?(before: StepBefore): UndoPlan;
   /** Checks whether the state from before this run is restored. Called once before `undo`, and polled after it. */

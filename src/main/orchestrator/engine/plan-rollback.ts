@@ -67,10 +67,16 @@ function reversePhases({ past, operation }: RollbackRequest): readonly RollbackP
     const phase = phaseOf(operation, planned.id);
     const { id, title } = planned;
     if (phase.kind === 'observe' || phase.alwaysRuns === true) return { id, title, batches: [] };
-    const items = (step: PlannedStep) => itemOf(phase, step, rows.get(step.id));
+    const items = (step: PlannedStep) => itemOf(phase, step, withCause(phase, rows.get(step.id), past));
     const batches = planned.batches.toReversed().map((batch) => batch.toReversed().flatMap(items));
     return { id, title, batches };
   });
+}
+
+function withCause({ rollback }: ChangingPhase, row: SavedStep | undefined, { steps }: PastRun) {
+  if (row === undefined || row.before !== null || rollback?.startedBy === undefined) return row;
+  const cause = steps.find(({ phaseId, nodeId }) => phaseId === rollback.startedBy && nodeId === row.nodeId);
+  return cause === undefined || cause.before === null ? row : { ...row, before: {} };
 }
 
 /** @returns one item, or none if the run never reached the step. */

@@ -19,7 +19,7 @@ import { isSkipped } from '../engine/run-state.ts';
 import { serverMayLeave } from '../waits/etcd.ts';
 import { conditionOf, findNode } from '../waits/node-conditions.ts';
 import { otherEmptyServers, type PlaybookOptions } from './distribution-node.ts';
-import { removedFromCluster, removeNode } from './leave-cluster.ts';
+import { connectApi, removedFromCluster, removeNode } from './leave-cluster.ts';
 import { TOKEN_PLACEHOLDER } from './preview-playbook.ts';
 import { resolveApiAddress } from './resolve-api-address.ts';
 import { binaryOf, initialServerOf, nodeOf, targetOf } from './steps.ts';
@@ -74,7 +74,25 @@ export async function agentAccess(
     });
   }
   tools.vault.protect(passwordOf(token));
+  // The part before the dot is public (Kubernetes docs: bootstrap tokens).
+  const id = /^(\w+)\./.exec(passwordOf(token))?.[1];
+  if (id !== undefined) tools.runData.save(JOIN_TOKENS, [...issuedTokens(tools), id].join(' '));
   return { token, joinAddress };
+}
+
+const JOIN_TOKENS = 'join-tokens';
+
+function issuedTokens({ runData }: ReadTools): readonly string[] {
+  return runData.read(JOIN_TOKENS)?.split(' ') ?? [];
+}
+
+/** Deletes the short-lived tokens that this run was issued. Without the API, they are left to expire. */
+export async function deleteJoinTokens(ctx: CallContext, tools: WriteTools): Promise<void> {
+  const ids = issuedTokens(tools);
+  if (ids.length === 0 || !(await tools.liveCluster(ctx)).isReachable) return;
+  const api = await connectApi(ctx, tools);
+  for (const id of ids)
+    await api.deleteSecret(ctx, { namespace: 'kube-system', name: `bootstrap-token-${id}` });
 }
 
 async function joinAddressFor(ctx: CallContext, joining: readonly Step[], tools: ReadTools): Promise<string> {

@@ -20,14 +20,18 @@ import { count } from '../../../../shared/words/grammar.ts';
 import { describePart, healthRows, onboardPhaseText, onboardText } from '../../../../shared/words/onboard.ts';
 import type { CallContext } from '../../../platform/call-context.ts';
 import { isoNow } from '../../../platform/clock.ts';
+import { mapLimited } from '../../../platform/concurrency.ts';
 import type { ObjectApi } from '../../../ports/cluster-api.ts';
 import type { CheckResult, ReadOnlyPhase, ReadTools } from '../../engine/phase.ts';
+import { isSkipped } from '../../engine/run-state.ts';
 import { readClusterState } from '../../phases/cluster-state.ts';
 import { connectApi } from '../../phases/leave-cluster.ts';
 import { clusterStep } from '../../phases/steps.ts';
 import { checkedNodes } from './component-check.ts';
+import { checkMonitoring } from './monitoring.ts';
 
 const SHOWN_PARTS = 5;
+const PARALLEL_REQUESTS = 10;
 
 const objectSchema = z.object({
   metadata: z.object({ name: z.string(), namespace: z.string().optional() }),
@@ -180,21 +184,45 @@ export const compareHealth: ReadOnlyPhase = {
   id: 'compare-health',
   timeout: { seconds: 300 },
   plan: ({ cluster }) => clusterStep('compare-health', `Compare ${cluster.name} before and after`),
-  verify: async (ctx, _step, tools) => {
+  verify: async (ctx, step, tools) => {
     const [before, after] = await readBeforeAndAfter(ctx, tools);
     const incomplete = incompleteDaemonSets(before, after);
     if (incomplete.length > 0)
       return waitFor(incomplete, 'the DaemonSets to run on the new nodes', [
         'Read the events of their pods on the new nodes, and check that these nodes can get the images.',
       ]);
-    const names = checkedNodes(tools.desired).map(({ hostname }) => hostname);
+    const nodes = checkedNodes(tools.desired).filter(({ id }) => !isSkipped(tools.desired, id));
+    const names = nodes.map(({ hostname }) => hostname);
     const unhealthy = after.parts.filter((part) => names.includes(part.name) && !isHealthy(part));
     if (unhealthy.length > 0)
       return waitFor(unhealthy, 'the new nodes to be healthy', [
         'Check the free memory and disk space on these nodes.',
       ]);
+    for (const node of tools.desired.skippedPhases?.has(checkMonitoring.id) === true ? [] : nodes) {
+      const monitored = await checkMonitoring.verify(ctx, { ...step, node }, tools);
+      if (monitored.state !== 'met') return monitored;
+    }
     const changed = healthRows(before, after).filter(([, was, is]) => was !== is);
-    const evidence = changed.map(([name, was, is]) => `${name}: ${was} → ${is}`).join('; ');
-    return { state: 'met', evidence: evidence || 'no difference' };
+    const facts = [
+      ...changed.map(([name, was, is]) => `${name}: ${was} → ${is}`),
+      ...(await describePods(ctx, names, tools)),
+    ];
+    return { state: 'met', evidence: facts.join('; ') || 'no difference' };
   },
 };
+
+/** Kubernetes does not move running pods, so a new node often has only those of DaemonSets. */
+async function describePods(
+  ctx: CallContext,
+  names: readonly string[],
+  tools: ReadTools,
+): Promise<readonly string[]> {
+  const api = await connectApi(ctx, tools);
+  return mapLimited(names, PARALLEL_REQUESTS, async (nodeName) => {
+    const pods = (await api.pods(ctx, { nodeName })).filter(
+      ({ isReady, isTerminating }) => isReady && !isTerminating,
+    );
+    const ofDaemonSets = pods.filter(({ owner }) => owner?.kind === 'DaemonSet').length;
+    return `${nodeName} runs ${count(pods.length, 'pod', 'pods')} (${ofDaemonSets} of DaemonSets)`;
+  });
+}

@@ -19,7 +19,7 @@ import { activateGitOps } from './activate-gitops.ts';
 import { compareHealth, postValidate, saveHealth } from './health.ts';
 import { canaryIsReady, joinAgentsAfterCanary, joinsOnce, nodesReady, onCanary } from './join.ts';
 import { checkMonitoring, learnMonitoring } from './monitoring.ts';
-import { checkNetwork, learnNetwork } from './network.ts';
+import { checkNetwork, learnNetwork, recheckNetwork } from './network.ts';
 import { checkRunningCluster, preValidate } from './pre-validate.ts';
 import { type Learners, learnProfile } from './profile.ts';
 import { learnGitOpsProfile } from './reconcile.ts';
@@ -78,6 +78,7 @@ export const onboard: Operation = {
     postValidate,
     postValidationScripts,
     // 9. Health
+    recheckNetwork,
     compareHealth,
     report,
   ],
@@ -93,7 +94,7 @@ async function observe(ctx: CallContext, tools: ReadTools): Promise<Observation>
     });
   if (desired.watchJoin === true && desired.fix === true)
     throw new MusterError('bad-input', 'Muster cannot fix hosts that other tooling joins.', {
-      fix: 'Choose one of the two options.',
+      fix: 'Turn off "Fix missing prerequisites" (`--fix`) or "Other tooling joins the nodes" (`--watch-join`).',
     });
   ctx.progress({ text: `Comparing ${cluster.name} with its hosts` });
   const actual = await readActualState(ctx, tools, (node) =>

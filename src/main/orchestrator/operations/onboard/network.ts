@@ -106,6 +106,20 @@ export const checkNetwork: ChangingPhase = {
   },
 };
 
+/** The DaemonSets and the site's scripts that have run since the first test can change routes and firewall rules. */
+export const recheckNetwork: ChangingPhase = {
+  ...checkNetwork,
+  ...onboardPhaseText.recheckNetwork,
+  id: 'recheck-network',
+  skippedWith: checkNetwork.id,
+  plan: (desired) =>
+    inOneBatch(
+      'recheck-network',
+      checkedNodes(desired),
+      (node) => `Test the pod network of ${node.hostname} again`,
+    ),
+};
+
 const serviceSchema = z.object({ spec: z.object({ clusterIP: z.string().optional() }) });
 
 function dnsAddressOf({ desired }: ReadTools): string {

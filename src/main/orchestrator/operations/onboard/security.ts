@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { MusterError } from '../../../../shared/model/error.ts';
 import type { Node } from '../../../../shared/model/node.ts';
+import { nameOf } from '../../../../shared/rules/cluster/drain.ts';
 import { oneLine } from '../../../../shared/rules/text/plain-text.ts';
 import { count } from '../../../../shared/words/grammar.ts';
 import { onboardPhaseText, onboardText } from '../../../../shared/words/onboard.ts';
@@ -127,6 +128,32 @@ export const learnSecurity: Learner<'security'> = async (ctx, api, tools) => {
   );
 };
 
+const containersSchema = z
+  .array(z.object({ securityContext: z.object({ privileged: z.boolean().optional() }).optional() }))
+  .default([]);
+const podSchema = z.object({
+  metadata: z.object({ namespace: z.string(), name: z.string() }),
+  spec: z.object({ containers: containersSchema, initContainers: containersSchema }),
+});
+const SHOWN_PODS = 5;
+
+/** Only listed, because CNIs and storage drivers need the privilege. */
+async function describePrivilegedPods(
+  ctx: CallContext,
+  api: ObjectApi,
+  { hostname }: Pick<Node, 'hostname'>,
+): Promise<string> {
+  const pods = await api.list(ctx, '/api/v1/pods', podSchema, { fieldSelector: `spec.nodeName=${hostname}` });
+  const names = (pods ?? [])
+    .filter(({ spec }) =>
+      [...spec.containers, ...spec.initContainers].some((each) => each.securityContext?.privileged === true),
+    )
+    .map(({ metadata }) => oneLine(nameOf(metadata)));
+  return names.length === 0
+    ? 'no privileged pods'
+    : `privileged pods: ${onboardText.list(names, SHOWN_PODS)}`;
+}
+
 /** @param required the security section of the profile. */
 export async function checkNodeSecurity(
   ctx: CallContext,
@@ -136,7 +163,10 @@ export async function checkNodeSecurity(
 ): Promise<CheckResult> {
   const verdicts = await runChecks(ctx, api, node);
   const unmet = verdicts.find(({ field, holds }) => !holds && required[field] === true);
-  if (unmet === undefined) return { state: 'met', evidence: verdicts.map(({ text }) => text).join('; ') };
+  if (unmet === undefined) {
+    const facts = [...verdicts.map(({ text }) => text), await describePrivilegedPods(ctx, api, node)];
+    return { state: 'met', evidence: facts.join('; ') };
+  }
   const error = new MusterError(
     'node-failed',
     `The check "${unmet.field}" of the onboarding profile failed: ${unmet.text}.`,

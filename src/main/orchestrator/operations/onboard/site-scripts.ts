@@ -19,8 +19,15 @@ import {
   type WriteTools,
 } from '../../engine/phase.ts';
 import { requireReachable } from '../../phases/leave-cluster.ts';
-import { allApplied, applyEach, clusterStep, inOneBatch, targetOf } from '../../phases/steps.ts';
-import { checkedNodes } from './component-check.ts';
+import {
+  allApplied,
+  applyEach,
+  changedNodes,
+  clusterStep,
+  inOneBatch,
+  targetOf,
+} from '../../phases/steps.ts';
+import { checkedNodes, joiningNodes } from './component-check.ts';
 
 const PARALLEL_HOSTS = 20;
 const SECONDS_PER_SCRIPT = 300;
@@ -52,7 +59,7 @@ function scriptsPhase(stage: Stage): ChangingPhase {
       scriptsOf(stage, desired).flatMap(({ name, runOn }) =>
         runOn === 'server'
           ? clusterStep(`${stage.id}.${name}`, text.step(name, text.anyServer))
-          : inOneBatch(`${stage.id}.${name}`, checkedNodes(desired), (node) =>
+          : inOneBatch(`${stage.id}.${name}`, hostsOf(stage, desired), (node) =>
               text.step(name, node.hostname),
             ),
       ),
@@ -94,6 +101,13 @@ function scriptsPhase(stage: Stage): ChangingPhase {
 /** Only from the site file, which the user has accepted. Any tenant of the cluster can influence the learned profile. */
 function scriptsOf({ list }: Stage, { cluster }: Desired): readonly SiteScript[] {
   return cluster.onboarding?.scripts?.[list] ?? [];
+}
+
+/** Never a member that is only checked again. A host that other tooling joins may not exist before its join. */
+function hostsOf({ list }: Stage, desired: Desired) {
+  return list === 'preValidation'
+    ? changedNodes(desired, 'join-servers', 'join-agents')
+    : joiningNodes(desired);
 }
 
 function scriptOf(stage: Stage, step: Step, desired: Desired): SiteScript {

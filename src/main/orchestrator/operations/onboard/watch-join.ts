@@ -40,13 +40,14 @@ import { withDrain } from '../converge/join-nodes.ts';
 import { writeTakeover } from '../manage/host-files.ts';
 import { inspect, takeOverNodes } from '../manage/index.ts';
 import { foundNodeOf } from '../manage/inspect.ts';
+import { ACTIVATE_GITOPS } from './node-edit.ts';
 
 const PARALLEL_HOSTS = 20;
 /** Between two logins to a host that is not up yet. */
 const LOGIN_PAUSE_MS = 5000;
 
 /** The nodes that other tooling joins in this run. */
-export function watchedNodes(desired: Desired): readonly Named[] {
+function watchedNodes(desired: Desired): readonly Named[] {
   return changedNodes(desired, 'watch-join');
 }
 
@@ -90,8 +91,13 @@ function isOtherMachine(found: ClusterNode | undefined, node: Node): found is Cl
   return isServer(found) || (found.internalIp !== null && !isSameAddress(found.internalIp, node.internalIp));
 }
 
+/** The plan decides, because the Git commit may start a join that is over before the watch starts. */
+function wasMember(step: Step, { desired }: ReadTools): boolean {
+  return changeOf(desired, step, 'join').watch === 'member';
+}
+
 async function isLeftAlone(ctx: CallContext, step: UndoStep, tools: ReadTools): Promise<boolean> {
-  return isOtherMachine(await readNode(ctx, nodeOf(step), tools), nodeOf(step));
+  return wasMember(step, tools) || isOtherMachine(await readNode(ctx, nodeOf(step), tools), nodeOf(step));
 }
 
 /**
@@ -100,7 +106,14 @@ async function isLeftAlone(ctx: CallContext, step: UndoStep, tools: ReadTools): 
  */
 const leaveCluster: PhaseRollback = {
   singleBatch: true,
+  startedBy: ACTIVATE_GITOPS,
+  nodeStatus: { during: 'draining', after: 'removed' },
+  planUndo: ({ installed }) => ({
+    action: 'restore',
+    ...(installed === true && { description: watchJoinText.kept }),
+  }),
   isUndone: async (ctx, step, tools) => {
+    if (wasMember(step, tools)) return { state: 'met', evidence: watchJoinText.kept };
     if (await isLeftAlone(ctx, step, tools)) return { state: 'met', evidence: watchJoinText.leftAlone };
     const result = await objectsAreRemoved(ctx, step, tools, await tools.liveCluster(ctx));
     return result.state === 'met' ? { state: 'met', evidence: watchJoinText.removed } : result;
@@ -126,13 +139,13 @@ export const watchJoin: ChangingPhase = {
   timeout: { seconds: 300 },
   plan: (desired) =>
     inOneBatch('watch-join', watchedNodes(desired), (node) => `Wait for ${node.hostname} to join`),
-  // The plan decides whether the node is new, because the Git commit may start a join that is over before this phase starts.
+  // The step always starts, so that a rollback includes it.
   verify: async (ctx, step, tools) =>
-    step.appliedAt === null && changeOf(tools.desired, step, 'join').watch === 'new'
+    step.appliedAt === null
       ? { state: 'pending', waitingFor: `${nodeOf(step).hostname} to join`, reason: 'not watched yet' }
       : checkJoin(ctx, step, tools),
   before: async (ctx, step, tools) => ({
-    installed: changeOf(tools.desired, step, 'join').watch === 'member',
+    installed: wasMember(step, tools),
     inLonghorn:
       (await readNode(ctx, nodeOf(step), tools)) === undefined &&
       (await isInLonghorn(ctx, nodeOf(step), tools)),
@@ -140,15 +153,11 @@ export const watchJoin: ChangingPhase = {
   preview: async (_ctx, batch) =>
     batch.map(({ nodeId }) => ({ nodeId, would: 'change', text: watchJoinText.preview, diff: null })),
   run: async (_ctx, batch) => allApplied(batch),
-  rollback: {
-    ...withDrain(leaveCluster),
-    planUndo: ({ installed }) =>
-      installed === false ? { action: 'restore' } : { action: 'keep', description: watchJoinText.kept },
-  },
+  rollback: withDrain(leaveCluster),
 };
 
 /** Met when the node is Ready. Until then it names the first missing signal, from the login to the Node object. */
-export async function checkJoin(ctx: CallContext, step: Step, tools: ReadTools): Promise<CheckResult> {
+async function checkJoin(ctx: CallContext, step: Step, tools: ReadTools): Promise<CheckResult> {
   const node = nodeOf(step);
   const { cluster } = tools.desired;
   const live = requireReachable(await tools.liveCluster(ctx));
@@ -287,5 +296,4 @@ export const takeOverWatched: ChangingPhase = {
     return result;
   },
   run: (ctx, batch, tools) => applyEach(batch, PARALLEL_HOSTS, (step) => takeOver(ctx, nodeOf(step), tools)),
-  rollback: { ...takeOverNodes.rollback, nodeStatus: { during: 'draining', after: 'removed' } },
 };
