@@ -3,8 +3,7 @@ import { z } from 'zod';
 import { MusterError } from '../../shared/model/error.ts';
 import { oneLine } from '../../shared/rules/text/plain-text.ts';
 import type { CallContext } from '../platform/call-context.ts';
-import { http } from '../platform/node-http.ts';
-import type { TunnelAgent, TunnelRequest } from './tunnel-agent.ts';
+import type { TunnelAgent } from './tunnel-agent.ts';
 import { ADMIN_KUBECONFIG } from './user-kubeconfig.ts';
 
 /** Larger than any response that Muster requests. */
@@ -98,9 +97,7 @@ function sendOnce(
     ...(token !== null && { authorization: `Bearer ${token}` }),
   };
   return new Promise((resolve, reject) => {
-    const { signal } = ctx;
-    const requestOptions: TunnelRequest = { ...what, agent, headers, signal, tunnelSignal: signal };
-    const request = http.request(requestOptions);
+    const request = agent.request(ctx, { ...what, headers });
     let hasResponse = false;
     request.once('response', (response) => {
       hasResponse = true;

@@ -41,10 +41,7 @@ export function createClusterAccess({ hosts }: ClusterAccessOptions): ClusterAcc
     const key = keyOf(server, cluster);
     const credentials = await readCredentials(ctx, hosts, { server, cluster });
     const endpoint = { server: server.name, port: credentials.port };
-    const agent = new TunnelAgent(
-      (signal) => hosts.tunnel({ ...ctx, signal }, server, credentials.port),
-      credentials,
-    );
+    const agent = new TunnelAgent((caller) => hosts.tunnel(caller, server, credentials.port), credentials);
     const plain = createApiClient({ agent, endpoint, host: credentials.host, token: credentials.token });
     const client = watchRejections(plain, () => forget(key));
     try {
@@ -125,6 +122,9 @@ function keyOf(server: HostTarget, cluster: Cluster): string {
   return `${cluster.id} ${server.nodeId}`;
 }
 
+/** The API passes these requests on to a kubelet, a pod or the metrics server, which can answer with any status. */
+const relayedPath = /\/(?:nodes|pods|services)\/[^/]+\/proxy(?:[/?]|$)|^\/apis\/metrics\.k8s\.io\//;
+
 /**
  * Calls `onRefused` when the cached credentials stop working. A reinstall changes the CA and certificates, so the next call must
  * read the kubeconfig again.
@@ -141,10 +141,14 @@ function watchRejections(client: ApiClient, onRefused: () => void): ApiClient {
   return {
     send: async (ctx, method, path, body) => {
       const response = await watch(client.send(ctx, method, path, body));
-      if (response.status === 401) onRefused();
+      if (response.status !== 401) return response;
+      if (relayedPath.test(path))
+        throw new MusterError('cluster-api', `The request for ${path} was rejected with HTTP 401.`);
+      onRefused();
       return response;
     },
-    get: (ctx, path, schema) => watch(client.get(ctx, path, schema)),
+    get: (ctx, path, schema) =>
+      relayedPath.test(path) ? client.get(ctx, path, schema) : watch(client.get(ctx, path, schema)),
     failure: (response) => client.failure(response),
   };
 }

@@ -1,6 +1,7 @@
-import type { ClientRequestArgs } from 'node:http';
+import type { ClientRequest, ClientRequestArgs } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { connect, type TLSSocket } from 'node:tls';
+import type { CallContext } from '../platform/call-context.ts';
 import { http } from '../platform/node-http.ts';
 import type { ApiCredentials } from './kubeconfig.ts';
 
@@ -8,10 +9,12 @@ export type OpenTunnel = (signal: AbortSignal) => Promise<Duplex>;
 
 export type TlsCredentials = Pick<ApiCredentials, 'host' | 'ca' | 'clientCertificate' | 'clientKey'>;
 
-/** Node does not pass `signal` to agents, so the tunnel's signal needs another name. */
-export interface TunnelRequest extends ClientRequestArgs {
-  readonly tunnelSignal: AbortSignal;
+/** An agent outlives its callers, so a tunnel is opened with the context of the request that needs it. */
+interface TunnelRequest extends ClientRequestArgs {
+  readonly ctx: CallContext;
 }
+
+type OpenTunnelFor = (ctx: CallContext) => Promise<Duplex>;
 
 /** Each connection uses an SSH channel, and a host allows only a few. */
 const MAX_CONNECTIONS = 2;
@@ -23,20 +26,34 @@ const IDLE_MS = 20_000;
  * encrypted.
  */
 export class TunnelAgent extends http.Agent {
-  readonly #open: OpenTunnel;
+  readonly #open: OpenTunnelFor;
+  readonly #contexts = new WeakMap<ClientRequest, CallContext>();
   readonly #credentials: TlsCredentials;
 
-  constructor(open: OpenTunnel, credentials: TlsCredentials) {
+  constructor(open: OpenTunnelFor, credentials: TlsCredentials) {
     super({ keepAlive: true, maxSockets: MAX_CONNECTIONS, maxFreeSockets: 1, timeout: IDLE_MS });
     this.#open = open;
     this.#credentials = credentials;
   }
 
+  request(ctx: CallContext, args: ClientRequestArgs): ClientRequest {
+    const options: TunnelRequest = { ...args, agent: this, signal: ctx.signal, ctx };
+    const request = http.request(options);
+    this.#contexts.set(request, ctx);
+    return request;
+  }
+
+  /** Overrides a method that Node's types omit. For a queued request, Node passes the options of the connection that has just closed. */
+  createSocket(request: ClientRequest, options: TunnelRequest, callback: unknown): void {
+    const own = { ...options, ctx: this.#contexts.get(request) ?? options.ctx };
+    Reflect.apply(Reflect.get(http.Agent.prototype, 'createSocket'), this, [request, own, callback]);
+  }
+
   override createConnection(
-    options: TunnelRequest,
+    { ctx }: TunnelRequest,
     callback?: (error: Error | null, stream: Duplex) => void,
   ): undefined {
-    secureTunnel(this.#open, this.#credentials, { signal: options.tunnelSignal }).then(
+    secureTunnel(() => this.#open(ctx), this.#credentials, ctx).then(
       (stream) => callback?.(null, stream),
       // Node's own agent passes no stream with an error, although the type requires one.
       (error: unknown) => callback?.(asError(error), undefined as unknown as Duplex),

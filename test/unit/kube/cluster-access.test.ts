@@ -2,7 +2,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { createServer as createTlsServer } from 'node:https';
 import type { AddressInfo, Server } from 'node:net';
 import { createServer as createTcpServer } from 'node:net';
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { createClusterAccess } from '../../../src/main/kube/cluster-access.ts';
 import { rootContext, withDeadline } from '../../../src/main/platform/call-context.ts';
 import { MusterError } from '../../../src/shared/model/error.ts';
@@ -304,6 +304,35 @@ describe('an unexpected API server', () => {
     });
     await connect();
     expect(host.reads).toHaveLength(2);
+  });
+
+  it.each(['/api/v1/nodes/a1/proxy/stats/summary', '/apis/metrics.k8s.io/v1beta1/nodes'])(
+    'keeps its session after passing on a 401 for %s',
+    async (path) => {
+      const api = await startApi((request, response) => json(response, request.url === path ? 401 : 200, {}));
+      const { host, connect } = accessTo(api.port);
+      await expect((await connect()).send(rootContext(), 'GET', path)).rejects.toThrow('HTTP 401');
+      await (await connect()).send(rootContext(), 'GET', '/version');
+      expect([host.reads.length, host.tunnels.length]).toEqual([1, 1]);
+    },
+  );
+
+  it('is reached with the context of each request, also of one that had to wait', async () => {
+    const api = await startApi((request, response) => {
+      if (request.url !== '/hang') json(response, 200, {});
+    });
+    const { host, connect } = accessTo(api.port);
+    const tunnel = vi.spyOn(host.hosts, 'tunnel');
+    const stop = new AbortController();
+    const background = { ...rootContext({ signal: stop.signal }), isBackground: true };
+    const session = await connect(background);
+    const hanging = Promise.allSettled([1, 2].map(() => session.send(background, 'GET', '/hang')));
+    await expect.poll(() => api.requests).toHaveLength(3);
+    const waiting = session.send(rootContext(), 'GET', '/version');
+    stop.abort();
+    await hanging;
+    expect((await waiting).status).toBe(200);
+    expect(tunnel.mock.lastCall?.[0].isBackground).toBeUndefined();
   });
 
   it('is rejected if its response is not a node list', async () => {
