@@ -189,6 +189,7 @@ function createDeps(request: DepsRequest): AppDeps {
     hostKeys: stores.hostKeys,
     decider: auditedDecider({ stores, clock: systemClock }, options.decider),
     clock: systemClock,
+    mayDownload: options.refusesChanges !== true,
   });
   const bundles = createBundleLibrary({ bundles: stores.bundles, settings: stores.settings });
   const playbooks = createPlaybookRunner({

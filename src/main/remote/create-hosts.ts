@@ -35,10 +35,19 @@ export interface HostsOptions {
   readonly clock: Clock;
   /** The socket of the user's ssh-agent. Defaults to SSH_AUTH_SOCK. */
   readonly agentSocket?: string;
+  /** Whether gathering facts may download a package on the host as a test. Defaults to true. */
+  readonly mayDownload?: boolean;
 }
 
 /** The caller must call `close`: open connections keep the process alive. */
-export function createHosts({ vault, hostKeys, decider, clock, agentSocket }: HostsOptions): Hosts {
+export function createHosts({
+  vault,
+  hostKeys,
+  decider,
+  clock,
+  agentSocket,
+  mayDownload = true,
+}: HostsOptions): Hosts {
   const connector = {
     vault,
     agentSocket: agentSocket ?? process.env.SSH_AUTH_SOCK,
@@ -71,7 +80,7 @@ export function createHosts({ vault, hostKeys, decider, clock, agentSocket }: Ho
         await connection.close();
       }
     },
-    facts: (ctx, target, scope) => gatherFacts(ctx, remote(target), scope),
+    facts: (ctx, target, scope) => gatherFacts(ctx, remote(target), scope, { mayDownload }),
     tunnel: (ctx: CallContext, target: HostTarget, port: number): Promise<Duplex> =>
       openTunnel(ctx, pool, { target, port }),
     openGit: (ctx, target, request) => openGit(ctx, pool, { ...request, target }),

@@ -1,5 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import {
+  existsSync,
   mkdirSync,
   mkdtempSync,
   readFileSync,
@@ -13,7 +14,7 @@ import { join } from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { parseArchitecture, parseDate, parseFacts } from '../../../src/main/remote/facts/parse-facts.ts';
-import { PROBE_SCRIPT, Sections } from '../../../src/main/remote/facts/probe.ts';
+import { PROBE_SCRIPT, PROBE_WITHOUT_DOWNLOAD, Sections } from '../../../src/main/remote/facts/probe.ts';
 import { hostFactsSchema } from '../../../src/shared/model/facts.ts';
 import { traitsOf } from '../../../src/shared/rules/cluster/distributions.ts';
 import { thrownBy } from '../../support/thrown.ts';
@@ -313,6 +314,25 @@ describe('the probe', () => {
     const argv = ['-s', '--', marker, '/dev/shm/not/there'];
     const { mounts } = facts(execFileSync('sh', argv, { input: PROBE_SCRIPT, encoding: 'utf8' }));
     expect(mounts.map(({ path }) => path)).toContain('/dev/shm');
+  });
+
+  it.runIf(existsSync('/var/lib/dpkg/status'))('downloads no package in read-only mode', () => {
+    const bin = mkdtempSync(join(tmpdir(), 'muster-apt-'));
+    onTestFinished(() => rmSync(bin, { recursive: true }));
+    writeFileSync(join(bin, 'apt-get'), `#!/bin/sh\necho $1 >>${bin}/calls; echo 'Conf absent (1)'`, {
+      mode: 0o755,
+    });
+    const probe = (input: string) => {
+      const env = { PATH: `${bin}:${process.env.PATH}` };
+      const stdout = execFileSync('sh', ['-s', '--', marker, '', '', '', 'absent'], {
+        input,
+        env,
+        encoding: 'utf8',
+      });
+      return [new Sections(stdout, marker).text('packages'), readFileSync(join(bin, 'calls'), 'utf8')];
+    };
+    expect(probe(PROBE_WITHOUT_DOWNLOAD)).toEqual(['absent unknown', 'install\n']);
+    expect(probe(PROBE_SCRIPT)).toEqual(['absent available', 'install\ninstall\ndownload\n']);
   });
 
   it('completes if every program is missing', () => {

@@ -6,15 +6,21 @@ import type { Remote } from '../exec/remote.ts';
 import type { JobResult } from '../exec/run-job.ts';
 import { describeTarget } from '../ssh/errors.ts';
 import { parseFacts } from './parse-facts.ts';
-import { PROBE_SCRIPT } from './probe.ts';
+import { PROBE_SCRIPT, PROBE_WITHOUT_DOWNLOAD } from './probe.ts';
 
 /**
  * Gathers all facts about a host with one command. If the user cannot become root, some facts are missing and `sudo` is `denied`.
  * @throws MusterError `sudo` for a wrong sudo password.
  */
-export async function gatherFacts(ctx: CallContext, remote: Remote, scope?: FactsScope): Promise<HostFacts> {
+export async function gatherFacts(
+  ctx: CallContext,
+  remote: Remote,
+  scope?: FactsScope,
+  { mayDownload = true } = {},
+): Promise<HostFacts> {
   const marker = `@${randomBytes(12).toString('hex')}`;
-  const { outcome, sudo, sudoProblem } = await runProbe(ctx, remote, [
+  const script = mayDownload ? PROBE_SCRIPT : PROBE_WITHOUT_DOWNLOAD;
+  const { outcome, sudo, sudoProblem } = await runProbe(ctx, remote, script, [
     marker,
     ...(scope === undefined ? [] : argumentsOf(scope)),
   ]);
@@ -52,8 +58,13 @@ interface ProbeResult {
   readonly sudo: HostFacts['sudo'];
 }
 
-async function runProbe(ctx: CallContext, remote: Remote, args: readonly string[]): Promise<ProbeResult> {
-  const job = { argv: ['sh', '-s', '--', ...args], input: PROBE_SCRIPT };
+async function runProbe(
+  ctx: CallContext,
+  remote: Remote,
+  script: string,
+  args: readonly string[],
+): Promise<ProbeResult> {
+  const job = { argv: ['sh', '-s', '--', ...args], input: script };
   if (remote.target.credential.user === 'root') {
     return { outcome: await remote.run(ctx, { ...job, root: true }), sudo: 'is-root' };
   }

@@ -170,7 +170,7 @@ s boot-parameters; [ -z "$parameters" ] || cat ${sysctlFile}
 s swap; while read -r x v; do [ "$x" != Filename ] && [ -e "$x" ] && echo "$x"; done </proc/swaps
 s boot-swap; while read -r x v t o v; do case $x,$o, in '#'* | *,noauto,*) ;; *) [ "$t" = swap ] && echo "$x" ;; esac; done </etc/fstab
 s packages
-v=
+v=$assumed_status
 for x in $packages; do
   if [ ! -e /var/lib/dpkg/status ]; then rpm --query --quiet --whatprovides "$x" || echo "$x unknown"; continue; fi
   dpkg-query --show --showformat '\${db:Status-Status}\\n' "$x" | grep -qx installed && continue
@@ -269,6 +269,9 @@ s done
 printf '%s\\n' "$(probe "$@")"
 exit 0
 `;
+
+/** Writes no temporary file and downloads nothing. A package that apt lists is reported as `unknown`. */
+export const PROBE_WITHOUT_DOWNLOAD = `assumed_status=unknown${PROBE_SCRIPT}`;
 
 /** The probe's output, split at its marker lines. A missing section is empty. */
 export class Sections {
