@@ -76,6 +76,7 @@ function setUp(agents = 1, files: Record<string, string> = { 'nodes/a2.yaml': ''
   const tools: Partial<Record<keyof ReadTools, unknown>> = {
     git: createGit({ hosts: { openGit }, targetOf: () => ({}) as HostTarget }),
     readSecrets: async () => secrets,
+    vault: { redact: (text: string) => text.replaceAll('known-secret', '(redacted)') },
     liveCluster: async () => ({ isReachable: true, via: desired.nodes[0], nodes: [] }),
     clusterAccess: { connect: async () => api },
   };
@@ -92,6 +93,13 @@ function setUp(agents = 1, files: Record<string, string> = { 'nodes/a2.yaml': ''
 }
 
 describe('the plan of a GitOps activation', () => {
+  test('has no secret that the vault knows', async () => {
+    const { plan } = await setUp(1, {
+      [FILE]: 'resources:\n  - known-secret.yaml\n  # - a1.yaml\n',
+    }).review();
+    expect(plan.diffs?.[0]?.diff).toContain('- (redacted).yaml');
+  });
+
   test('has the masked diff of each node that is not enabled yet, and pushes nothing', async () => {
     const { repo, review } = setUp(2, { [FILE]: 'key: hunter2\nresources:\n  # - a1.yaml\n  - a2.yaml\n' });
     const { plan, blockers } = await review();

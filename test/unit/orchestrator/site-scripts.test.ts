@@ -56,7 +56,11 @@ function setUp(preValidation: SiteScript[], postValidation: SiteScript[] = []) {
   harness.addTools({
     hosts: { writer: async (_: unknown, host: string) => ({ exec: exec.bind(null, host) }) },
     liveCluster: async () => ({ isReachable: true, via: desired.nodes[0], nodes: [] }),
-    vault: { open: () => redactor.register(TOKEN), createStreamRedactor: () => redactor.pieces() },
+    vault: {
+      open: () => redactor.register(TOKEN),
+      createStreamRedactor: () => redactor.pieces(),
+      redact: (text: string) => redactor.redact(text),
+    },
     runData: { read: (name: string) => data.get(name) ?? null, save: data.set.bind(data) },
   });
   const shared = (name: string) =>
@@ -124,6 +128,15 @@ describe('site scripts', () => {
       'script host passed: a2',
       `script check passed: s1 ${name} a1 a2 ${distribution}.yaml`,
     ]);
+  });
+
+  test('do not save a secret that color codes have split', async () => {
+    const { harness, run } = setUp([
+      onServer(String.raw`printf 'correct-\033[01;31m\033[Khorse\033[m\033[K-battery'`),
+    ]);
+    const [step] = harness.journal.steps((await run()).run.id);
+    expect(step?.output).toContain('script check passed');
+    expect(step?.output).not.toMatch(/correct|horse/);
   });
 
   test('fail with their name and last lines, without secrets or terminal escapes', async () => {

@@ -154,7 +154,7 @@ export interface ReadTools {
   /** Every host of the site, with or without a role. */
   readonly siteHosts: () => readonly Node[];
   readonly bundles: Pick<BundleLibrary, 'verify' | 'filesFor' | 'findGaps' | 'stagingDirectory'>;
-  readonly vault: Pick<SecretVault, 'open' | 'has' | 'protect'>;
+  readonly vault: Pick<SecretVault, 'open' | 'has' | 'protect' | 'redact'>;
   /** The values of the cluster's `secrets`. @throws the errors of `SecretVault.resolve`. */
   readonly readSecrets: (ctx: CallContext) => Promise<SecretValues>;
   /** Includes the latest saved facts, unlike `desired.nodes`. */

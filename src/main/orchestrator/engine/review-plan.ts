@@ -50,7 +50,8 @@ async function reviewStep(
 ): Promise<PlannedDiff | Finding | null> {
   try {
     const diff = await review.diffOf(ctx, step, tools);
-    return diff && { stepId: step.id, ...diff };
+    const { vault } = tools;
+    return diff && { stepId: step.id, title: vault.redact(diff.title), diff: vault.redact(diff.diff) };
   } catch (error) {
     if (!(error instanceof MusterError) || error.code === 'cancelled') throw error;
     const cluster = { kind: 'cluster', name: tools.desired.cluster.name } as const;

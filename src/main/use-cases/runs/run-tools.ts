@@ -191,6 +191,7 @@ export function previewTools(
       open: (name) => vault.open(name),
       has: (name) => vault.has(name),
       protect: (value) => vault.protect(value),
+      redact: (text) => vault.redact(text),
     },
     readSecrets: createSecretsReader(deps, desired.cluster),
     clusterAccess,

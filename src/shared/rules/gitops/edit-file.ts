@@ -2,6 +2,7 @@ import { type Document, isMap, isScalar, isSeq, parseAllDocuments, visit, type Y
 import { MusterError } from '../../model/error.ts';
 import { type EditRule, gitError, NODE_PLACEHOLDER } from '../../model/gitops.ts';
 import { maskLogLine } from '../text/mask-log.ts';
+import { HIDDEN } from '../text/mask-settings.ts';
 import { visible } from '../text/plain-text.ts';
 
 // The YAML parser only finds positions and checks results. Printing a document again would change its layout.
@@ -118,17 +119,27 @@ export function diffOf(file: string, before: string, after: string): string {
     ...[`--- a/${file}`, `+++ b/${file}`, `@@ -${range(removed)} +${range(added)} @@`],
     ...[
       ...marked(' ', above.map(hideValue)),
-      ...marked('-', removed),
-      ...marked('+', added),
+      ...marked('-', removed.map(hideComment)),
+      ...marked('+', added.map(hideComment)),
       ...marked(' ', below.map(hideValue)),
     ],
   ].join('\n');
 }
 
-/** Any value can be a secret. A line that is no key, list entry or comment continues a value. */
-function hideValue(line: string): string {
-  if (!/^\s*(#|- |---\s*$|\S+:(\s|$)|$)/.test(line)) return line.replace(/\S.*/s, '(hidden)');
-  return line.replace(/([:=] ?)\s*\S.*/s, '$1(hidden)');
+/** A list entry that names a manifest or a relative path, also if it is commented out. A bare word could be a password. */
+const pathEntry = /^\s*(?:#+\s*)?- +(["']?)(?:[\w./-]+\.(?:ya?ml|json)|\.\.?\/[\w./-]+)\1(?:\s+#|$)/;
+
+/** Any value, list entry or comment can be a secret. Only keys and paths stay readable. */
+function hideValue(text: string): string {
+  const line = text.trimEnd();
+  if (pathEntry.test(line)) return hideComment(line);
+  const [shown = ''] = /^\s*(?:---$|#+\s*|(?:-(?: +|$))*(?:[\w./-]+:(?: +|$))?)/.exec(line) ?? [];
+  return shown === line ? line : `${shown}${HIDDEN}`;
+}
+
+/** Hides the comment at the end of a line. */
+function hideComment(line: string): string {
+  return line.replace(/([^\s#]\s+#).*/s, `$1 ${HIDDEN}`);
 }
 
 /** The paths in the repository that an edit adds to a kustomization. If one is missing, the whole kustomization stops building. */

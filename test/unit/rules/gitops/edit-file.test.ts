@@ -97,13 +97,28 @@ describe('an edit rule', () => {
     expect(revert(after, { before, after }, rule)).toBe(`x: 1\n${before}z: 1\n`);
   });
 
-  test.each(['dsn: s3cret', 'l:\n- tls.key=s3cret', 'pem: |\n  s3cret==', '# old: s3cret'])(
-    'hides the value in the context line %j',
-    (context) => {
-      const before = `${context}\nresources:\n  # - n1\n`;
-      expect(diffOf(file, before, enable(before, uncomment))).not.toContain('s3cret');
-    },
-  );
+  test.each([
+    'dsn: s3cret',
+    'l:\n- tls.key=s3cret',
+    'pem: |\n  s3cret==',
+    '# old: s3cret',
+    'l:\n- s3cret',
+    'l:\n- s3cret==',
+    '# was s3cret',
+    'l:\n- a.yaml # s3cret',
+    '# - s3cret',
+  ])('hides the value in the context line %j', (context) => {
+    const before = `${context}\nresources:\n  # - n1\n`;
+    expect(diffOf(file, before, enable(before, uncomment))).not.toContain('s3cret');
+  });
+
+  test('keeps paths readable, and hides the comment of the edited line', () => {
+    const before = 'resources:\n  - base.yaml\n  - ../shared\n  # - n1 # s3cret\n  # - n2.yaml\n';
+    expect(diffOf(file, before, enable(before, uncomment)).split('\n').slice(3)).toEqual([
+      ...['   - base.yaml', '   - ../shared'],
+      ...['-  # - n1 # (hidden)', '+  - n1 # (hidden)', '   # - n2.yaml'],
+    ]);
+  });
 
   test('is shown as a unified diff without secrets', () => {
     const before = 'a: 1\npassword: hunter22\nresources:\n  # - n1\nz: 1\n';

@@ -7,7 +7,7 @@ import { maskLogLine } from '../../../../shared/rules/text/mask-log.ts';
 import { visible } from '../../../../shared/rules/text/plain-text.ts';
 import { siteScriptText as text } from '../../../../shared/words/site-scripts.ts';
 import type { CallContext } from '../../../platform/call-context.ts';
-import type { StreamRedactor } from '../../../ports/secrets.ts';
+import type { SecretVault, StreamRedactor } from '../../../ports/secrets.ts';
 import { siteScriptCommand } from '../../../ports/site-script-command.ts';
 import { interruptible } from '../../engine/pause.ts';
 import {
@@ -29,6 +29,8 @@ const HOST_GRACE_SECONDS = 10;
 const KEPT_LENGTH = 16_384;
 const SHOWN_LINES = 20;
 const SHOWN_LINE_LENGTH = 300;
+/** As `visible` shows it. With each color, grep also sends `[K`, and tput sends `(B`. */
+const colorCode = /\[U\+001B\](?:\[[\d;:]*[mK]|\(B)/g;
 
 /** A list in the site file, and the id of the phase that runs it. */
 interface Stage {
@@ -135,7 +137,7 @@ async function runScript(ctx: CallContext, stage: Stage, step: Step, tools: Writ
   const writer = await tools.hosts.writer(ctx, targetOf(desired, host));
   // The vault redacts only the secrets that it has opened, and a script on a server can read the token.
   vault.open({ kind: 'cluster-token', id: cluster.id });
-  const output = new OutputTail(vault.createStreamRedactor());
+  const output = new OutputTail(vault);
   const ended = Promise.withResolvers<void>();
   const limitMs = timeoutMsOf(stage.id, desired) ?? defaultSeconds(stage, desired) * 1000;
   const command = siteScriptCommand({
@@ -169,13 +171,15 @@ async function runScript(ctx: CallContext, stage: Stage, step: Step, tools: Writ
 
 /** The end of a script's output. Secrets are removed before anything is cut, because half of a secret would not be recognized. */
 class OutputTail {
+  readonly #vault: SecretVault;
   readonly #redactor: StreamRedactor;
   readonly #decoder = new TextDecoder();
   #text = '';
   #isCut = false;
 
-  constructor(redactor: StreamRedactor) {
-    this.#redactor = redactor;
+  constructor(vault: SecretVault) {
+    this.#vault = vault;
+    this.#redactor = vault.createStreamRedactor();
   }
 
   add(chunk: Buffer): void {
@@ -186,8 +190,10 @@ class OutputTail {
 
   /** Ends the output. Colors are removed, and other control characters are made visible. */
   lastLines(): readonly string[] {
-    return visible(this.#text + this.#redactor.flush())
-      .replace(/\[U\+001B\]\[[\d;]*m/g, '')
+    const plain = visible(this.#text + this.#redactor.flush()).replace(colorCode, '');
+    // A color code may have split a secret.
+    return this.#vault
+      .redact(plain)
       .split('\n')
       .slice(this.#isCut ? 1 : 0)
       .filter((line) => line.trim() !== '')
