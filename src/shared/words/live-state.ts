@@ -28,7 +28,7 @@ export const liveText = {
   labels: 'Labels and annotations',
   notReady: 'Nodes that are not Ready report no usage.',
   noSummary: 'The kubelet has no statistics.',
-  usageTimeout: 'The other nodes took too long.',
+  usageTimeout: 'Usage was not read before the timeout.',
   noServer: 'The cluster has no installed server.',
   noServerForMember: 'No saved server answers as this member.',
 } as const;
@@ -42,7 +42,7 @@ export interface LiveSection {
 }
 
 /** Muster never removes a node on its own, because that could cost quorum. */
-const IF_GONE = 'If its host is gone for good, remove the node.';
+const IF_GONE = 'If its host is permanently lost, remove the node.';
 
 const DAY_MS = 86_400_000;
 

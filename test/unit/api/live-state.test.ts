@@ -114,7 +114,7 @@ describe('the live state of a cluster', () => {
     lists['/api/v1/nodes'] = [node('s1', [], [pressure]), node('s2'), node('stranger')];
     expect(liveProblems(await read()).slice(0, 3)).toEqual([
       's1 has the condition DiskPressure: full [U+001B][2J',
-      'a1 is saved as a node, but is not in the cluster. If its host is gone for good, remove the node.',
+      'a1 is saved as a node, but is not in the cluster. If its host is permanently lost, remove the node.',
       'stranger is in the cluster, but is not saved as one of its nodes.',
     ]);
   });
@@ -163,6 +163,16 @@ describe('the live state of a cluster', () => {
       ],
     });
     expect(JSON.stringify(state)).not.toContain('hunter2');
+  });
+
+  it.each([
+    ['an object as a name', '{"name":{"toString":1},"value":1}'],
+    ['deep nesting', `${'['.repeat(50_000)}${']'.repeat(50_000)}`],
+  ])('hides an annotation with %s, and still shows the node', async (_what, hostile) => {
+    lists['/api/v1/nodes'] = [{ metadata: { name: 'a1', annotations: { hostile, rack: '7' } } }];
+    expect((await read()).nodes).toMatchObject({
+      value: [{ annotations: { hostile: '(hidden)', rack: '7' } }],
+    });
   });
 
   it('takes the usage from the metrics API or the kubelet, and otherwise calls it unknown', async () => {

@@ -20,7 +20,7 @@ const bareAccount = /(?<![^\s="'])[\w.-]+:[^\s/="']+@(?!sha256:)/g;
 /** Removes secrets and comments from a YAML file. Invalid YAML is hidden completely. */
 export function maskSettings(text: string): string {
   try {
-    return stringify(maskValue(parse(text, { logLevel: 'error', uniqueKeys: false })), { lineWidth: 0 });
+    return stringify(maskValue(parse(text, { logLevel: 'error', uniqueKeys: false }), 0), { lineWidth: 0 });
   } catch {
     return '# Not shown: this file is not valid YAML.\n';
   }
@@ -36,23 +36,36 @@ export function maskText(text: string): string {
     .replace(assigned, `$1${HIDDEN}`);
 }
 
+/** Never throws. The value comes from a host, and one that cannot be inspected is hidden completely. */
 export function maskSetting(name: string, value: unknown): unknown {
-  return named.test(name) ? hide(value) : maskValue(value);
+  try {
+    return maskNamed(name, value, 0);
+  } catch {
+    return HIDDEN;
+  }
 }
 
-function maskValue(value: unknown): unknown {
+function maskNamed(name: string, value: unknown, depth: number): unknown {
+  return named.test(name) ? hide(value) : maskValue(value, depth);
+}
+
+/** Deeper than any real setting. Callers can print the result without a stack overflow. */
+const MAX_DEPTH = 64;
+
+function maskValue(value: unknown, depth: number): unknown {
+  if (depth > MAX_DEPTH) throw new RangeError('the value is nested too deeply');
   if (typeof value === 'string') {
     // A multi-line value is an embedded file, such as a certificate with its key or a kubeconfig.
     return value.trim().includes('\n') ? HIDDEN : maskText(value);
   }
   if (Array.isArray(value)) {
-    return value.map((item, index) => (isFlag(value[index - 1]) ? hide(item) : maskValue(item)));
+    return value.map((item, index) => (isFlag(value[index - 1]) ? hide(item) : maskValue(item, depth + 1)));
   }
   if (typeof value !== 'object' || value === null) return value;
   const entries = Object.entries(value).map(([key, item]) => {
     // A list of variables has entries such as `{name: PASSWORD, value: …}`.
     const name = key === 'value' && 'name' in value ? String(value.name) : key;
-    return [maskText(key), maskSetting(name, item)];
+    return [maskText(key), maskNamed(name, item, depth + 1)];
   });
   return Object.fromEntries(entries);
 }
