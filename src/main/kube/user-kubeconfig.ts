@@ -5,6 +5,7 @@ import { parse, stringify } from 'yaml';
 import { z } from 'zod';
 import { MusterError } from '../../shared/model/error.ts';
 import { oneLine } from '../../shared/rules/text/plain-text.ts';
+import { adoptText } from '../../shared/words/adopt.ts';
 import { type ApiCredentials, parseKubeconfig } from './kubeconfig.ts';
 
 const entrySchema = z.record(z.string(), z.unknown());
@@ -134,11 +135,7 @@ export function explainDirectFailure(
   if (detail === 'ERR_TLS_CERT_ALTNAME_INVALID')
     return failure(`The certificate of the Kubernetes API at ${api} is not valid for that address.`);
   if (!error.retryable && error.code !== 'deadline') return error;
-  if (detail.startsWith('HTTP 5'))
-    return failure(
-      `The Kubernetes API at ${api} does not list the nodes: etcd may have lost quorum.`,
-      START_SERVERS,
-    );
+  if (detail.startsWith('HTTP 5')) return failure(adoptText.noQuorum(api), START_SERVERS);
   return /^(?:127\.|localhost$|::1$)/.test(host)
     ? failure(
         `The kubeconfig names ${api}, which is this laptop.`,

@@ -39,7 +39,7 @@ export const plannedPhaseSchema = z.object({
 export type PlannedPhase = z.infer<typeof plannedPhaseSchema>;
 
 /** A change to a file that the user sees before the run starts. */
-export const plannedDiffSchema = z.object({
+const plannedDiffSchema = z.object({
   stepId: stepIdSchema,
   title: z.string(),
   /** A unified diff with secrets masked. */

@@ -50,6 +50,8 @@ export const adoptText = {
   open: 'Adopt cluster…',
   readOnlyNote: 'This adopted cluster is read-only. Muster changes nothing until you select "Manage…".',
   readAgain: 'Read again…',
+  noQuorum: (address?: string) =>
+    `The Kubernetes API${address === undefined ? '' : ` at ${address}`} does not list the nodes: etcd may have lost quorum.`,
   manage: 'Manage…',
   title: 'Adopt cluster',
   titleAgain: (name: string) => `Read ${name} again`,

@@ -360,6 +360,10 @@ describe('an adopted cluster', () => {
     stopAfter(clusterId, 'release-nodes', 'done');
     await expect(forget(false)).rejects.toThrow("left Muster's config.yaml on a1, with");
     expect(savedNodes()).toHaveLength(2);
+    vi.spyOn(test.app.deps.journal, 'currentRun').mockReturnValue(null);
+    await expect(forget(false)).rejects.toMatchObject({
+      fix: [{ command: 'manage' }, { command: 'unmanage' }, { cliHint: '`--force`' }],
+    });
     await forget(true);
     expect(test.app.deps.stores.audit.list(1)[0]?.detail).toContain('on a1');
   });

@@ -7,6 +7,7 @@ import { type CredentialId, nodeIdSchema } from '../../../shared/model/ids.ts';
 import type { Node } from '../../../shared/model/node.ts';
 import { traitsOf } from '../../../shared/rules/cluster/distributions.ts';
 import { normalizeAddress } from '../../../shared/rules/hosts/addresses.ts';
+import { adoptText } from '../../../shared/words/adopt.ts';
 import { upgradePlans } from '../../orchestrator/operations/manage/inspect.ts';
 import { type CallContext, withDeadline } from '../../platform/call-context.ts';
 import { newId } from '../../platform/ids.ts';
@@ -54,15 +55,11 @@ async function listMembers(ctx: CallContext, api: ClusterApi) {
   } catch (cause) {
     ctx.signal.throwIfAborted();
     if (!(cause instanceof MusterError && cause.retryable) || cause.host !== undefined) throw cause;
-    throw new MusterError(
-      'cluster-api',
-      'The Kubernetes API does not list the nodes: etcd may have lost quorum.',
-      {
-        fix: 'Start a majority of the servers, then try again.',
-        detail: cause.message,
-        cause,
-      },
-    );
+    throw new MusterError('cluster-api', adoptText.noQuorum(), {
+      fix: 'Start a majority of the servers, then try again.',
+      detail: cause.message,
+      cause,
+    });
   }
 }
 

@@ -71,9 +71,9 @@ function leftoversError(
   const purpose = 'To restore the hosts first';
   return new MusterError('run-mismatch', `${adoptText.leftovers(hosts)} Cluster ${name} was not forgotten.`, {
     fix: [
-      isOpen
-        ? { action: canRollBack ? 'rollback' : 'resume', target: name, purpose }
-        : `${purpose}, let Muster manage the cluster, then stop managing it.`,
+      ...(isOpen
+        ? [{ action: canRollBack ? 'rollback' : 'resume', target: name, purpose } as const]
+        : [commandStep(purpose, 'manage', name), commandStep('After that', 'unmanage', name)]),
       withCliHint('To leave the files there, forget the cluster anyway', '`--force`'),
     ],
   });
