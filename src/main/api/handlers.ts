@@ -7,7 +7,7 @@ import type { VaultKeyControl } from '../ports/secrets.ts';
 import type { TerminalServices } from '../ports/terminals.ts';
 import { adoptCluster } from '../use-cases/clusters/adopt.ts';
 import { forgetCluster } from '../use-cases/clusters/forget.ts';
-import { refreshLiveState } from '../use-cases/clusters/refresh-live-state.ts';
+import { type LoginTurns, refreshLiveState } from '../use-cases/clusters/refresh-live-state.ts';
 import { editProfile, editTimeouts, savedProfile } from '../use-cases/clusters/run-settings.ts';
 import type { AppDeps } from '../use-cases/deps.ts';
 import { addCluster, addHosts, loginChoices } from '../use-cases/hosts/add-hosts.ts';
@@ -135,6 +135,7 @@ function siteHandlers({ deps, offered }: HandlerDeps, notify: () => void) {
 }
 
 function hostHandlers({ deps, hostVerifier }: HandlerDeps, notify: () => void) {
+  const loginTurns: LoginTurns = new Map();
   const scan = oneScanAtATime(scanForSsh);
   const loginKeys = createLoginKeys(deps, { canPrompt: false });
   async function* notifyAtEnd<T>(items: AsyncIterable<T>): AsyncGenerator<T> {
@@ -145,7 +146,7 @@ function hostHandlers({ deps, hostVerifier }: HandlerDeps, notify: () => void) {
     }
   }
   return {
-    'clusters.live': ({ ctx, input }) => refreshLiveState(ctx, deps, input),
+    'clusters.live': ({ ctx, input }) => refreshLiveState(ctx, deps, loginTurns, input),
     'log.hostSources': async ({ ctx, input }) => (await openLogHost(ctx, deps, input.nodeId)).sources,
     'log.host': ({ ctx, input }) => readHostLog(ctx, deps, input),
     'loginKey.status': ({ input }) => loginKeyStatus(deps, input.siteId),
