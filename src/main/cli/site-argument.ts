@@ -9,7 +9,7 @@ import { visible } from '../../shared/rules/text/plain-text.ts';
 import { help, trustText } from '../../shared/words/cli.ts';
 import { requireNamedRemovals } from '../use-cases/runs/runs.ts';
 import { readSiteText } from '../use-cases/sites/site-file-text.ts';
-import { trustLine } from '../use-cases/sites/site-trust.ts';
+import { trustLines } from '../use-cases/sites/site-trust.ts';
 import {
   importSite,
   nodesLeavingFile,
@@ -115,7 +115,7 @@ async function confirmTrust(
   const preface = [
     '',
     trustText.heading(file.fileName, siteText),
-    ...open.map((change) => `  ${trustLine(change)}`),
+    ...open.flatMap(trustLines).map((line) => `  ${line}`),
     '',
   ];
   const question = trustText.prompt;

@@ -74,6 +74,19 @@ describe('the onboarding profile', () => {
     expect([cluster().onboarding, cluster().timeouts]).toEqual([undefined, { connect: 7 }]);
   });
 
+  it('has the old and new text of changed scripts in the audit trail', async () => {
+    const save = async (script: string) => {
+      const { revision } = await client.call('clusters.profile', { clusterId });
+      const edited = { scripts: { preValidation: [{ name: 'a', runOn: 'server' as const, script }] } };
+      await client.call('clusters.editProfile', { clusterId, revision, edited, relearn: false });
+      return opened.app.deps.stores.audit.list(1)[0]?.detail;
+    };
+    const title = 'preValidation script a (as root on server):';
+    expect(await save('ls')).toBe(`${title}\n| ls`);
+    expect(await save('ls')).toBe('');
+    expect(await save('# ls\nreboot')).toBe(`${title}\n| # ls\n| reboot\nbefore:\n${title}\n| ls`);
+  });
+
   it('cannot name a host that the site does not have', async () => {
     const { revision } = await client.call('clusters.profile', { clusterId });
     const edited = { gitops: { repository: { host: 'stranger', path: '/srv/fleet.git', branch: 'main' } } };
@@ -85,7 +98,7 @@ describe('the onboarding profile', () => {
 });
 
 describe('an automatic refresh', () => {
-  it('contacts only servers, sends one password at a time, and hides a changed fingerprint', async () => {
+  it('contacts only servers, sends one password at a time over all windows, and hides a changed fingerprint', async () => {
     const { stores, hosts } = opened.app.deps;
     for (const { id, role } of stores.nodes.ofCluster(clusterId))
       stores.nodes.place(id, { clusterId, role, status: 'active', reassignment: null });
@@ -99,5 +112,9 @@ describe('an automatic refresh', () => {
     const state = await client.call('clusters.live', { clusterId, isBackground: true });
     expect(calls).toEqual(['s1 true true', 'answered', 's2 true true', 'answered']);
     expect(JSON.stringify(state)).not.toContain('SHA256');
+    calls.length = 0;
+    const windows = [client, connectClient(opened.app.handlers)];
+    await Promise.all(windows.map((one) => one.call('clusters.live', { clusterId, isBackground: true })));
+    expect(calls.map((call) => call === 'answered')).toEqual([1, 2, 3, 4].flatMap(() => [false, true]));
   });
 });

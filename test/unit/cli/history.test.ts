@@ -72,6 +72,12 @@ describe('muster support-bundle --offline', () => {
 });
 
 describe('muster audit', () => {
+  it('shows each line of a script on its own line', async () => {
+    const at = '2026-01-01T00:00:00.000Z';
+    database.stores.audit.append({ at, what: 'edit', subject: 'lab', detail: '| # never\n| reboot' });
+    expect((await muster('audit')).out).toContain('done\n    | # never\n    | reboot\n');
+  });
+
   it('lists entries newest first, as a table and as JSON', async () => {
     stoppedRun();
     const { code, out } = await muster('audit');

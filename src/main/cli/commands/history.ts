@@ -12,7 +12,7 @@ import {
   formatEventLine,
   isLevelShown,
 } from '../../../shared/rules/runs/event-line.ts';
-import { oneLine } from '../../../shared/rules/text/plain-text.ts';
+import { oneLine, visible } from '../../../shared/rules/text/plain-text.ts';
 import { help, historyText } from '../../../shared/words/cli.ts';
 import { statisticsText } from '../../../shared/words/history.ts';
 import { formatDuration, preciseDuration } from '../../../shared/words/units.ts';
@@ -267,9 +267,13 @@ async function audit(command: CommandContext, { filter, limit }: AuditArguments)
   for (const { what: action, ...entry } of entries) command.json({ type: 'audit', action, ...entry });
   if (entries.length === 0) command.print(historyText.noResults);
   const rows = entries.map(({ at, who, what, subject, result, detail }) =>
-    [at, who, what, subject, result, detail].map(oneLine),
+    [at, who, what, subject, result, detail.includes('\n') ? '' : detail].map(oneLine),
   );
-  command.print(...table(['time', 'user', 'action', 'target', 'result', 'detail'], rows));
+  // A detail with several lines, such as a script, follows its row.
+  const linesBelow = (detail = '') =>
+    detail.includes('\n') ? detail.split('\n').map((line) => `    ${visible(line)}`) : [];
+  const lines = table(['time', 'user', 'action', 'target', 'result', 'detail'], rows);
+  command.print(...lines.flatMap((line, index) => [line, ...linesBelow(entries[index - 1]?.detail)]));
   if (entries.length === limit) command.print(historyText.truncated(limit));
   return exitCodes.ok;
 }

@@ -1,7 +1,9 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { ProfileEdit, SavedProfile, TimeoutEdits } from '../../../shared/contract/run-settings.ts';
 import type { Cluster } from '../../../shared/model/cluster.ts';
 import { MusterError } from '../../../shared/model/error.ts';
 import type { ClusterId } from '../../../shared/model/ids.ts';
+import { changeLines, scriptLines } from '../../../shared/rules/site/site-trust.ts';
 import { operations } from '../../orchestrator/operations/index.ts';
 import { addAuditEntry } from '../audit.ts';
 import type { AppDeps } from '../deps.ts';
@@ -50,5 +52,18 @@ export function editProfile(deps: EditDeps, { clusterId, revision, edited, relea
   checkedSite(deps, { ...site, clusters });
   deps.stores.clusters.setRunSettings({ ...cluster, onboarding });
   if (relearn) saveLearnedProfile(deps, clusterId, null);
-  addAuditEntry(deps, { what: `${relearn ? 'reset' : 'edit'} onboarding profile`, subject: cluster.name });
+  const what = `${relearn ? 'reset' : 'edit'} onboarding profile`;
+  addAuditEntry(deps, {
+    what,
+    subject: cluster.name,
+    detail: describeScriptEdit(cluster.onboarding, onboarding),
+  });
+}
+
+/** Scripts run as root, so the audit trail has their text. Empty if they are unchanged. */
+function describeScriptEdit(before: Cluster['onboarding'], after: Cluster['onboarding']): string {
+  const [was, now] = [scriptLines(before), scriptLines(after)];
+  if (isDeepStrictEqual(was, now)) return '';
+  const details = now.length === 0 ? ['no scripts'] : now;
+  return changeLines({ details, was: was.length === 0 ? null : was }).join('\n');
 }

@@ -11,7 +11,7 @@ import { MusterError, toWireError, type WireError } from '../../../shared/model/
 import type { SiteId } from '../../../shared/model/ids.ts';
 import { isBusy } from '../../../shared/model/run.ts';
 import { siteChanges } from '../../../shared/rules/site/site-changes.ts';
-import type { TrustChange } from '../../../shared/rules/site/site-trust.ts';
+import { changeLines, type TrustChange } from '../../../shared/rules/site/site-trust.ts';
 import { isHomePath } from '../../../shared/rules/text/laptop-paths.ts';
 import type { SiteDescription } from '../../ports/stores.ts';
 import type { AppDeps } from '../deps.ts';
@@ -145,9 +145,8 @@ const trusted = {
   clusters: 'cluster',
 } as const;
 
-function trustChange({ kind, name, details, was }: TrustChange): SiteChange {
-  const before = was === null ? [] : [`before: ${was.join(', ')}`];
-  return { kind: 'trusts', what: trusted[kind], name, details: [details.join(', '), ...before] };
+function trustChange(change: TrustChange): SiteChange {
+  return { kind: 'trusts', what: trusted[change.kind], name: change.name, details: [...changeLines(change)] };
 }
 
 function relativePathsIn({ credentials, clusters }: SiteDescription): readonly string[] {

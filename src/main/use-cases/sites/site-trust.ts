@@ -2,7 +2,9 @@ import { createHash } from 'node:crypto';
 import { MusterError } from '../../../shared/model/error.ts';
 import type { SiteId } from '../../../shared/model/ids.ts';
 import {
+  changeLines,
   entryText,
+  hasContent,
   type TrustChange,
   type TrustedParts,
   type TrustKind,
@@ -83,10 +85,13 @@ export function acceptNames(description: SiteDescription): ReadonlyMap<TrustKind
 
 const asWritten = (path: string) => path;
 
-/** One change on a line: `host s1: 10.0.0.11:22, login field (before: 10.0.0.12:22, login field)`. */
-export function trustLine({ kind, name, details, was }: TrustChange): string {
-  const before = was === null ? '' : ` (before: ${was.join(', ')})`;
-  return `${nouns[kind]} ${name}: ${details.join(', ')}${before}`;
+/** `host s1: 10.0.0.11:22, login field (before: 10.0.0.12:22, login field)`. A change with scripts or files takes several lines. */
+export function trustLines(change: TrustChange): readonly [string, ...string[]] {
+  const title = `${nouns[change.kind]} ${change.name}:`;
+  const lines = changeLines(change);
+  if (hasContent(change)) return [title, ...lines.map((line) => `  ${line}`)];
+  const [now, before] = lines;
+  return [`${title} ${now}${before === undefined ? '' : ` (${before})`}`];
 }
 
 const nouns: Readonly<Record<TrustKind, string>> = {
@@ -108,13 +113,15 @@ export function requireAccepted(
   const kinds = missing.map(([kind]) => kind.replace('-', ' '));
   const listed = new Intl.ListFormat('en', { type: 'conjunction' }).format(kinds);
   throw new MusterError('bad-input', `${fileName} has new or changed ${listed} that you have not accepted.`, {
-    detail: open.map(trustLine).join('\n'),
+    detail: open.flatMap(trustLines).join('\n'),
     fix: `Check the lines above: they apply to ${siteText}. To accept them, add: ${missing.map(([, name]) => `--accept ${name}`).join(' ')}`,
   });
 }
 
 export function auditAccepted(deps: Pick<AppDeps, 'stores' | 'clock'>, { changes }: TrustRequest): void {
   for (const change of changes) {
-    addAuditEntry(deps, { what: `accept from site file: ${trustLine(change)}`, subject: change.name });
+    const [summary] = trustLines(change);
+    const detail = hasContent(change) ? changeLines(change).join('\n') : '';
+    addAuditEntry(deps, { what: `accept from site file: ${summary}`, subject: change.name, detail });
   }
 }

@@ -175,8 +175,8 @@ function ChangeGroup({ group }: { group: readonly SiteChange[] }) {
           {group.slice(0, limit).map(({ name, details }) => (
             <li key={`${name} ${details.join(' ')}`}>
               <span className="host">{visible(name)}</span>
-              {details.map((detail) => (
-                <span key={detail} className="mono muted">
+              {[...details.entries()].map(([line, detail]) => (
+                <span key={line} className="mono muted">
                   {visible(detail)}
                 </span>
               ))}

@@ -2,6 +2,7 @@ import type { Cluster } from '../../model/cluster.ts';
 import type { Credential, SecretSource } from '../../model/credential.ts';
 import { type HostKey, withPort } from '../../model/host-key.ts';
 import { type Node, sshAddressOf, type Variables } from '../../model/node.ts';
+import { formatCodePoint, visible } from '../text/plain-text.ts';
 
 /** The parts of a site file that decide what leaves this laptop and who receives it. */
 export const trustKinds = ['hosts', 'host-keys', 'logins', 'clusters'] as const;
@@ -150,23 +151,48 @@ function clusterLines(
     // The profile names images that run on the nodes, and servers that the laptop connects to.
     ...Object.entries(onboarding).map(([name, section]) => `onboarding ${name}: ${JSON.stringify(section)}`),
     ...Object.entries(files).flatMap(([name, content]) => contentLines(`file ${name}`, content)),
-    ...Object.entries(scripts).flatMap(([stage, list = []]) =>
-      list.flatMap(({ name, runOn, script }) =>
-        contentLines(`${stage} script ${name} (as root on ${runOn})`, script),
-      ),
-    ),
+    ...scriptLines({ scripts }),
   ];
 }
+
+export function scriptLines({ scripts = {} }: Cluster['onboarding'] = {}): string[] {
+  return Object.entries(scripts).flatMap(([stage, list = []]) =>
+    list.flatMap(({ name, runOn, script }) =>
+      contentLines(`${stage} script ${name} (as root on ${runOn})`, script),
+    ),
+  );
+}
+
+const CONTENT_MARK = '| ';
 
 /** A manifest or a script can run anything on the nodes, so every line is shown. */
 function contentLines(title: string, content: string): string[] {
   const lines = content.replace(/\n$/, '').split('\n');
-  return [`${title}:`, ...lines.map((line) => `| ${line}`)];
+  return [`${title}:`, ...lines.map((line) => `${CONTENT_MARK}${line}`)];
 }
 
 /** An entry that has not been accepted yet, with the previously accepted version if there is one. */
 export interface TrustChange extends TrustEntry {
   readonly was: readonly string[] | null;
+}
+
+type ChangedDetails = Pick<TrustChange, 'details' | 'was'>;
+
+/** Whether the old or the new version has the text of a script or a file. */
+export function hasContent({ details, was }: ChangedDetails): boolean {
+  return [...details, ...(was ?? [])].some((line) => line.startsWith(CONTENT_MARK));
+}
+
+/**
+ * The new version, then the old one. Scripts and files keep their lines, because a command that follows a comment on the same line
+ * looks like a part of it. A line break inside a detail is made visible, so that it cannot fake a line.
+ */
+export function changeLines(change: ChangedDetails): readonly string[] {
+  const { details, was } = change;
+  const lines = hasContent(change)
+    ? [...details, ...(was === null ? [] : ['before:', ...was])]
+    : [details.join(', '), ...(was === null ? [] : [`before: ${was.join(', ')}`])];
+  return lines.map((line) => visible(line.replace(/[\n\u2028\u2029]/g, formatCodePoint)));
 }
 
 /** The entries of `desired` that have not been accepted. */
