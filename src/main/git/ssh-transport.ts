@@ -90,7 +90,7 @@ function explain(error: unknown, service: GitService, repository: GitRepository)
 }
 
 function reasonOf(text: string): string {
-  return maskLogLine(oneLine(text).slice(0, MAX_REASON_LENGTH)).replace(/\.$/, '');
+  return maskLogLine(oneLine(text)).slice(0, MAX_REASON_LENGTH).replace(/\.$/, '');
 }
 
 function parseAdvertisement(packets: readonly Buffer[], ref: string): Advertisement {

@@ -116,7 +116,7 @@ export class Reconciliation {
     const obstacle = findObstacle(state, this.#repository.branch, this.#all);
     if (obstacle !== null) return { state: 'failed', error: gitError(obstacle) };
     const name = reconcilerName(state);
-    const status = maskLogLine(oneLine(state.status).slice(0, MAX_STATUS_LENGTH)) || 'no status yet';
+    const status = maskLogLine(oneLine(state.status)).slice(0, MAX_STATUS_LENGTH) || 'no status yet';
     // A failure at an older commit may have been corrected since.
     if (state.failed.includes(tip)) {
       const message = `${name} cannot apply commit ${shortId(commitId)}: ${status}`;
