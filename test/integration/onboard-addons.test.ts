@@ -146,10 +146,10 @@ describe.skipIf(process.getuid?.() !== 0)(
       expect(await edge.exitsWith(3, ...remove)).toContain('pvc-db has its last healthy replica on agent-1');
     });
 
-    test('cancels the eviction if the replica does not move in time', async () => {
+    test('cancels the eviction if the replica does not move in time, even with force', async () => {
       await allowScheduling(true);
       await longhorn('annotate lhv pvc-db lab/rebuild=stalled');
-      expect(await edge.exitsWith(4, ...remove, '--drain-timeout', '20')).toContain(
+      expect(await edge.exitsWith(4, ...remove, '--force', '--drain-timeout', '20')).toContain(
         'pvc-db is being rebuilt on server-1',
       );
       expect(

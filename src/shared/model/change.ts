@@ -44,6 +44,8 @@ export const nodeChangeSchema = z.object({
   etcd: z.object({ voters: z.number().int(), healthy: z.number().int() }).nullable(),
   /** For a removal: the role that the host joins with afterwards. */
   nextRole: nodeRoleSchema.optional(),
+  /** For a removal: the Longhorn volumes whose replicas the plan moves. Even a forced drain must not lose them. */
+  movedVolumes: z.array(z.string()).optional(),
   /** For the changes that bring a removed server back as an agent. They come last. */
   wasServer: z.boolean().optional(),
   /** For a join that other tooling does: whether the node was already a member when the plan was made. */

@@ -40,16 +40,22 @@ export const longhornText = {
     `Longhorn volume ${name}${claim === null ? '' : ` (claim ${claim})`}`,
   lastReplica: (volume: string, node: string) => `${volume} has its last healthy replica on ${node}`,
   fewerReplicas: (volume: string, left: number) => `${volume} drops to ${count(left, 'replica', 'replicas')}`,
-  movesReplica: (volume: string) => `${volume} has a replica on it, which is moved before the drain`,
-  allowTime: 'No action is needed. For a large volume, raise the drain timeout, which also limits the move.',
+  movesReplica: (volume: string) =>
+    `${volume} has a replica on it, which Muster tries to move before the drain`,
+  allowTime:
+    'For a large volume, raise the drain timeout. If the last healthy replica does not move in time, the removal stops, even if it is forced.',
   moving: (left: number, node: string) =>
     `${count(left, 'Longhorn replica', 'Longhorn replicas')} to move off ${node}`,
   rebuilding: (volume: string, target: string | undefined) =>
     target === undefined
       ? `Longhorn has not started a new replica of volume ${volume}`
       : `volume ${volume} is being rebuilt on ${target}`,
-  checkMove:
-    'In Longhorn, check that the volume can be scheduled on another node. If it is only slow, allow the drain more time.',
+  notMoved: [
+    'In Longhorn, check that the volume can be scheduled on another node. If the move is only slow, raise the drain timeout, or evict the node in Longhorn first.',
+    'A forced drain does not skip this move. If the replica cannot move, back up the volume and delete it.',
+  ],
+  leavesUnmoved: (node: string) =>
+    `Continuing, because no volume that was moving has its last healthy replica on ${node}.`,
   unknownReplicas: (node: string, reason: string) =>
     `the Longhorn replicas are unknown (${reason.replace(/\.$/, '')}), so ${node} may have the last replica of a volume`,
   notDisabled: (node: string, reason: string) =>
@@ -62,7 +68,7 @@ export const longhornText = {
   dataStays: (node: string, paths: readonly string[]) =>
     `Longhorn's replica data stays in ${paths.join(', ')} on ${node}. Delete it when you no longer need it.`,
   moveReplicas:
-    'Muster moves a healthy replica if another Ready node without one allows scheduling in Longhorn and has room. Add such a node first.',
+    'Add a Ready node that allows scheduling in Longhorn, has enough free space, and has no replica of this volume. Muster then moves the replica.',
   deletingReplica: (volume: string, node: string) =>
     `Deleting the replica of Longhorn volume ${volume} on ${node}`,
   kept: (node: string, volume: string) =>
@@ -92,7 +98,7 @@ export const longhornText = {
     },
     multipath: {
       fact: "multipathd is running and may claim Longhorn's devices",
-      fix: 'If the host has no multipath disks, disable multipathd. Otherwise, add `device { vendor "IET" product "VIRTUAL-DISK" }`, one entry per line, to the blacklist in /etc/multipath.conf.',
+      fix: 'If the host has no multipath disks, disable multipathd. Otherwise, add a `device` section to the blacklist in /etc/multipath.conf, with the lines `vendor "IET"` and `product "VIRTUAL-DISK"`.',
     },
     tools: {
       fact: 'at least one of bash, curl, findmnt, blkid and lsblk is not installed',

@@ -15,6 +15,7 @@ const LONGHORN = '/apis/longhorn.io/v1beta2';
 const cluster = clusterRow();
 const s1 = nodeRow('s1', 'server');
 const a1 = nodeRow('a1', 'agent');
+const a2 = nodeRow('a2', 'agent', { status: 'failed' });
 const stepOf = (before: object) => ({ id: 'step', nodeId: a1.id, node: a1, before }) as UndoStep;
 const added = stepOf({ installed: false, inLonghorn: false });
 const refusal = new MusterError('cluster-api', 'HTTP 500.', { detail: 'webhook denied', retryable: true });
@@ -28,6 +29,16 @@ interface World {
   readonly isAbsent?: boolean;
   /** a1 has the only replica, and s1 can take it. */
   readonly move?: 'succeeds' | 'stalls' | 'fails';
+  /** Another agent, which has a replica too. */
+  readonly a2?: 'stays' | 'leaves';
+  readonly kubeletVersion?: string;
+  /** The volumes that the plan of a removal moves. */
+  readonly movedVolumes?: readonly string[];
+}
+
+function replicaNodes({ a2: other, move }: World): readonly string[] {
+  if (other !== undefined) return ['a2', 'a1'];
+  return move === undefined ? ['s1', 'a1'] : ['a1'];
 }
 
 /** s1 and a1 each have a replica of volume db. `done` lists the changes in order. */
@@ -35,13 +46,13 @@ function harness(world: World = {}) {
   const done: string[] = [];
   const warnings: string[] = [];
   const ctx = rootContext({ log: { ...rootContext().log, warn: (line) => void warnings.push(line) } });
-  let nodes = [s1, a1].map(({ hostname: name }) => ({
+  let nodes = [s1, a1, a2].map(({ hostname: name }) => ({
     name,
     labels: {},
     annotations: {},
     unschedulable: world.isCordoned === true,
     conditions: [{ type: 'Ready', status: 'True' }],
-    kubeletVersion: cluster.version,
+    kubeletVersion: world.kubeletVersion ?? cluster.version,
   }));
   const own = {
     metadata: { namespace: 'ns', name: 'a1', annotations: {} },
@@ -51,7 +62,7 @@ function harness(world: World = {}) {
       disks: { d: { path: '/var/lib/longhorn/' } },
     },
   };
-  const replicas = (world.move === undefined ? ['s1', 'a1'] : ['a1']).map((nodeID) => ({
+  const replicas = replicaNodes(world).map((nodeID) => ({
     metadata: { namespace: 'ns', name: nodeID },
     spec: { volumeName: 'db', nodeID, healthyAt: 'then' },
   }));
@@ -113,12 +124,13 @@ function harness(world: World = {}) {
     desired: {
       site: { name: 'Mill' },
       cluster,
-      nodes: [s1, a1],
+      nodes: [s1, a1, a2],
       targets: new Map([s1, a1].map(({ id, hostname }) => [id, { name: hostname }])),
-      changes: [],
+      changes: [{ nodeId: a1.id, movedVolumes: world.movedVolumes }],
+      ...(world.a2 === 'leaves' && { removedByRollback: new Set([a1.id, a2.id]) }),
       drain: { ...defaultDrain, force: world.force === true },
     },
-    nodeById: (id: string) => [s1, a1].find((node) => node.id === id),
+    nodeById: (id: string) => [s1, a1, a2].find((node) => node.id === id),
     liveCluster: async () => ({ isReachable: true, via: s1, nodes }),
     clusterAccess: { connect: async () => api },
     hosts: { reader: async () => ({ read: async () => ({ exitCode: 1, stdout: '' }) }) },
@@ -131,7 +143,7 @@ function harness(world: World = {}) {
     },
     reportWait: () => undefined,
   } as unknown as WriteTools;
-  return { ctx, tools, done, warnings };
+  return { ctx, tools, done, warnings, target };
 }
 
 async function rollBack(world: World, step = added) {
@@ -172,6 +184,32 @@ describe('a rollback of a node in Longhorn', () => {
       result: { error: { message: expect.stringContaining(message) } },
       done: ['cordon', 'disable', 'evict', 'cancel eviction', 'enable', 'uncordon'],
     });
+  });
+
+  it.each(['stalls', 'fails'] as const)('keeps a last replica despite force if its move %s', async (move) => {
+    expect(await rollBack({ move, force: true })).toMatchObject({
+      result: { error: { message: expect.stringContaining('has its last healthy replica on a1') } },
+      done: ['cordon', 'disable', 'evict', 'cancel eviction', 'enable', 'uncordon'],
+    });
+  });
+
+  it('warns and continues if the move times out, but another node has a healthy replica', async () => {
+    const { result, warnings } = await rollBack({ move: 'stalls', a2: 'stays' });
+    expect(result).toEqual({ ok: true });
+    expect(warnings).toMatch(/to move off a1.*Continuing/);
+  });
+
+  it('does not count a replica on a failed node that the rollback removes too', async () => {
+    const { result, done } = await rollBack({ move: 'stalls', a2: 'leaves' });
+    expect(result).toMatchObject({
+      error: { message: expect.stringContaining('last healthy replica on a1') },
+    });
+    expect(done).not.toContain('uninstall');
+  });
+
+  it('drains a Ready node that runs another version', async () => {
+    const { done } = await rollBack({ kubeletVersion: 'v1.0.0' });
+    expect(done.slice(0, 3)).toEqual(['cordon', 'disable', 'uninstall']);
   });
 
   it('cancels only the eviction if the user had disabled scheduling', async () => {
@@ -231,4 +269,20 @@ it.each<[string, World, string[]]>([
   await drain(ctx, added, tools, { leavesLonghorn: true });
   await uncordonAfterFailure(ctx, a1, tools);
   expect(done).toEqual(expected);
+});
+
+describe('a forced removal of a last replica that no node can take', () => {
+  const remove = (movedVolumes: readonly string[]) => {
+    const { ctx, tools, target } = harness({ move: 'fails', force: true, movedVolumes });
+    target.spec.allowScheduling = false;
+    return drain(ctx, added, tools, { leavesLonghorn: true });
+  };
+
+  it('stops if the plan said that it would move', async () => {
+    await expect(remove(['db'])).rejects.toThrow('has its last healthy replica on a1');
+  });
+
+  it('continues if the plan named it as a loss', async () => {
+    await expect(remove([])).resolves.toBeUndefined();
+  });
 });

@@ -385,7 +385,7 @@ describe('Longhorn replicas on a node that leaves', () => {
     expect(await evicting(world)).toEqual({
       losses: [],
       degraded: [],
-      moves: [expect.stringContaining('pvc-1')],
+      moves: [{ volume: 'pvc-1', line: expect.stringContaining('pvc-1') }],
     });
   });
 

@@ -18,7 +18,7 @@ import { dryRunRollback, readRollback, startRollback } from '../../../src/main/u
 import { MusterError } from '../../../src/shared/model/error.ts';
 import { type RunId, runIdSchema } from '../../../src/shared/model/ids.ts';
 import type { Plan } from '../../../src/shared/model/plan.ts';
-import { stepsToUndo } from '../../../src/shared/model/rollback.ts';
+import { type RollbackLimit, stepsToUndo } from '../../../src/shared/model/rollback.ts';
 import type { IdleRunStatus, StepStatus } from '../../../src/shared/model/run.ts';
 import type { OperationId } from '../../../src/shared/operations/index.ts';
 import { type TestDatabase, testDatabase } from '../../support/database.ts';
@@ -415,4 +415,21 @@ it.each([
   const deps = depsWith();
   await dryRunRollback(rootContext(), deps, readRollback(deps, { target, limit: { kind: 'all' }, force }));
   expect(isUndone.mock.calls[0]?.[2].desired.drain).toEqual({ timeoutSeconds: 30, force });
+});
+
+it.each<[string, RollbackLimit, string[]]>([
+  ['in all phases', all, ['s1', 'a1']],
+  ['only after the phase of --to', { kind: 'to', phaseId: 'install-initial-server' }, ['a1']],
+  ['only the failed ones with --only-failed', { kind: 'only-failed' }, ['a1']],
+])('a rollback tells its steps which nodes it removes: %s', async (_, limit, names) => {
+  const target = await past({ ...prepared, ...installed, 'join-first-agent/a1': 'failed' }, 'stopped');
+  if (joinFirstAgent.rollback === undefined) throw new Error('no rollback');
+  const isUndone = vi
+    .spyOn(joinFirstAgent.rollback, 'isUndone')
+    .mockResolvedValue({ state: 'met', evidence: '' });
+  onTestFinished(() => isUndone.mockRestore());
+  const deps = depsWith();
+  await dryRunRollback(rootContext(), deps, readRollback(deps, { target, limit }));
+  const { nodes = [], removedByRollback } = isUndone.mock.calls[0]?.[2].desired ?? {};
+  expect(nodes.filter(({ id }) => removedByRollback?.has(id)).map(({ hostname }) => hostname)).toEqual(names);
 });

@@ -46,6 +46,8 @@ export interface Desired {
   readonly spareHosts?: readonly SpareHost[];
   /** Unreachable hosts that the run continues without. */
   readonly skippedHosts?: ReadonlySet<NodeId>;
+  /** The nodes that the current rollback removes from the cluster, in any of its phases. Absent outside a rollback. */
+  readonly removedByRollback?: ReadonlySet<NodeId>;
   /** Names of the only hosts that the run may change; all hosts when absent. The others are still checked. */
   readonly limit?: readonly string[] | undefined;
   /** Whether the user has typed the cluster's name to create it, although an unreachable host may already run it. */
@@ -231,6 +233,8 @@ export interface PhaseRollback {
   extraMsPerStep?(desired: Desired): number;
   /** All steps go to `undo` in one batch, which then serializes what must not happen at the same time. */
   readonly singleBatch?: boolean;
+  /** Whether `undo` removes the step's node from the cluster. */
+  readonly removesNode?: boolean;
   readonly nodeStatus?: { readonly during: 'draining'; readonly after: 'removed' };
   /** The cluster's install stage after the phase is rolled back. */
   readonly installStage?: InstallStage;

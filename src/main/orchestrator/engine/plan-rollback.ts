@@ -201,3 +201,14 @@ function checkInitialServer(phases: readonly RollbackPhase[], request: RollbackR
     },
   );
 }
+
+/** The statuses of the nodes cannot tell this: a node that is about to leave may be active, failed, pending or already removed. */
+export function nodesRemovedBy(plan: RollbackPlan, operation: Operation): ReadonlySet<NodeId> {
+  return new Set(
+    rollbackItems(plan).flatMap(({ action, phaseId, nodeId }) => {
+      if (action !== 'undo' || nodeId === null) return [];
+      const phase = phaseOf(operation, phaseId);
+      return phase.kind === 'change' && phase.rollback?.removesNode === true ? [nodeId] : [];
+    }),
+  );
+}

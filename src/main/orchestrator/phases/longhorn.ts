@@ -35,22 +35,25 @@ const DISABLED_ANNOTATION = 'muster/scheduling-disabled';
 /** On a Longhorn node whose eviction Muster requested. */
 const EVICTION_ANNOTATION = 'muster/eviction-requested';
 
-/** The nodes that a run is removing do not count either. */
+/** The nodes that a run or its rollback is removing do not count either. */
 function readStorageWithout(
   ctx: CallContext,
   api: ClusterApi,
   leaving: readonly Node[],
   tools: ReadTools,
 ): Promise<Storage> {
-  const draining = tools.desired.nodes.filter(({ id }) => tools.nodeById(id).status === 'draining');
-  return readStorage(ctx, api, new Set([...leaving, ...draining].map(({ hostname }) => hostname)));
+  const { nodes, removedByRollback } = tools.desired;
+  const others = nodes.filter(
+    ({ id }) => removedByRollback?.has(id) === true || tools.nodeById(id).status === 'draining',
+  );
+  return readStorage(ctx, api, new Set([...leaving, ...others].map(({ hostname }) => hostname)));
 }
 
 /** One line per volume. */
 interface ReplicaPreview {
   readonly losses: readonly string[];
   readonly degraded: readonly string[];
-  readonly moves: readonly string[];
+  readonly moves: readonly { readonly volume: string; readonly line: string }[];
 }
 
 /** Like {@link previewReplicas}, but a Longhorn that fails or hangs counts as a loss, which force overrides. */
@@ -92,7 +95,7 @@ export async function previewReplicas(
   const { moves, replicas } = planMoves(running, storage);
   const { staying, volumes } = storage;
   const volumeOf = (volume: string) => volumes.find(({ name }) => name === volume);
-  const describe = (volume: string) => longhornText.volume(volume, volumeOf(volume)?.claim ?? null);
+  const describe = (volume: string) => describeVolume(volume, storage);
   return new Map(
     leaving.map(({ hostname }) => {
       const lost = new Set(lastReplicas(hostname, replicas, staying).map(({ volume }) => volume));
@@ -102,7 +105,7 @@ export async function previewReplicas(
         .map(([volume, left]) => longhornText.fewerReplicas(describe(volume), left));
       const moved = moves
         .filter(({ nodeName }) => nodeName === hostname)
-        .map(({ volume }) => longhornText.movesReplica(describe(volume)));
+        .map(({ volume }) => ({ volume, line: longhornText.movesReplica(describe(volume)) }));
       return [hostname, { losses, degraded, moves: moved }];
     }),
   );
@@ -126,7 +129,7 @@ export async function moveReplicas(
     return { state: 'met', evidence: 'no replica is left to move' };
   const refusal = found.spec.evictionRequested
     ? undefined
-    : await refusalOf(ctx, () => requestEviction(ctx, api, found));
+    : await tryChange(ctx, () => requestEviction(ctx, api, found));
   const rebuild = storage.replicas.find(
     ({ volume, nodeName, isRebuilding }) =>
       isRebuilding && nodeName !== '' && moves.some((move) => move.volume === volume),
@@ -135,8 +138,31 @@ export async function moveReplicas(
     state: 'pending',
     waitingFor: longhornText.moving(moves.length, node.hostname),
     reason: refusal ?? longhornText.rebuilding((rebuild ?? first).volume, rebuild?.nodeName),
-    fix: longhornText.checkMove,
   };
+}
+
+/** Those of the volumes that would be lost with the node, one line each. A Longhorn that fails or hangs counts as a loss. */
+export async function findUnmoved(
+  ctx: CallContext,
+  node: Node,
+  volumes: ReadonlySet<string>,
+  tools: ReadTools,
+): Promise<readonly string[]> {
+  if (volumes.size === 0) return [];
+  const { hostname } = node;
+  const reading = await tryRequest(ctx, async (limited) =>
+    readStorageWithout(limited, await connectApi(limited, tools), [node], tools),
+  );
+  if (reading.status !== 'read') return [longhornText.unknownReplicas(hostname, reading.reason)];
+  const storage = reading.value;
+  const last = new Set(lastReplicas(hostname, storage.replicas, storage.staying).map(({ volume }) => volume));
+  return [...last]
+    .filter((volume) => volumes.has(volume))
+    .map((volume) => longhornText.lastReplica(describeVolume(volume, storage), hostname));
+}
+
+function describeVolume(volume: string, { volumes }: Storage): string {
+  return longhornText.volume(volume, volumes.find(({ name }) => name === volume)?.claim ?? null);
 }
 
 /** Longhorn refuses to evict a node that allows scheduling. */
@@ -273,7 +299,7 @@ function deleteLeftovers(
   api: ClusterApi,
   { found, kept, spare }: NonNullable<Awaited<ReturnType<typeof readLeftovers>>>,
 ): Promise<string | undefined> {
-  return refusalOf(ctx, async () => {
+  return tryChange(ctx, async () => {
     if (found.spec.allowScheduling) await patchScheduling(ctx, api, found, false);
     for (const replica of spare) {
       ctx.log.info(longhornText.deletingReplica(replica.volume, replica.nodeName));
@@ -284,7 +310,7 @@ function deleteLeftovers(
 }
 
 /** @returns why Longhorn refused the change, if it did. */
-async function refusalOf(ctx: CallContext, change: () => Promise<void>): Promise<string | undefined> {
+async function tryChange(ctx: CallContext, change: () => Promise<void>): Promise<string | undefined> {
   try {
     await change();
     return undefined;

@@ -8,6 +8,7 @@ import { existsCommand, unitsCommand } from '../../ports/commands.ts';
 import type {
   ApplyResult,
   CheckResult,
+  Desired,
   LiveCluster,
   PhaseRollback,
   ReadTools,
@@ -217,10 +218,8 @@ async function applyToSucceeded(
  */
 export async function installedBefore(ctx: CallContext, step: Step, tools: ReadTools): Promise<StepBefore> {
   const { cluster } = tools.desired;
+  if (await hasService(ctx, step, tools)) return { installed: true };
   const runner = await tools.hosts.reader(ctx, targetOf(tools.desired, nodeOf(step)));
-  const units = Object.values(traitsOf(cluster.distribution).units).map((unit) => `${unit}.service`);
-  const { stdout } = await runner.read(ctx, unitsCommand(units));
-  if (/^LoadState=loaded$/m.test(stdout)) return { installed: true };
   const { etcd } = dataPathsOf(cluster.distribution, cluster.dataDir);
   const installed = (await runner.read(ctx, existsCommand(etcd))).exitCode === 0;
   if (installed || tools.desired.changes === undefined) return { installed };
@@ -231,4 +230,56 @@ export async function installedBefore(ctx: CallContext, step: Step, tools: ReadT
 function planNodeUndo({ installed }: StepBefore): UndoPlan {
   if (installed === false) return { action: 'restore' };
   return { action: 'keep', description: 'Installed before this run.' };
+}
+
+async function hasService(ctx: CallContext, step: Step, { desired, hosts }: ReadTools): Promise<boolean> {
+  const runner = await hosts.reader(ctx, targetOf(desired, nodeOf(step)));
+  const units = Object.values(traitsOf(desired.cluster.distribution).units).map((unit) => `${unit}.service`);
+  return /^LoadState=loaded$/m.test((await runner.read(ctx, unitsCommand(units))).stdout);
+}
+
+/** Whether the run planned to add the node, and this rollback does not remove it. A node that changes its role was a member before. */
+function isNewAndStays({ nodeId }: Step, { changes = [], removedByRollback }: Desired): boolean {
+  const actions = changes.filter((change) => change.nodeId === nodeId).map(({ action }) => action);
+  return (
+    actions.includes('join') &&
+    !actions.includes('remove') &&
+    nodeId !== null &&
+    removedByRollback?.has(nodeId) !== true
+  );
+}
+
+/**
+ * For a phase that prepares a host for its join. If other tooling has joined the host instead, the node stays and needs the changes.
+ * @param isExempt steps that are rolled back in any case.
+ */
+export function keptWhileInstalled(
+  rollback: PhaseRollback,
+  isExempt: (step: UndoStep, tools: ReadTools) => boolean = () => false,
+): PhaseRollback {
+  const isKept = async (ctx: CallContext, step: UndoStep, tools: ReadTools) =>
+    isNewAndStays(step, tools.desired) && !isExempt(step, tools) && (await hasService(ctx, step, tools));
+  return {
+    ...rollback,
+    isUndone: async (ctx, step, tools) => {
+      if (!(await isKept(ctx, step, tools))) return rollback.isUndone(ctx, step, tools);
+      const { title } = traitsOf(tools.desired.cluster.distribution);
+      return {
+        state: 'met',
+        evidence: `changes kept, because ${title} is installed on ${nodeOf(step).hostname} and needs them`,
+      };
+    },
+    // The engine also calls this for a step whose check has failed.
+    undo: async (ctx, batch, tools) => {
+      const restorable = new Set<UndoStep>();
+      const checked = await applyEach(batch, PARALLEL_AGENTS, async (step) => {
+        if (!(await isKept(ctx, step, tools))) restorable.add(step);
+      });
+      if (restorable.size === 0) return checked;
+      const steps = batch.filter((step) => restorable.has(step));
+      const results = new Map(checked);
+      for (const { id } of steps) results.delete(id);
+      return new Map([...results, ...(await rollback.undo(ctx, steps, tools))]);
+    },
+  };
 }

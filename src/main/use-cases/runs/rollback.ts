@@ -23,6 +23,7 @@ import type {
   UndoStep,
   WriteTools,
 } from '../../orchestrator/engine/phase.ts';
+import { nodesRemovedBy } from '../../orchestrator/engine/plan-rollback.ts';
 import { isSkipped } from '../../orchestrator/engine/run-state.ts';
 import { operations } from '../../orchestrator/operations/index.ts';
 import { refreshKubeconfig } from '../../orchestrator/phases/fetch-kubeconfig.ts';
@@ -304,7 +305,8 @@ async function readForRollback(
     throw new MusterError('bundle-incomplete', message, { fix: blocker.fix });
   }
   const drain = { ...plan.drain, force };
-  return { ...reading, desired: withChanges({ ...reading.desired, drain }, plan.changes) };
+  const removedByRollback = nodesRemovedBy(rollback, operations[run.operation]);
+  return { ...reading, desired: withChanges({ ...reading.desired, drain, removedByRollback }, plan.changes) };
 }
 
 /** Rolling back the join of a new initial server leaves the cluster without one. */

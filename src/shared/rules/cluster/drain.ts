@@ -52,7 +52,7 @@ export interface DrainPreview {
   /** Volumes that lose a replica but keep their data, one line each. */
   readonly degraded?: readonly string[];
   /** Volumes whose replica is moved to another node first, one line each. */
-  readonly moves?: readonly string[];
+  readonly moves?: readonly { readonly volume: string; readonly line: string }[];
   /** `namespace/name` of the budgets that allow no eviction now. */
   readonly blockingBudgets: readonly string[];
 }

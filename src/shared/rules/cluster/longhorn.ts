@@ -41,17 +41,29 @@ export interface Storage {
   readonly schedulable: readonly StorageNode[];
 }
 
+function diskFor(volume: Volume, node: StorageNode) {
+  const hasAll = (tags: readonly string[], required: readonly string[]) =>
+    required.every((tag) => tags.includes(tag));
+  if (!hasAll(node.tags, volume.nodeTags)) return undefined;
+  return node.disks.find(
+    (disk) => hasAll(disk.tags, volume.diskTags) && disk.availableBytes > volume.usedBytes,
+  );
+}
+
+/** The node as it would be with a new replica of the volume. */
+function withReplica(node: StorageNode, volume: Volume): StorageNode {
+  const used = diskFor(volume, node);
+  const disks = node.disks.map((disk) =>
+    disk === used ? { ...disk, availableBytes: disk.availableBytes - volume.usedBytes } : disk,
+  );
+  return { ...node, disks };
+}
+
 /** The nodes that could get another healthy replica of a volume. By default, Longhorn puts at most one on a node. */
 function targetsOf(volume: Volume, { replicas, staying, schedulable }: Storage): readonly string[] {
   if (volume.isPinned) return [];
   const own = replicas.filter((replica) => replica.volume === volume.name && staying.has(replica.nodeName));
-  const hasAll = (tags: readonly string[], required: readonly string[]) =>
-    required.every((tag) => tags.includes(tag));
-  const fitting = schedulable.filter(
-    ({ tags, disks }) =>
-      hasAll(tags, volume.nodeTags) &&
-      disks.some((disk) => hasAll(disk.tags, volume.diskTags) && disk.availableBytes > volume.usedBytes),
-  );
+  const fitting = schedulable.filter((node) => diskFor(volume, node) !== undefined);
   // A rebuild uses up the room that it was scheduled for.
   const rebuilding = own.filter(({ isRebuilding }) => isRebuilding).map(({ nodeName }) => nodeName);
   return [...new Set([...rebuilding, ...fitting.map(({ name }) => name)])].filter(
@@ -73,12 +85,14 @@ export function replicaCapacity(volume: Volume, storage: Storage): number {
  */
 export function planMoves(nodeNames: readonly string[], storage: Storage) {
   const moves: Replica[] = [];
-  let { replicas } = storage;
+  let { replicas, schedulable } = storage;
   for (const replica of nodeNames.flatMap((name) => replicas.filter(({ nodeName }) => nodeName === name))) {
     const volume = storage.volumes.find(({ name }) => name === replica.volume);
-    const [target] = volume && replica.isHealthy ? targetsOf(volume, { ...storage, replicas }) : [];
+    if (volume === undefined || !replica.isHealthy) continue;
+    const [target] = targetsOf(volume, { ...storage, replicas, schedulable });
     if (target === undefined) continue;
     moves.push(replica);
+    schedulable = schedulable.map((node) => (node.name === target ? withReplica(node, volume) : node));
     replicas = replicas.map((one) => (one === replica ? { ...one, nodeName: target } : one));
   }
   return { moves, replicas };

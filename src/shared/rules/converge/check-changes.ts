@@ -217,7 +217,7 @@ function checkReplicas(removal: NodeChange, { drain }: NodeState): Finding[] {
   if (removal.nextRole !== undefined) return [];
   return [
     ...(drain?.degraded ?? []).map((line) => warn(line, longhornText.moveReplicas)),
-    ...(drain?.moves ?? []).map((line) => warn(line, longhornText.allowTime)),
+    ...(drain?.moves ?? []).map(({ line }) => warn(line, longhornText.allowTime)),
   ].map((violation) => about(removal, rules.data, violation));
 }
 

@@ -162,10 +162,15 @@ function reassign(node: Node, state: NodeState, cluster: Cluster): readonly Node
   if (nextRole === null && host.status === 'down') return [removeDead(node, role, drain?.losses)];
   const evictions = drain?.workloads.map((workload) => `evict ${workload}`);
   const removal = change('remove', node, role, evictions);
-  if (nextRole === null) return [removal];
+  if (nextRole === null) return [withMoves(removal, state)];
   const rejoin = [change('join', node, nextRole), ...keepLabels(node, nextRole, state)];
   const wasServer = role === 'server' && nextRole === 'agent';
   return [{ ...removal, nextRole }, ...rejoin.map((each) => (wasServer ? { ...each, wasServer } : each))];
+}
+
+function withMoves(removal: NodeChange, { drain }: NodeState): NodeChange {
+  const movedVolumes = (drain?.moves ?? []).map(({ volume }) => volume);
+  return movedVolumes.length === 0 ? removal : { ...removal, movedVolumes };
 }
 
 function removeDead(node: Node, role: NodeRole, losses: readonly string[] = []): NodeChange {

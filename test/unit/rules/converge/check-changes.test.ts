@@ -226,7 +226,7 @@ describe('a plan has a warning', () => {
     ],
     [
       'when a replica is moved',
-      { nodes: { a1: { ...leaving, drain: { moves: ['volume db is moved'] } } } },
+      { nodes: { a1: { ...leaving, drain: { moves: [{ volume: 'db', line: 'volume db is moved' }] } } } },
       'F222 warn a1',
     ],
     ['when the last agent leaves', { nodes: { a1: leaving, a2: leaving } }, 'F225 warn a2'],

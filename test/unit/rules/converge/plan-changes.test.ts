@@ -348,3 +348,10 @@ it('only enables a running service that is disabled', () => {
     { action: 'prepare', hostname: 'a1', details: [expect.stringContaining('enable rke2-agent')] },
   ]);
 });
+
+it('saves the volumes whose replicas a removal moves', () => {
+  const changes = changesOf({
+    nodes: { a1: { ...leaving, drain: { moves: [{ volume: 'db', line: '' }] } } },
+  });
+  expect(nodeChangeSchema.parse(changes.find(isRemoval)).movedVolumes).toEqual(['db']);
+});

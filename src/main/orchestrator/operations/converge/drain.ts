@@ -1,7 +1,6 @@
 import { defaultDrain } from '../../../../shared/model/change.ts';
 import { MusterError } from '../../../../shared/model/error.ts';
 import { type Fix, withCliHint } from '../../../../shared/model/fix.ts';
-import type { NodeId } from '../../../../shared/model/ids.ts';
 import { knownValue } from '../../../../shared/model/live-state.ts';
 import type { Node } from '../../../../shared/model/node.ts';
 import {
@@ -13,7 +12,7 @@ import {
   workloadOf,
   workloadsDown,
 } from '../../../../shared/rules/cluster/drain.ts';
-import { count } from '../../../../shared/words/grammar.ts';
+import { count, sentence } from '../../../../shared/words/grammar.ts';
 import { longhornText } from '../../../../shared/words/storage.ts';
 import { type CallContext, withDeadline } from '../../../platform/call-context.ts';
 import type { ClusterApi } from '../../../ports/cluster-api.ts';
@@ -24,6 +23,7 @@ import { tryReading } from '../../phases/cluster-state.ts';
 import { connectApi, readNode } from '../../phases/leave-cluster.ts';
 import {
   disableScheduling,
+  findUnmoved,
   moveReplicas,
   previewReplicas,
   restoreScheduling,
@@ -53,7 +53,8 @@ type ForceFix = typeof forceInRun;
 /**
  * Cordons a node, moves its Longhorn replicas, evicts its pods, and waits until each of their workloads has a ready pod elsewhere.
  * The caller uncordons the node if this or a later step fails.
- * @throws MusterError `node-failed` if data would be lost; `deadline`, naming what blocks the drain. Force overrides both.
+ * @throws MusterError `node-failed` if data would be lost; `deadline`, naming what blocks the drain. Force overrides both,
+ * except for a last Longhorn replica that was planned to move.
  */
 export async function drain(
   ctx: CallContext,
@@ -83,12 +84,15 @@ export async function drain(
   };
   const progress = { node, evicted, waitsForExit, waitsForWorkloads: !force, forceFix };
   const wait = waiterOf(ctx, step, tools);
-  if (await wait(timeoutSeconds * 1000, (checking, current) => evictPods(checking, current, progress)))
-    return;
+  const timeout = await wait(timeoutSeconds * 1000, (checking, current) =>
+    evictPods(checking, current, progress),
+  );
+  if (timeout === null) return;
+  if (!force) throw timeout;
   await wait(FORCE_GRACE_MS, (checking, current) => deletePods(checking, current, progress));
 }
 
-/** The function polls until a round is met. It returns false instead of throwing if a forced drain runs out of time. */
+/** The function polls until a round is met, and then returns null. If it runs out of time, it returns the error. */
 function waiterOf(ctx: CallContext, step: Step, tools: WriteTools) {
   return async (ms: number, round: (ctx: CallContext, api: ClusterApi) => Promise<CheckResult>) => {
     try {
@@ -100,12 +104,11 @@ function waiterOf(ctx: CallContext, step: Step, tools: WriteTools) {
           onWait: (state) => tools.reportWait(step.id, state),
         }),
       );
-      return true;
+      return null;
     } catch (error) {
       ctx.signal.throwIfAborted();
-      if (tools.desired.drain?.force !== true || !(error instanceof MusterError) || error.code !== 'deadline')
-        throw error;
-      return false;
+      if (!(error instanceof MusterError) || error.code !== 'deadline') throw error;
+      return error;
     }
   };
 }
@@ -124,14 +127,36 @@ async function vacateStorage(
     (await previewDrains(ctx, [node], tools, [node])).get(node.hostname) ?? {};
   if (losses.length > 0 && !force) throw lossError(node, losses, forceFix);
   await disableScheduling(ctx, node, tools);
-  if (moves.length > 0)
-    await waiterOf(
-      ctx,
-      step,
-      tools,
-    )(timeoutSeconds * 1000, (checking, api) => moveReplicas(checking, api, node, tools));
-  // The moves were a prediction. Only replicas that are healthy elsewhere count now.
+  const wait = waiterOf(ctx, step, tools);
+  const timeout =
+    moves.length === 0
+      ? null
+      : await wait(timeoutSeconds * 1000, (checking, api) => moveReplicas(checking, api, node, tools));
+  await requireMoved(ctx, node, tools, { volumes: moves.map(({ volume }) => volume), timeout });
   await requireNoLoss(ctx, node, tools, forceFix);
+}
+
+/**
+ * The moves were a prediction, so only replicas that are healthy elsewhere count now. Force does not apply, because the user was told
+ * that these volumes move. That includes all moves of the plan: an earlier node may have left this one with the last replica.
+ */
+async function requireMoved(
+  ctx: CallContext,
+  node: Node,
+  tools: WriteTools,
+  { volumes, timeout }: { readonly volumes: readonly string[]; readonly timeout: MusterError | null },
+): Promise<void> {
+  const { changes = [], removedByRollback } = tools.desired;
+  // A rollback has its own force, and does not follow the plan.
+  const planned =
+    removedByRollback === undefined ? changes.flatMap(({ movedVolumes = [] }) => movedVolumes) : [];
+  const unmoved = await findUnmoved(ctx, node, new Set([...planned, ...volumes]), tools);
+  const late = timeout === null ? [] : [sentence(timeout.message)];
+  if (unmoved.length > 0) {
+    const message = [`${node.hostname} cannot be drained: ${unmoved.join('; ')}.`, ...late].join(' ');
+    throw new MusterError(timeout?.code ?? 'node-failed', message, { fix: longhornText.notMoved });
+  }
+  for (const line of late) ctx.log.warn(`${line} ${longhornText.leavesUnmoved(node.hostname)}`);
 }
 
 /** Checked after the cordon, because pods may have arrived since the plan was made. With force, each loss is only logged. */
@@ -160,14 +185,10 @@ const LONGHORN_MS = 30_000;
  * If the API does not answer, the check before each drain decides.
  * @throws MusterError `node-failed`, unless the drain is forced.
  */
-export async function requireNoLastReplica(
-  ctx: CallContext,
-  ids: ReadonlySet<NodeId>,
-  tools: WriteTools,
-): Promise<void> {
-  const { changes = [], drain: options } = tools.desired;
+export async function requireNoLastReplica(ctx: CallContext, tools: WriteTools): Promise<void> {
+  const { changes = [], drain: options, removedByRollback } = tools.desired;
   const leaving = changes
-    .filter(({ action, nodeId, watch }) => action === 'join' && watch !== 'member' && ids.has(nodeId))
+    .filter(({ action, nodeId }) => action === 'join' && removedByRollback?.has(nodeId) === true)
     .map(({ nodeId }) => tools.nodeById(nodeId));
   if (leaving.length === 0 || options?.force === true) return;
   const limit = { ms: LONGHORN_MS, what: 'Listing the Longhorn replicas' };

@@ -34,7 +34,7 @@ import { verifyCluster } from './verify-cluster.ts';
 
 /** For every operation whose rollback removes nodes. */
 export const beforeRollback: NonNullable<Operation['beforeRollback']> = async (ctx, nodes, tools) => {
-  await requireNoLastReplica(ctx, nodes, tools);
+  await requireNoLastReplica(ctx, tools);
   await saveSnapshotBeforeRollback(ctx, nodes, tools);
 };
 

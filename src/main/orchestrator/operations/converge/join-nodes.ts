@@ -53,7 +53,7 @@ import {
   targetOf,
 } from '../../phases/steps.ts';
 import { readMembers } from '../../waits/etcd.ts';
-import { nodeReady } from '../../waits/node-conditions.ts';
+import { conditionOf, findNode } from '../../waits/node-conditions.ts';
 import { drain, forceInRollback, longestDrainMs, requireNoLoss, uncordonAfterFailure } from './drain.ts';
 
 const joining = {
@@ -159,13 +159,12 @@ async function startStoppedServers(
 export function withDrain(rollback: PhaseRollback): PhaseRollback {
   return {
     ...rollback,
+    removesNode: true,
     extraMsPerStep: (desired) => (desired.changes === undefined ? 0 : longestDrainMs(desired)),
     undo: async (ctx, batch, tools) => {
       if (tools.desired.changes === undefined) return rollback.undo(ctx, batch, tools);
       const live = await tools.liveCluster(ctx);
-      const ready = batch.filter(
-        (step) => nodeReady(live, nodeOf(step), tools.desired.cluster).state === 'met',
-      );
+      const ready = batch.filter((step) => isReady(live, nodeOf(step)));
       const vacate = (step: UndoStep) =>
         ready.includes(step)
           ? drain(ctx, step, tools, { forceFix: forceInRollback, leavesLonghorn: addedToLonghorn(step) })
@@ -183,6 +182,12 @@ export function withDrain(rollback: PhaseRollback): PhaseRollback {
       }
     },
   };
+}
+
+/** Unlike `nodeReady`, this ignores the version: a node with another one runs workloads too. */
+function isReady(live: LiveCluster, node: Node): boolean {
+  const found = live.isReachable ? findNode(live.nodes, node) : undefined;
+  return found !== undefined && conditionOf(found, 'Ready')?.status === 'True';
 }
 
 /** A node that is not Ready is not drained, but uninstalling deletes its volumes too, even if its Node object is gone. */

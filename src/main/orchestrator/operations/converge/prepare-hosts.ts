@@ -5,6 +5,7 @@ import { stayingNodes } from '../../../../shared/model/node.ts';
 import { hostBeforeSchema } from '../../../../shared/model/run.ts';
 import { describeFixes, type HostFixes, hostFixes } from '../../../../shared/rules/cluster/host-fixes.ts';
 import { factsScopeOf } from '../../../../shared/rules/cluster/host-needs.ts';
+import { isOccupied } from '../../../../shared/rules/cluster/lifecycle.ts';
 import { leavingNames } from '../../../../shared/rules/converge/plan-changes.ts';
 import {
   HOSTS_BEGIN,
@@ -22,6 +23,7 @@ import type {
   ApplyResult,
   ChangingPhase,
   CheckResult,
+  PhaseRollback,
   ReadTools,
   Step,
   UndoStep,
@@ -29,6 +31,7 @@ import type {
 } from '../../engine/phase.ts';
 import { runPlaybook } from '../../phases/distribution-node.ts';
 import { previewPlaybook } from '../../phases/preview-playbook.ts';
+import { keptWhileInstalled } from '../../phases/roll-back-nodes.ts';
 import { applyEach, changedNodes, currentNodes, inOneBatch, nodeOf, targetOf } from '../../phases/steps.ts';
 import { playbookFinished } from '../../waits/playbook-finished.ts';
 
@@ -46,6 +49,37 @@ const WRITTEN_FILES = [
   '/var/lib/muster/before.json',
   '/var/lib/muster/directories.json',
 ];
+
+const restoreSettings: PhaseRollback = {
+  planUndo: (before) => {
+    const { prepared, packageInstalls } = hostBeforeSchema.parse(before);
+    if (!prepared) return { action: 'restore' };
+    const removal = packageInstalls === undefined ? '' : ', and removes the new packages';
+    return {
+      action: 'restore',
+      description: `Restores the node names in /etc/hosts${removal}. Kernel settings are kept.`,
+    };
+  },
+  isUndone: async (ctx, step, tools) => {
+    const idle = await playbookFinished(
+      ctx,
+      await tools.hosts.reader(ctx, targetOf(tools.desired, nodeOf(step))),
+    );
+    if (idle.state !== 'met') return idle;
+    const { prepared, names, packageInstalls } = hostBeforeSchema.parse(step.before);
+    if (!prepared) return hostIsRestored(ctx, step, tools);
+    if (packageInstalls === undefined || (await countPackageInstalls(ctx, step, tools)) <= packageInstalls)
+      return namesAreRestored(ctx, step, tools, names);
+    const waitingFor = `the new packages on ${nodeOf(step).hostname} to be removed`;
+    return { state: 'pending', waitingFor, reason: 'they are installed' };
+  },
+  undo: restoreHosts,
+};
+
+/** Its kernel settings are kept anyway, and its node names must be restored. */
+function wasPreparedMember(step: UndoStep, tools: ReadTools): boolean {
+  return hostBeforeSchema.parse(step.before).prepared && isOccupied(tools.nodeById(nodeOf(step).id).status);
+}
 
 /**
  * The original settings are saved on the host. A run that adds a node also changes the hosts of the running cluster; on those, a
@@ -81,31 +115,7 @@ export const prepareHosts: ChangingPhase = {
       ...(prepared && mayInstall && { packageInstalls: await countPackageInstalls(ctx, step, tools) }),
     };
   },
-  rollback: {
-    planUndo: (before) => {
-      const { prepared, packageInstalls } = hostBeforeSchema.parse(before);
-      if (!prepared) return { action: 'restore' };
-      const removal = packageInstalls === undefined ? '' : ', and removes the new packages';
-      return {
-        action: 'restore',
-        description: `Restores the node names in /etc/hosts${removal}. Kernel settings are kept.`,
-      };
-    },
-    isUndone: async (ctx, step, tools) => {
-      const idle = await playbookFinished(
-        ctx,
-        await tools.hosts.reader(ctx, targetOf(tools.desired, nodeOf(step))),
-      );
-      if (idle.state !== 'met') return idle;
-      const { prepared, names, packageInstalls } = hostBeforeSchema.parse(step.before);
-      if (!prepared) return hostIsRestored(ctx, step, tools);
-      if (packageInstalls === undefined || (await countPackageInstalls(ctx, step, tools)) <= packageInstalls)
-        return namesAreRestored(ctx, step, tools, names);
-      const waitingFor = `the new packages on ${nodeOf(step).hostname} to be removed`;
-      return { state: 'pending', waitingFor, reason: 'they are installed' };
-    },
-    undo: restoreHosts,
-  },
+  rollback: keptWhileInstalled(restoreSettings, wasPreparedMember),
 };
 
 const PARALLEL_HOSTS = 50;

@@ -29,6 +29,7 @@ import { isSkipped } from '../../engine/run-state.ts';
 import { runPlaybook } from '../../phases/distribution-node.ts';
 import { connectApi } from '../../phases/leave-cluster.ts';
 import { listLonghornNodes, unmetCondition } from '../../phases/longhorn-objects.ts';
+import { keptWhileInstalled } from '../../phases/roll-back-nodes.ts';
 import { applyEach, inOneBatch, nodeOf, targetOf } from '../../phases/steps.ts';
 import { playbookFinished } from '../../waits/playbook-finished.ts';
 import { countPackageInstalls } from '../converge/prepare-hosts.ts';
@@ -129,10 +130,10 @@ export const fixStorage: ChangingPhase = {
     state: await readState(ctx, step, tools),
   }),
   run: (ctx, batch, tools) => applyEach(batch, PARALLEL_HOSTS, (step) => fixHost(ctx, step, tools)),
-  rollback: {
+  rollback: keptWhileInstalled({
     isUndone: isRestored,
     undo: (ctx, batch, tools) => applyEach(batch, PARALLEL_HOSTS, (step) => restoreHost(ctx, step, tools)),
-  },
+  }),
 };
 
 async function pendingFixes(ctx: CallContext, step: Step, tools: ReadTools): Promise<StorageFixes> {
