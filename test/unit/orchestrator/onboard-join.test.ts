@@ -7,7 +7,11 @@ import type {
   Step,
   UndoStep,
 } from '../../../src/main/orchestrator/engine/phase.ts';
-import { type PastRun, planRollback } from '../../../src/main/orchestrator/engine/plan-rollback.ts';
+import {
+  nodesRemovedBy,
+  type PastRun,
+  planRollback,
+} from '../../../src/main/orchestrator/engine/plan-rollback.ts';
 import { joinFirstAgent } from '../../../src/main/orchestrator/operations/converge/join-nodes.ts';
 import { onboard } from '../../../src/main/orchestrator/operations/onboard/index.ts';
 import { joinsOnce, nodesReady, onCanary } from '../../../src/main/orchestrator/operations/onboard/join.ts';
@@ -216,6 +220,16 @@ describe('a join by other tooling', () => {
     };
     expect(undoneAfter('activate-gitops')).toEqual(['watch-join/a1', 'activate-gitops/a1']);
     expect(undoneAfter('none')).toEqual([]);
+  });
+
+  it.each([
+    ['new', [a1.id]],
+    ['member', []],
+  ] as const)('leaves the cluster in a rollback only if it is new: %s', (watch, removed) => {
+    const phases = [{ batches: [[{ action: 'undo', phaseId: 'watch-join', nodeId: a1.id }]] }];
+    expect([...nodesRemovedBy({ phases } as never, onboard, joining([a1], { watch }).changes)]).toEqual(
+      removed,
+    );
   });
 
   it('cannot be combined with fixes on the host', async () => {

@@ -1,3 +1,4 @@
+import type { NodeChange } from '../../../shared/model/change.ts';
 import { MusterError } from '../../../shared/model/error.ts';
 import { commandStep } from '../../../shared/model/fix.ts';
 import type { NodeId, StepId } from '../../../shared/model/ids.ts';
@@ -209,10 +210,15 @@ function checkInitialServer(phases: readonly RollbackPhase[], request: RollbackR
 }
 
 /** The statuses of the nodes cannot tell this: a node that is about to leave may be active, failed, pending or already removed. */
-export function nodesRemovedBy(plan: RollbackPlan, operation: Operation): ReadonlySet<NodeId> {
+export function nodesRemovedBy(
+  plan: RollbackPlan,
+  operation: Operation,
+  changes: readonly NodeChange[] = [],
+): ReadonlySet<NodeId> {
+  const members = new Set(changes.filter(({ watch }) => watch === 'member').map(({ nodeId }) => nodeId));
   return new Set(
     rollbackItems(plan).flatMap(({ action, phaseId, nodeId }) => {
-      if (action !== 'undo' || nodeId === null) return [];
+      if (action !== 'undo' || nodeId === null || members.has(nodeId)) return [];
       const phase = phaseOf(operation, phaseId);
       return phase.kind === 'change' && phase.rollback?.removesNode === true ? [nodeId] : [];
     }),

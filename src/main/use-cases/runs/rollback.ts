@@ -305,7 +305,7 @@ async function readForRollback(
     throw new MusterError('bundle-incomplete', message, { fix: blocker.fix });
   }
   const drain = { ...plan.drain, force };
-  const removedByRollback = nodesRemovedBy(rollback, operations[run.operation]);
+  const removedByRollback = nodesRemovedBy(rollback, operations[run.operation], plan.changes);
   return { ...reading, desired: withChanges({ ...reading.desired, drain, removedByRollback }, plan.changes) };
 }
 
