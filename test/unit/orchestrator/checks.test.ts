@@ -45,3 +45,18 @@ it('times out a condition from when it became pending, not from the start of the
   await expect(waiting).rejects.toBe(error);
   expect(now).toBe(130);
 });
+
+it('keeps the last complete result when the timeout interrupts a check', async () => {
+  const deadline = new AbortController();
+  let checks = 0;
+  const waiting = waitUntilMet(rootContext({ signal: deadline.signal }), {
+    pollMs: 1,
+    check: async () => {
+      checks += 1;
+      if (checks === 1) return { state: 'pending', waitingFor: 'the network', reason: 'DNS: no answer' };
+      deadline.abort(new MusterError('deadline', 'Too slow.'));
+      throw new MusterError('host-unreachable', 'a1 timed out.');
+    },
+  });
+  await expect(waiting).rejects.toThrow(/last status: DNS: no answer\. .*a1 timed out/);
+});

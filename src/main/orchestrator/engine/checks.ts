@@ -1,5 +1,6 @@
 import { type ErrorCode, MusterError } from '../../../shared/model/error.ts';
 import type { Fix } from '../../../shared/model/fix.ts';
+import { sentence } from '../../../shared/words/grammar.ts';
 import type { CallContext } from '../../platform/call-context.ts';
 import { isPauseRequested } from './pause.ts';
 import type { CheckResult, Wait } from './phase.ts';
@@ -51,6 +52,8 @@ export interface WaitRequest {
   readonly onWait?: (wait: Wait) => void;
 }
 
+const NO_ANSWER: Wait = { waitingFor: 'an answer', lastReason: 'no answer yet' };
+
 /**
  * Polls until the condition is met. A retryable error counts as a reason to wait.
  * @returns the evidence.
@@ -60,7 +63,7 @@ export async function waitUntilMet(
   ctx: CallContext,
   { check, pollMs, onWait, isCancellable = false }: WaitRequest,
 ): Promise<string> {
-  let wait: Wait = { waitingFor: 'an answer', lastReason: 'no answer yet' };
+  let wait = NO_ANSWER;
   let fix: Fix | string | undefined;
   let since = ctx.clock.now();
   const checkOnce = async (): Promise<CheckResult> => {
@@ -69,7 +72,7 @@ export async function waitUntilMet(
     } catch (error) {
       // If the deadline interrupted the check, its error says what was slow.
       if (ctx.signal.aborted && error !== ctx.signal.reason && error instanceof MusterError)
-        wait = { ...wait, lastReason: error.message };
+        wait = withInterruption(wait, error);
       ctx.signal.throwIfAborted();
       if (!(error instanceof MusterError && error.retryable)) throw error;
       return { state: 'pending', waitingFor: wait.waitingFor, reason: error.message };
@@ -92,6 +95,13 @@ export async function waitUntilMet(
   } catch (error) {
     throw explainTimeout(error, wait, fix);
   }
+}
+
+/** The last complete result stays first: a check that is slow because it fails is nearly always running at the deadline. */
+function withInterruption(wait: Wait, { message }: MusterError): Wait {
+  const earlier =
+    wait === NO_ANSWER ? '' : `${sentence(wait.lastReason)} The timeout interrupted the next check: `;
+  return { ...wait, lastReason: earlier + message };
 }
 
 function throwIfTimedOut({ timeout }: Extract<CheckResult, { state: 'pending' }>, pendingMs: number): void {
