@@ -95,7 +95,7 @@ export function AdoptDialog(props: AdoptDialogProps) {
         >
           {cluster === null ? null : (
             <button type="button" className="btn" disabled={isReading} onClick={() => forget(cluster.id)}>
-              {isWarned(error) ? labels.forgetAnyway : labels.forget}
+              {hasLeftovers(error) ? labels.forgetAnyway : labels.forget}
             </button>
           )}
         </DialogFooter>
@@ -114,7 +114,7 @@ export function AdoptDialog(props: AdoptDialogProps) {
 }
 
 /** Whether forgetting was refused because of files on the hosts. */
-function isWarned(error: WireError | null): boolean {
+function hasLeftovers(error: WireError | null): boolean {
   return error?.code === 'run-mismatch';
 }
 
@@ -137,7 +137,7 @@ function useAdoption(connection: Connection, onForgotten: () => void) {
   };
   const forget = (clusterId: ClusterId) => {
     if (state.status !== 'open') return setError(notConnected);
-    state.client.call('clusters.forget', { clusterId, force: isWarned(error) }).then(onForgotten, onEnd);
+    state.client.call('clusters.forget', { clusterId, force: hasLeftovers(error) }).then(onForgotten, onEnd);
   };
   return { adoption, error, isReading, adopt, forget };
 }

@@ -264,13 +264,7 @@ const CENTER = 46;
 const RADIUS = 30;
 
 /** The servers as dots on a ring: solid if active, dashed if not yet. A server is active once it votes in etcd. */
-export function ServerRing({
-  servers,
-  faults,
-}: {
-  servers: readonly FleetNode[];
-  faults?: ClusterRow['faults'];
-}) {
+function ServerRing({ servers, faults }: { servers: readonly FleetNode[]; faults?: ClusterRow['faults'] }) {
   const statusOf = ({ hostname, status }: FleetNode) => (faults?.has(hostname) ? 'failed' : status);
   const active = servers.filter((server) => statusOf(server) === 'active').length;
   const dots = servers.slice(0, DOT_LIMIT);
