@@ -67,10 +67,12 @@ export function HostProperties({ canvas, store, host, group, requests, nowMs }: 
           </b>
           <span className="tag">{roleText(desired)}</span>
           <span className="push" />
-          <GridReference id={node.id} group={group} canvas={canvas} />
           <TerminalButton hostname={node.hostname} onOpen={() => requests.terminal(node)} />
         </div>
-        <div className="mono muted">{sshAddressOf(node)}</div>
+        <div className="row prop-address">
+          <span className="mono muted">{sshAddressOf(node)}</span>
+          <GridReference id={node.id} group={group} canvas={canvas} />
+        </div>
         <div className="row">
           <span className="small muted">{route.join(' · ')}</span>
           <span className="push" />
