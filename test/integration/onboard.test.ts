@@ -94,6 +94,7 @@ describe.skipIf(process.getuid?.() !== 0)('onboarding (skipped without root: hos
     await cluster.muster('resume', 'edge');
     const failed = await cluster.exitsWith(4, 'resume', 'edge');
     expect(failed).toContain('the pod on server-1: no answer');
+    expect(failed).toContain('muster resume edge --skip check-network=REASON');
     expect(await testPods()).toBe('');
     await cluster.lab.sh('server-1', 'iptables -D INPUT -p udp --dport 8472 -j DROP');
     await cluster.muster('resume', 'edge');

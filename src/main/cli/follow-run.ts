@@ -1,10 +1,12 @@
 import type { RunEvent } from '../../shared/model/event.ts';
 import type { NodeId, RunId } from '../../shared/model/ids.ts';
 import type { Plan } from '../../shared/model/plan.ts';
+import type { Run, RunPhase } from '../../shared/model/run.ts';
 import { operationInfo } from '../../shared/operations/index.ts';
 import { mayDiffer } from '../../shared/rules/converge/check-changes.ts';
 import { NEW_CLUSTER_RULE } from '../../shared/rules/preflight/membership.ts';
 import { cleanupText } from '../../shared/rules/runs/cleanup.ts';
+import { phaseResults } from '../../shared/rules/runs/phase-results.ts';
 import { summarizeGroups } from '../../shared/rules/runs/summarize-groups.ts';
 import { oneLine } from '../../shared/rules/text/plain-text.ts';
 import { changeText } from '../../shared/words/changes.ts';
@@ -14,7 +16,7 @@ import { onboardText } from '../../shared/words/onboard.ts';
 import { cleanupsOfCluster } from '../use-cases/runs/cleanups.ts';
 import { reportPath } from '../use-cases/runs/reports.ts';
 import { isComplete, type ResumeOffer, readResume, resumeRun } from '../use-cases/runs/resume.ts';
-import type { StartedRun } from '../use-cases/runs/runs.ts';
+import { type StartedRun, skippablePhases } from '../use-cases/runs/runs.ts';
 import { skippedHostNames, unreachableHostNames } from '../use-cases/runs/skipped-hosts.ts';
 import { type CommandContext, reportError } from './command-context.ts';
 import { type ExitCode, exitCodes } from './exit-codes.ts';
@@ -107,6 +109,20 @@ export function printHowToSkip({ app, print }: CommandContext, runId: RunId, res
   print(runEndText.continueWithout(unreachable, resumeCommand));
 }
 
+/** If the failed phase can be skipped: the impact, and the command. */
+export function skipPhaseLines(
+  { plan, status: runStatus }: Pick<Run, 'plan' | 'status'>,
+  phases: readonly Pick<RunPhase, 'phaseId' | 'status'>[],
+  resumeCommand: string,
+): readonly string[] {
+  if (runStatus !== 'stopped') return [];
+  const failed = phases.find(({ status }) => status === 'failed');
+  const phase = plan.phases.find(({ id }) => id === failed?.phaseId);
+  const warning = skippablePhases(plan.operation).find(({ phaseId }) => phaseId === phase?.id)?.warning;
+  if (phase === undefined || warning === undefined) return [];
+  return [runEndText.skipPhase(phase.title, phase.id, resumeCommand), warning];
+}
+
 /** Prints the findings, the path of the report, the result and the next command. */
 export function printRunEnd(command: CommandContext, run: FollowedRun): ExitCode {
   const { app } = command;
@@ -140,6 +156,9 @@ export function printRunEnd(command: CommandContext, run: FollowedRun): ExitCode
     // The error of a cancelled run already says how to resume.
     if (run.status !== 'cancelled') command.print(runEndText.resume(resumeCommand));
     if (!isComplete) printHowToSkip(command, runId, resumeCommand);
+    command.print(
+      ...skipPhaseLines({ plan, status: run.status }, app.deps.journal.phases(runId), resumeCommand),
+    );
     command.print(...cleanupLines(command, plan));
     return run.status === 'cancelled' ? exitCodes.cancelled : code;
   }
@@ -147,22 +166,11 @@ export function printRunEnd(command: CommandContext, run: FollowedRun): ExitCode
   return exitCodes.ok;
 }
 
-/** The evidence of the operation's result phases. Nodes with the same evidence share a line. */
 function evidenceLines({ app }: CommandContext, { runId, plan }: FollowedRun['started']): readonly string[] {
-  const { resultPhases = [] } = operationInfo(plan.operation);
-  const lines = plan.phases
-    .filter(({ id }) => resultPhases.includes(id))
-    .flatMap(({ id, title }) => {
-      const steps = app.deps.journal
-        .steps(runId)
-        .filter(({ phaseId, status }) => phaseId === id && (status === 'done' || status === 'unchanged'));
-      return [...Map.groupBy(steps, ({ output }) => output)].map(([output, same]) => {
-        const names = same.flatMap(
-          ({ nodeId }) => (nodeId && app.deps.stores.nodes.byId(nodeId)?.hostname) ?? [],
-        );
-        return oneLine(`${title}${names.length === 0 ? '' : ` (${names.join(', ')})`}: ${output ?? ''}`);
-      });
-    });
+  const nameOf = (id: NodeId) => app.deps.stores.nodes.byId(id)?.hostname;
+  const lines = phaseResults(plan, app.deps.journal.steps(runId), nameOf).map(({ subject, evidence }) =>
+    oneLine(`${subject}: ${evidence}`),
+  );
   return lines.length === 0 ? [] : ['', onboardText.results, ...lines.map((line) => `  ${line}`)];
 }
 

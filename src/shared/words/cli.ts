@@ -205,6 +205,8 @@ export const runEndText = {
     `Continuing without ${hosts.join(', ')}: all steps on ${hosts.length === 1 ? 'this host' : 'these hosts'} are skipped.`,
   continueWithout: (hosts: readonly string[], command: string) =>
     `To continue without ${hosts.join(', ')}, run \`${command}${hosts.map((host) => ` --without ${host}`).join('')}\`.`,
+  skipPhase: (title: string, phaseId: string, command: string) =>
+    `To skip "${title}", run \`${command} --skip ${phaseId}=REASON\`.`,
   report: (path: string) => `Report: ${path}`,
   /** `where` is a phrase such as `before "Join servers"`. */
   paused: (where: string) => `Paused ${where}, as requested.`,

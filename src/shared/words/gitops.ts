@@ -12,7 +12,7 @@ export function branchName(repository: GitRepository): string {
 export const gitOpsPhaseText = {
   title: 'GitOps activation',
   purpose:
-    "Commit the edit that enables each node's configuration, and wait until Flux or Argo CD has applied it.",
+    "If the cluster uses GitOps, commit the edit that enables each node's configuration, and wait until Flux or Argo CD has applied it.",
   undo: 'The commit of this run is reverted with a new commit.',
   skipWarning: 'Nothing is committed, so the nodes join without their configuration from Git.',
 } as const;

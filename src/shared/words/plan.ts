@@ -27,6 +27,8 @@ export const planText = {
   pauseBefore: 'Pause before this phase',
   skip: 'Skip this phase',
   reason: 'Reason (saved with the run and in the report)',
+  onboardHint: 'To also check the network, storage and monitoring of the new nodes, use Onboard.',
+  switchToOnboard: 'Plan onboarding',
   pauseBetween: 'Pause after each batch',
   fix: 'Fix missing prerequisites',
   fixHint:

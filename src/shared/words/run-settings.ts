@@ -7,6 +7,7 @@ export const phaseSettingsText = {
   timeoutOf: (phase: string) => `Timeout of ${phase}`,
   skipOf: (phase: string) => `Skip ${phase}`,
   skip: 'Skip',
+  howToSkip: (phase: string, resume: string) => `To skip "${phase}", select "${resume}", then "Skip".`,
   /** @param ms null if it is not known. */
   default: (ms: number | null) => (ms === null ? 'Default' : `Default (${formatDuration(ms)})`),
   saved: 'Timeouts are saved with the cluster.',

@@ -36,6 +36,7 @@ export const runText = {
   rolledBack: 'This run was rolled back.',
   interrupted: 'Muster exited during this run. You can resume it.',
   notes: 'Notes',
+  results: 'Results',
   notesNone: 'No notes.',
   notesNoneHint: 'Waits, errors and findings appear here.',
   checksPassed: (n: number) => `${count(n, 'check', 'checks')} passed`,

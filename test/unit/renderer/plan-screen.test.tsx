@@ -68,6 +68,16 @@ const finding: Finding = {
 const startButton = /<button type="submit"[^>]*>/;
 
 describe('plan screen', () => {
+  it('suggests onboarding only if nodes join a running cluster and nothing else changes', () => {
+    const withChanges = (...actions: readonly ('join' | 'remove')[]) => {
+      const changes = actions.map((action) => changeOf(action, 'a1'));
+      return render({ plan: { ...planFor('install'), stageBefore: 'completed', changes } });
+    };
+    expect(withChanges('join')).toContain('Plan onboarding');
+    expect(withChanges('join', 'remove')).not.toContain('Plan onboarding');
+    expect(withChanges()).not.toContain('Plan onboarding');
+  });
+
   it('lists every phase and enables Start', () => {
     const html = render({});
     for (const { purpose } of planFor('install').phases)

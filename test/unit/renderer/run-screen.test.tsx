@@ -121,6 +121,7 @@ describe('a run that is rolled back', () => {
         view={createViewStore({ read: () => null, write: () => undefined }, false)}
         log={noLog}
         durations={null}
+        skipWarnings={new Map()}
         onHistory={() => undefined}
         onFix={() => undefined}
         pausing={false}
@@ -243,6 +244,7 @@ describe('run screen', () => {
         view={createViewStore({ read: () => null, write: noop }, false)}
         log={noLog}
         durations={null}
+        skipWarnings={new Map()}
         onHistory={() => undefined}
         onFix={() => undefined}
         pausing={false}

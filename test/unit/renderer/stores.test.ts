@@ -183,6 +183,26 @@ describe('run store', () => {
     followed.stop();
   });
 
+  it('loads the evidence of the steps when an onboarding is done', async () => {
+    const app = scriptedApp({ pace: 1_000_000 });
+    const runId = app.start();
+    let output: string | null = null;
+    const journal: ReadJournal = {
+      ...app.journal,
+      run: (id) => {
+        const run = app.journal.run(id);
+        return run && { ...run, operation: 'onboard' };
+      },
+      steps: (id) => app.journal.steps(id).map((step) => ({ ...step, output })),
+    };
+    const followed = followRun(windowOn(app, journal).connection, runId, () => Date.now(), soon);
+    await until(() => followed.store.getState().known !== null);
+    output = 'DNS works';
+    app.journal.append(runId, [{ type: 'run', status: 'done', error: null }]);
+    await until(() => followed.store.getState().known?.snapshot.steps[0]?.output === 'DNS works');
+    followed.stop();
+  });
+
   it('loads a new snapshot when an event is missing', async () => {
     const app = scriptedApp({ pace: 1_000_000 });
     const runId = app.start();

@@ -24,16 +24,32 @@ function runWithout(hosts: readonly string[], status: RunStatus, code: ErrorCode
   return run;
 }
 
-function renderNotes(status: RunStatus, code?: ErrorCode): string {
+function renderNotes(status: RunStatus, code?: ErrorCode, skipWarnings = new Map<string, string>()): string {
   const run = runWithout(['km7-s1'], status, code);
   return renderToStaticMarkup(
-    <NoteList run={run} runNotes={notesOf(run)} open={null} onOpen={noop} onFix={noop} />,
+    <NoteList
+      run={run}
+      runNotes={notesOf(run)}
+      skipWarnings={skipWarnings}
+      open={null}
+      onOpen={noop}
+      onFix={noop}
+    />,
   );
 }
 
 it('a run that stopped at a dead host offers to continue without it', () => {
   expect(renderNotes('stopped')).toContain('Continue without this host…');
   expect(renderNotes('running')).not.toContain('Continue without this host…');
+});
+
+it('a failed phase that can be skipped states the impact once the run has stopped', () => {
+  const warningOf = (phaseId: string) => new Map([[phaseId, 'Nothing is checked.']]);
+  expect(renderNotes('stopped', 'node-failed', warningOf('connect'))).toMatch(
+    /To skip .*Resume….*Nothing is checked/,
+  );
+  expect(renderNotes('stopped', 'node-failed', warningOf('verify'))).not.toContain('To skip');
+  expect(renderNotes('running', 'node-failed', warningOf('connect'))).not.toContain('To skip');
 });
 
 it('a changed host key can be verified, or its host skipped; a rejected login cannot be skipped', () => {

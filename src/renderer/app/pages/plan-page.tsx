@@ -38,6 +38,7 @@ import { saveText } from '../download.ts';
 import { focusWhenShown } from '../focus.ts';
 import { notConnected, useConnection, useFailure } from '../use-connection.ts';
 import { useRunSettings } from './use-run-settings.tsx';
+import { useSkipWarnings } from './use-skip-warnings.ts';
 
 export interface PlanPageProps {
   readonly clusterId: ClusterId;
@@ -296,26 +297,18 @@ export function usePlan(client: Client | null, request: PlanRequest) {
 /** Loads the durations of earlier runs and the phases that can be skipped. The plan is usable without them. */
 export function usePlanHints(client: Client | null, clusterId: ClusterId, operation: OperationId) {
   const [durations, setDurations] = useState<RunDurations | null>(null);
-  const [skipWarnings, setSkipWarnings] = useState<ReadonlyMap<string, string>>(new Map());
   useEffect(() => {
     let isStale = false;
-    const unknown = () => undefined;
     setDurations(null);
-    client
-      ?.call('runs.durations', { clusterId, operation })
-      .then((result) => isStale || setDurations(result), unknown);
-    client
-      ?.call('runs.skippable', { operation })
-      .then(
-        (result) =>
-          isStale || setSkipWarnings(new Map(result.map(({ phaseId, warning }) => [phaseId, warning]))),
-        unknown,
-      );
+    client?.call('runs.durations', { clusterId, operation }).then(
+      (result) => isStale || setDurations(result),
+      () => undefined,
+    );
     return () => {
       isStale = true;
     };
   }, [client, clusterId, operation]);
-  return { durations, skipWarnings };
+  return { durations, skipWarnings: useSkipWarnings(client, operation) };
 }
 
 /** Starts, follows and stops a dry run. It stops when the user leaves the screen. */

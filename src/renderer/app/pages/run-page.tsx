@@ -26,6 +26,7 @@ import { navigate } from '../route.ts';
 import { bindShortcuts } from '../shell/shortcuts.ts';
 import { notConnected, useConnection, useRun } from '../use-connection.ts';
 import { type RunDialog, RunDialogs } from './run-dialogs.tsx';
+import { useSkipWarnings } from './use-skip-warnings.ts';
 
 export interface RunPageProps {
   readonly runId: RunId;
@@ -103,6 +104,8 @@ function FollowedPage({
     );
   };
   const durations = useDurations(connection, run);
+  const state = useConnection(connection);
+  const skipWarnings = useSkipWarnings(state.status === 'open' ? state.client : null, header?.operation);
   const log = useLogServices(connection, runId, run);
   const shown =
     failure === null ? live : { ...(live.known === null ? notLoaded<RunView>() : live), error: failure };
@@ -127,6 +130,7 @@ function FollowedPage({
         view={view}
         log={log}
         durations={durations}
+        skipWarnings={skipWarnings}
         pausing={pausing}
         onPause={() => setDialog('pause')}
         onCancel={() => setDialog('cancel')}

@@ -61,7 +61,7 @@ function PhaseRow(props: PhaseRowProps) {
       ) : null}
       <button type="button" className="plan-row" aria-expanded={isOpen} onClick={onToggle}>
         <span className="plan-number">{number}</span>
-        <b className="plan-name">{phase.title}</b>
+        <PhaseName row={row} />
         <span className="prose">{phase.purpose}</span>
         <span className="small plan-time">{time === null ? '' : words.time.takes(time)}</span>
         <span className="small muted plan-targets">{where}</span>
@@ -77,6 +77,15 @@ function PhaseRow(props: PhaseRowProps) {
       ) : null}
       {isOpen ? <PhaseDetails {...props} /> : null}
     </li>
+  );
+}
+
+function PhaseName({ row: { phase, group } }: Pick<PhaseRowProps, 'row'>) {
+  return (
+    <b className="plan-name">
+      {group === null || group === phase.title ? null : <span className="plan-group">{group}</span>}
+      {phase.title}
+    </b>
   );
 }
 

@@ -3,6 +3,7 @@ import type { NodeId } from '../../../shared/model/ids.ts';
 import type { Plan, PlannedPhase } from '../../../shared/model/plan.ts';
 import { operationInfo } from '../../../shared/operations/index.ts';
 import { mayDiffer } from '../../../shared/rules/converge/check-changes.ts';
+import { groupTitleOf } from '../../../shared/rules/runs/summarize-groups.ts';
 import { visible } from '../../../shared/rules/text/plain-text.ts';
 import { changeLines, changeText, plannedDiffLines } from '../../../shared/words/changes.ts';
 import { fixLines } from '../../../shared/words/fixes.ts';
@@ -14,6 +15,8 @@ export interface PlanRow {
   readonly phase: PlannedPhase;
   /** Starts at 1. */
   readonly number: number;
+  /** The title under which the report summarizes the phase. */
+  readonly group: string | null;
   /** For example "3 nodes, one at a time". */
   readonly where: string;
   /** The range of earlier runs; null if there are none. */
@@ -22,7 +25,7 @@ export interface PlanRow {
   readonly isFirstIrreversible: boolean;
 }
 
-export function planRows({ phases }: Plan, durations: RunDurations | null): readonly PlanRow[] {
+export function planRows({ operation, phases }: Plan, durations: RunDurations | null): readonly PlanRow[] {
   const times = new Map(durations?.phases.map((range) => [range.phaseId, range]));
   const running = phases.filter(({ skip }) => skip === null);
   const lastReversible = running.findLastIndex(({ reversal }) => reversal === 'reversible');
@@ -30,6 +33,7 @@ export function planRows({ phases }: Plan, durations: RunDurations | null): read
   return phases.map((phase, index) => ({
     phase,
     number: index + 1,
+    group: groupTitleOf(operation, phase.id),
     where: whereOf(phase),
     time: rangeText(times.get(phase.id) ?? null),
     isFirstIrreversible: phase === first,

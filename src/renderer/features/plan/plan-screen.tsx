@@ -4,6 +4,8 @@ import type { NodeId } from '../../../shared/model/ids.ts';
 import type { Plan } from '../../../shared/model/plan.ts';
 import type { OperationId } from '../../../shared/operations/index.ts';
 import { type OperationInfo, operationInfo } from '../../../shared/operations/index.ts';
+import { install } from '../../../shared/operations/install.ts';
+import { onboard } from '../../../shared/operations/onboard.ts';
 import type { VotersRow } from '../../../shared/rules/cluster/voters.ts';
 import type { QuickFix } from '../../../shared/rules/runs/quick-fix.ts';
 import { profileFormText } from '../../../shared/words/run-settings.ts';
@@ -78,6 +80,7 @@ export function PlanScreen(props: PlanScreenProps) {
             </button>
           </p>
         )}
+        <OnboardHint {...props} />
         {plan === null && error === null ? (
           <p className="prose plan-loading">{props.compares ? text.plan.comparing : text.plan.creating}</p>
         ) : null}
@@ -132,6 +135,22 @@ export function PlanScreen(props: PlanScreenProps) {
         />
       </aside>
     </main>
+  );
+}
+
+/** Onboard would leave out every other kind of change, so it is only suggested if nodes join and nothing else happens. */
+function OnboardHint({ plan, onOperation }: PlanScreenProps) {
+  const changes =
+    plan?.operation === install.id && plan.stageBefore === 'completed' ? (plan.changes ?? []) : [];
+  if (changes.length === 0 || changes.some(({ action }) => action !== 'join')) return null;
+  return (
+    <p className="row plan-profile">
+      <span className="prose">{text.plan.onboardHint}</span>
+      <span className="push" />
+      <button type="button" className="btn slim" onClick={() => onOperation(onboard.id)}>
+        {text.plan.switchToOnboard}
+      </button>
+    </p>
   );
 }
 

@@ -3,6 +3,7 @@ import type { Run, RunStep, StepStatus } from '../../../shared/model/run.ts';
 import { type QuickFix, quickFixForError, quickFixForFinding } from '../../../shared/rules/runs/quick-fix.ts';
 import { visible } from '../../../shared/rules/text/plain-text.ts';
 import { sentence } from '../../../shared/words/grammar.ts';
+import { phaseSettingsText } from '../../../shared/words/run-settings.ts';
 import { text } from '../../../shared/words/text.ts';
 import type { RunView } from '../../stores/projections/run-projection.ts';
 import { Mark } from '../../ui/mark.tsx';
@@ -70,6 +71,8 @@ const OPEN_LIMIT = 3;
 export interface NoteListProps {
   readonly run: RunView;
   readonly runNotes: RunNotes;
+  /** The warning of each phase that can be skipped, by phase id. */
+  readonly skipWarnings: ReadonlyMap<string, string>;
   /** The id of the additional note that the user expanded. */
   readonly open: string | null;
   readonly onOpen: (id: string | null) => void;
@@ -77,7 +80,7 @@ export interface NoteListProps {
   readonly onFix: (quickFix: QuickFix) => void;
 }
 
-export function NoteList({ run, runNotes, open, onOpen, onFix }: NoteListProps) {
+export function NoteList({ run, runNotes, skipWarnings, open, onOpen, onFix }: NoteListProps) {
   const { notes, findings } = runNotes;
   // Next to a problem, a count of passed checks reads like a success.
   const passed = notes.length === 0 ? findings.length : 0;
@@ -96,7 +99,16 @@ export function NoteList({ run, runNotes, open, onOpen, onFix }: NoteListProps) 
         const isOpen = note.id === open;
         const collapse =
           index < OPEN_LIMIT ? {} : { collapsed: !isOpen, onToggle: () => onOpen(isOpen ? null : note.id) };
-        return <NoteItem key={note.id} note={note} run={run} collapse={collapse} onFix={onFix} />;
+        return (
+          <NoteItem
+            key={note.id}
+            note={note}
+            run={run}
+            skipWarnings={skipWarnings}
+            collapse={collapse}
+            onFix={onFix}
+          />
+        );
       })}
       <NetworkMatrix findings={findings} />
       {passed === 0 ? null : (
@@ -110,12 +122,12 @@ export function NoteList({ run, runNotes, open, onOpen, onFix }: NoteListProps) 
 
 type CollapseProps = Pick<NoteProps, 'collapsed' | 'onToggle'>;
 
-interface NoteItemProps extends Pick<NoteListProps, 'run' | 'onFix'> {
+interface NoteItemProps extends Pick<NoteListProps, 'run' | 'skipWarnings' | 'onFix'> {
   readonly note: RunNote;
   readonly collapse: CollapseProps;
 }
 
-function NoteItem({ note, run, collapse, onFix }: NoteItemProps) {
+function NoteItem({ note, run, skipWarnings, collapse, onFix }: NoteItemProps) {
   if (note.kind === 'finding') {
     const { finding, subjects } = note;
     return (
@@ -124,17 +136,26 @@ function NoteItem({ note, run, collapse, onFix }: NoteItemProps) {
       </FindingNote>
     );
   }
-  return <StepNote step={note.step} run={run} collapse={collapse} onFix={onFix} />;
+  return (
+    <StepNote
+      step={note.step}
+      run={run}
+      skipWarning={skipWarnings.get(note.step.phaseId)}
+      collapse={collapse}
+      onFix={onFix}
+    />
+  );
 }
 
 interface StepNoteProps {
   readonly step: RunStep;
+  readonly skipWarning: string | undefined;
   readonly run: RunView;
   readonly collapse: CollapseProps;
   readonly onFix: (quickFix: QuickFix) => void;
 }
 
-function StepNote({ step, run, collapse, onFix }: StepNoteProps) {
+function StepNote({ step, run, skipWarning, collapse, onFix }: StepNoteProps) {
   const { snapshot } = run;
   const host = snapshot.nodes.find(({ id }) => id === step.nodeId)?.hostname ?? snapshot.clusterName;
   const phase = snapshot.run.plan.phases.find(({ id }) => id === step.phaseId)?.title ?? step.phaseId;
@@ -166,8 +187,18 @@ function StepNote({ step, run, collapse, onFix }: StepNoteProps) {
   return (
     <Note tone="red" mark="failed" title={title} tag={step.error?.code} {...collapse}>
       <ErrorBody error={step.error} />
+      {snapshot.run.status === 'stopped' ? <SkipHint phase={phase} warning={skipWarning} /> : null}
       {fixButtons}
     </Note>
+  );
+}
+
+function SkipHint({ phase, warning }: { readonly phase: string; readonly warning: string | undefined }) {
+  if (warning === undefined) return null;
+  return (
+    <p className="small">
+      {phaseSettingsText.howToSkip(phase, text.run.resume)} {warning}
+    </p>
   );
 }
 

@@ -16,6 +16,7 @@ import { RunLog } from './log/run-log.tsx';
 import { isDone, markCounts, matrixOf } from './matrix/matrix.ts';
 import { MatrixTable } from './matrix/matrix-table.tsx';
 import { NoteList, notesOf } from './note-list.tsx';
+import { ResultList } from './result-list.tsx';
 import { RunHead } from './run-header.tsx';
 import { StatusBand } from './status-band.tsx';
 import './matrix/matrix.css';
@@ -26,6 +27,8 @@ export interface RunScreenProps {
   readonly view: ViewStore;
   readonly log: LogServices;
   readonly durations: RunDurations | null;
+  /** The warning of each phase that can be skipped, by phase id. */
+  readonly skipWarnings: ReadonlyMap<string, string>;
   readonly pausing: boolean;
   readonly onPause: () => void;
   readonly onCancel: () => void;
@@ -77,7 +80,15 @@ export function RunScreen(props: RunScreenProps) {
               <Fix of={live.error} />
             </Note>
           )}
-          <NoteList run={run} runNotes={runNotes} open={open} onOpen={setOpen} onFix={props.onFix} />
+          <ResultList snapshot={run.snapshot} />
+          <NoteList
+            run={run}
+            runNotes={runNotes}
+            skipWarnings={props.skipWarnings}
+            open={open}
+            onOpen={setOpen}
+            onFix={props.onFix}
+          />
           <RunSummary run={run} />
         </aside>
       </main>

@@ -2,6 +2,7 @@ import { createStore, type StoreApi } from 'zustand/vanilla';
 import { MusterError } from '../../../shared/model/error.ts';
 import type { RunId } from '../../../shared/model/ids.ts';
 import { isBusy } from '../../../shared/model/run.ts';
+import { operationInfo } from '../../../shared/operations/index.ts';
 import { type Client, isConnectionLost, type OpenStream } from '../../api/client.ts';
 import type { Connection } from '../../api/connection.ts';
 import { disconnected, type Later, type Live, loadedLive, notLoaded, retryLater } from './live.ts';
@@ -37,7 +38,7 @@ export function followRun(
           onItem: (update) => {
             const { known } = store.getState();
             const next = known === null ? null : applyRunUpdate(known, update);
-            if (next !== null && !isResumed(known, next))
+            if (next !== null && !isResumed(known, next) && !hasNewResults(known, next))
               return store.setState({ known: next, updatedAtMs: nowMs() });
             open?.close();
             void start(client);
@@ -78,6 +79,16 @@ export function followRun(
 /** A resume can skip phases and edit timeouts, and no event has the changed plan. */
 function isResumed(before: RunView | null, after: RunView): boolean {
   return before !== null && !isBusy(before.snapshot.run) && after.snapshot.run.status === 'running';
+}
+
+/** No event has the evidence of a step. */
+function hasNewResults(before: RunView | null, { snapshot: { run } }: RunView): boolean {
+  const isComplete = run.status === 'done' || run.status === 'unchanged';
+  return (
+    isComplete &&
+    before?.snapshot.run.status !== run.status &&
+    operationInfo(run.operation).resultPhases !== undefined
+  );
 }
 
 /** Retrying does not help for a missing run, and a reconnect restarts the stream anyway. */

@@ -1,5 +1,6 @@
 import type { PlannedPhase } from '../../model/plan.ts';
 import type { PhaseStatus, RunPhase } from '../../model/run.ts';
+import { type OperationId, operationInfo } from '../../operations/index.ts';
 import type { PhaseGroup } from '../../operations/operation.ts';
 
 export interface GroupSummary extends Omit<PhaseGroup, 'phaseIds'> {
@@ -41,4 +42,9 @@ export function summarizeGroups(
       durationMs: durations.reduce((sum, ms) => sum + ms, 0),
     };
   });
+}
+
+/** Null if the phase is in no group. The phases of a group need not be next to each other in the plan. */
+export function groupTitleOf(operation: OperationId, phaseId: string): string | null {
+  return operationInfo(operation).groups?.find(({ phaseIds }) => phaseIds.includes(phaseId))?.title ?? null;
 }

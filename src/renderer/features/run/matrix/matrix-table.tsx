@@ -13,6 +13,7 @@ import { type Line, linesOf } from './row-blocks.ts';
 
 /** Fits the longest word of a phase's title. */
 const COLUMN_PX = 70;
+const COLLAPSED_PX = 88;
 
 export interface MatrixTableProps {
   readonly matrix: Matrix;
@@ -49,7 +50,9 @@ export function MatrixTable({ view, clusterName, appNow, ...props }: MatrixTable
       <table
         style={
           columns.length > MAX_READABLE_COLUMNS
-            ? { minWidth: `calc(var(--name-width) + ${columns.length * COLUMN_PX}px)` }
+            ? {
+                minWidth: `calc(var(--name-width) + ${columns.length * COLUMN_PX + (collapsed === 0 ? 0 : COLLAPSED_PX)}px)`,
+              }
             : undefined
         }
         onKeyDown={moveFocus}
@@ -57,7 +60,7 @@ export function MatrixTable({ view, clusterName, appNow, ...props }: MatrixTable
       >
         <colgroup>
           <col className="names" />
-          {collapsed === 0 ? null : <col className="collapsed" />}
+          {collapsed === 0 ? null : <col style={{ width: COLLAPSED_PX }} />}
           {columns.map(({ phase }) => (
             <col key={phase.id} />
           ))}
@@ -76,7 +79,12 @@ export function MatrixTable({ view, clusterName, appNow, ...props }: MatrixTable
               <CollapsedHeader count={collapsed} row={first?.kind === 'row' ? first.row : null} view={view} />
             )}
             {columns.map((column, index) => (
-              <PhaseHeader key={column.phase.id} column={column} last={index === columns.length - 1} />
+              <PhaseHeader
+                key={column.phase.id}
+                column={column}
+                startsGroup={column.group !== columns[index - 1]?.group}
+                last={index === columns.length - 1}
+              />
             ))}
           </tr>
         </thead>
@@ -224,11 +232,16 @@ function CollapseSwitch({ view, matrix }: { readonly view: ViewStore; readonly m
   );
 }
 
-function PhaseHeader({ column, last }: { column: Column; last: boolean }) {
-  const { phase, number, status, done, total } = column;
+function PhaseHeader({ column, startsGroup, last }: { column: Column; startsGroup: boolean; last: boolean }) {
+  const { phase, number, group, status, done, total } = column;
   const ends = `${number === 1 ? 'first' : ''} ${last ? 'last' : ''}`;
   return (
     <th scope="col" className={`phase-head ${status} ${ends}`} title={phase.purpose}>
+      {group === null ? null : (
+        <span className={startsGroup ? 'phase-group starts' : 'phase-group'} title={group}>
+          {startsGroup ? group : ''}
+        </span>
+      )}
       <span className="phase-name">{phase.title}</span>
       <span className="phase-line">
         <span className="phase-number">{number}</span>

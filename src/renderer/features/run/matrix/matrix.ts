@@ -3,12 +3,15 @@ import type { NodeId } from '../../../../shared/model/ids.ts';
 import type { PlannedPhase } from '../../../../shared/model/plan.ts';
 import type { PhaseStatus, RunStep } from '../../../../shared/model/run.ts';
 import { operationInfo } from '../../../../shared/operations/index.ts';
+import { groupTitleOf } from '../../../../shared/rules/runs/summarize-groups.ts';
 import type { MarkName } from '../../../ui/mark.tsx';
 
 export interface Column {
   readonly phase: PlannedPhase;
   /** Starts at 1. */
   readonly number: number;
+  /** The title under which the report summarizes the phase. */
+  readonly group: string | null;
   readonly status: PhaseStatus;
   readonly startedAt: string | null;
   readonly done: number;
@@ -73,6 +76,7 @@ function columnOf(snapshot: RunSnapshot, { phase, number, steps }: ColumnRequest
   return {
     phase,
     number,
+    group: groupTitleOf(snapshot.run.operation, phase.id),
     status: row?.status ?? 'pending',
     startedAt: row?.startedAt ?? null,
     done: steps.filter(isDone).length,
