@@ -1,5 +1,6 @@
 import { operationInfo } from '../../shared/operations/index.ts';
 import { isHealthy } from '../../shared/rules/onboard/compare-health.ts';
+import { phaseResults } from '../../shared/rules/runs/phase-results.ts';
 import { summarizeGroups } from '../../shared/rules/runs/summarize-groups.ts';
 import { describePart, healthRows, onboardReportText as text } from '../../shared/words/onboard.ts';
 import { phaseStatusText } from '../../shared/words/status.ts';
@@ -11,7 +12,7 @@ import { type Block, heading } from './page.ts';
 const SHOWN_PARTS = 20;
 
 /** The status of each group of phases, the cluster before and after, and recommendations. Empty for a run that saved no health. */
-export function healthSections({ health, run, phases }: RunReportInput): readonly Block[] {
+export function healthSections({ health, run, phases, steps, nodes }: RunReportInput): readonly Block[] {
   if (health === undefined) return [];
   const { before, after } = health;
   const faulty = (after ?? before).parts.filter((part) => !isHealthy(part));
@@ -29,9 +30,13 @@ export function healthSections({ health, run, phases }: RunReportInput): readonl
       status === 'done' ? preciseDuration(durationMs) : '',
     ],
   );
+  const results = phaseResults(run.plan, steps, (id) => nodes.find((node) => node.id === id)?.hostname).map(
+    ({ subject, evidence }) => `${subject}: ${evidence}`,
+  );
   return [
     heading(text.summary),
     { kind: 'table', columns: text.summaryColumns, rows },
+    ...(results.length === 0 ? [] : [{ kind: 'list', ordered: false, items: results } as const]),
     heading(text.health),
     { kind: 'paragraph', text: text.readAt(formatTime(before.readAt), after && formatTime(after.readAt)) },
     { kind: 'table', columns: text.columns, rows: healthRows(before, after) },

@@ -4,6 +4,7 @@ import { type OperationId, operationInfo } from '../operations/index.ts';
 import { adoptText } from './adopt.ts';
 import { fleetText } from './fleet.ts';
 import { historyText } from './history.ts';
+import { watchJoinText } from './onboard.ts';
 import { planText } from './plan.ts';
 import { fixText, resumeText, rollbackText, runText } from './run.ts';
 import { secretsText } from './secrets.ts';
@@ -171,8 +172,11 @@ function planInApp(operation: OperationId, step: CommandAction): string {
   const select = `open ${PLAN_SCREEN} and select "${operationInfo(operation).title}"`;
   // The Plan screen lists the removals and asks for the cluster's name.
   if (option === undefined || option === '--remove') return select;
+  if (option === '--fix') return `${select}, then "${planText.fix}"`;
+  if (option === '--watch-join') return `${select}, then "${watchJoinText.option}"`;
   if (option !== '--limit') return afterClosing(step);
-  return `${select}, then "${planText.limit.enable}" (${hosts?.replaceAll(',', ', ')})`;
+  const names = hosts === 'NODE' ? '' : ` (${hosts?.replaceAll(',', ', ')})`;
+  return `${select}, then "${planText.limit.enable}"${names}`;
 }
 
 /** The topology editor can only remove a node that still has a role. A host that was removed while it was down needs the command. */
