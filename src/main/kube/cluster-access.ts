@@ -143,7 +143,9 @@ function watchRejections(client: ApiClient, onRefused: () => void): ApiClient {
       const response = await watch(client.send(ctx, method, path, body));
       if (response.status !== 401) return response;
       if (relayedPath.test(path))
-        throw new MusterError('cluster-api', `The request for ${path} was rejected with HTTP 401.`);
+        throw new MusterError('cluster-api', `The request for ${path} was rejected with HTTP 401.`, {
+          detail: 'HTTP 401',
+        });
       onRefused();
       return response;
     },

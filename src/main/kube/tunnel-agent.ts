@@ -45,7 +45,10 @@ export class TunnelAgent extends http.Agent {
 
   /** Overrides a method that Node's types omit. For a queued request, Node passes the options of the connection that has just closed. */
   createSocket(request: ClientRequest, options: TunnelRequest, callback: unknown): void {
-    const own = { ...options, ctx: this.#contexts.get(request) ?? options.ctx };
+    // Node keeps an aborted request in the queue, and opens only one connection for all that wait.
+    const waiting = [request, ...Object.values(this.requests).flatMap((queue) => queue ?? [])];
+    const contexts = waiting.map((each) => this.#contexts.get(each) ?? options.ctx);
+    const own = { ...options, ctx: contexts.find(({ signal }) => !signal.aborted) ?? options.ctx };
     Reflect.apply(Reflect.get(http.Agent.prototype, 'createSocket'), this, [request, own, callback]);
   }
 

@@ -311,7 +311,9 @@ describe('an unexpected API server', () => {
     async (path) => {
       const api = await startApi((request, response) => json(response, request.url === path ? 401 : 200, {}));
       const { host, connect } = accessTo(api.port);
-      await expect((await connect()).send(rootContext(), 'GET', path)).rejects.toThrow('HTTP 401');
+      await expect((await connect()).send(rootContext(), 'GET', path)).rejects.toMatchObject({
+        detail: 'HTTP 401',
+      });
       await (await connect()).send(rootContext(), 'GET', '/version');
       expect([host.reads.length, host.tunnels.length]).toEqual([1, 1]);
     },

@@ -142,7 +142,6 @@ function harness(world: World = {}) {
       },
     },
     reportWait: () => undefined,
-    runData: { read: () => null },
   } as unknown as WriteTools;
   return { ctx, tools, done, warnings, target };
 }

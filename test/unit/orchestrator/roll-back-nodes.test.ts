@@ -228,7 +228,6 @@ function harness(start: LiveCluster, secrets: readonly string[] = [], strays: re
         });
       },
     },
-    runData: { read: () => null },
     // Using any other tool fails the test.
   } as unknown as WriteTools;
   return { tools, done, kept };

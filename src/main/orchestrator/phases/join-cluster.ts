@@ -86,13 +86,23 @@ function issuedTokens({ runData }: ReadTools): readonly string[] {
   return runData.read(JOIN_TOKENS)?.split(' ') ?? [];
 }
 
-/** Deletes the short-lived tokens that this run was issued. Without the API, they are left to expire. */
+const DELETE_TOKENS_MS = 20_000;
+
+/** Deletes the short-lived tokens that this run was issued. A failure is only a warning, because they expire anyway. */
 export async function deleteJoinTokens(ctx: CallContext, tools: WriteTools): Promise<void> {
-  const ids = issuedTokens(tools);
-  if (ids.length === 0 || !(await tools.liveCluster(ctx)).isReachable) return;
-  const api = await connectApi(ctx, tools);
-  for (const id of ids)
-    await api.deleteSecret(ctx, { namespace: 'kube-system', name: `bootstrap-token-${id}` });
+  const limit = { ms: DELETE_TOKENS_MS, what: 'Deleting the join tokens' };
+  try {
+    await withDeadline(ctx, limit, async (limited) => {
+      for (const id of issuedTokens(tools)) {
+        const secret = { namespace: 'kube-system', name: `bootstrap-token-${id}` };
+        await (await connectApi(limited, tools)).deleteSecret(limited, secret);
+      }
+    });
+  } catch (error) {
+    ctx.signal.throwIfAborted();
+    if (!(error instanceof MusterError)) throw error;
+    ctx.log.warn(`The join tokens of this run stay valid for up to an hour. ${error.message}`);
+  }
 }
 
 async function joinAddressFor(ctx: CallContext, joining: readonly Step[], tools: ReadTools): Promise<string> {

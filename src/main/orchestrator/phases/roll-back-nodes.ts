@@ -23,7 +23,6 @@ import { firstUnmet } from '../waits/first-unmet.ts';
 import { conditionOf, isServer } from '../waits/node-conditions.ts';
 import { playbookFinished } from '../waits/playbook-finished.ts';
 import { runPlaybook } from './distribution-node.ts';
-import { deleteJoinTokens } from './join-cluster.ts';
 import { leaveAndStop, removedFromCluster, removeNode, removeUnreachableNode } from './leave-cluster.ts';
 import { disableScheduling, isInLonghorn, removeFromLonghorn, warnStillInLonghorn } from './longhorn.ts';
 import { applyEach, nodeOf, serversOf, targetOf } from './steps.ts';
@@ -82,7 +81,6 @@ export const agentsRollback: PhaseRollback = {
     firstUnmet([() => hostIsClean(ctx, step, tools), () => agentIsRemoved(ctx, step, tools)]),
   undo: async (ctx, batch, tools) => {
     const results = await uninstall(ctx, batch, tools);
-    await deleteJoinTokens(ctx, tools);
     return applyToSucceeded(batch, results, PARALLEL_AGENTS, (step) => removeObjects(ctx, step, tools));
   },
 };

@@ -5,6 +5,7 @@ import type { Operation } from '../../engine/phase.ts';
 import { compareWithActual, readActualState } from '../../phases/actual-state.ts';
 import { connect, gatherFacts } from '../../phases/connect.ts';
 import { fetchKubeconfig } from '../../phases/fetch-kubeconfig.ts';
+import { deleteJoinTokens } from '../../phases/join-cluster.ts';
 import { lockCluster } from '../../phases/lock-cluster.ts';
 import { preflight } from '../../phases/preflight.ts';
 import { report } from '../../phases/report.ts';
@@ -36,6 +37,7 @@ import { verifyCluster } from './verify-cluster.ts';
 export const beforeRollback: NonNullable<Operation['beforeRollback']> = async (ctx, nodes, tools) => {
   await requireNoLastReplica(ctx, tools);
   await saveSnapshotBeforeRollback(ctx, nodes, tools);
+  await deleteJoinTokens(ctx, tools);
 };
 
 /** Brings a cluster to its desired state. Installing is the case where nothing exists yet. The order is that of `plan-changes.ts`. */

@@ -31,7 +31,7 @@ import { checkedNodes } from './component-check.ts';
 import { checkMonitoring } from './monitoring.ts';
 
 const SHOWN_PARTS = 5;
-const PARALLEL_REQUESTS = 10;
+const PARALLEL_REQUESTS = 20;
 
 const objectSchema = z.object({
   metadata: z.object({ name: z.string(), namespace: z.string().optional() }),
@@ -198,10 +198,12 @@ export const compareHealth: ReadOnlyPhase = {
       return waitFor(unhealthy, 'the new nodes to be healthy', [
         'Check the free memory and disk space on these nodes.',
       ]);
-    for (const node of tools.desired.skippedPhases?.has(checkMonitoring.id) === true ? [] : nodes) {
-      const monitored = await checkMonitoring.verify(ctx, { ...step, node }, tools);
-      if (monitored.state !== 'met') return monitored;
-    }
+    const monitored = tools.desired.skippedPhases?.has(checkMonitoring.id) === true ? [] : nodes;
+    const results = await mapLimited(monitored, PARALLEL_REQUESTS, (node) =>
+      checkMonitoring.verify(ctx, { ...step, node }, tools),
+    );
+    const unmet = results.find(({ state }) => state !== 'met');
+    if (unmet !== undefined) return unmet;
     const changed = healthRows(before, after).filter(([, was, is]) => was !== is);
     const facts = [
       ...changed.map(([name, was, is]) => `${name}: ${was} → ${is}`),

@@ -130,6 +130,13 @@ const leaveCluster: PhaseRollback = {
   },
 };
 
+const drainAndLeave = withDrain(leaveCluster);
+
+/** A step that only the commit started has saved nothing. Its node is new, so it is new to Longhorn too. */
+function withBefore(step: UndoStep): UndoStep {
+  return { ...step, before: { inLonghorn: false, ...step.before } };
+}
+
 /** Muster only waits. It is a changing phase because a node that joins during the run is removed by its rollback. */
 export const watchJoin: ChangingPhase = {
   kind: 'change',
@@ -153,7 +160,11 @@ export const watchJoin: ChangingPhase = {
   preview: async (_ctx, batch) =>
     batch.map(({ nodeId }) => ({ nodeId, would: 'change', text: watchJoinText.preview, diff: null })),
   run: async (_ctx, batch) => allApplied(batch),
-  rollback: withDrain(leaveCluster),
+  rollback: {
+    ...drainAndLeave,
+    isUndone: (ctx, step, tools) => drainAndLeave.isUndone(ctx, withBefore(step), tools),
+    undo: (ctx, batch, tools) => drainAndLeave.undo(ctx, batch.map(withBefore), tools),
+  },
 };
 
 /** Met when the node is Ready. Until then it names the first missing signal, from the login to the Node object. */
