@@ -17,6 +17,7 @@ import type { DryRunLine } from '../../../src/shared/model/dry-run.ts';
 import { learnedProfileSchema, type SiteScript } from '../../../src/shared/model/profile.ts';
 import { stepsToUndo } from '../../../src/shared/model/rollback.ts';
 import { engineHarness } from '../../support/engine-harness.ts';
+import { changeOf } from '../../support/node-change.ts';
 import { operationOf, rollback, rollbackPlanOf } from '../../support/rollback-harness.ts';
 
 const operation = operationOf([preValidationScripts, postValidationScripts]);
@@ -39,6 +40,9 @@ function setUp(preValidation: SiteScript[], postValidation: SiteScript[] = []) {
       onboarding: { scripts: { preValidation, postValidation } },
     },
     limit: ['a1', 'a2'],
+    changes: desired.nodes
+      .filter(({ hostname }) => ['a1', 'a2'].includes(hostname))
+      .map(({ id, hostname }) => changeOf('join', hostname, { nodeId: id })),
     targets: new Map(desired.nodes.map(({ id, hostname }) => [id, hostname])),
   });
   const inputs: { end(): void }[] = [];
