@@ -29,7 +29,7 @@ describe.skipIf(process.getuid?.() !== 0)(
       Promise.all(
         members.map(async (host) =>
           (await hostSnapshot(cluster.lab, host)).filter((line) =>
-            /\/etc\/|\/usr\/|\/opt\/|\/var\/lib\/muster|^unit file/.test(line),
+            / \/(?:etc|usr|opt|var\/lib\/muster)\b|^unit file/.test(line),
           ),
         ),
       );
