@@ -58,7 +58,7 @@ describe.skipIf(process.getuid?.() !== 0)('onboarding (skipped without root: hos
     const report = await readFile(`${/(\S+\/report)\.html/.exec(output)?.[1]}.md`, 'utf8');
     expect(report).toMatch(/Healthy Nodes *\| 1 of 1 *\| 3 of 3/);
     expect(report).toContain('reaches pods on 2 nodes and a Service; DNS works; a NodePort answers');
-    expect(report).toMatch(/Summary[^#]*Longhorn is not installed here/);
+    expect(report).toMatch(/Summary.*Longhorn is not installed here.*Cluster before and after/s);
     expect(report).toContain('is not part of this onboarding');
     expect(await cluster.muster('profile')).toContain('podSecurity: true');
   });
