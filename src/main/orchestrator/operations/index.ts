@@ -13,3 +13,8 @@ export const operations: Readonly<Record<OperationId, Operation>> = {
   unmanage,
   uninstall,
 };
+
+/** The ids of the phases of all operations. */
+export const phaseIds: ReadonlySet<string> = new Set(
+  Object.values(operations).flatMap(({ phases }) => phases.map(({ id }) => id)),
+);

@@ -4,7 +4,7 @@ import type { Cluster } from '../../../shared/model/cluster.ts';
 import { MusterError } from '../../../shared/model/error.ts';
 import type { ClusterId } from '../../../shared/model/ids.ts';
 import { changeLines, scriptLines } from '../../../shared/rules/site/site-trust.ts';
-import { operations } from '../../orchestrator/operations/index.ts';
+import { phaseIds } from '../../orchestrator/operations/index.ts';
 import { addAuditEntry } from '../audit.ts';
 import type { AppDeps } from '../deps.ts';
 import { requireIdleCluster } from '../sites/edit-saved.ts';
@@ -16,11 +16,10 @@ type EditDeps = Pick<AppDeps, 'stores' | 'journal' | 'siteFile' | 'clock'>;
 
 /** @throws MusterError `bad-input` for a phase that no operation has. */
 export function withTimeouts(cluster: Cluster, edits: TimeoutEdits): Cluster {
-  const ids = new Set(Object.values(operations).flatMap(({ phases }) => phases.map(({ id }) => id)));
-  const unknown = Object.keys(edits).find((id) => edits[id] !== null && !ids.has(id));
+  const unknown = Object.keys(edits).find((id) => edits[id] !== null && !phaseIds.has(id));
   if (unknown !== undefined)
     throw new MusterError('bad-input', `There is no phase "${unknown}".`, {
-      fix: `Use one of: ${[...ids].join(', ')}.`,
+      fix: `Use one of: ${[...phaseIds].join(', ')}.`,
     });
   const timeouts = Object.entries({ ...cluster.timeouts, ...edits }).flatMap(([id, minutes]) =>
     minutes === null ? [] : [[id, minutes] as const],

@@ -29,7 +29,7 @@ import { resolveLimit } from '../../orchestrator/engine/limit.ts';
 import { defaultRunOptions, makePlan, type RunOptions } from '../../orchestrator/engine/make-plan.ts';
 import type { Desired, Operation } from '../../orchestrator/engine/phase.ts';
 import { type ReviewedPlan, reviewPlan } from '../../orchestrator/engine/review-plan.ts';
-import { operations } from '../../orchestrator/operations/index.ts';
+import { operations, phaseIds } from '../../orchestrator/operations/index.ts';
 import { blockedError } from '../../orchestrator/phases/preflight.ts';
 import type { CallContext } from '../../platform/call-context.ts';
 import { isoNow } from '../../platform/clock.ts';
@@ -219,14 +219,13 @@ function requireMembers(
 
 /** @throws MusterError `bad-input` for a timeout of a phase that no operation has. */
 export function checkTimeouts({ cluster }: Desired): void {
-  const ids = new Set(Object.values(operations).flatMap(({ phases }) => phases.map(({ id }) => id)));
-  const unknown = Object.keys(cluster.timeouts ?? {}).find((id) => !ids.has(id));
+  const unknown = Object.keys(cluster.timeouts ?? {}).find((id) => !phaseIds.has(id));
   if (unknown === undefined) return;
   throw new MusterError(
     'bad-input',
     `clusters.${cluster.name}.timeouts has "${unknown}", which is not a phase.`,
     {
-      fix: `Use one of: ${[...ids].join(', ')}.`,
+      fix: `Use one of: ${[...phaseIds].join(', ')}.`,
     },
   );
 }
